@@ -1,0 +1,37 @@
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "actors/core/base/clock.hpp"
+#include "muster/catalog.pb.h"
+
+namespace muster::consul::checks {
+
+inline constexpr auto passing = pb::CheckRecord::PASSING;
+inline constexpr auto warning = pb::CheckRecord::WARNING;
+inline constexpr auto critical = pb::CheckRecord::CRITICAL;
+
+/// What one run of a check came to.
+struct finding {
+  pb::CheckRecord::Status status = critical;
+  std::string output; ///< any bytes
+};
+
+/// How much of a target's own words is kept.
+inline std::size_t words_max(const pb::Probe& of) {
+  constexpr std::uint32_t usual = 4U << 10;
+  constexpr std::uint32_t most = 64U << 10;
+  return of.output_bytes_max() == 0 ? usual
+                                    : std::min(of.output_bytes_max(), most);
+}
+
+/// Ten years at most, so that no sum of times overflows.
+inline milliseconds span_of(std::uint64_t ms) {
+  constexpr std::uint64_t most = 3650ULL * 24 * 3600 * 1000;
+  return milliseconds(std::min(ms, most));
+}
+
+} // namespace muster::consul::checks

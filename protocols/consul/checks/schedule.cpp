@@ -1,0 +1,372 @@
+#include "protocols/consul/checks/schedule.hpp"
+
+#include <algorithm>
+#include <string_view>
+
+#include "actors/core/base/hash.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::consul::checks {
+
+namespace {
+
+using muster::catalog::book_ptr;
+using muster::catalog::check_ptr;
+
+constexpr milliseconds repeat_after{1'000};
+constexpr milliseconds output_every{300'000};
+/// Room in an output for what stands before the target's words.
+constexpr std::size_t preface_max = 512;
+
+bool is_ttl(const pb::CheckRecord& check) {
+  return check.type() == "ttl";
+}
+
+bool is_alias(const pb::CheckRecord& check) {
+  return check.type() == "alias";
+}
+
+milliseconds interval_of(const pb::CheckRecord& check) {
+  return std::max(span_of(check.probe().interval_ms()), milliseconds{1});
+}
+
+bool runs_alike(const pb::CheckRecord& a, const pb::CheckRecord& b) {
+  return a.create_index() == b.create_index() && a.type() == b.type()
+         && a.service_id() == b.service_id()
+         && a.probe().SerializeAsString() == b.probe().SerializeAsString();
+}
+
+bool shows_alike(const pb::CheckRecord& a, const pb::CheckRecord& b) {
+  return a.status() == b.status() && a.output() == b.output()
+         && a.service_id() == b.service_id();
+}
+
+std::string mirrored_host(const pb::CheckRecord& alias) {
+  auto name = alias.probe().alias_host().empty() ? alias.host()
+                                                 : alias.probe().alias_host();
+  std::ranges::transform(name, name.begin(), common::to_lower);
+  return name;
+}
+
+finding mirror(const muster::catalog::book& book,
+               const pb::CheckRecord& alias) {
+  const auto name = mirrored_host(alias);
+  const auto& service = alias.probe().alias_service();
+  const auto on = book.find_host(name);
+  if (!service.empty() && !(on && on->services.contains(service)))
+    return {critical, "Service " + service + " could not be found on node "
+                          + alias.probe().alias_host()};
+  if (!on)
+    return {critical, "Node " + name + " could not be found"};
+  const pb::CheckRecord* worst = nullptr;
+  for (const auto& [id, one] : on->checks) {
+    // Aliases side by side begin critical, and would keep each other so.
+    if (is_alias(*one) && one->service_id() == alias.service_id()
+        && common::same_letters(name, alias.host()))
+      continue;
+    if ((one->service_id().empty() || one->service_id() == service)
+        && (!worst || one->status() < worst->status()))
+      worst = one.get();
+  }
+  if (!worst || worst->status() == passing)
+    return {passing, worst ? "All checks passing." : "No checks found."};
+  return {worst->status(), "Aliased check \"" + worst->name()
+                               + "\" failing: " + worst->output()};
+}
+
+finding expiry(const pb::CheckRecord& check) {
+  const std::string expired = "TTL expired";
+  if (check.output().empty())
+    return {critical, expired};
+  // Another node has said so, or this one before it began anew.
+  if (check.output().starts_with(expired))
+    return {critical, check.output()};
+  return {critical,
+          expired + " (last output before timeout follows): " + check.output()};
+}
+
+} // namespace
+
+schedule::effects schedule::step(book_ptr book,
+                                 const cluster::member_list_ptr& members,
+                                 steady_time now, wall_time wall) {
+  now_ = now;
+  wall_ = wall;
+  if (members)
+    follow(*members);
+  follow(members ? std::move(book) : nullptr);
+
+  effects out;
+  while (!due_.empty() && due_.begin()->first <= now
+         && out.changes.size() < changes_max)
+    attend(entries_.at(due_.begin()->second), out);
+  for (; !waiting_.empty() && running_ < running_max; waiting_.pop_front()) {
+    const auto at = entries_.find(waiting_.front());
+    if (at == entries_.end())
+      continue;
+    auto& one = at->second;
+    one.is_probing = one.is_mine;
+    if (!one.is_mine)
+      continue;
+    const auto on = book_->find_host(one.record->host());
+    out.probes.push_back(
+        {one.ticket, one.record, on ? on->record->address() : ""});
+    ++running_;
+  }
+  return out;
+}
+
+void schedule::found(std::uint64_t ticket, std::optional<finding> what,
+                     steady_time now) {
+  --running_;
+  const auto at = entries_.find(ticket);
+  if (at == entries_.end())
+    return;
+  auto& one = at->second;
+  one.is_probing = false;
+  one.runs_at = now + interval_of(*one.record);
+  wake(one, now);
+  if (!what || !one.is_mine)
+    return;
+  const auto& probe = one.record->probe();
+  // As in Consul, the very first run has no threshold to reach.
+  const bool is_first = !one.wanted && one.record->output().empty();
+  const bool failed = what->status == critical;
+  one.successes = failed ? 0 : one.successes + 1;
+  one.failures = failed ? one.failures + 1 : 0;
+  if (is_first
+      || (failed ? one.failures >= probe.failures_before_critical()
+                 : one.successes >= probe.success_before_passing()))
+    want(one, std::move(*what));
+  else if (probe.failures_before_warning() != 0
+           && one.failures >= probe.failures_before_warning()
+           && (one.wanted ? one.wanted->status : one.record->status())
+                  != critical)
+    want(one, {warning, std::move(what->output)});
+}
+
+void schedule::follow(const cluster::member_list& members) {
+  std::vector<node_id> live;
+  for (const auto& each : members.all)
+    if (each.state == cluster::member_state::up)
+      live.push_back(each.id);
+  if (live.empty())
+    live.push_back(members.self);
+  if (live == live_ && members.self == self_)
+    return;
+  live_ = std::move(live);
+  self_ = members.self;
+  for (auto& [ticket, one] : entries_)
+    assign(one);
+}
+
+/// A host that did not change costs a comparison of pointers.
+void schedule::follow(book_ptr book) {
+  if (book == book_)
+    return;
+  std::vector<const host*> hosts;
+  hosts.reserve(hosts_.size());
+  auto old = hosts_.begin();
+  const auto meet = [&](const host& one) {
+    hosts.push_back(&one);
+    while (old != hosts_.end() && *old != &one && (*old)->name < one.name)
+      compare(*old++, nullptr);
+    const bool is_known =
+        old != hosts_.end() && (*old == &one || (*old)->name == one.name);
+    compare(is_known ? *old++ : nullptr, &one);
+    return true;
+  };
+  if (book)
+    book->hosts().visit({}, meet);
+  while (old != hosts_.end())
+    compare(*old++, nullptr);
+  hosts_ = std::move(hosts);
+  book_ = std::move(book);
+}
+
+void schedule::compare(const host* was, const host* is) {
+  if (was == is)
+    return;
+  const host none;
+  const auto& name = (is ? is : was)->name;
+  const auto& before = was ? *was : none;
+  const auto& after = is ? *is : none;
+  // Renewals, the most frequent change, are nothing to aliases.
+  bool shows = before.record != after.record
+               || before.services != after.services
+               || before.checks.size() != after.checks.size();
+  auto old = before.checks.begin();
+  const auto end = before.checks.end();
+  for (const auto& [id, record] : after.checks) {
+    for (; old != end && old->first < id; ++old)
+      remove({name, old->first});
+    const auto* known =
+        old != end && old->first == id ? (old++)->second.get() : nullptr;
+    if (known == record.get())
+      continue;
+    shows = shows || !known || !shows_alike(*known, *record);
+    note({name, id}, record);
+  }
+  for (; old != end; ++old)
+    remove({name, old->first});
+  if (!shows)
+    return;
+  for (auto at = aliases_.lower_bound({name, 0});
+       at != aliases_.end() && at->first == name; ++at) {
+    auto& alias = entries_.at(at->second);
+    alias.runs_at = now_;
+    wake(alias, now_);
+  }
+}
+
+void schedule::note(const place& where, const check_ptr& record) {
+  const auto known = tickets_.find(where);
+  if (known == tickets_.end() || !record->has_probe()
+      || !runs_alike(*entries_.at(known->second).record, *record)) {
+    remove(where);
+    if (record->has_probe())
+      add(where, record);
+    return;
+  }
+  auto& one = entries_.at(known->second);
+  const auto was = std::exchange(one.record, record);
+  if (!shows_alike(*was, *record))
+    one.output_at = now_ + output_every;
+  if (is_ttl(*record) && was->renewals() != record->renewals()) {
+    one.runs_at = now_ + span_of(record->probe().ttl_ms());
+    one.wanted.reset();
+  }
+  if (was->status() != record->status()
+      || was->critical_since_ms() != record->critical_since_ms())
+    plan_removal(one);
+  wake(one, now_);
+}
+
+void schedule::add(const place& where, const check_ptr& record) {
+  auto& one = entries_[++last_ticket_];
+  one.ticket = tickets_[where] = last_ticket_;
+  one.hash = stable_hash(where.second, stable_hash(where.first));
+  one.record = record;
+  one.output_at = now_ + output_every;
+  if (is_ttl(*record))
+    one.runs_at = now_ + span_of(record->probe().ttl_ms());
+  if (is_alias(*record))
+    aliases_.emplace(mirrored_host(*record), one.ticket);
+  plan_removal(one);
+  assign(one);
+}
+
+void schedule::remove(const place& where) {
+  const auto known = tickets_.find(where);
+  if (known == tickets_.end())
+    return;
+  auto& one = entries_.at(known->second);
+  wake(one, never);
+  if (is_alias(*one.record))
+    aliases_.erase({mirrored_host(*one.record), one.ticket});
+  entries_.erase(known->second);
+  tickets_.erase(known);
+}
+
+/// By rendezvous hashing: only the checks of who comes or goes move.
+void schedule::assign(entry& one) {
+  const auto weight = [&](node_id id) { return mix(one.hash ^ mix(id.value)); };
+  const bool is_mine = *std::ranges::max_element(live_, {}, weight) == self_;
+  if (std::exchange(one.is_mine, is_mine) == is_mine)
+    return;
+  wake(one, now_);
+  if (is_ttl(*one.record))
+    return;
+  one.wanted.reset();
+  one.successes = one.failures = 0;
+  one.runs_at = now_;
+  if (!is_alias(*one.record))
+    one.runs_at += milliseconds(one.hash >> 1U) % interval_of(*one.record);
+}
+
+void schedule::plan_removal(entry& one) const {
+  const auto& check = *one.record;
+  const auto& probe = check.probe();
+  one.removes_at = never;
+  if (check.status() != critical || check.service_id().empty()
+      || probe.deregister_after_ms() == 0)
+    return;
+  const auto after = span_of(probe.deregister_after_ms());
+  const auto wall = to_unix_ms(wall_);
+  const auto since = check.critical_since_ms();
+  const auto past = span_of(since != 0 && since < wall ? wall - since : 0);
+  // It may have got well while the cluster was away: let it show that first.
+  const auto chance =
+      span_of(probe.ttl_ms()) + span_of(probe.timeout_ms()) + repeat_after
+      + interval_of(check)
+            * std::clamp(probe.success_before_passing(), 1U, 100U);
+  one.removes_at = now_ + std::max(after - past, std::min(after, chance));
+}
+
+void schedule::wake(entry& one, steady_time at) {
+  due_.erase({one.wakes_at, one.ticket});
+  one.wakes_at = one.is_mine ? at : never;
+  if (one.wakes_at != never)
+    due_.emplace(at, one.ticket);
+}
+
+void schedule::run(entry& one) {
+  one.runs_at = never;
+  if (is_ttl(*one.record))
+    want(one, expiry(*one.record));
+  else if (is_alias(*one.record))
+    want(one, mirror(*book_, *one.record));
+  else if (!std::exchange(one.is_probing, true))
+    waiting_.push_back(one.ticket);
+}
+
+void schedule::attend(entry& one, effects& out) {
+  const auto& check = *one.record;
+  if (one.runs_at <= now_)
+    run(one);
+  if (proposes_at(one) <= now_) {
+    auto& update = *out.changes.emplace_back().mutable_check_update();
+    update.set_host(check.host());
+    update.set_id(check.id());
+    update.set_status(one.wanted->status);
+    update.set_output(one.wanted->output);
+    if (is_ttl(check))
+      update.set_renewals(check.renewals());
+    one.repeats_at = now_ + repeat_after;
+  }
+  if (one.removes_at <= now_) {
+    one.removes_at = now_ + repeat_after;
+    if (!one.wanted || one.wanted->status == critical) {
+      auto& removal = *out.changes.emplace_back().mutable_deregistration();
+      removal.set_host(check.host());
+      removal.set_service_id(check.service_id());
+      removal.set_if_critical(check.id());
+    }
+  }
+  wake(one, std::min({one.runs_at, proposes_at(one), one.removes_at}));
+}
+
+void schedule::want(entry& one, finding what) {
+  auto& text = what.output;
+  text = to_utf8(text).substr(0, words_max(one.record->probe()) + preface_max);
+  text.resize(utf8_prefix(text));
+  if (!one.wanted || one.wanted->status != what.status)
+    one.repeats_at = {};
+  one.wanted = std::move(what);
+}
+
+steady_time schedule::proposes_at(const entry& one) {
+  const auto& check = *one.record;
+  if (!one.wanted)
+    return never;
+  if (one.wanted->status != check.status())
+    return one.repeats_at;
+  if (one.wanted->output == check.output())
+    return never;
+  return check.output().empty() || is_ttl(check)
+             ? one.repeats_at
+             : std::max(one.repeats_at, one.output_at);
+}
+
+} // namespace muster::consul::checks

@@ -1,0 +1,234 @@
+// Who runs a check when, and what is proposed.
+#include <doctest/doctest.h>
+
+#include "actors/core/base/utf8.hpp"
+#include "protocols/consul/checks/schedule.hpp"
+#include "tests/unit/consul_checks/books.hpp"
+
+using namespace muster;
+using namespace muster::consul::checks;
+using cluster::member_state;
+using test::check_of;
+
+namespace {
+
+cluster::member_list_ptr one_of_two(std::uint64_t self, member_state other) {
+  return std::make_shared<cluster::member_list>(cluster::member_list{
+      .self = node_id{self},
+      .all = {{.id = node_id{self}, .state = member_state::up},
+              {.id = node_id{3 - self}, .state = other}}});
+}
+
+struct node : test::books {
+  schedule core;
+  cluster::member_list_ptr members = one_of_two(1, member_state::down);
+  milliseconds now{1'000'000};
+
+  node() { put_host("H"); }
+
+  schedule::effects after(int ms) {
+    now += milliseconds(ms);
+    return core.step(book(), members, steady_time{now}, wall_time{now});
+  }
+  /// Empty: nothing is proposed.
+  std::string proposed_after(int ms) {
+    std::string out;
+    for (const auto due = after(ms); const auto& one : due.changes)
+      out += one.has_deregistration()
+                 ? "remove " + one.deregistration().service_id() + " if "
+                       + one.deregistration().if_critical()
+                 : pb::CheckRecord::Status_Name(one.check_update().status())
+                       + ' ' + one.check_update().output();
+    return out;
+  }
+  std::string finds(pb::CheckRecord::Status status, const std::string& output) {
+    const auto due = after(100);
+    REQUIRE(due.probes.size() == 1);
+    core.found(due.probes[0].ticket, finding{status, output}, steady_time{now});
+    return proposed_after(0);
+  }
+  std::string shows(pb::CheckRecord& check, pb::CheckRecord::Status status,
+                    const std::string& output) {
+    check.set_status(status);
+    check.set_output(output);
+    put(check);
+    return proposed_after(0);
+  }
+  void put_many(pb::CheckRecord check, int count) {
+    for (int n = 0; n < count; ++n) {
+      check.set_host(std::to_string(n / 10));
+      check.set_id(std::to_string(n));
+      put(check);
+    }
+  }
+};
+
+pb::CheckRecord ttl_check() {
+  auto out = check_of("ttl");
+  out.mutable_probe()->set_ttl_ms(2'000);
+  return out;
+}
+
+} // namespace
+
+TEST_CASE_FIXTURE(node, "a time to live ends once, unless it is renewed") {
+  auto check = ttl_check();
+  shows(check, passing, "words");
+  CHECK(proposed_after(1'999) == "");
+  check.set_renewals(7);
+  shows(check, passing, "words");
+  CHECK(proposed_after(1'999) == "");
+  CHECK(after(1).changes.at(0).check_update().renewals() == 7);
+  CHECK(proposed_after(999) == "");
+  const std::string text =
+      "TTL expired (last output before timeout follows): words";
+  CHECK(proposed_after(1) == "CRITICAL " + text);
+  shows(check, critical, text);
+  CHECK(proposed_after(600'000) == "");
+  core = {};
+  after(0);
+  CHECK(proposed_after(600'000) == "");
+}
+
+TEST_CASE_FIXTURE(node,
+                  "times to live begin anew after a time without a book") {
+  put(ttl_check());
+  after(0);
+  core.step(nullptr, members, steady_time{now}, {});
+  CHECK(core.empty());
+  CHECK(proposed_after(5'000) == "");
+  CHECK(proposed_after(2'000) == "CRITICAL TTL expired");
+}
+
+TEST_CASE("each check has one owner, and a take-over loses no time") {
+  node nodes[2];
+  std::set<std::string> expired;
+  std::size_t share = 0;
+  for (std::uint64_t id = 0; auto& one : nodes) {
+    one.members = one_of_two(++id, member_state::up);
+    one.put_many(ttl_check(), 200);
+    one.after(0);
+    const auto due = one.after(2'000);
+    share = due.changes.size();
+    CHECK(share > 70);
+    for (const auto& change : due.changes)
+      CHECK(expired.insert(change.check_update().id()).second);
+  }
+  CHECK(expired.size() == 200);
+  nodes[0].members = one_of_two(1, member_state::suspicious);
+  CHECK(nodes[0].after(0).changes.size() == share);
+}
+
+TEST_CASE_FIXTURE(node, "thresholds count runs in a row, but for the first") {
+  auto check = check_of("tcp");
+  check.mutable_probe()->set_success_before_passing(2);
+  check.mutable_probe()->set_failures_before_warning(2);
+  check.mutable_probe()->set_failures_before_critical(3);
+  shows(check, critical, "");
+  CHECK(finds(passing, "a") == "PASSING a");
+  shows(check, passing, "a");
+  CHECK(finds(critical, "b") == "");
+  CHECK(finds(passing, "a") == "");
+  CHECK(finds(critical, "b") == "");
+  CHECK(finds(critical, "b") == "WARNING b");
+  CHECK(finds(critical, "b") == "CRITICAL b");
+  shows(check, critical, "b");
+  CHECK(finds(passing, "a") == "");
+  CHECK(finds(passing, "a") == "PASSING a");
+}
+
+TEST_CASE_FIXTURE(node, "output alone is written rarely, and is bounded text") {
+  auto check = check_of("http");
+  shows(check, critical, "");
+  const auto first = finds(critical, 'x' + std::string(9'000, '\xFF'));
+  CHECK(is_utf8(first));
+  CHECK(first.size() / 1'000 == 4);
+  shows(check, critical, "a");
+  CHECK(finds(critical, "b") == "");
+  CHECK(proposed_after(299'899) == "");
+  CHECK(proposed_after(1) == "CRITICAL b");
+}
+
+TEST_CASE_FIXTURE(node, "a finding is dropped if its check changed or went") {
+  auto check = check_of("tcp");
+  shows(check, critical, "");
+  const auto order = after(100).probes.at(0);
+  CHECK(order.host_address == "127.0.0.1");
+  CHECK(after(1'000).probes.empty());
+  SUBCASE("changed") {
+    put(check_of("tcp", "localhost:2"));
+  }
+  SUBCASE("went") {
+    drop(check);
+  }
+  after(0);
+  core.found(order.ticket, finding{passing, "a"}, steady_time{now});
+  CHECK(proposed_after(0) == "");
+}
+
+TEST_CASE_FIXTURE(node, "a service goes when it was critical for long enough") {
+  auto check = check_of("tcp");
+  check.set_service_id("web");
+  check.mutable_probe()->set_deregister_after_ms(60'000);
+  check.set_critical_since_ms(990'000);
+  SUBCASE("by the record's time") {
+    shows(check, critical, "a");
+    CHECK(proposed_after(49'999) == "");
+    CHECK(proposed_after(1) == "remove web if tcp");
+    CHECK(proposed_after(1'000) == "remove web if tcp");
+  }
+  SUBCASE("not if it got well while nobody looked") {
+    now += milliseconds(600'000);
+    CHECK(shows(check, critical, "a") == "");
+    CHECK(finds(passing, "b") == "PASSING b");
+    CHECK(proposed_after(60'000) == "PASSING b");
+  }
+}
+
+TEST_CASE_FIXTURE(node,
+                  "an alias mirrors the worst of a service and its host") {
+  auto alias = check_of("alias");
+  auto other = check_of("other");
+  other.clear_probe();
+  SUBCASE("here") {}
+  SUBCASE("elsewhere") {
+    put_host("Far");
+    other.set_host("Far");
+    alias.mutable_probe()->set_alias_host("FAR");
+  }
+  alias.mutable_probe()->set_alias_service("web");
+  CHECK(shows(alias, critical, "").starts_with("CRITICAL Service web could"));
+  put_service(other.host(), "web");
+  CHECK(proposed_after(0) == "PASSING No checks found.");
+  other.set_service_id("web");
+  CHECK(shows(other, warning, "a")
+        == "WARNING Aliased check \"other\" failing: a");
+  CHECK(shows(other, passing, "a") == "PASSING All checks passing.");
+  other.set_id("second");
+  other.set_service_id("db");
+  CHECK(shows(other, critical, "b") == "");
+  other.clear_service_id();
+  CHECK(shows(other, critical, "b").starts_with("CRITICAL Aliased"));
+}
+
+TEST_CASE_FIXTURE(node, "20,000 probes are spread, bounded, and all run") {
+  auto check = check_of("tcp");
+  check.mutable_probe()->set_interval_ms(10'000);
+  put_many(check, 20'000);
+  std::set<std::uint64_t> run;
+  const auto answer = [&](const schedule::effects& due) {
+    CHECK(due.changes.size() <= schedule::changes_max);
+    for (const auto& order : due.probes) {
+      run.insert(order.ticket);
+      core.found(order.ticket, finding{passing, "a"}, steady_time{now});
+    }
+    return due.probes.size();
+  };
+  CHECK(answer(after(0)) < 20);
+  CHECK(answer(after(75)) / 100 == 1);
+  std::size_t most = answer(after(10'000));
+  for (int n = 0; n < 30; ++n)
+    most = std::max(most, answer(after(0)));
+  CHECK(most == schedule::running_max);
+  CHECK(run.size() == 20'000);
+}
