@@ -1,0 +1,90 @@
+// Adapter of consul/api, in the line protocol of ../../README.md. Beside single calls it runs
+// the cases of cases.go, which hold their own expectations.
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"os"
+	"sync"
+
+	"github.com/hashicorp/consul/api"
+)
+
+type command struct {
+	ID      int
+	Op      string
+	Server  string
+	Host    string // of the caller, as a proxy names it
+	Token   string
+	Name    string
+	Value   string
+	Index   uint64
+	On      bool
+	Service *api.AgentServiceRegistration
+}
+
+func run(c command) (any, error) {
+	config := &api.Config{Address: c.Server, Token: c.Token, Transport: &http.Transport{}}
+	defer config.Transport.CloseIdleConnections()
+	client := must(api.NewClient(config))
+	if c.Host != "" {
+		client.AddHeader("X-Forwarded-For", c.Host)
+	}
+	switch c.Op {
+	case "case":
+		cases[c.Name](client)
+		return true, nil
+	case "cases":
+		names := []string{}
+		for name := range cases {
+			names = append(names, name)
+		}
+		return names, nil
+	case "register":
+		return true, client.Agent().ServiceRegister(c.Service)
+	case "deregister":
+		return true, client.Agent().ServiceDeregister(c.Name)
+	case "maintenance":
+		return true, client.Agent().EnableServiceMaintenance(c.Name, "")
+	case "ttl":
+		return true, client.Agent().UpdateTTL(c.Name, "", c.Value)
+	case "health":
+		return first(client.Health().Service(c.Name, "", c.On, nil)), nil
+	case "get":
+		return first(client.KV().Get(c.Name, &api.QueryOptions{WaitIndex: c.Index})), nil
+	case "cas":
+		pair := &api.KVPair{Key: c.Name, Value: []byte(c.Value), ModifyIndex: c.Index}
+		return first(client.KV().CAS(pair, nil)), nil
+	case "delete-tree":
+		return client.KV().DeleteTree(c.Name, nil)
+	}
+	return nil, fmt.Errorf("unknown operation %q", c.Op)
+}
+
+func answer(c command) (told map[string]any) {
+	told = map[string]any{"id": c.ID}
+	defer func() {
+		if problem := recover(); problem != nil {
+			told["error"] = fmt.Sprint(problem)
+		}
+	}()
+	told["value"] = must(run(c))
+	return told
+}
+
+func main() {
+	var output sync.Mutex
+	input := json.NewDecoder(os.Stdin)
+	for input.More() {
+		c := command{Server: os.Args[1]}
+		ok(input.Decode(&c))
+		go func() {
+			line := must(json.Marshal(answer(c)))
+			output.Lock()
+			defer output.Unlock()
+			fmt.Println(string(line))
+		}()
+	}
+}

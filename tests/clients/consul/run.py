@@ -1,0 +1,153 @@
+#!/usr/bin/env python3
+"""Consul's libraries and tools, unmodified. Arguments: names of checks."""
+
+import json
+import subprocess
+import sys
+from functools import partial
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from consul import rights
+from consul.data_set import CONFIGS, Ends, instance
+from consul.trio import SETTINGS, three_nodes
+
+from clients.consul import programs
+from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch
+from clients.harness.install import INSTALLERS
+from support.consul_door import PATIENCE_S, Api, consul_node
+from support.consul_tally import Tally, at_once, becomes, same
+from support.consul_target import Target
+
+HAPROXY = """defaults
+  mode http
+  timeout connect 5s
+  timeout client 5s
+  timeout server 5s
+listen http-in
+  bind 127.0.0.1:8000{{range service "balanced"}}
+  server {{.Node}} {{.Address}}:{{.Port}}{{end}}
+"""
+ALL_SERVICES = "{{range services}}{{range service .Name}}{{.Name}}={{.Address}} {{end}}{{end}}"
+KEYS = ('{{keyOrDefault "page/title" "none"}}{{range ls "page/items"}} {{.Key}}{{end}} '
+        f'{{{{keyOrDefault "{CONFIGS}/page" "none"}}}}')
+SCRAPED = 500
+
+
+def succeeds(*command: str | Path, **variables: object) -> None:
+    done = subprocess.run(command, env=environment(**variables), capture_output=True, text=True,
+                          timeout=2 * PATIENCE_S, check=False)
+    assert done.returncode == 0, (done.stdout + done.stderr)[-1500:]
+
+
+def go_api(api: Api, tally: Tally) -> None:
+    with adapter("consul/api", api.address) as go:
+        def case(name: str) -> None:
+            tally.count(f"go_api {name}", lambda: go.call("case", name=name, token=api.token))
+
+        at_once([partial(case, name) for name in go.call("cases") if name != "snapshot"])
+        case("snapshot")
+
+
+def py_consul(api: Api) -> None:
+    succeeds(programs.venv("requirements.txt") / "python", HERE / "py_consul.py", str(api.port),
+             api.token)
+
+
+def npm_consul(api: Api) -> None:
+    succeeds("node", HERE / "node/cases.js", str(api.port), api.token,
+             NODE_PATH=programs.node_modules())
+
+
+def consul_template(ends: Ends) -> None:
+    templates = {"haproxy": HAPROXY, "services": ALL_SERVICES, "keys": KEYS}
+    ips = [f"127.0.12.{number}" for number in (1, 2, 3)]
+    with scratch() as folder:
+        for name, text in templates.items():
+            (folder / f"{name}.in").write_text(text)
+        with running("consul-template", programs.consul_template(),
+                     f"-consul-addr={ends.trio.apis[2].address}",
+                     *(f"-template={name}.in:{name}" for name in templates), cwd=folder) as process:
+            becomes((folder / "keys").read_text, "none none")
+            for key in ("title", "items/a", "items/b"):
+                same(ends.consul("cas", name=f"page/{key}", value="hello"), True)
+            ends.nacos("publish", dataId="page", content="published")
+            becomes((folder / "keys").read_text, "hello a b published")
+            ends.consul("delete-tree", name="page/items/b")
+            becomes((folder / "keys").read_text, "hello a published")
+
+            ends.by_nacos("providers:x:1:", "127.0.13.1")
+            ends.nacos("register", "ORDER", service="web", instance=instance("127.0.13.2"))
+            ends.nacos("batch", service="balanced", instances=list(map(instance, ips)))
+            becomes(lambda: [each for each in (folder / "services").read_text().split()
+                             if not each.startswith("consul=")],
+                    ["ORDER--web=127.0.13.2", *(f"balanced={ip}" for ip in ips)])
+            becomes(lambda: (folder / "haproxy").read_text().count("  server "), 3)
+            same(process.poll(), None)
+        root = programs.unpacked("packages.txt")
+        succeeds(root / "usr/sbin/haproxy", "-c", "-f", folder / "haproxy",
+                 LD_LIBRARY_PATH=root / programs.LIBRARIES)
+
+
+def victoria_metrics(ends: Ends) -> None:
+    """Debian's Prometheus is built without consul_sd_configs."""
+    root = programs.unpacked("packages.txt")
+    ips = [f"127.14.{number // 250}.{number % 250 + 1}" for number in range(SCRAPED)]
+    nodes = {ip.replace(".", "-") for ip in ips}
+    with scratch() as folder, free_port() as port, Target(body=b"alive 1\n") as target:
+        def job(name: str, interval: str) -> dict[str, object]:
+            return {"job_name": name, "scrape_interval": interval,
+                    "consul_sd_configs": [{"server": ends.trio.apis[2].address, "tags": [name]}],
+                    "relabel_configs": [
+                        {"source_labels": ["__meta_consul_node"], "target_label": "instance"},
+                        {"target_label": "__address__", "replacement": target.address}]}
+
+        def found() -> set[str]:
+            targets = Api(port).get("/api/v1/targets?state=active")["data"]["activeTargets"]
+            return {each["labels"]["instance"] for each in targets if each["scrapePool"] == "many"}
+
+        (folder / "jobs.yml").write_text(json.dumps(
+            {"scrape_configs": [job("many", "1h"), {**job("one", "1s"), "metrics_path": "/one"}]}))
+        with running("victoria-metrics", root / "usr/bin/victoria-metrics",
+                     "-promscrape.config=jobs.yml", f"-httpListenAddr=127.0.0.1:{port}",
+                     "-promscrape.consulSDCheckInterval=2s", cwd=folder,
+                     env=environment(LD_LIBRARY_PATH=root / programs.LIBRARIES)):
+            ends.by_consul("exporter", "127.14.9.1", Tags=["one"])
+            for number, ip in enumerate(ips):
+                ends.by_nacos(f"job-{number}", ip, metadata={"consul.tags": "many"})
+            becomes(lambda: found() ^ nodes, set())
+            ends.nacos("deregister", service="job-0", instance=instance(ips[0]))
+            becomes(lambda: found() ^ nodes, {"127-14-0-1"})
+            becomes(lambda: any(path == "/one" for _, path, _ in target.calls), True)
+
+
+def libraries(tally: Tally) -> None:
+    if not tally.chosen([py_consul, npm_consul, go_api]):
+        return
+    with consul_node("clients-consul", {**SETTINGS, **rights.SETTINGS}) as (server, door):
+        api = door.api.but(token=rights.MANAGEMENT)
+        becomes(lambda: len(api.get("/v1/health/service/consul")), 1)
+        tally.together([py_consul, npm_consul], api)
+        if tally.chosen([go_api]):
+            go_api(api, tally)
+        same(server.stop(PATIENCE_S), 0)
+
+
+def tools(tally: Tally) -> None:
+    if not (checks := tally.chosen([consul_template, victoria_metrics])):
+        return
+    with (three_nodes("tools", {}) as trio, adapter("java3", trio.nodes[0].address) as sdk,
+          adapter("consul/api", trio.apis[1].address) as go):
+        ends = Ends(trio, sdk, go)
+        ends.connect()
+        tally.in_turn(checks, ends)
+
+
+if __name__ == "__main__":
+    for install in (programs.go_adapter, programs.consul_template, programs.node_modules,
+                    INSTALLERS["java3"]):
+        install()
+    programs.venv("requirements.txt")
+    programs.unpacked("packages.txt")
+    sys.exit(Tally().play([libraries, tools]))

@@ -1,0 +1,178 @@
+#!/usr/bin/env python3
+"""Spring Cloud Consul, Traefik and Patroni on three nodes. Arguments: names of checks."""
+
+import contextlib
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from consul.data_set import CONFIGS, Ends
+from consul.trio import holder, passing, three_nodes
+
+from clients.consul import programs
+from clients.consul.programs import adapter, environment, free_port, running, scratch
+from support.consul_door import PATIENCE_S, Api
+from support.consul_tally import Tally, becomes, same
+from support.consul_target import Target
+
+START_S = 240
+Started = tuple[Api, subprocess.Popen[bytes]]
+
+
+@contextlib.contextmanager
+def spring(name: str, api: Api, *settings: str) -> Iterator[Started]:
+    usual = ("host=127.0.0.1", f"port={api.port}", "discovery.prefer-ip-address=true",
+             "discovery.ip-address=127.0.0.1", "config.watch.wait-time=2")
+    with free_port() as port, running(
+            name, "java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+            "-cp", programs.spring_class_path(), "muster.clients.App",
+            f"--spring.application.name={name}", "--spring.config.import=consul:",
+            "--server.address=127.0.0.1", f"--server.port={port}",
+            "--spring.cloud.inetutils.ignored-interfaces=.*",
+            *(f"--spring.cloud.consul.{each}" for each in usual + settings)) as process:
+        becomes(lambda: process.poll() or passing(api, name), ["127.0.0.1"], START_S)
+        yield Api(port), process
+
+
+def spring_with_keys_and_http_check(ends: Ends) -> None:
+    writer, key = ends.trio.apis[1], "/v1/kv/config/spring-keys/greeting"
+    writer.put(key, "one")
+    with spring("spring-keys", ends.trio.apis[2],
+                "discovery.health-check-interval=1s") as (app, process):
+        same(app.ok("GET", "/greeting").text, "one")
+        writer.put(key, "two")
+        becomes(lambda: app.ok("GET", "/greeting").text, "two")
+        ends.by_nacos("called", "127.0.60.1")
+        ends.by_consul("called", "127.0.60.2")
+        becomes(lambda: app.get("/hosts/called"), ["127.0.60.1", "127.0.60.2"])
+        becomes(lambda: ends.in_nacos("spring-keys", "port"), [app.port])
+        process.terminate()
+        becomes(lambda: writer.get("/v1/catalog/service/spring-keys"), [])
+
+
+def spring_with_nacos_files_and_ttl(ends: Ends) -> None:
+    ends.nacos("publish", dataId="spring-files.yml", content="greeting: one")
+    with spring("spring-files", ends.trio.apis[2], "config.format=FILES",
+                f"config.prefixes={CONFIGS}", "discovery.heartbeat.enabled=true") as (app, _):
+        same(app.ok("GET", "/greeting").text, "one")
+        ends.nacos("publish", dataId="spring-files.yml", content="greeting: two")
+        becomes(lambda: app.ok("GET", "/greeting").text, "two")
+
+
+def traefik(ends: Ends) -> None:
+    api = ends.trio.apis[2]
+    tags = ["traefik.enable=true", "traefik.http.routers.shop.rule=Path(`/shop`)"]
+    with (free_port() as port, Target("127.0.61.1", b"consul") as one,
+          Target("127.0.61.2", b"nacos") as other, Target("127.0.61.3", b"twin") as twin):
+        def reached(path: str) -> set[str]:
+            return {Api(port).ok("GET", path).text for _ in range(6)}
+
+        backend = "/v1/kv/traefik/http/services/keyed/loadbalancer/servers/0/url"
+        api.put(backend, f"http://{one.address}")
+        api.put("/v1/kv/traefik/http/routers/keyed/rule", "Path(`/keyed`)")
+        api.put("/v1/kv/traefik/http/routers/keyed/service", "keyed")
+        with running("traefik", programs.venv("requirements-apps.txt") / "traefik",
+                     "--global.checknewversion=false", "--global.sendanonymoususage=false",
+                     f"--entrypoints.web.address=127.0.0.1:{port}",
+                     f"--providers.consul.endpoints={api.address}",
+                     f"--providers.consulcatalog.endpoint.address={api.address}",
+                     "--providers.consulcatalog.exposedbydefault=false",
+                     "--providers.consulcatalog.watch=true"):
+            becomes(lambda: reached("/keyed"), {"consul"})
+            ends.trio.apis[1].put(backend, f"http://{other.address}")
+            becomes(lambda: reached("/keyed"), {"nacos"})
+            ends.by_consul("shop", "127.0.61.1", Port=one.port, Tags=tags,
+                           Check={"TTL": "1h", "Status": "passing"})
+            becomes(lambda: reached("/shop"), {"consul"})
+            ends.by_nacos("shop", "127.0.61.2", port=other.port,
+                          metadata={"consul.tags": json.dumps(tags)})
+            becomes(lambda: reached("/shop"), {"consul", "nacos"})
+            # The same service id on another host: Traefik must not mix up their health.
+            ends.by_consul("shop", "127.0.61.3", Port=twin.port, Tags=tags,
+                           Check={"TTL": "1h", "Status": "passing"})
+            becomes(lambda: reached("/shop"), {"consul", "nacos", "twin"})
+            ends.consul("ttl", host="127.0.61.1", name="service:shop", value="fail")
+            becomes(lambda: reached("/shop"), {"nacos", "twin"})
+
+
+@contextlib.contextmanager
+def database(name: str, api: Api) -> Iterator[Api]:
+    """Patroni with its PostgreSQL. At the end both die without a word."""
+    root = programs.unpacked("packages-apps.txt")
+    with scratch() as folder, free_port() as rest, free_port() as port:
+        def at(number: int) -> dict[str, str]:
+            return dict.fromkeys(("listen", "connect_address"), f"127.0.0.1:{number}")
+
+        (folder / "patroni.yml").write_text(json.dumps({
+            "scope": "db", "name": name, "restapi": at(rest), "watchdog": {"mode": "off"},
+            "consul": {"host": api.address, "register_service": True,
+                       "service_check_interval": "1s"},
+            "bootstrap": {"dcs": {"ttl": 45, "loop_wait": 2, "retry_timeout": 20},
+                          "initdb": [{"auth": "trust"}, "no-sync"]},
+            "postgresql": {
+                **at(port), "data_dir": f"{folder}/data", "pgpass": f"{folder}/pgpass",
+                "bin_dir": f"{root}/usr/lib/postgresql/15/bin",
+                "basebackup": [{"checkpoint": "fast"}, "no-sync"],
+                "parameters": {"unix_socket_directories": str(folder), "fsync": "off"},
+                "authentication": {"superuser": {"username": "postgres"},
+                                   "replication": {"username": "copier"}}}}))
+        owner: dict[str, Any] = {}
+        if os.getuid() == 0:  # PostgreSQL refuses root
+            owner = {"user": "nobody", "group": "nogroup", "extra_groups": []}
+            shutil.chown(folder, "nobody")
+        try:
+            with running(f"patroni-{name}", programs.venv("requirements-apps.txt") / "patroni",
+                         "patroni.yml", cwd=folder, **owner,
+                         env=environment(HOME=folder, LD_LIBRARY_PATH=root / programs.LIBRARIES)):
+                yield Api(rest)
+        finally:
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                pid_file = folder / "data/postmaster.pid"
+                os.kill(abs(int(pid_file.read_text().split()[0])), signal.SIGQUIT)
+                becomes(pid_file.exists, False)
+
+
+def patroni(ends: Ends) -> None:
+    trio, key = ends.trio, "service/db/leader"
+    leader = trio.leader()
+    api = trio.apis[leader - 1]
+
+    def primaries() -> list[str]:
+        found = api.get("/v1/health/service/db?passing&tag=primary")
+        return [entry["Service"]["ID"] for entry in found]
+
+    with contextlib.ExitStack() as of_first:
+        first = of_first.enter_context(database("one", trio.apis[leader]))
+        becomes(primaries, ["db/one"], START_S)
+        with database("two", api) as second:
+            becomes(lambda: second.call("GET", "/replica").status, 200, START_S)
+            session = holder(api, key)
+            with trio.without(leader):
+                trio.leader()
+            seen = first.get("/patroni")["dcs_last_seen"]
+            becomes(lambda: first.get("/primary")["dcs_last_seen"] > seen + 4, True)
+            same((holder(api, key), second.call("GET", "/primary").status), (session, 503))
+            of_first.close()
+            becomes(primaries, ["db/two"], 45 + PATIENCE_S)
+            same(api.ok("GET", f"/v1/kv/{key}?raw").text, "two")
+
+
+def apps(tally: Tally) -> None:
+    with (three_nodes("apps", {}) as trio, adapter("java3", trio.nodes[0].address) as sdk,
+          adapter("consul/api", trio.apis[1].address) as go):
+        ends = Ends(trio, sdk, go)
+        ends.connect()
+        tally.in_turn([spring_with_keys_and_http_check, spring_with_nacos_files_and_ttl, traefik,
+                       patroni], ends)
+
+
+if __name__ == "__main__":
+    sys.exit(Tally().play([apps]))

@@ -1,0 +1,141 @@
+"""Nodes die, restart and hand over. Each check leaves all three running."""
+
+from functools import partial
+from typing import Any
+
+from consul.load import Load
+from consul.probes import shows
+from consul.trio import Trio, addresses, holder, locked, passing, register
+
+from support.consul_door import PATIENCE_S, Api, receive
+from support.consul_tally import becomes, same
+from support.consul_target import Target
+from support.consul_waiting import after, hold
+
+
+def leader_killed_under_load(trio: Trio) -> None:
+    with Load(trio, "killed").running() as load:
+        for _ in range(3):
+            with trio.without(trio.leader()):
+                load.advances()
+            load.advances()
+
+
+def leader_transferred_under_load(trio: Trio) -> None:
+    with Load(trio, "handed").running() as load:
+        old = trio.leader()
+        new, asked = (old + 1) % 3, trio.apis[(old + 2) % 3]
+        ids = {server["Address"]: server["ID"]
+               for server in asked.get("/v1/operator/raft/configuration")["Servers"]}
+        same(sorted(ids), sorted(trio.peers))
+        transfer = "/v1/operator/raft/transfer-leader"
+        same(asked.ok("POST", f"{transfer}?id={ids[trio.peers[new]]}").json, {"Success": True})
+        becomes(trio.leader, new)
+        load.advances()
+        old = trio.leader()
+        same(trio.apis[old].ok("POST", transfer).json, {"Success": True})
+        becomes(lambda: trio.leader() != old, True)
+        load.advances()
+
+
+def timers_and_waiters_outlive_the_leader(trio: Trio) -> None:
+    leader = trio.leader()
+    other = trio.apis[leader - 1]
+    other.put("/v1/kv/awaited", "old")
+    waiting = hold(other, "/v1/kv/awaited?raw")
+    register(trio.apis[leader], "lapsing", Check={"TTL": "3s", "Status": "passing"})
+    locked(trio.apis[leader], "lapsing", TTL="2s")
+    with trio.without(leader):
+        shows(trio, "lapsing", "critical")
+        trio.everywhere(lambda api: holder(api, "lapsing"), None)
+        other.put("/v1/kv/awaited", "new")
+        same(receive(waiting).text, "new")
+
+
+def checks_are_taken_over(trio: Trio) -> None:
+    ids = [f"probed-{number}" for number in range(12)]
+    with Target() as target:
+        for number, name in enumerate(ids):
+            register(trio.apis[number % 3], "probed", ID=name, Port=8000 + number,
+                     Check={"HTTP": f"http://{target.address}/{name}", "Interval": "1s"})
+        shows(trio, "probed", *["passing"] * len(ids))
+        for dead, (code, status) in enumerate(((429, "warning"), (500, "critical"),
+                                               (200, "passing"))):
+            with trio.without(dead):
+                target.status = code
+                shows(trio, "probed", *[status] * len(ids))
+        for name in ids:
+            trio.apis[0].put(f"/v1/agent/service/deregister/{name}")
+
+
+def lock_and_service_outlive_the_node_used(trio: Trio) -> None:
+    api = trio.apis[1].but(source="127.0.10.1")
+    register(api, "steady")
+    session = locked(api, "steady", TTL="10m")
+
+    def all_is_there(number: int) -> None:
+        becomes(partial(holder, trio.apis[number], "steady"), session)
+        becomes(partial(trio.nacos_ips, number, "steady"), ["127.0.10.1"])
+        becomes(partial(trio.dig, number, "steady.service.consul"), ["127.0.10.1"])
+
+    same(trio.nodes[1].stop(PATIENCE_S), 0)
+    with trio.without(1):
+        all_is_there(2)
+    all_is_there(1)
+    same(api.put(f"/v1/session/renew/{session}")[0]["Node"], "127-0-10-1")
+
+
+def a_node_alone_answers_only_stale_reads(trio: Trio) -> None:
+    leader = trio.leader()
+    api = trio.apis[leader]
+    api.put("/v1/kv/alone", "kept")
+    with trio.without(leader - 1, leader - 2):
+        refused = [api.send("GET", "/v1/kv/alone?consistent"), api.send("PUT", "/v1/kv/unsure")]
+        same([receive(each).status // 100 for each in refused], [5, 5])
+        stale = partial(api.ok, "GET", "/v1/kv/alone?stale&raw")
+        becomes(lambda: stale().headers["X-Consul-KnownLeader"], "false")
+        same(stale().text, "kept")
+
+
+def fill(api: Api, name: str) -> None:
+    """Something of each kind."""
+    register(api, name, Tags=["a"], Meta={"b": "c"}, Check={"TTL": "1h", "Status": "warning"})
+    api.put("/v1/catalog/register", {"Node": name, "Address": "127.0.30.2",
+                                     "Service": {"Service": name, "Port": 81}})
+    api.put(f"/v1/kv/{name}/bytes?flags={2**64 - 1}", bytes(range(256)))
+    locked(api, f"{name}/lock", Name=name)
+    api.ok("POST", "/v1/query", {"Name": name, "Service": {"Service": name}})
+    api.put("/v1/config", {"Kind": "service-defaults", "Name": name, "Protocol": "http"})
+
+
+def contents(api: Api, name: str) -> dict[str, Any]:
+    return {path: api.get(f"/v1/{path}") for path in (
+        f"kv/{name}?recurse&consistent", f"health/service/{name}", "session/list", "query",
+        "config/service-defaults", "agent/services", "agent/checks")}
+
+
+def restart_of_all_keeps_everything(trio: Trio) -> None:
+    host, fleeting = "127.0.30.1", "/v1/health/service/fleeting"
+    api = trio.apis[0].but(source=host)
+    fill(api, "kept")
+    api.put("/v1/kv/kept/gone")
+    api.ok("DELETE", "/v1/kv/kept/gone")
+    trio.nacos_register(1, "fleeting", "127.0.16.3")
+    becomes(lambda: passing(api, "fleeting"), ["127.0.16.3"])
+    before, of_keys = contents(api, "kept"), api.ok("GET", "/v1/kv/kept?keys").index
+    of_nacos = api.ok("GET", fleeting).index
+    with trio.without(0, 1, 2):
+        pass
+    for each in trio.apis:
+        for path, content in contents(each.but(source=host), "kept").items():
+            same((path, content), (path, before[path]))
+        assert each.ok("GET", "/v1/kv/kept?keys").index >= of_keys, "the index went back"
+        # Its instance lived in memory: nobody may wait for that index to come again.
+        same(addresses(each.get(after(fleeting, of_nacos))), [])
+    becomes(lambda: trio.nacos_ips(2, "kept"), [host, "127.0.30.2"])
+
+
+OF_LEADERS = [leader_killed_under_load, leader_transferred_under_load,
+              timers_and_waiters_outlive_the_leader, a_node_alone_answers_only_stale_reads]
+OF_NODES = [checks_are_taken_over, lock_and_service_outlive_the_node_used,
+            restart_of_all_keeps_everything]

@@ -1,0 +1,74 @@
+"""Health checks that really run, against listeners of the test."""
+
+import socket
+import time
+
+from consul.trio import Trio, holder, locked, register, statuses
+
+from support.consul_tally import same
+from support.consul_target import Target
+
+
+def shows(trio: Trio, service: str, *expected: str) -> None:
+    trio.everywhere(lambda api: statuses(api, service), list(expected))
+
+
+def http_check_follows_the_status(trio: Trio) -> None:
+    with Target() as target:
+        began = time.monotonic()
+        register(trio.apis[0], "by-http", Check={
+            "HTTP": f"http://{target.address}/health?deep=1", "Interval": "1s", "Method": "POST",
+            "Header": {"X-Asked": ["yes"]}})
+        for target.status, status in ((200, "passing"), (429, "warning"), (500, "critical")) * 2:
+            shows(trio, "by-http", status)
+        method, path, headers = target.calls[0]
+        same((method, path, headers["X-Asked"]), ("POST", "/health?deep=1", "yes"))
+        assert len(target.calls) <= 1.5 * (time.monotonic() - began) + 3, "several nodes check"
+        trio.apis[0].put("/v1/agent/service/deregister/by-http")
+
+
+def http_check_times_out(trio: Trio) -> None:
+    with socket.create_server(("127.0.0.1", 0)) as mute:
+        register(trio.apis[1], "mute", Check={
+            "HTTP": f"http://127.0.0.1:{mute.getsockname()[1]}/", "Interval": "1s",
+            "Timeout": "500ms", "Status": "passing"})
+        shows(trio, "mute", "critical")
+        trio.apis[1].put("/v1/agent/service/deregister/mute")
+
+
+def tcp_check_of_localhost_means_the_caller(trio: Trio) -> None:
+    with Target("127.0.20.1") as target:
+        register(trio.apis[1].but(source="127.0.20.1"), "by-tcp",
+                 Check={"TCP": f"localhost:{target.port}", "Interval": "1s"})
+        shows(trio, "by-tcp", "passing")
+    shows(trio, "by-tcp", "critical")
+    trio.apis[1].but(source="127.0.20.1").put("/v1/agent/service/deregister/by-tcp")
+
+
+def ttl_check_is_renewed_at_any_node(trio: Trio) -> None:
+    register(trio.apis[0], "by-ttl", Check={"TTL": "6s"})
+    shows(trio, "by-ttl", "critical")
+    for api in trio.apis:
+        for each in trio.apis:
+            each.put("/v1/agent/check/pass/service:by-ttl")
+        shows(trio, "by-ttl", "passing")
+        time.sleep(1.5)  # so that a renewal which counts for nothing shows
+        renewed = time.monotonic()
+        api.put("/v1/agent/check/pass/service:by-ttl")
+        shows(trio, "by-ttl", "critical")
+        assert time.monotonic() - renewed > 5.9, "expired too early"
+
+
+def critical_check_ends_session_and_service(trio: Trio) -> None:
+    api = trio.apis[2].but(source="127.0.20.2")
+    register(api, "reaped", Check={"TTL": "1h", "Status": "passing",
+                                   "DeregisterCriticalServiceAfter": "2s"})
+    locked(api, "reaped", ServiceChecks=[{"ID": "service:reaped"}])
+    api.put("/v1/agent/check/fail/service:reaped")
+    trio.everywhere(lambda each: holder(each, "reaped"), None)
+    trio.everywhere(lambda each: each.get("/v1/catalog/service/reaped"), [])
+
+
+CHECKS = [http_check_follows_the_status, http_check_times_out,
+          tcp_check_of_localhost_means_the_caller, ttl_check_is_renewed_at_any_node,
+          critical_check_ends_session_and_service]

@@ -1,0 +1,59 @@
+#!/usr/bin/env python3
+"""Consul's door on clusters of three. Arguments: names of checks or of their modules."""
+
+import sys
+from functools import partial
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from consul import crowds, data_set, faults, matrix, probes, rights, snapshots
+from consul.trio import three_nodes
+
+from clients.consul.programs import adapter, go_adapter
+from clients.harness.accounts import Admin
+from clients.harness.install import INSTALLERS
+from support.consul_tally import Tally, at_once
+
+
+def calm(tally: Tally) -> None:
+    if not tally.chosen([*data_set.CHECKS, *data_set.ALONE, *probes.CHECKS, *crowds.ALONE]):
+        return
+    with three_nodes("calm", {}) as trio:
+        with (adapter("java3", trio.nodes[0].address) as sdk,
+              adapter("consul/api", trio.apis[1].address) as go):
+            ends = data_set.Ends(trio, sdk, go)
+            ends.connect()
+            at_once([partial(tally.together, data_set.CHECKS, ends),
+                     partial(tally.together, probes.CHECKS, trio)])
+            tally.in_turn(data_set.ALONE, ends)
+        tally.in_turn(crowds.ALONE, trio)
+
+
+def dying_leaders(tally: Tally) -> None:
+    if tally.chosen(faults.OF_LEADERS):
+        with three_nodes("leaders", {}) as trio:
+            tally.in_turn(faults.OF_LEADERS, trio)
+
+
+def dying_nodes(tally: Tally) -> None:
+    if tally.chosen(faults.OF_NODES):
+        with three_nodes("nodes", {}) as trio:
+            tally.in_turn(faults.OF_NODES, trio)
+
+
+def guarded(tally: Tally) -> None:
+    if tally.chosen(snapshots.CHECKS):
+        with three_nodes("accounts", snapshots.SETTINGS) as trio:
+            admin = Admin(trio.nodes[0])
+            admin.create()
+            tally.in_turn(snapshots.CHECKS, trio, admin)
+    if tally.chosen(rights.CHECKS + matrix.ALONE):
+        with three_nodes("acl", rights.SETTINGS, rights.MANAGEMENT) as trio:
+            tally.in_turn(rights.CHECKS + matrix.ALONE, trio)
+
+
+if __name__ == "__main__":
+    for install in (go_adapter, INSTALLERS["java3"], INSTALLERS["python-http"]):
+        install()
+    sys.exit(Tally().play([calm, dying_leaders, dying_nodes, guarded]))

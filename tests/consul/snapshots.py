@@ -1,0 +1,113 @@
+"""On a cluster with Nacos' accounts and without ACLs: what Consul's door reaches of Nacos."""
+
+import contextlib
+import hashlib
+import io
+import random
+import socket
+import tarfile
+from typing import Any
+
+from consul.faults import contents, fill
+from consul.trio import Trio, passing
+
+from clients.harness.accounts import Admin, User, ask, log_in
+from support.consul_door import PATIENCE_S, receive
+from support.consul_tally import becomes, same
+from support.consul_waiting import hold
+
+SETTINGS = {"core.auth.enabled": "true"}
+
+
+def _config(admin: Admin, method: str, name: str, **more: str) -> str:
+    return ask(admin.server, method, "/v1/cs/configs", admin.token(), dataId=name, group="G",
+               **more)
+
+
+def _without_indexes(value: Any) -> Any:
+    if isinstance(value, dict):
+        return {name: _without_indexes(each) for name, each in value.items()
+                if name not in ("CreateIndex", "ModifyIndex")}
+    return list(map(_without_indexes, value)) if isinstance(value, list) else value
+
+
+def accounts_hide_configs_but_not_services(trio: Trio, admin: Admin) -> None:
+    _config(admin, "POST", "closed", content="secret")
+    trio.nacos_register(0, "web", "127.0.21.1", admin.token())
+    trio.everywhere(lambda api: passing(api, "web"), ["127.0.21.1"])
+    key = "/v1/kv/nacos/public/G/closed"
+    for api in trio.apis:
+        for target in (key, "/v1/kv/nacos/public/G/?recurse", "/v1/kv/nacos/?keys&separator=/"):
+            same((target, api.call("GET", target).status), (target, 404))
+    for method in ("PUT", "DELETE"):
+        trio.apis[0].call(method, key, "changed")
+        same(_config(admin, "GET", "closed"), "secret")
+
+
+def restore_brings_back_consuls_data_only(trio: Trio, admin: Admin) -> None:
+    api = trio.apis[0]
+    fill(api, "saved")
+    # More than one request, or one entry of the log, usually holds.
+    bulk = {f"/v1/kv/bulk/{number}": random.randbytes(500_000) for number in range(8)}
+    for key, value in bulk.items():
+        api.put(key, value)
+    saved = _without_indexes(contents(api, "saved"))
+    archive = trio.apis[1].ok("GET", "/v1/snapshot").body
+    fill(api, "saved-later")
+    api.ok("DELETE", "/v1/kv/bulk?recurse")
+    api.put("/v1/agent/service/deregister/saved")
+    api.put("/v1/kv/saved/bytes", "later")
+    user = admin.add(User("later"))
+    _config(admin, "POST", "later", content="stays")
+    trio.nacos_register(0, "later", "127.0.24.1", admin.token())
+    index, waiting = api.ok("GET", "/v1/kv/saved?keys").index, hold(api, "/v1/kv/saved/bytes?raw")
+
+    trio.apis[trio.leader() - 1].put("/v1/snapshot", archive)
+    same(receive(waiting).body, bytes(range(256)))
+    trio.everywhere(lambda each: _without_indexes(contents(each, "saved")), saved)
+    assert api.ok("GET", "/v1/kv/saved?keys").index > index, "the index has not grown"
+    assert all(api.ok("GET", f"{key}?raw").body == value for key, value in bulk.items())
+    assert log_in(trio.nodes[2], user)["accessToken"]
+    same(_config(admin, "GET", "later"), "stays")
+    becomes(lambda: [trio.nacos_ips(2, name, admin.token())
+                     for name in ("later", "saved-later", "saved")],
+            [["127.0.24.1"], [], ["127.0.0.1", "127.0.30.2"]])
+
+
+def _with_a_wrong_byte(archive: bytes) -> bytes:
+    """A sound gzip and tar: only the sums tell."""
+    changed = io.BytesIO()
+    with (tarfile.open(fileobj=io.BytesIO(archive)) as old,
+          tarfile.open(fileobj=changed, mode="w:gz", compresslevel=1) as new):
+        files = {each.name: bytearray(file.read()) for each in old
+                 if (file := old.extractfile(each))}
+        same(sorted(files), ["SHA256SUMS", "meta.json", "state.bin"])
+        state = files["state.bin"]
+        assert hashlib.sha256(state).hexdigest().encode() in files["SHA256SUMS"]
+        state[len(state) // 2] ^= 1
+        for each in old:
+            new.addfile(each, io.BytesIO(files[each.name]))
+    return changed.getvalue()
+
+
+def broken_restore_changes_nothing(trio: Trio, _: Admin) -> None:
+    api = trio.apis[1]
+    api.put("/v1/kv/padding", random.randbytes(100_000))
+    archive = api.ok("GET", "/v1/snapshot").body
+    half = archive[:len(archive) // 2]
+    fill(api, "newer")
+    before = contents(api, "newer")
+    with socket.create_connection(("127.0.0.1", api.port), PATIENCE_S) as link:
+        link.sendall(b"PUT /v1/snapshot HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%b"
+                     % (len(archive), half))
+        link.shutdown(socket.SHUT_WR)
+        with contextlib.suppress(ConnectionResetError):
+            assert not link.recv(100).startswith(b"HTTP/1.1 200")
+    for broken in (half, archive[:-4], _with_a_wrong_byte(archive)):
+        same(api.call("PUT", "/v1/snapshot", broken).status, 500)
+    for each in trio.apis:
+        same(contents(each, "newer"), before)
+
+
+CHECKS = [accounts_hide_configs_but_not_services, broken_restore_changes_nothing,
+          restore_brings_back_consuls_data_only]

@@ -1,0 +1,120 @@
+"""Three nodes with Consul's door open."""
+
+import contextlib
+import json
+import subprocess
+from collections.abc import Callable, Iterator, Mapping
+from functools import partial
+from typing import Any
+
+from clients.harness.accounts import ask
+from cluster.cluster import Cluster
+from cluster.network import Loopback
+from support.consul_door import PATIENCE_S, Api, Door
+from support.consul_tally import becomes, same
+from support.server import CLUSTER_OFFSET, Server, wait_until
+
+SETTINGS = {"consul.trusted-proxies": "127.0.0.1/32", "consul.session-ttl-min": 1000,
+            "consul.deregister-after-min": 1000}
+
+
+class Trio:
+    def __init__(self, cluster: Cluster, doors: list[Door], token: str) -> None:
+        self.cluster, self.doors = cluster, doors
+        self.nodes: list[Server] = cluster.nodes
+        self.apis = [door.api.but(token=token) for door in doors]
+        self.peers = [f"{node.host}:{node.port + CLUSTER_OFFSET}" for node in self.nodes]
+
+    def living(self) -> list[Api]:
+        return [api for api, node in zip(self.apis, self.nodes, strict=True) if node.running()]
+
+    def everywhere(self, read: Callable[[Api], Any], expected: object) -> None:
+        for api in self.living():
+            becomes(partial(read, api), expected)
+
+    def leader(self) -> int:
+        """Its number, once all that run name the same one of them."""
+        named: set[str] = set()
+
+        def agree() -> bool:
+            nonlocal named
+            named = {api.get("/v1/status/leader") for api in self.living()}
+            return any(named == {peer} and node.running()
+                       for peer, node in zip(self.peers, self.nodes, strict=True))
+
+        wait_until(agree, PATIENCE_S, lambda: f"one leader, not {named}", 0.1)
+        return self.peers.index(named.pop())
+
+    def revive(self) -> None:
+        self.cluster.start(self.cluster.dead())
+        self.everywhere(lambda api: api.call("GET", "/v1/kv/none?consistent").status, 404)
+
+    @contextlib.contextmanager
+    def without(self, *numbers: int) -> Iterator[None]:
+        self.cluster.kill9([self.nodes[number] for number in numbers])
+        try:
+            yield
+        finally:
+            self.revive()
+
+    def dig(self, number: int, name: str, kind: str = "A") -> list[str]:
+        done = subprocess.run(
+            ["dig", "@127.0.0.1", "-p", str(self.doors[number].dns_port), "+short", "+time=15",
+             name, kind], capture_output=True, text=True, timeout=PATIENCE_S, check=False)
+        same(done.returncode, 0)
+        return sorted(done.stdout.splitlines())
+
+    def nacos_ips(self, number: int, service: str, token: str = "") -> list[str]:
+        told = ask(self.nodes[number], "GET", "/v1/ns/instance/list", token, serviceName=service)
+        return sorted(host["ip"] for host in json.loads(told)["hosts"])
+
+    def nacos_register(self, number: int, service: str, ip: str, token: str = "") -> None:
+        """An instance that needs no beats while the tests run."""
+        lasting = {"preserved.heart.beat.timeout": "900000",
+                   "preserved.ip.delete.timeout": "900000"}
+        becomes(lambda: ask(self.nodes[number], "POST", "/v1/ns/instance", token, ip=ip, port="80",
+                            serviceName=service, metadata=json.dumps(lasting)), "ok")
+
+
+@contextlib.contextmanager
+def three_nodes(label: str, settings: Mapping[str, object], token: str = "") -> Iterator[Trio]:
+    with contextlib.ExitStack() as stack:
+        network = stack.enter_context(contextlib.closing(Loopback(3)))
+        doors = [stack.enter_context(contextlib.closing(Door())) for _ in range(3)]
+        cluster = stack.enter_context(contextlib.closing(Cluster(network, f"consul-{label}")))
+        for node, door in zip(cluster.nodes, doors, strict=True):
+            named = {**door.settings, **SETTINGS, **settings}
+            node.args += [f"--{name}={value}" for name, value in named.items()]
+        trio = Trio(cluster, doors, token)
+        trio.revive()
+        yield trio
+        for node in trio.nodes:
+            assert node.running() and node.stop(PATIENCE_S) == 0, node.log_tail()
+
+
+def addresses(entries: list[Any]) -> list[str]:
+    """Of an answer of health/service."""
+    return sorted(entry["Service"]["Address"] or entry["Node"]["Address"] for entry in entries)
+
+
+def passing(api: Api, service: str) -> list[str]:
+    return addresses(api.get(f"/v1/health/service/{service}?passing"))
+
+
+def statuses(api: Api, service: str) -> list[str]:
+    return [check["Status"] for check in api.get(f"/v1/health/checks/{service}")]
+
+
+def register(api: Api, name: str, **more: object) -> None:
+    api.put("/v1/agent/service/register", {"Name": name, "Port": 80, **more})
+
+
+def locked(api: Api, key: str, **session: object) -> str:
+    """The new session that holds it."""
+    made = api.put("/v1/session/create", session)["ID"]
+    same(api.put(f"/v1/kv/{key}?acquire={made}", "held"), True)
+    return made
+
+
+def holder(api: Api, key: str) -> str | None:
+    return api.get(f"/v1/kv/{key}")[0].get("Session")
