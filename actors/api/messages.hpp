@@ -133,10 +133,11 @@ struct member_survey {
 
 /// -> model::outcome, once it is in partition 0's record; groups and leaders
 /// follow. `failed_precondition` with the reason if the cluster would not get
-/// on without the member.
+/// on without the member. `lead`: once the leader of partition 0 was told to
+/// hand over to it.
 struct change_member {
   request_meta meta;
-  enum class what : std::uint8_t { add, drain, remove } kind = what::add;
+  enum class what : std::uint8_t { add, drain, remove, lead } kind = what::add;
   member who;
 };
 

@@ -5,11 +5,13 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include <caf/fwd.hpp>
 
 #include "actors/api/accounts.hpp"
 #include "actors/api/actors.hpp"
+#include "actors/api/catalog.hpp"
 #include "actors/api/config_index.hpp"
 #include "actors/api/connection.hpp"
 #include "actors/api/members.hpp"
@@ -33,6 +35,15 @@ struct node_facts {
   std::uint16_t sdk_port = 9848;
   bool standalone = true;
   std::uint64_t partitions = 16; ///< config partitions, 1…P
+};
+
+/// A partition's group as its member on this node saw it at its last tick.
+struct group_facts {
+  node_id leader; ///< 0: none is known
+  std::uint64_t term = 0;
+  std::uint64_t applied = 0;
+  milliseconds last_contact{}; ///< since a leader was heard; 0 on the leader
+  std::shared_ptr<const std::vector<node_id>> voters = {}; ///< may be null
 };
 
 /// Handles and read sides. Thread-safe; outlives every front-end. Handles may
@@ -63,6 +74,15 @@ public:
   /// Who changes them; null while being restarted.
   virtual account_keeper_actor account_keeper() const { return {}; }
 
+  /// Hosts, sessions and keys as of now. Null until they were read.
+  virtual catalog_ptr catalog() const { return {}; }
+  /// Its hosts, services and checks together with the instances of `services()`.
+  /// Keys, sessions and documents are not to be looked for here.
+  virtual catalog_ptr merged_catalog() const { return catalog(); }
+  /// Who changes them; null while being restarted.
+  virtual catalog_keeper_actor catalog_keeper() const { return {}; }
+
+  virtual group_facts group(partition_id /*partition*/) const { return {}; }
   /// The group member of a partition; null while it is being restarted.
   virtual replica_actor replica(partition_id partition) const = 0;
   /// Who reads that partition's tables; null while being restarted.

@@ -56,7 +56,7 @@ book::book()
     : directory_(std::make_shared<const access::directory>(
         named_set<access::principal>{})) {}
 
-book::changes book::read(const pb::AccountRows& rows) {
+book::changes book::read(const pb::Rows& rows) {
   changes out;
   for (const auto& row : rows.rows()) {
     const auto& key = row.key().key();
@@ -65,6 +65,7 @@ book::changes book::read(const pb::AccountRows& rows) {
     case table_id::user: {
       auto name = model::parse_name_key(key);
       auto& one = out.users[name];
+      one = nullptr; // of two rows for one name the later one counts
       if (is_there)
         one = to_user(std::move(name), model::user_table::parse(row.record()));
       break;
@@ -83,6 +84,7 @@ book::changes book::read(const pb::AccountRows& rows) {
     case table_id::secret: {
       auto name = model::parse_name_key(key);
       auto& one = out.secrets[name];
+      one = nullptr;
       if (is_there)
         one = std::make_shared<const secret>(secret{
             std::move(name), model::secret_table::parse(row.record()).value()});
@@ -136,7 +138,7 @@ void book::permit(const changes& what,
   });
 }
 
-book book::with(const pb::AccountRows& rows) const {
+book book::with(const pb::Rows& rows) const {
   const auto what = read(rows);
   auto out = *this;
   named_set<access::principal>::changes touched;

@@ -12,7 +12,7 @@
 #include "actors/core/base/named_set.hpp"
 
 namespace muster::pb {
-class AccountRows;
+class Rows;
 } // namespace muster::pb
 
 /// Users, their roles and what these may do, in memory.
@@ -61,7 +61,7 @@ public:
   /// The next book, in which these rows are what the tables say. What belongs
   /// together may come in any order. Throws `state_error` for rows that do not
   /// parse.
-  book with(const pb::AccountRows& rows) const;
+  book with(const pb::Rows& rows) const;
 
   const named_set<user>& users() const noexcept { return users_; }
   const named_set<user_roles>& roles_of_users() const noexcept {
@@ -76,7 +76,7 @@ public:
 
 private:
   struct changes;
-  static changes read(const pb::AccountRows& rows);
+  static changes read(const pb::Rows& rows);
   void bind(const changes& what,
             named_set<access::principal>::changes& touched);
   void permit(const changes& what,

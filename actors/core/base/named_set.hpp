@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <iterator>
 #include <map>
@@ -14,6 +15,7 @@
 namespace muster {
 
 /// Things that are found by their member `name`, in the order of their names.
+/// If they have a function `changed_at`, the greatest of any front is known.
 ///
 /// Never changes: `with` makes another one, which shares all but some hundred
 /// pointers beside what changed. So of 100,000 things one is changed in
@@ -50,6 +52,29 @@ public:
           return;
   }
 
+  /// The greatest `changed_at` of those whose names begin with `front`; 0: none
+  /// does. Looks at one number for some hundred of them.
+  std::uint64_t newest_below(std::string_view front) const {
+    std::uint64_t newest = 0;
+    auto chunk = std::ranges::upper_bound(chunks_, front, {}, first_name);
+    if (chunk != chunks_.begin())
+      --chunk;
+    for (; chunk != chunks_.end(); ++chunk) {
+      const auto& all = **chunk;
+      if (all.front()->name.starts_with(front)
+          && all.back()->name.starts_with(front)) {
+        newest = std::max(newest, newest_[index_of(chunk)]);
+        continue;
+      }
+      for (const auto& each : all)
+        if (each->name.starts_with(front))
+          newest = std::max(newest, each->changed_at());
+      if (all.back()->name > front && !all.back()->name.starts_with(front))
+        break;
+    }
+    return newest;
+  }
+
   named_set with(const changes& what) const {
     named_set out;
     if (chunks_.empty())
@@ -61,6 +86,8 @@ public:
                            ? what.end()
                            : what.lower_bound(first_name(*behind));
       if (next == end) {
+        if constexpr (is_dated)
+          out.newest_.push_back(newest_[index_of(chunk)]);
         out.chunks_.push_back(*chunk);
         out.size_ += (*chunk)->size();
       } else {
@@ -77,10 +104,16 @@ private:
   using chunk_pointer = std::shared_ptr<const chunk_type>;
   using change = typename changes::const_iterator;
   static constexpr std::size_t chunk_max = 256;
+  static constexpr bool is_dated = requires(const T& one) { one.changed_at(); };
 
   static std::string_view name_of(const pointer& one) { return one->name; }
   static std::string_view first_name(const chunk_pointer& of) {
     return of->front()->name;
+  }
+
+  std::size_t
+  index_of(typename std::vector<chunk_pointer>::const_iterator chunk) const {
+    return static_cast<std::size_t>(chunk - chunks_.begin());
   }
 
   static chunk_type merged(const chunk_type& old, change next, change end) {
@@ -114,10 +147,17 @@ private:
                + static_cast<std::ptrdiff_t>(all.size() * part / parts);
       };
       chunks_.push_back(std::make_shared<const chunk_type>(at(n), at(n + 1)));
+      if constexpr (is_dated)
+        newest_.push_back((*std::ranges::max_element(*chunks_.back(), {},
+                                                     [](const pointer& one) {
+                                                       return one->changed_at();
+                                                     }))
+                              ->changed_at());
     }
   }
 
   std::vector<chunk_pointer> chunks_;
+  std::vector<std::uint64_t> newest_; ///< of each chunk, if they are dated
   std::size_t size_ = 0;
 };
 

@@ -252,7 +252,8 @@ bool rebalancing::move_leader(load_map& led, std::vector<node_id>& leaders) {
       --most->second;
       return true;
     }
-    for (std::size_t i = 0; i < groups_.size(); ++i) {
+    // The first group last: an operator may have chosen its leader.
+    for (auto i = groups_.size(); i-- > 0;) {
       if (leaders[i] != found[at] || leaders[i] != groups_[i].leader)
         continue;
       for (const auto n : wanted_[i])

@@ -42,7 +42,11 @@ changed_clients(const std::vector<hosted_ptr>& before,
   auto fresh = now.begin();
   while (old != before.end() || fresh != now.end()) {
     const bool both = old != before.end() && fresh != now.end();
-    if (both && (*old == *fresh || is_same(**old, **fresh))) {
+    if (old != before.end() && !(*old)->is_own()) {
+      ++old;
+    } else if (fresh != now.end() && !(*fresh)->is_own()) {
+      ++fresh;
+    } else if (both && (*old == *fresh || is_same(**old, **fresh))) {
       ++old;
       ++fresh;
     } else if (fresh == now.end() || (both && stands_before(*old, *fresh))) {

@@ -33,6 +33,7 @@ outcome to_outcome(pb::DedupeRecord record) {
   out.index = log_index{record.index()};
   out.id = record.id();
   out.existed = record.existed();
+  out.data = std::move(*record.mutable_data());
   return out;
 }
 
@@ -50,6 +51,7 @@ void remember(const std::string& key, const outcome& result,
   record.set_index(result.index.value);
   record.set_id(result.id);
   record.set_existed(result.existed);
+  record.set_data(result.data);
   dedupe_table::put(state, key, record);
 }
 

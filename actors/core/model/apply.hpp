@@ -29,6 +29,8 @@ struct outcome {
   /// Whether there was something before (publish: update; remove: existed;
   /// trim: rows were removed, so there may be more).
   bool existed = false;
+  /// What else the command's domain has to say.
+  std::string data = {};
 };
 
 /// A config, or one of its grays, changed.
@@ -51,15 +53,23 @@ struct service_changed {
   bool removed = false;
 };
 
-/// A row came, changed or went: who keeps such rows in memory reads it anew.
+/// A row came, changed or went: for those who keep such rows in memory.
 /// Told of each table that a domain names (domain_list.hpp), and all that a new
 /// kind of record needs. Configs and services, which are many and busy, have
 /// their own.
 struct row_changed {
   table_id table{};
-  std::string key; ///< empty: nobody knows which rows, read all
+  std::string key; ///< empty, without a record: nobody knows which rows
   bool removed = false;
-  bool operator==(const row_changed&) const = default;
+  /// Set if a command of this node's log wrote it: what it holds now, unless it
+  /// was removed.
+  std::shared_ptr<const std::string> record = {};
+  /// Other rows of the same command follow.
+  bool has_more = false;
+
+  bool operator==(const row_changed& other) const {
+    return table == other.table && key == other.key && removed == other.removed;
+  }
 };
 
 using any_change = std::variant<config_changed, service_changed, row_changed>;

@@ -20,11 +20,14 @@ result<void> check_command(const pb::Command& command) {
     return missing("body of the command");
   if (!*fine)
     return *fine;
-  // The body is the only message in a command, which has no texts itself.
+  // The body is the only message in a command, which has no texts itself. What
+  // is not a message there, its domain has looked at.
   const auto& access = *command.GetReflection();
   const auto* body = access.GetOneofFieldDescriptor(
       command, command.GetDescriptor()->FindOneofByName("body"));
-  return check_texts(access.GetMessage(command, body));
+  return body->message_type() != nullptr
+             ? check_texts(access.GetMessage(command, body))
+             : result<void>{};
 }
 
 std::uint32_t command_set(const pb::Command& command) {

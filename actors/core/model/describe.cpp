@@ -150,6 +150,8 @@ std::string describe(const pb::Command& command) {
       command, command.GetDescriptor()->FindOneofByName("body"));
   if (body == nullptr)
     return "nothing";
+  if (body->message_type() == nullptr) // only its domain reads it
+    return "change of the " + body->name();
   return describe(access.GetMessage(command, body), body->name());
 }
 

@@ -1,14 +1,17 @@
 #pragma once
 
 #include "actors/core/model/accounts/domain.hpp"
+#include "actors/core/model/catalog/domain.hpp"
 #include "actors/core/model/cluster/domain.hpp"
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/values.hpp"
 #include "actors/core/model/naming/domain.hpp"
 
 namespace muster::model {
 
 /// All durable records there are. The most frequent commands come first.
 using domains =
-    domain_list<config_domain, naming_domain, cluster_domain, account_domain>;
+    domain_list<config_domain, naming_domain, catalog_domain, cluster_domain,
+                account_domain, config_value_domain>;
 
 } // namespace muster::model

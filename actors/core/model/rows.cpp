@@ -1,6 +1,28 @@
 #include "actors/core/model/rows.hpp"
 
+#include <algorithm>
+#include <cstddef>
+#include <optional>
+#include <utility>
+
 namespace muster::model {
+
+namespace {
+
+/// No page is empty, so that whoever asks for pages comes to an end.
+constexpr std::size_t rows_max = 1'000;
+constexpr std::size_t page_bytes_max = 4U << 20U;
+
+void add(pb::Rows& answer, std::uint32_t table, std::string_view key,
+         std::optional<std::string> record) {
+  auto& row = *answer.add_rows();
+  row.mutable_key()->set_table(table);
+  row.mutable_key()->set_key(std::string(key));
+  if (record)
+    row.set_record(std::move(*record));
+}
+
+} // namespace
 
 bool has_rows(const state_reader& state, table_id table,
               std::string_view prefix) {
@@ -32,6 +54,38 @@ std::vector<std::string> values_below(const state_reader& state, table_id table,
                 return true;
               });
   return out;
+}
+
+void read_rows(const state_reader& state, std::span<const table_id> tables,
+               const pb::RowsRead& what, pb::Rows& answer) {
+  for (const auto& key : what.keys())
+    for (const auto table : tables)
+      if (static_cast<std::uint32_t>(table) == key.table())
+        add(answer, key.table(), key.key(), state.get(table, key.key()));
+  if (!what.keys().empty())
+    return;
+  auto rows_left = std::clamp<std::size_t>(what.limit(), 1, rows_max);
+  std::size_t bytes = 0;
+  for (const auto table : tables) {
+    const auto number = static_cast<std::uint32_t>(table);
+    if (number < what.from().table())
+      continue;
+    const auto from =
+        number == what.from().table() ? what.from().key() : std::string{};
+    state.scan(table, from, [&](std::string_view key, std::string_view value) {
+      if (rows_left == 0 || bytes > page_bytes_max) {
+        answer.mutable_next()->set_table(number);
+        answer.mutable_next()->set_key(std::string(key));
+        return false;
+      }
+      add(answer, number, key, std::string(value));
+      --rows_left;
+      bytes += key.size() + value.size();
+      return true;
+    });
+    if (answer.has_next())
+      return;
+  }
 }
 
 } // namespace muster::model

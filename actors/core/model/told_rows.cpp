@@ -6,23 +6,30 @@ namespace muster::model {
 
 void told_rows::put(table_id table, std::string_view key,
                     std::string_view value) {
-  note(table, key, false);
+  note(table, key, value, false);
   to_.put(table, key, value);
 }
 
 void told_rows::erase(table_id table, std::string_view key) {
-  note(table, key, true);
+  note(table, key, {}, true);
   to_.erase(table, key);
 }
 
-void told_rows::note(table_id table, std::string_view key, bool removed) {
+void told_rows::note(table_id table, std::string_view key,
+                     std::string_view value, bool removed) {
   if (std::ranges::find(tables_, table) != tables_.end())
-    removed_[{table, std::string(key)}] = removed;
+    rows_[{table, std::string(key)}] = {
+        table, std::string(key), removed,
+        std::make_shared<const std::string>(value)};
 }
 
 void told_rows::tell(const apply_step& step, applied& out) const {
-  for (const auto& [row, removed] : removed_)
-    step.tell(out, row_changed{row.first, row.second, removed});
+  auto left = rows_.size();
+  for (const auto& each : rows_) {
+    auto row = each.second;
+    row.has_more = --left > 0;
+    step.tell(out, std::move(row));
+  }
 }
 
 } // namespace muster::model

@@ -35,11 +35,12 @@ public:
   void tell(const apply_step& step, applied& out) const;
 
 private:
-  void note(table_id table, std::string_view key, bool removed);
+  void note(table_id table, std::string_view key, std::string_view value,
+            bool removed);
 
   state_writer& to_;
   std::span<const table_id> tables_;
-  std::map<std::pair<table_id, std::string>, bool> removed_;
+  std::map<std::pair<table_id, std::string>, row_changed> rows_;
 };
 
 } // namespace muster::model

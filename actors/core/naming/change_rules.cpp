@@ -15,12 +15,13 @@ std::variant<decided, command_ptr> prepare_put(const service_core& core,
                                                const command_ptr& command) {
   const auto& put = command->service_put();
   const auto name = core.key().group + "@@" + core.key().service;
-  if (put.mode() == pb::ServicePut::CREATE && core.kind_fixed())
+  const bool exists = core.kind_fixed() || core.has_hosts();
+  if (put.mode() == pb::ServicePut::CREATE && exists)
     return refuse(errc::already_exists,
                   "specified service " + name + " already exists!");
-  if (put.mode() == pb::ServicePut::UPDATE && !core.kind_fixed())
+  if (put.mode() == pb::ServicePut::UPDATE && !exists)
     return refuse(errc::not_found, "service " + name + " not found!");
-  if (!core.kind_fixed() || core.has_record())
+  if (!exists || core.has_record())
     return command;
   // The first record of a service that registrations made: its kind stays.
   auto completed = std::make_shared<pb::Command>(*command);

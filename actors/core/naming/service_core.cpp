@@ -78,8 +78,9 @@ service_core::service_core(service_key key, const service_rules& rules,
 
 void service_core::take_over(const service_view& last, steady_time now) {
   definition_ = last.definition;
-  kind_fixed_ = last.kind_fixed;
+  kind_fixed_ = last.kind_fixed && !last.kind_is_open;
   hosts_ = last.hosts;
+  std::erase_if(hosts_, [](const hosted_ptr& h) { return !h->is_own(); });
   version_ = last.version;
   last_ref_ms_ = last.last_ref_ms;
   for (const auto& h : hosts_) {
@@ -317,6 +318,8 @@ result<beat_result> service_core::beat(std::string_view client_id,
 }
 
 void service_core::expire(steady_time now) {
+  if (lapse_catalog(now))
+    touched(now);
   if (!next_expiry_ || now < *next_expiry_)
     return;
   next_expiry_.reset();
@@ -354,7 +357,7 @@ void service_core::set_watched(bool watched, steady_time now) {
 }
 
 bool service_core::forget(steady_time now) {
-  if (has_record_ || !hosts_.empty())
+  if (has_record_ || has_hosts())
     return false;
   kind_fixed_ = false;
   definition_ = {};
@@ -370,6 +373,9 @@ std::optional<steady_time> service_core::next_deadline() const noexcept {
   };
   if (const auto idle = idle_at())
     consider(*idle);
+  for (const auto& each : catalog_)
+    if (each.lapses_at && *each.lapses_at > lapsed_until_)
+      consider(*each.lapses_at);
   for (const auto& [place, o] : overrides_)
     if (o.away_since)
       consider(*o.away_since + rules_.override_kept);
@@ -402,6 +408,7 @@ service_view_ptr service_core::publish_view(wall_time now) {
   view->definition = definition_;
   view->kind_fixed = kind_fixed_;
   view->hosts = hosts_;
+  add_catalog(*view);
   dirty_ = false;
   return view;
 }
@@ -559,7 +566,12 @@ bool service_core::is_present(const instance_place& place) const {
                       std::uint32_t{i.port});
   };
   const auto it = std::ranges::lower_bound(hosts_, wanted, {}, place_of);
-  return it != hosts_.end() && place_of(*it) == wanted;
+  return (it != hosts_.end() && place_of(*it) == wanted)
+         || std::ranges::any_of(catalog_, [&](const catalog_instance& one) {
+              const auto& i = *one.registered;
+              return i.port == place.port && i.ip == place.ip
+                     && i.cluster == place.cluster;
+            });
 }
 
 void service_core::lay_overrides_anew() {
@@ -598,7 +610,7 @@ void service_core::touched(steady_time now) {
   }
   const bool by_hand = has_record_
                        && (definition_.by_hand || !definition_.clusters.empty());
-  const bool idle = hosts_.empty() && !watched_ && !by_hand;
+  const bool idle = !has_hosts() && !watched_ && !by_hand;
   if (!idle)
     idle_since_.reset();
   else if (!idle_since_)

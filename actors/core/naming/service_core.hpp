@@ -66,6 +66,14 @@ struct stored_service {
   std::vector<std::pair<instance_place, instance_override>> overrides;
 };
 
+/// An instance that is registered in the catalog of hosts.
+struct catalog_instance {
+  std::string id; ///< its host and its id there
+  instance_ptr registered;
+  /// When it has been critical for too long; none: it is not critical.
+  std::optional<steady_time> lapses_at;
+};
+
 /// What a client is told about its heart-beat.
 struct beat_result {
   bool known = false; ///< false: register again
@@ -110,6 +118,10 @@ public:
 
   /// Replaces all stored parts.
   void load(stored_service stored, steady_time now);
+
+  /// Replaces the catalog's instances. They are shown unless an own one has
+  /// their address and port, fix no kind, and are told to no other node.
+  void show_catalog(std::vector<catalog_instance> all, steady_time now);
 
   /// Publishes a client's instances in place of its earlier ones, and of orphans
   /// with the same address, port and cluster; an empty list retracts.
@@ -184,7 +196,9 @@ public:
   service_view_ptr publish_view(wall_time now);
 
   const service_key& key() const noexcept { return key_; }
-  bool has_hosts() const noexcept { return !hosts_.empty(); }
+  bool has_hosts() const noexcept {
+    return !hosts_.empty() || !catalog_.empty();
+  }
   bool has_record() const noexcept { return has_record_; }
   /// Whether a registration or a record has fixed the kind: the service exists.
   bool kind_fixed() const noexcept { return kind_fixed_; }
@@ -238,6 +252,8 @@ private:
   bool is_present(const instance_place& place) const;
   std::optional<steady_time> idle_at() const noexcept;
   void lay_overrides_anew();
+  void add_catalog(service_view& view) const;
+  bool lapse_catalog(steady_time now);
   void touched(steady_time now);
 
   const service_key key_;
@@ -252,6 +268,9 @@ private:
   bool has_orphans_ = false;
   std::vector<hosted_ptr> hosts_; ///< sorted as service_view::hosts
   std::map<instance_place, overlay> overrides_;
+  std::vector<catalog_instance> catalog_;
+  /// Those of the catalog that lapse until then are shown so.
+  steady_time lapsed_until_{};
   /// Clients that others have to hear of, removals among them.
   std::vector<std::string> untold_;
   std::vector<publication_ptr> removals_;

@@ -52,7 +52,9 @@ selected select(const service_view& view, const selection& wanted) {
     const auto& shown = *host->shown;
     if (!all && !names_cluster(wanted.clusters, shown.cluster))
       continue;
-    if ((!shown.enabled && !wanted.with_disabled)
+    const bool is_off =
+        !shown.enabled || host->source == instance_source::catalog_lapsed;
+    if ((is_off && !wanted.with_disabled)
         || (!shown.healthy && wanted.healthy_only) || is_double(out.hosts, host))
       continue;
     healthy += shown.healthy ? 1 : 0;

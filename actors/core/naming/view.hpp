@@ -35,6 +35,15 @@ using instance_ptr = std::shared_ptr<const instance>;
 struct origin;
 using origin_ptr = std::shared_ptr<const origin>;
 
+/// Where an instance is registered.
+enum class instance_source : std::uint8_t {
+  own,
+  /// In the catalog of hosts: the service only shows it.
+  catalog,
+  /// There, and critical for so long that only operators are shown it.
+  catalog_lapsed,
+};
+
 /// An instance in a service's list: who published it, and the values to show
 /// after health and operator overrides were laid over the registered ones.
 struct hosted_instance {
@@ -49,6 +58,9 @@ struct hosted_instance {
   /// Whose it is (publication.hpp); null for persistent instances. On a node
   /// that stands alone it is set only for what an earlier process published.
   origin_ptr from{};
+  instance_source source = instance_source::own;
+
+  bool is_own() const noexcept { return source == instance_source::own; }
 };
 
 using hosted_ptr = std::shared_ptr<const hosted_instance>;
@@ -82,6 +94,9 @@ struct service_view {
   service_definition definition;
   /// Whether a kind was fixed yet (first registration or definition).
   bool kind_fixed = false;
+  /// It counts as fixed only because the catalog has instances of it: the first
+  /// registration here may still choose.
+  bool kind_is_open = false;
   /// All instances, disabled ones and doubles included, sorted by (cluster, ip,
   /// port, client id).
   std::vector<hosted_ptr> hosts;

@@ -244,6 +244,8 @@ public:
   role current_role() const noexcept;
   /// Value 0 if not known.
   node_id leader() const noexcept;
+  /// When this member last followed one.
+  steady_time heard_leader() const noexcept { return heard_leader_; }
   term_id term() const noexcept { return state_.term; }
   log_index commit() const noexcept { return commit_; }
   const log_position& last() const noexcept { return log_.last(); }

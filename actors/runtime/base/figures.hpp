@@ -3,7 +3,10 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <vector>
+
+#include "actors/core/base/ids.hpp"
 
 /// What the node's own actors count, for metrics.
 namespace muster::runtime {
@@ -35,6 +38,9 @@ struct partition_figures {
   /// Steady time in ms since when it has known of no leader; 0: it does.
   figure leaderless_since;
   figure rebuilding; ///< 1 from when it is not read until it learned anew
+  figure leader;     ///< its id; 0: none is known
+  figure leader_heard; ///< steady time in ms
+  std::atomic<std::shared_ptr<const std::vector<node_id>>> voters;
 };
 
 /// Lives as long as the node; counts go on when an actor is replaced.

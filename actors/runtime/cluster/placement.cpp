@@ -550,6 +550,15 @@ placement_state::change(const api::change_member& m) {
           to->fail(who.error());
           return;
         }
+        if (m.kind == what::lead) {
+          pb::GroupOrder out;
+          out.set_group(meta_partition.value);
+          out.set_transfer_to(who->value);
+          const auto& figures = parts_->handles.figures.partitions.front();
+          order(node_id{figures.leader.get()}, out);
+          to->deliver(model::outcome{});
+          return;
+        }
         pb::Command command;
         if (m.kind == what::add) {
           auto& member = *command.mutable_member_add()->mutable_member();

@@ -70,6 +70,9 @@ public:
     const bool idle = telling_.empty();
     telling_.add(change->key.data_id, hub_.fire(change->key.data_id),
                  api::config_fired{{}, *change});
+    // No config has the empty name: it stands for any of the group.
+    if (auto all = hub_.fire({}); !all.empty())
+      telling_.add({}, std::move(all), api::config_fired{{}, *change});
     if (idle)
       tell();
   }

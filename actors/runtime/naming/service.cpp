@@ -11,11 +11,13 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/core/base/backoff.hpp"
+#include "actors/core/catalog/mapping.hpp"
 #include "actors/core/naming/change_rules.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/base/fan_out.hpp"
 #include "actors/runtime/base/key_text.hpp"
 #include "actors/runtime/base/monitors.hpp"
+#include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/naming/distro.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
 
@@ -156,6 +158,7 @@ private:
   void changed();
   void schedule();
   void stored(const api::service_state& state);
+  void read_catalog();
   void load_failed(const error& e);
   void propose(naming::command_ptr command, std::size_t& in_progress, reply to);
   void proposed(const model::outcome& outcome, reply& to);
@@ -354,6 +357,7 @@ void service::flush() {
     parts_.slot->publish(core_.publish_view(parts_.node.time.wall()));
     if (parts_.node.shown)
       parts_.node.shown->changed(parts_.slot);
+    tell_catalog(parts_.node, core_.key());
     tell_others();
     untold_ = true;
     if (!hub_.empty())
@@ -477,7 +481,24 @@ void service::tell_others() {
 
 // -- what is stored -----------------------------------------------------------
 
+void service::read_catalog() {
+  const auto book = parts_.node.catalog.load();
+  if (book && rules_.services_show_catalog)
+    core_.show_catalog(catalog::instances_for(*book, core_.key(),
+                                              parts_.node.time.wall(), now()),
+                       now());
+}
+
 void service::on_event(const model::event& e) {
+  if (std::holds_alternative<model::row_changed>(e.what)) {
+    if (retired_) {
+      tell_catalog_anew(parts_.node, core_.key());
+    } else if (loaded_) {
+      read_catalog();
+      changed();
+    }
+    return;
+  }
   if (e.index <= loaded_index_)
     return;
   wanted_index_ = std::max(wanted_index_, e.index);
@@ -506,6 +527,7 @@ void service::stored(const api::service_state& state) {
   reload_delay_ = {};
   loaded_index_ = std::max(loaded_index_, state.index);
   core_.load(to_stored(state), now());
+  read_catalog();
   std::erase_if(unshown_, [this](shown_later& s) {
     if (s.outcome.index > loaded_index_)
       return false;
@@ -670,6 +692,8 @@ void service::ask_to_retire() {
 /// goes to its successor.
 void service::retire() {
   retired_ = true;
+  if (core_.has_hosts()) // of the catalog, since it asked
+    tell_catalog_anew(parts_.node, core_.key());
   run_waiting();
   monitored_.add(parts_.parent);
   self_->delayed_send(self_, rules_.request_timeout, retired_long_enough{});

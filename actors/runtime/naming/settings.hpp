@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string>
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/naming/service_core.hpp"
@@ -45,6 +46,12 @@ struct naming_settings {
   /// Tries of one push of a config's change, before the connection is closed; 0
   /// = any number.
   std::uint32_t config_push_tries_max = 50;
+
+  /// Whether services show the instances of the catalog of hosts, and whether
+  /// that shows theirs; with these tags, between commas, beside their own.
+  bool services_show_catalog = true;
+  bool catalog_shows_services = false;
+  std::string catalog_tags{};
 };
 
 } // namespace muster::runtime

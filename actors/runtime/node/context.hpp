@@ -6,6 +6,7 @@
 
 #include "actors/api/accounts.hpp"
 #include "actors/api/actors.hpp"
+#include "actors/api/catalog.hpp"
 #include "actors/api/config_index.hpp"
 #include "actors/api/members.hpp"
 #include "actors/api/service_directory.hpp"
@@ -46,6 +47,15 @@ struct node_context {
   /// Users and what they may do; null until that was read. Written by the
   /// account keeper.
   std::atomic<api::account_book_ptr> account_book{};
+  /// Hosts, sessions and keys; null until they were read. Written by the
+  /// catalog keeper.
+  std::atomic<api::catalog_ptr> catalog{};
+  /// As `api::node::merged_catalog`; null: it is the same. Written likewise.
+  std::atomic<api::catalog_ptr> merged_catalog{};
+  /// Called, if set, each time these are newer ones.
+  std::function<void()> catalog_ready{};
+  /// If set; the handle is null while the keeper is being restarted.
+  std::function<api::catalog_keeper_actor()> catalog_keeper{};
   /// Who is in the cluster now; a node that stands alone is its only member.
   /// Written by the membership actor.
   std::atomic<api::member_list_ptr> members{};

@@ -55,6 +55,7 @@ struct node_handles {
   api::handle_cell<api::namespaces_actor> namespaces;
   api::handle_cell<api::balancer_actor> balancer;
   api::handle_cell<api::account_keeper_actor> account_keeper;
+  api::handle_cell<api::catalog_keeper_actor> catalog_keeper;
   /// The clients with streams to this node; null while it takes none. Written
   /// by the wiring.
   std::atomic<std::shared_ptr<api::client_streams>> clients{};

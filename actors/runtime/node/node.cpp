@@ -67,6 +67,8 @@ struct node::impl {
       system(configured(config, options)) {
     context.naming_ready = [this] { ready(naming_up); };
     context.accounts_ready = [this] { ready(accounts_up); };
+    context.catalog_ready = [this] { ready(catalog_up); };
+    context.catalog_keeper = [this] { return handles.catalog_keeper.load(); };
     if (options.cluster) {
       context.directory_age = options.cluster->directory_age;
       context.directories = options.cluster->directories;
@@ -85,11 +87,15 @@ struct node::impl {
   /// What is known of the members before anybody was heard.
   api::member_list_ptr first_members() const {
     const auto& facts = options.facts;
+    const api::member usual{};
     if (!options.cluster)
       return cluster::alone({.id = options.self,
                              .host = facts.advertised_ip,
                              .http_port = facts.http_port,
                              .sdk_port = facts.sdk_port,
+                             .cluster_port = static_cast<std::uint16_t>(
+                                 facts.http_port + usual.cluster_port
+                                 - usual.http_port),
                              .state = api::member_state::up,
                              .version = facts.version});
     auto list = std::make_shared<api::member_list>();
@@ -141,7 +147,7 @@ struct node::impl {
   void ready(unsigned part) {
     auto expected = api::node_state::starting;
     if ((parts_up.fetch_or(part) | part)
-        == (partitions_up | naming_up | distro_up | accounts_up))
+        == (partitions_up | naming_up | distro_up | accounts_up | catalog_up))
       if (state.compare_exchange_strong(expected, api::node_state::serving)) {
         shown.begin();
         const std::lock_guard lock(serving_mutex);
@@ -163,6 +169,7 @@ struct node::impl {
   static constexpr unsigned naming_up = 2;
   static constexpr unsigned distro_up = 4;
   static constexpr unsigned accounts_up = 8;
+  static constexpr unsigned catalog_up = 16;
 
   /// Tells this start of the process from others. Never 0.
   const std::uint64_t boot
@@ -337,6 +344,30 @@ api::account_keeper_actor node::account_keeper() const {
   return impl_->handles.account_keeper.load();
 }
 
+api::catalog_ptr node::catalog() const {
+  return impl_->context.catalog.load();
+}
+
+api::catalog_ptr node::merged_catalog() const {
+  auto merged = impl_->context.merged_catalog.load();
+  return merged ? merged : catalog();
+}
+
+api::group_facts node::group(partition_id partition) const {
+  const auto& f = impl_->handles.figures.partitions.at(partition.value);
+  const steady_time heard{milliseconds{f.leader_heard.get()}};
+  return {.leader = node_id{f.leader.get()},
+          .term = f.term.get(),
+          .applied = f.applied.get(),
+          .last_contact = f.leads.get() != 0 ? milliseconds{0}
+                                             : time().steady() - heard,
+          .voters = f.voters.load()};
+}
+
+api::catalog_keeper_actor node::catalog_keeper() const {
+  return impl_->handles.catalog_keeper.load();
+}
+
 api::balancer_actor node::balancer() const {
   return impl_->handles.balancer.load();
 }
@@ -385,6 +416,7 @@ std::vector<std::pair<std::string, caf::actor>> node::actors() const {
   add("placement", h.placement.load());
   add("balancer", h.balancer.load());
   add("account_keeper", h.account_keeper.load());
+  add("catalog_keeper", h.catalog_keeper.load());
   add("partition_server", h.partition_server.load());
   for (const auto& p : h.proxies)
     add("partition_proxy", p.load());

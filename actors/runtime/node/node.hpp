@@ -82,6 +82,10 @@ public:
   access::directory_ptr accounts() const override;
   api::account_book_ptr account_book() const override;
   api::account_keeper_actor account_keeper() const override;
+  api::catalog_ptr catalog() const override;
+  api::catalog_ptr merged_catalog() const override;
+  api::group_facts group(partition_id partition) const override;
+  api::catalog_keeper_actor catalog_keeper() const override;
   result<void> set_log_level(std::string_view name) override;
   api::namespaces_actor namespaces() const override;
   result<api::connection_actor>

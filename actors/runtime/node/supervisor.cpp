@@ -9,6 +9,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/runtime/accounts/account_keeper.hpp"
+#include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/cluster/balancer.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/cluster/placement.hpp"
@@ -130,6 +131,9 @@ void supervisor_state::start(supervisor_parts parts) {
       [this] { return spawn_namespaces(self_->system(), parts_->context); });
   add("account_keeper", h.account_keeper, [this] {
     return spawn_account_keeper(self_->system(), parts_->context);
+  });
+  add("catalog_keeper", h.catalog_keeper, [this] {
+    return spawn_catalog_keeper(self_->system(), parts_->context);
   });
   add("balancer", h.balancer, [this, &h] {
     return spawn_balancer(self_->system(), {parts_->context, h});

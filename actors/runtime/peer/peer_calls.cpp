@@ -70,11 +70,16 @@ void to_wire(const model::outcome& in, pb::Outcome& out) {
   out.set_index(in.index.value);
   out.set_id(in.id);
   out.set_existed(in.existed);
+  out.set_data(in.data);
 }
 
 model::outcome from_wire(pb::Outcome in) {
-  return {static_cast<errc>(in.code()), std::move(*in.mutable_message()),
-          log_index{in.index()}, in.id(), in.existed()};
+  return {static_cast<errc>(in.code()),
+          std::move(*in.mutable_message()),
+          log_index{in.index()},
+          in.id(),
+          in.existed(),
+          std::move(*in.mutable_data())};
 }
 
 } // namespace muster::runtime

@@ -134,6 +134,14 @@ void replica_state::note_figures() {
   f.term.set(core_->term().value);
   f.commit.set(core_->commit().value);
   f.applied.set(applied_.value);
+  f.leader.set(core_->leader().value);
+  const auto heard = leads() ? now() : core_->heard_leader();
+  f.leader_heard.set(
+      std::max(f.leader_heard.get(),
+               static_cast<std::uint64_t>(heard.time_since_epoch().count())));
+  const auto& voters = core_->members().voters;
+  if (const auto told = f.voters.load(); !told || *told != voters)
+    f.voters = std::make_shared<const std::vector<node_id>>(voters);
   if (any_leader().value != 0)
     f.leaderless_since.set(0);
   else if (f.leaderless_since.get() == 0)

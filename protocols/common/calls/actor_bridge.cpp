@@ -186,6 +186,9 @@ public:
         std::vector<std::string> data_ids) override;
   asio::awaitable<result<naming::service_view_ptr>>
   watch(api::service_actor service) override;
+  asio::awaitable<result<api::done>>
+  watch(api::catalog_keeper_actor keeper,
+        std::vector<std::string> names) override;
 
   asio::awaitable<void> wait(steady_time until) override;
   asio::awaitable<void> wait(steady_time until,
@@ -213,6 +216,7 @@ public:
   void put(const std::shared_ptr<const api::service_fired>& fired) {
     keep(services_, fired);
   }
+  void put(const std::shared_ptr<const api::catalog_fired>&) { wake(); }
   bool watches(const caf::actor_addr& who) const {
     return std::ranges::find(monitored_, who) != monitored_.end();
   }
@@ -245,6 +249,7 @@ private:
   std::vector<caf::actor_addr> monitored_;
   std::vector<api::config_group_actor> groups_;
   std::vector<api::service_actor> watched_services_;
+  std::vector<api::catalog_keeper_actor> keepers_;
   bool woken_ = false;
   bool lost_ = false;
   bool overflowed_ = false;
@@ -257,7 +262,8 @@ void actor_bridge::impl::dispatch(caf::mailbox_element& element) {
   if (element.mid.is_response())
     return answered(element);
   if (deliver<api::config_fired>(element)
-      || deliver<api::service_fired>(element))
+      || deliver<api::service_fired>(element)
+      || deliver<api::catalog_fired>(element))
     return;
   const auto& content = element.content();
   if (content.match_elements<caf::down_msg>())
@@ -385,6 +391,8 @@ actor_bridge::inbox_impl::~inbox_impl() {
     tell(group, api::unwatch_configs{me, {}});
   for (const auto& service : watched_services_)
     tell(service, api::unwatch_service{me});
+  for (const auto& keeper : keepers_)
+    tell(keeper, api::unwatch_catalog{me});
   for (const auto& who : monitored_)
     bridge_->demonitor(who);
 }
@@ -415,6 +423,15 @@ actor_bridge::inbox_impl::watch(api::service_actor service) {
     remember(watched_services_, service);
   api::watch_service message{{bridge_->handle, token_}};
   co_return co_await ask(std::move(service), std::move(message));
+}
+
+asio::awaitable<result<api::done>>
+actor_bridge::inbox_impl::watch(api::catalog_keeper_actor keeper,
+                                std::vector<std::string> names) {
+  if (keeper)
+    remember(keepers_, keeper);
+  api::watch_catalog message{{bridge_->handle, token_}, std::move(names)};
+  co_return co_await ask(std::move(keeper), std::move(message));
 }
 
 asio::awaitable<void> actor_bridge::inbox_impl::wait(steady_time until) {

@@ -16,6 +16,7 @@
 #include <caf/message_id.hpp>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/catalog.hpp"
 #include "actors/api/messages.hpp"
 #include "protocols/common/requests/http_types.hpp"
 
@@ -116,6 +117,11 @@ public:
   /// Registers for changes of a service; gives its view as of then.
   virtual boost::asio::awaitable<result<naming::service_view_ptr>>
   watch(api::service_actor service) = 0;
+
+  /// Registers for changes of the catalog (core/catalog/watched_rows.hpp). They
+  /// end a wait, and say no more: whoever waits looks at what the node has.
+  virtual boost::asio::awaitable<result<api::done>>
+  watch(api::catalog_keeper_actor keeper, std::vector<std::string> names) = 0;
 
   /// Waits until a notification came, a watched actor died, `until` passed,
   /// the client closed, the actor bridge was closed or `wake()` was called.

@@ -93,6 +93,9 @@ oracle::result oracle::carry_out(const pb::Command& c) {
   case pb::Command::kPermissionRemove:
   case pb::Command::kSecretDraw:
   case pb::Command::kUserAdopt:
+  // So have the catalog and configs as values.
+  case pb::Command::kCatalog:
+  case pb::Command::kConfigValue:
   case pb::Command::BODY_NOT_SET:
     break;
   }

@@ -85,9 +85,9 @@ private:
 };
 
 /// All rows of accounts, some at a time.
-inline pb::AccountRows all_account_rows(const state_reader& state,
-                                        std::uint32_t limit) {
-  pb::AccountRows all;
+inline pb::Rows all_account_rows(const state_reader& state,
+                                 std::uint32_t limit) {
+  pb::Rows all;
   pb::Query query;
   auto& what = *query.mutable_account_rows();
   what.set_limit(limit);

@@ -58,8 +58,8 @@ struct account_domain {
                     pb::RoleBindings& answer);
   static void query(const state_reader& state, const pb::PermissionsRead& what,
                     pb::Permissions& answer);
-  static void query(const state_reader& state, const pb::AccountRowsRead& what,
-                    pb::AccountRows& answer);
+  static void query(const state_reader& state, const pb::RowsRead& what,
+                    pb::Rows& answer);
 };
 
 } // namespace muster::model

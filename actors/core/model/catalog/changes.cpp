@@ -17,6 +17,9 @@ namespace {
 
 using failure = std::optional<op_failure>;
 
+/// Of what a transaction reads: it may have to go to another node.
+constexpr std::size_t result_bytes_max = 16U << 20U;
+
 apply_step on_draft(const apply_step& step, draft_state& draft) {
   return {step.time_ms, step.partition, step.index, draft};
 }
@@ -178,13 +181,19 @@ pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn) {
   draft_state draft(step.state);
   const auto inner = on_draft(step, draft);
   pb::TxnResult out;
-  for (int at = 0; at < txn.ops_size(); ++at)
-    if (auto failed = apply_op(inner, txn.ops(at), out)) {
+  for (int at = 0; at < txn.ops_size(); ++at) {
+    auto failed = apply_op(inner, txn.ops(at), out);
+    if (out.ByteSizeLong() > result_bytes_max) {
+      failed = op_failure{"the transaction reads more than 16 MiB", false};
+      out.clear_rows();
+    }
+    if (failed) {
       auto& one = *out.add_failures();
       one.set_op(static_cast<std::uint32_t>(at));
       one.set_why(std::move(failed->why));
       one.set_is_condition(failed->is_condition);
     }
+  }
   if (out.failures_size() > 0)
     out.clear_rows();
   else
@@ -202,11 +211,19 @@ applied register_all(const apply_step& step, const pb::Registration& what) {
 
 applied deregister(const apply_step& step, const pb::Deregistration& what) {
   const auto& host = what.host();
-  if (!what.service_id().empty())
-    return step.done(0, erase_service(step, host, what.service_id()));
-  if (!what.check_id().empty())
-    return step.done(0, erase_check(step, host, what.check_id()));
-  return step.done(0, erase_host(step, host));
+  if (!what.if_critical().empty()) {
+    const auto check =
+        check_table::get(step.state, on_host(host, what.if_critical()));
+    if (!check || check->status() != pb::CheckRecord::CRITICAL)
+      return step.done(0, false);
+  }
+  if (what.service_id().empty() && what.check_id().empty())
+    return step.done(0, erase_host(step, host));
+  const bool existed = what.service_id().empty()
+                           ? erase_check(step, host, what.check_id())
+                           : erase_service(step, host, what.service_id());
+  erase_host_if_unused(step, host);
+  return step.done(0, existed);
 }
 
 } // namespace muster::model::catalog

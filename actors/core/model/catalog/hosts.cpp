@@ -10,9 +10,6 @@ namespace muster::model::catalog {
 
 namespace {
 
-/// By it agents tell whether their host is there.
-constexpr std::string_view host_is_alive = "serfHealth";
-
 std::string host_key(std::string_view name) {
   return key_codec::encode(lower(name));
 }
@@ -156,9 +153,15 @@ refusal put_check(const apply_step& step, pb::CheckRecord record,
   const auto about = record.service_name();
   const bool is_critical = record.status() == pb::CheckRecord::CRITICAL;
   const auto id = record.id();
+  const bool was_critical = was && was->status() == pb::CheckRecord::CRITICAL;
+  record.set_renewals(was ? was->renewals() : 0);
+  record.set_critical_since_ms(!is_critical   ? 0
+                               : was_critical ? was->critical_since_ms()
+                                              : step.time_ms);
   if (write<check_table>(step, key, std::move(record), was)) {
     touch(step, all_checks);
-    if (about.empty())
+    // Whom it was about before has lost a check.
+    if (about.empty() || (was && was->service_name() != about))
       touch_services_on(step, host_at);
     else
       touch(step, index_of_service(about));
@@ -166,6 +169,35 @@ refusal put_check(const apply_step& step, pb::CheckRecord record,
   if (is_critical)
     end_sessions_with(step, host->name(), id);
   return std::nullopt;
+}
+
+bool update_check(const apply_step& step, const pb::CheckUpdate& what) {
+  const auto key = on_host(what.host(), what.id());
+  auto record = check_table::get(step.state, key);
+  if (!record || (what.has_renewals() && what.renewals() != record->renewals()))
+    return false;
+  if (what.renews()) {
+    record->set_renewals(record->renewals() + 1);
+    check_table::put(step.state, key, *record);
+  }
+  if (record->status() == what.status() && record->output() == what.output())
+    return true;
+  record->set_status(what.status());
+  record->set_output(what.output());
+  return !put_check(step, std::move(*record));
+}
+
+void erase_host_if_unused(const apply_step& step, std::string_view name) {
+  const auto key = host_key(name);
+  const auto host = host_table::get(step.state, key);
+  if (!host || !host->is_implicit()
+      || has_rows(step.state, service_table::id, key)
+      || has_rows(step.state, sessions_by_need::id, key))
+    return;
+  for (const auto& each : keys_below(step.state, check_table::id, key))
+    if (each != on_host(name, host_is_alive))
+      return;
+  erase_host(step, name);
 }
 
 bool erase_host(const apply_step& step, std::string_view name) {

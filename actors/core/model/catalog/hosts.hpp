@@ -21,6 +21,12 @@ refusal put_service(const apply_step& step, pb::HostedServiceRecord record);
 refusal put_check(const apply_step& step, pb::CheckRecord record,
                   bool keeps_status = false);
 
+/// False: there is no such check, or it was renewed meanwhile.
+bool update_check(const apply_step& step, const pb::CheckUpdate& what);
+
+/// An implicit host goes if nothing stands on it.
+void erase_host_if_unused(const apply_step& step, std::string_view name);
+
 /// With all that is on it; false: there is no such one.
 bool erase_host(const apply_step& step, std::string_view name);
 bool erase_service(const apply_step& step, std::string_view host,

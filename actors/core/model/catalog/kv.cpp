@@ -16,8 +16,8 @@ using failure = std::optional<op_failure>;
 
 /// As long as clients of Consul count on it.
 constexpr std::uint64_t tombstone_ms = 15ULL * 60 * 1'000;
-/// By each command, which writes less than that: so they do not pile up.
-constexpr std::size_t forgotten_at_once = 32;
+/// More than the commands between two looks leave: so they do not pile up.
+constexpr std::size_t forgotten_at_once = 4'096;
 
 std::string quoted(std::string_view text) {
   return '"' + std::string(text) + '"';
@@ -47,7 +47,6 @@ pb::KvRecord write(const apply_step& step, const std::string& key,
   record.set_create_index(was ? was->create_index() : step.index.value);
   record.set_modify_index(step.index.value);
   kv_table::put(step.state, key, record, was);
-  touch(step, all_keys);
   return record;
 }
 
@@ -58,7 +57,6 @@ void bury(const apply_step& step, const std::string& key, bool is_tree) {
   grave.set_time_ms(step.time_ms);
   grave.set_is_tree(is_tree || (older && older->is_tree()));
   tombstone_table::put(step.state, key, grave, older);
-  touch(step, all_keys);
 }
 
 void erase(const apply_step& step, const std::string& key,
@@ -207,6 +205,23 @@ failure read(const apply_step& step, const pb::KvOp& op, const stored& was,
   return std::nullopt;
 }
 
+/// The first keys of an index by time whose moment is so long ago.
+std::vector<std::string> older_than(const apply_step& step, table_id index,
+                                    std::uint64_t age_ms) {
+  std::vector<std::string> out;
+  step.state.scan(index, {},
+                  [&](std::string_view moment, std::string_view key) {
+                    std::uint64_t time_ms = 0;
+                    if (!key_codec::take(moment, time_ms))
+                      corrupt("a moment's key does not parse");
+                    if (time_ms + age_ms > step.time_ms)
+                      return false;
+                    out.emplace_back(key);
+                    return out.size() < forgotten_at_once;
+                  });
+  return out;
+}
+
 } // namespace
 
 std::optional<op_failure> apply_kv(const apply_step& step, const pb::KvOp& op,
@@ -258,35 +273,23 @@ void free_keys(const apply_step& step, const std::string& session, bool deletes,
 }
 
 void forget_old_keys(const apply_step& step) {
-  const auto is_over = [&](std::string_view moment, std::uint64_t after_ms) {
-    std::uint64_t time_ms = 0;
-    if (!key_codec::take(moment, time_ms))
-      corrupt("a moment's key does not parse");
-    return time_ms + after_ms <= step.time_ms;
-  };
-  const auto known = index_table::get(step.state, forgotten_keys);
-  const auto before = known ? known->index() : 0;
-  auto forgotten = before;
-  for (const auto& [moment, key] :
-       read_page(step.state, tombstones_by_time::id, {}, {}, forgotten_at_once)
-           .rows)
-    if (is_over(moment, tombstone_ms)) {
-      const auto grave = tombstone_table::get(step.state, key);
-      if (!grave)
-        corrupt("a moment leads to no tombstone");
-      forgotten = std::max(forgotten, grave->index());
-      tombstone_table::erase(step.state, key, *grave);
-    }
-  if (forgotten > before) {
+  std::uint64_t forgotten = 0;
+  for (const auto& key :
+       older_than(step, tombstones_by_time::id, tombstone_ms)) {
+    const auto grave = tombstone_table::get(step.state, key);
+    if (!grave)
+      corrupt("a moment leads to no tombstone");
+    forgotten = std::max(forgotten, grave->index());
+    tombstone_table::erase(step.state, key, *grave);
+  }
+  if (const auto known = index_table::get(step.state, forgotten_keys);
+      forgotten > (known ? known->index() : 0)) {
     pb::IndexRecord upto;
     upto.set_index(forgotten);
     index_table::put(step.state, forgotten_keys, upto);
   }
-  for (const auto& [moment, key] :
-       read_page(step.state, delays_by_time::id, {}, {}, forgotten_at_once)
-           .rows)
-    if (is_over(moment, 0))
-      lock_delay_table::erase(step.state, key);
+  for (const auto& key : older_than(step, delays_by_time::id, 0))
+    lock_delay_table::erase(step.state, key);
 }
 
 } // namespace muster::model::catalog

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "actors/core/model/catalog/documents.hpp"
 #include "actors/core/model/catalog/kv.hpp"
 #include "actors/core/model/catalog/tables.hpp"
 #include "actors/core/model/rows.hpp"
@@ -41,6 +42,7 @@ void end(const apply_step& step, const std::string& id,
          const pb::SessionRecord& session) {
   session_table::erase(step.state, id, session);
   touch(step, all_sessions);
+  erase_documents_of(step, id);
   free_keys(step, id, session.behavior() == pb::SessionRecord::DELETE,
             delay_of(session));
 }
@@ -60,11 +62,23 @@ applied create_session(const apply_step& step, const pb::SessionCreate& what) {
   return step.done(0, false);
 }
 
+applied renew_session(const apply_step& step, const pb::SessionRenew& what) {
+  const auto was = session_table::get(step.state, what.id());
+  if (!was)
+    return step.done(0, false);
+  auto record = *was;
+  record.set_renewals(record.renewals() + 1);
+  session_table::put(step.state, what.id(), record, was);
+  return step.done(0, true);
+}
+
 applied end_session(const apply_step& step, const pb::SessionEnd& what) {
   const auto session = session_table::get(step.state, what.id());
-  if (session)
-    end(step, what.id(), *session);
-  return step.done(0, session.has_value());
+  if (!session
+      || (what.has_renewals() && what.renewals() != session->renewals()))
+    return step.done(0, false);
+  end(step, what.id(), *session);
+  return step.done(0, true);
 }
 
 void end_sessions_with(const apply_step& step, std::string_view host,

@@ -12,7 +12,11 @@ namespace muster::model::catalog {
 /// `failed_precondition`: its host or a check is not known, or one is critical.
 applied create_session(const apply_step& step, const pb::SessionCreate& what);
 
-/// Frees its keys. `existed` false: there is no such session.
+/// `existed` false: there is no such session.
+applied renew_session(const apply_step& step, const pb::SessionRenew& what);
+
+/// Frees its keys. `existed` false: there is no such session, or it was
+/// renewed.
 applied end_session(const apply_step& step, const pb::SessionEnd& what);
 
 /// All that need the check, or the host if `check` is empty.

@@ -68,6 +68,21 @@ std::string index_of_service(std::string_view name) {
   return "service/" + lower(name);
 }
 
+std::string index_of_documents(std::string_view kind) {
+  return "documents/" + std::string(kind);
+}
+
+std::string document_key(std::string_view kind, std::string_view name) {
+  return std::string(kind) + '/' + std::string(name);
+}
+
+std::vector<std::string> session_of_document(std::string_view key,
+                                             const pb::DocumentRecord& record) {
+  if (record.session().empty())
+    return {};
+  return {key_codec::encode(record.session()) + std::string(key)};
+}
+
 void touch(const apply_step& step, std::string_view group) {
   pb::IndexRecord record;
   record.set_index(step.index.value);

@@ -5,15 +5,13 @@
 #include <vector>
 
 #include "actors/core/model/apply_step.hpp"
+#include "actors/core/model/catalog/groups.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/catalog.pb.h"
 
 /// The tables of hosts, services, checks, sessions and keys. Key layouts and
 /// numbers are part of the disk format.
 namespace muster::model::catalog {
-
-/// Names of hosts and services are compared without letter case (of ASCII).
-std::string lower(std::string_view name);
 
 /// Of a service or check on a host.
 std::string on_host(std::string_view host, std::string_view id);
@@ -34,6 +32,8 @@ std::vector<std::string> id_of_host(std::string_view key,
                                     const pb::HostRecord& record);
 std::vector<std::string> name_of_service(std::string_view key,
                                          const pb::HostedServiceRecord& record);
+std::vector<std::string> session_of_document(std::string_view key,
+                                             const pb::DocumentRecord& record);
 
 using keys_by_session = lookup_index<table_id{71}, session_of_key>;
 using kv_table = table<table_id{70}, pb::KvRecord, keys_by_session>;
@@ -52,24 +52,11 @@ using service_table =
     table<table_id{80}, pb::HostedServiceRecord, services_by_name>;
 using check_table = table<table_id{82}, pb::CheckRecord>;
 using index_table = table<table_id{83}, pb::IndexRecord>;
+using documents_by_session = lookup_index<table_id{85}, session_of_document>;
+using document_table =
+    table<table_id{84}, pb::DocumentRecord, documents_by_session>;
 
-// -- the newest change of a group of rows
-// --------------------------------------
-
-inline constexpr std::string_view all_keys = "kv";
-inline constexpr std::string_view all_sessions = "sessions";
-inline constexpr std::string_view all_hosts = "hosts";
-inline constexpr std::string_view all_services = "services";
-inline constexpr std::string_view all_checks = "checks";
-/// Any service lost its last instance.
-inline constexpr std::string_view extinctions = "extinctions";
-/// Up to here tombstones were forgotten.
-inline constexpr std::string_view forgotten_keys = "kv/forgotten";
-
-/// Of the instances of a service, with their checks and hosts. Goes with the
-/// last one.
-std::string index_of_service(std::string_view name);
-
+/// Notes a change of a group of rows (groups.hpp).
 void touch(const apply_step& step, std::string_view group);
 
 } // namespace muster::model::catalog

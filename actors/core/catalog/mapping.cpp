@@ -1,0 +1,184 @@
+#include "actors/core/catalog/mapping.hpp"
+
+#include <algorithm>
+#include <optional>
+
+#include "actors/core/base/md5.hpp"
+#include "actors/core/catalog/names.hpp"
+
+namespace muster::catalog {
+
+namespace {
+
+/// As long as a service keeps its own instances that have fallen silent.
+constexpr milliseconds critical_kept{30'000};
+constexpr std::uint32_t service_weight_max = 10'000;
+constexpr double catalog_weight_max = 65'535;
+constexpr std::uint32_t port_max = 65'535;
+
+bool looks_like_ip(std::string_view address) {
+  return address.contains(':')
+         || (!address.empty()
+             && address.find_first_not_of("0123456789.") == address.npos);
+}
+
+/// Clients of services are refused other names.
+bool can_be_asked_for(std::string_view name) {
+  const auto meant = meant_service(name);
+  return !meant.name.empty() && name_in_catalog(meant) == name
+         && std::ranges::all_of(name,
+                                [](char c) { return c > ' ' && c <= '~'; });
+}
+
+naming::metadata_map metadata_of(const pb::HostedServiceRecord& one) {
+  naming::metadata_map out(one.meta().begin(), one.meta().end());
+  for (const auto& tag : one.tags())
+    if (const auto at = tag.find('='); at != tag.npos && at != 0)
+      out.try_emplace(tag.substr(0, at), tag.substr(at + 1));
+  if (!one.tags().empty())
+    out[std::string(tags_key)] =
+        write_tags({one.tags().begin(), one.tags().end()});
+  out.try_emplace(std::string(source_key), "consul");
+  return out;
+}
+
+naming::catalog_instance instance_for(const instance& one, wall_time wall,
+                                      steady_time now) {
+  naming::catalog_instance out;
+  out.id = one.on->record->name() + '/' + one.what->id();
+  auto made = std::make_shared<naming::instance>();
+  made->ip = ip_of(one);
+  made->port = static_cast<std::uint16_t>(one.what->port());
+  made->metadata = metadata_of(*one.what);
+  auto weight = one.what->weight_passing();
+  for (const auto* check : checks_of(one)) {
+    if (check->type() == maintenance) {
+      made->enabled = false;
+    } else if (check->status() == pb::CheckRecord::WARNING) {
+      weight = one.what->weight_warning();
+    } else if (check->status() == pb::CheckRecord::CRITICAL) {
+      made->healthy = false;
+      const wall_time since{milliseconds{check->critical_since_ms()}};
+      const auto at = now + (std::min(since, wall) - wall) + critical_kept;
+      out.lapses_at = std::min(out.lapses_at.value_or(at), at);
+    }
+  }
+  made->weight = std::clamp(weight, 1U, service_weight_max);
+  out.registered = std::move(made);
+  return out;
+}
+
+template <class Map>
+bool has_mark_of_copy(const Map& metadata) {
+  return std::ranges::any_of(
+      metadata, [](const auto& each) { return marks_copy(each.first); });
+}
+
+} // namespace
+
+std::string_view ip_of(const instance& one) {
+  if (looks_like_ip(one.what->address()))
+    return one.what->address();
+  return one.what->resolved_address().empty() ? one.on->record->address()
+                                              : one.what->resolved_address();
+}
+
+bool is_for_services(const pb::HostedServiceRecord& one) {
+  return one.port() != 0 && one.port() <= port_max && one.kind().empty()
+         && one.name() != server_service && can_be_asked_for(one.name())
+         && !has_mark_of_copy(one.meta())
+         && std::ranges::none_of(one.tags(), [](std::string_view tag) {
+              return marks_copy(tag.substr(0, tag.find('=')));
+            });
+}
+
+bool is_for_catalog(const naming::hosted_instance& one) {
+  const auto& shown = *one.shown;
+  return one.is_own() && shown.port != 0 && shown.enabled && shown.weight > 0
+         && !has_mark_of_copy(shown.metadata);
+}
+
+std::vector<naming::catalog_instance> instances_for(const book& from,
+                                                    const service_key& service,
+                                                    wall_time wall,
+                                                    steady_time now) {
+  std::vector<naming::catalog_instance> out;
+  const auto name = name_in_catalog(service.view());
+  if (meant_service(name) != service.view())
+    return out;
+  if (const auto found = from.find_service(name))
+    for (const auto& each : found->instances)
+      if (each.what->name() == name && is_for_services(*each.what))
+        out.push_back(instance_for(each, wall, now));
+  return out;
+}
+
+std::string id_in_catalog(std::string_view name, const naming::instance& one) {
+  auto out = "nacos-" + std::string(name) + '-' + std::to_string(one.port);
+  return one.cluster == default_cluster ? out : out + '-' + one.cluster;
+}
+
+pb::HostedServiceRecord service_record(std::string_view host,
+                                       std::string_view name,
+                                       const naming::instance& one,
+                                       const std::vector<std::string>& tags) {
+  pb::HostedServiceRecord out;
+  out.set_host(std::string(host));
+  out.set_id(id_in_catalog(name, one));
+  out.set_name(std::string(name));
+  out.set_address(one.ip);
+  out.set_port(one.port);
+  // Its own come last: where two say the same thing, the later one counts.
+  out.mutable_tags()->Add(tags.begin(), tags.end());
+  if (const auto own = one.metadata.find(tags_key); own != one.metadata.end())
+    for (auto& tag : read_tags(own->second))
+      out.add_tags(std::move(tag));
+  auto& meta = *out.mutable_meta();
+  meta.insert(one.metadata.begin(), one.metadata.end());
+  meta[std::string(source_key)] = "nacos";
+  if (one.cluster != default_cluster)
+    meta["nacos-cluster"] = one.cluster;
+  out.set_weight_passing(static_cast<std::uint32_t>(
+      std::clamp(one.weight + 0.5, 1.0, catalog_weight_max)));
+  out.set_weight_warning(1);
+  return out;
+}
+
+pb::CheckRecord check_record(const pb::HostedServiceRecord& of, bool healthy) {
+  pb::CheckRecord out;
+  out.set_host(of.host());
+  out.set_id("service:" + of.id());
+  out.set_name("Service '" + of.name() + "' check");
+  out.set_status(healthy ? pb::CheckRecord::PASSING
+                         : pb::CheckRecord::CRITICAL);
+  out.set_output(healthy ? "Healthy in Nacos" : "Unhealthy in Nacos");
+  out.set_service_id(of.id());
+  out.set_service_name(of.name());
+  *out.mutable_service_tags() = of.tags();
+  return out;
+}
+
+pb::HostRecord implicit_host(std::string_view address) {
+  pb::HostRecord out;
+  out.set_name(host_name_of(address));
+  out.set_address(std::string(address));
+  // Traefik tells instances apart by the ids of their nodes.
+  auto id = plain_md5_hex(model::catalog::lower(out.name()));
+  for (const std::size_t at : {8, 13, 18, 23})
+    id.insert(at, 1, '-');
+  out.set_id(std::move(id));
+  out.set_is_implicit(true);
+  return out;
+}
+
+pb::CheckRecord alive_check(std::string_view host) {
+  pb::CheckRecord out;
+  out.set_host(std::string(host));
+  out.set_id(std::string(model::catalog::host_is_alive));
+  out.set_name("Serf Health Status");
+  out.set_status(pb::CheckRecord::PASSING);
+  out.set_output("Agent alive and reachable");
+  return out;
+}
+
+} // namespace muster::catalog

@@ -1,0 +1,345 @@
+#include "actors/core/catalog/merger.hpp"
+
+#include <algorithm>
+#include <functional>
+
+#include "actors/core/catalog/mapping.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "actors/core/catalog/stamps.hpp"
+#include "actors/core/model/catalog/tables.hpp"
+
+namespace muster::catalog {
+
+namespace {
+
+namespace tables = model::catalog;
+
+/// Clients that come back for more find a stamp for so long.
+constexpr milliseconds stamp_kept{60'000};
+
+template <class Table>
+pb::Rows::Row& erase(pb::Rows& rows, const std::string& key) {
+  auto& row = *rows.add_rows();
+  row.mutable_key()->set_table(static_cast<std::uint32_t>(Table::id));
+  row.mutable_key()->set_key(key);
+  return row;
+}
+
+/// Gives a sum over the record, which is the same on all nodes.
+template <class Table>
+std::uint64_t put(pb::Rows& rows, const std::string& key,
+                  const typename Table::value_type& record) {
+  auto& row = erase<Table>(rows, key);
+  row.set_record(to_bytes(record));
+  return std::hash<std::string>{}(row.record());
+}
+
+template <class Table>
+bool is_of(const pb::Rows::Row& row) {
+  return row.key().table() == static_cast<std::uint32_t>(Table::id);
+}
+
+bool is_registered(const std::shared_ptr<const host>& one) {
+  return one && !one->record->is_implicit()
+         && !one->record->meta().contains(std::string(server_key));
+}
+
+bool is_overridden(const naming::hosted_instance& one) {
+  return !one.is_own() && one.shown != one.registered;
+}
+
+/// Of what a host itself means for the instances on it.
+std::uint64_t sum_of(const host& one) {
+  auto sum = one.record->modify_index();
+  for (const auto& [id, check] : one.checks)
+    if (check->service_id().empty())
+      sum += check->modify_index();
+  return sum;
+}
+
+std::optional<std::string> service_of(std::string_view group) {
+  static const auto front = tables::index_of_service({});
+  if (!group.starts_with(front))
+    return std::nullopt;
+  return std::string(group.substr(front.size()));
+}
+
+} // namespace
+
+void merger::see(const service_key& key, naming::service_view_ptr view) {
+  const auto name = tables::lower(name_in_catalog(key.view()));
+  if (view && std::ranges::any_of(view->hosts, [](const auto& each) {
+        return each->is_own() || is_overridden(*each);
+      }))
+    names_[name].views[key] = std::move(view);
+  else if (const auto known = names_.find(name); known != names_.end())
+    known->second.views.erase(key);
+  else
+    return;
+  due_names_.insert(name);
+}
+
+pb::Rows merger::merge(const book& stored, const pb::Rows& changed,
+                       wall_time now) {
+  if (!merged_ && names_.empty())
+    return {};
+  stored_ = &stored;
+  if (!merged_)
+    begin();
+  for (const auto& row : changed.rows())
+    pass_on(row);
+  for (const auto& name : std::exchange(due_names_, {}))
+    show(name);
+  for (const auto& name : std::exchange(due_hosts_, {}))
+    show_host(name);
+  for (const auto& [group, until] : fading_)
+    if (until <= now)
+      due_groups_.insert(group);
+  for (const auto& group : std::exchange(due_groups_, {}))
+    stamp(group, now);
+  if (names_.empty() && groups_.empty())
+    merged_ = nullptr;
+  else if (!out_.rows().empty())
+    merged_ = std::make_shared<const book>(merged_->with(out_));
+  return std::exchange(out_, {});
+}
+
+void merger::begin() {
+  merged_ = std::make_shared<const book>(stored_->hosts_alone());
+  registered_.clear();
+  stored_->hosts().visit({}, [&](const host& one) {
+    if (is_registered(stored_->find_host(one.name)))
+      registered_.emplace(one.record->address(), one.record->name());
+    return true;
+  });
+}
+
+void merger::pass_on(const pb::Rows::Row& row) {
+  std::string_view key = row.key().key();
+  if (is_of<tables::index_table>(row)) {
+    if (auto name = service_of(key))
+      due_names_.insert(std::move(*name));
+    due_groups_.emplace(key);
+    return;
+  }
+  const bool is_host = is_of<tables::host_table>(row);
+  if (!is_host && !is_of<tables::service_table>(row)
+      && !is_of<tables::check_table>(row))
+    return;
+  *out_.add_rows() = row;
+  std::string name;
+  if (!key_codec::take(key, name))
+    corrupt("a host's key does not parse");
+  if (is_host)
+    note_host(name);
+  const auto was = merged_->find_host(name);
+  const auto is = stored_->find_host(name);
+  if (!was || !hosts_.contains(name) || (is && sum_of(*is) == sum_of(*was)))
+    return;
+  due_hosts_.insert(name);
+  for (const auto& [id, one] : was->services)
+    due_names_.insert(tables::lower(one->name()));
+}
+
+/// Instances at its address move to a host that somebody registers.
+void merger::note_host(const std::string& name) {
+  if (const auto was = merged_->find_host(name))
+    registered_.erase({was->record->address(), was->record->name()});
+  const auto is = stored_->find_host(name);
+  if (!is_registered(is))
+    return;
+  registered_.emplace(is->record->address(), is->record->name());
+  const auto& address = is->record->address();
+  std::vector<std::string> others{host_name_of(address)};
+  for (auto each = registered_.lower_bound({address, {}});
+       each != registered_.end() && each->first == address; ++each)
+    others.push_back(each->second);
+  for (const auto& other : others)
+    if (const auto there = merged_->find_host(other))
+      for (const auto& [id, one] : there->services)
+        due_names_.insert(tables::lower(one->name()));
+}
+
+merger::added_map merger::wanted(const std::string& name,
+                                 const same_name& of) const {
+  std::map<std::pair<std::string_view, std::uint32_t>, const instance*> taken;
+  const auto stored = stored_->find_service(name);
+  if (stored)
+    for (const auto& each : stored->instances)
+      taken.try_emplace({ip_of(each), each.what->port()}, &each);
+  added_map out;
+  for (const auto& [key, view] : of.views) {
+    const auto spelled = name_in_catalog(key.view());
+    for (const auto& each : view->hosts) {
+      const auto& one = *each->shown;
+      if (const auto same = taken.find({one.ip, one.port});
+          same != taken.end()) {
+        const auto& what = *same->second->what;
+        if (is_overridden(*each))
+          out[{what.host(), what.id()}] = {each->shown, spelled,
+                                           each->registered};
+      } else if (is_for_catalog(*each)) {
+        const auto named = registered_.lower_bound({one.ip, {}});
+        const place at{named != registered_.end() && named->first == one.ip
+                           ? named->second
+                           : host_name_of(one.ip),
+                       id_in_catalog(spelled, one)};
+        // Of two clients with one instance, that which is alive counts.
+        if (auto& slot = out[at]; !slot.from || !slot.from->healthy)
+          slot = {each->shown, spelled};
+      }
+    }
+  }
+  return out;
+}
+
+void merger::show(const std::string& name) {
+  const auto known = names_.find(name);
+  if (known == names_.end())
+    return;
+  auto& shown = known->second.shown;
+  auto now = wanted(name, known->second);
+  std::erase_if(shown, [&](const auto& each) {
+    const auto& [at, was] = each;
+    const auto is = now.find(at);
+    const bool stays =
+        is != now.end() && !was.overrides && !is->second.overrides
+        && (was.from == is->second.from || *was.from == *is->second.from);
+    if (!stays)
+      remove(at, was);
+    return !stays;
+  });
+  std::uint64_t sum = 0;
+  for (auto& [at, one] : now) {
+    const auto [kept, is_new] = shown.try_emplace(at, std::move(one));
+    if (is_new)
+      add(at, kept->second);
+    const auto on = stored_->find_host(at.first);
+    sum += kept->second.service_sum + kept->second.check_sum
+           + (on ? sum_of(*on) : 0);
+  }
+  const auto group = tables::index_of_service(name);
+  const auto before = groups_.find(group);
+  count(group, sum - (before == groups_.end() ? 0 : before->second.sum));
+  if (known->second.views.empty())
+    names_.erase(known);
+}
+
+void merger::add(const place& at, added& one) {
+  if (one.overrides) {
+    lay_over(at, one);
+  } else {
+    const auto record = service_record(at.first, one.service, *one.from, tags_);
+    const auto check = check_record(record, one.from->healthy);
+    one.service_sum = put<tables::service_table>(
+        out_, tables::on_host(at.first, at.second), record);
+    one.check_sum = put<tables::check_table>(
+        out_, tables::on_host(at.first, check.id()), check);
+    auto& on = hosts_[tables::lower(at.first)];
+    on.address = one.from->ip;
+    if (on.instances++ == 0)
+      due_hosts_.insert(tables::lower(at.first));
+  }
+  count(tables::all_services, one.service_sum);
+  count(tables::all_checks, one.check_sum);
+}
+
+void merger::lay_over(const place& at, added& one) {
+  const auto& is = *one.from;
+  const auto& was = *one.overrides;
+  auto record = *stored_->find_host(at.first)->services.at(at.second);
+  const auto key = tables::on_host(at.first, at.second);
+  if ((!is.enabled && was.enabled) || !(is.weight > 0)) {
+    erase<tables::service_table>(out_, key);
+    one.service_sum = std::hash<std::string>{}(key);
+    return;
+  }
+  if (is.weight != was.weight)
+    record.set_weight_passing(service_record({}, {}, is, {}).weight_passing());
+  for (const auto& [name, value] : is.metadata)
+    if (const auto old = was.metadata.find(name);
+        old == was.metadata.end() || old->second != value)
+      (*record.mutable_meta())[name] = value;
+  one.service_sum = put<tables::service_table>(out_, key, record);
+}
+
+void merger::remove(const place& at, const added& one) {
+  show_stored(at);
+  count(tables::all_services, -one.service_sum);
+  count(tables::all_checks, -one.check_sum);
+  if (!one.overrides && --hosts_.at(tables::lower(at.first)).instances == 0)
+    due_hosts_.insert(tables::lower(at.first));
+}
+
+/// Mostly that is nothing.
+void merger::show_stored(const place& at) {
+  const auto on = stored_->find_host(at.first);
+  const auto check = "service:" + at.second;
+  auto& service_row =
+      erase<tables::service_table>(out_, tables::on_host(at.first, at.second));
+  if (on && on->services.contains(at.second))
+    service_row.set_record(to_bytes(*on->services.at(at.second)));
+  auto& check_row =
+      erase<tables::check_table>(out_, tables::on_host(at.first, check));
+  if (on && on->checks.contains(check))
+    check_row.set_record(to_bytes(*on->checks.at(check)));
+}
+
+void merger::show_host(const std::string& name) {
+  const auto used = hosts_.find(name);
+  const auto stored = stored_->find_host(name);
+  const auto key = key_codec::encode(name);
+  const auto alive = tables::on_host(name, tables::host_is_alive);
+  std::uint64_t sum = 0;
+  if (!stored && used->second.instances > 0) {
+    const auto record = implicit_host(used->second.address);
+    sum = put<tables::host_table>(out_, key, record);
+    put<tables::check_table>(out_, alive, alive_check(record.name()));
+  } else {
+    if (!stored)
+      erase<tables::host_table>(out_, key);
+    if (!stored || !stored->checks.contains(tables::host_is_alive))
+      erase<tables::check_table>(out_, alive);
+  }
+  const auto difference = sum - std::exchange(used->second.sum, sum);
+  count(tables::all_hosts, difference);
+  count(tables::all_checks, difference);
+  if (used->second.instances == 0)
+    hosts_.erase(used);
+}
+
+void merger::count(std::string_view group, std::uint64_t difference) {
+  if (difference == 0)
+    return;
+  groups_[std::string(group)].sum += difference;
+  due_groups_.emplace(group);
+}
+
+void merger::stamp(const std::string& group, wall_time now) {
+  auto known = groups_.find(group);
+  if (known != groups_.end() && known->second.sum != 0) {
+    fading_.erase(group);
+  } else if (known != groups_.end()
+             && fading_.try_emplace(group, now + stamp_kept).first->second
+                    <= now) {
+    fading_.erase(group);
+    groups_.erase(std::exchange(known, groups_.end()));
+  }
+  pb::IndexRecord record;
+  record.set_index(stored_->index_of(group));
+  if (known != groups_.end()) {
+    auto& one = known->second;
+    const auto over = one.sum + record.index();
+    if (one.stamp != 0 && over == one.over)
+      return;
+    one.over = over;
+    one.stamp = stamp_after(one.stamp, to_unix_ms(now), digits_of(over));
+    record.set_index(one.stamp);
+  }
+  if (record.index() == 0)
+    erase<tables::index_table>(out_, group);
+  else
+    put<tables::index_table>(out_, group, record);
+}
+
+} // namespace muster::catalog

@@ -1,0 +1,29 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+
+#include "actors/core/model/domain_list.hpp"
+#include "muster/query.pb.h"
+
+namespace muster::model {
+
+/// Configs as the values of keys. A domain of its own, over the tables of
+/// configs, because older versions do not know its command.
+struct config_value_domain {
+  static constexpr std::uint32_t command_set = 3;
+  static constexpr std::array<table_id, 0> told_tables{};
+  using commands = kinds<
+      command_kind<pb::Command::kConfigValue, &pb::Command::config_value>>;
+  using queries =
+      kinds<query_kind<pb::Query::kConfigValues, &pb::Query::config_values,
+                       &pb::Answer::mutable_config_values>>;
+
+  static result<void> check(const pb::ConfigValueWrite& command);
+  static applied apply(const apply_step& step,
+                       const pb::ConfigValueWrite& command);
+  static void query(const state_reader& state, const pb::ConfigValuesRead& what,
+                    pb::ConfigValues& answer);
+};
+
+} // namespace muster::model

@@ -1,0 +1,289 @@
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include <caf/actor_addr.hpp>
+#include <caf/system_messages.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/api/actors.hpp"
+#include "actors/core/base/backoff.hpp"
+#include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/node/context.hpp"
+#include "muster/query.pb.h"
+
+namespace muster::runtime {
+
+/// Message to oneself: show what was told, or else read everything; unless that
+/// began anew meanwhile.
+struct keeper_turn {
+  std::uint64_t attempt = 0;
+  bool shows = false;
+};
+
+/// Keeps in memory what partition 0 has in the tables of a domain: the core of
+/// an actor, which hands its messages on to it.
+///
+/// First all rows are read, a page at a time. Events bring the rows that
+/// commands write, and come here before the answer of whoever read or wrote
+/// them: the tables' worker tells first. So pages and events, in the order they
+/// come, add up to the tables of one moment. A command's rows are shown
+/// together.
+///
+/// `Kept` says what is kept:
+///
+///     struct kept_notes {
+///       using domain = model::note_domain;
+///       using book = notes::book;              // book.with(rows) is the next
+///       static constexpr const char* what = "notes";
+///       static pb::RowsRead& question(pb::Query&);
+///       static const pb::Rows& rows(const pb::Answer&);
+///       /// `changed` null: it was read anew.
+///       void show(node_context&, const book&, const pb::Rows* changed);
+///     };
+template <class Kept, class Self>
+class row_keeper {
+public:
+  row_keeper(Self self, node_context& node, Kept kept = {})
+      : self_(self), node_(node), kept_(std::move(kept)) {
+    for (const auto table : Kept::domain::told_tables)
+      node_.owners.put_keeper(table, caf::actor_cast<caf::actor>(self_));
+    begin();
+  }
+  ~row_keeper() {
+    for (const auto table : Kept::domain::told_tables)
+      node_.owners.drop_keeper(table, caf::actor_cast<caf::actor>(self_));
+  }
+  row_keeper(const row_keeper&) = delete;
+
+  void on_event(const model::event& e);
+  void on_down(const caf::down_msg& m);
+  void on_turn(const keeper_turn& m);
+
+  /// Proposes it; answered once the rows that it wrote are shown.
+  caf::result<model::outcome>
+  change(const api::request_meta& meta,
+         const std::shared_ptr<const pb::Command>& command);
+  /// Answered once all is shown that was acknowledged before, anywhere.
+  caf::result<api::done> catch_up();
+
+private:
+  enum class phase : std::uint8_t { waiting, reading, following };
+  static constexpr std::uint32_t page_rows = 1'000;
+
+  void begin();
+  void again(const error& e);
+  void read_page(const pb::RowKey& from);
+  void take_page(const pb::Rows& rows);
+  bool take(const pb::Rows& rows);
+  void publish(const pb::Rows* changed);
+  /// Calls `tell` once all is shown that was told of until now.
+  void when_shown(std::function<void()> tell);
+
+  Self self_;
+  node_context& node_;
+  Kept kept_;
+  /// The node does not serve before it knows its accounts.
+  backoff delay_{milliseconds{500}};
+  /// Who reads the tables: if it ends, it may have told of less than it did.
+  caf::actor_addr worker_;
+  /// Of reading everything; answers to earlier ones do not count.
+  std::uint64_t attempt_ = 0;
+  typename Kept::book book_;
+  phase phase_ = phase::waiting;
+  /// Rows that are not in the book yet: of whole commands, and of the next.
+  pb::Rows told_;
+  std::vector<model::row_changed> coming_;
+  std::vector<std::function<void()>> waiting_; ///< for the next book
+};
+
+/// The tables are complete only after the log was applied to them: the read
+/// barrier of partition 0 says when.
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::begin() {
+  ++attempt_;
+  book_ = {};
+  phase_ = phase::waiting;
+  told_.Clear();
+  coming_.clear();
+  delay_.started(node_.time.steady());
+  const auto replica = node_.replica(meta_partition);
+  if (!replica) {
+    again({errc::unavailable, "partition 0 is restarting"});
+    return;
+  }
+  self_->request(replica, node_.naming.request_timeout, api::read_barrier{})
+      .then(
+          [this, attempt = attempt_](log_index) {
+            if (attempt == attempt_)
+              read_page({});
+          },
+          [this, attempt = attempt_](const caf::error& e) {
+            if (attempt == attempt_)
+              again(api::from_caf(e));
+          });
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::again(const error& e) {
+  phase_ = phase::waiting;
+  const auto wait = std::max(delay_.died(node_.time.steady()), backoff::first);
+  spdlog::debug("{} cannot be read yet: {}", Kept::what, e.message);
+  self_->delayed_send(self_, wait, keeper_turn{++attempt_});
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::read_page(const pb::RowKey& from) {
+  const auto tables = node_.tables(meta_partition);
+  if (!tables) {
+    again({errc::unavailable, "the tables are not here now"});
+    return;
+  }
+  if (worker_ != tables.address()) {
+    if (worker_)
+      self_->demonitor(worker_);
+    worker_ = tables.address();
+    self_->monitor(worker_);
+  }
+  phase_ = phase::reading;
+  pb::Query what;
+  *Kept::question(what).mutable_from() = from;
+  Kept::question(what).set_limit(page_rows);
+  self_
+      ->request(tables, node_.naming.request_timeout,
+                api::query{{}, meta_partition, std::move(what)})
+      .then(
+          [this, attempt = attempt_](const api::answer& found) {
+            if (attempt == attempt_)
+              take_page(Kept::rows(*found.what));
+          },
+          [this, attempt = attempt_](const caf::error& e) {
+            if (attempt == attempt_)
+              again(api::from_caf(e));
+          });
+}
+
+template <class Kept, class Self>
+bool row_keeper<Kept, Self>::take(const pb::Rows& rows) {
+  try {
+    book_ = book_.with(rows);
+    return true;
+  } catch (const state_error& e) {
+    spdlog::error("{}: {}", Kept::what, e.reason.message);
+    again(e.reason);
+    return false;
+  }
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::take_page(const pb::Rows& rows) {
+  if (!take(std::exchange(told_, {})) || !take(rows))
+    return;
+  if (rows.has_next()) {
+    read_page(rows.next());
+    return;
+  }
+  phase_ = phase::following;
+  publish(nullptr);
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::publish(const pb::Rows* changed) {
+  kept_.show(node_, book_, changed);
+  for (const auto& tell : std::exchange(waiting_, {}))
+    tell();
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::on_event(const model::event& e) {
+  const auto* row = std::get_if<model::row_changed>(&e.what);
+  if (!row || e.partition != meta_partition || phase_ == phase::waiting)
+    return;
+  if (!row->record) {
+    begin(); // a snapshot came, or nobody knows what changed
+    return;
+  }
+  coming_.push_back(*row);
+  if (row->has_more)
+    return;
+  // Behind what stands in the mailbox: one book for all of that.
+  if (phase_ == phase::following && told_.rows().empty())
+    self_->send(self_, keeper_turn{attempt_, true});
+  for (auto& each : coming_) {
+    auto& told = *told_.add_rows();
+    told.mutable_key()->set_table(static_cast<std::uint32_t>(each.table));
+    told.mutable_key()->set_key(std::move(each.key));
+    if (!each.removed)
+      told.set_record(*each.record);
+  }
+  coming_.clear();
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::on_turn(const keeper_turn& m) {
+  if (m.attempt != attempt_)
+    return;
+  if (!m.shows)
+    begin();
+  else if (const auto rows = std::exchange(told_, {}); take(rows))
+    publish(&rows);
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::on_down(const caf::down_msg& m) {
+  if (m.source != worker_)
+    return;
+  worker_ = {};
+  again({errc::unavailable, "who reads the tables ended"});
+}
+
+template <class Kept, class Self>
+caf::result<model::outcome> row_keeper<Kept, Self>::change(
+    const api::request_meta& meta,
+    const std::shared_ptr<const pb::Command>& command) {
+  const auto replica = node_.replica(meta_partition);
+  if (!replica)
+    return api::to_caf({errc::unavailable, "partition 0 is restarting"});
+  const auto to = share(reply{self_});
+  self_
+      ->request(replica, node_.naming.request_timeout,
+                api::propose{meta, command})
+      .then(
+          [this, to](const model::outcome& outcome) {
+            when_shown([to, outcome] { to->deliver(outcome); });
+          },
+          [to](const caf::error& e) { to->fail(api::write_error(e)); });
+  return caf::delegated<model::outcome>{};
+}
+
+template <class Kept, class Self>
+caf::result<api::done> row_keeper<Kept, Self>::catch_up() {
+  const auto replica = node_.replica(meta_partition);
+  if (!replica)
+    return api::to_caf({errc::unavailable, "partition 0 is restarting"});
+  const auto to = share(reply{self_});
+  self_->request(replica, node_.naming.request_timeout, api::read_barrier{})
+      .then([this,
+             to](log_index) { when_shown([to] { to->deliver(api::done{}); }); },
+            fail_with(to));
+  return caf::delegated<api::done>{};
+}
+
+template <class Kept, class Self>
+void row_keeper<Kept, Self>::when_shown(std::function<void()> tell) {
+  if (phase_ == phase::following && told_.rows().empty())
+    tell();
+  else
+    waiting_.push_back(std::move(tell));
+}
+
+} // namespace muster::runtime
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::keeper_turn)

@@ -1,0 +1,354 @@
+#include "actors/runtime/catalog/catalog_keeper.hpp"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <caf/actor_system.hpp>
+#include <caf/send.hpp>
+#include <caf/stateful_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/catalog/mapping.hpp"
+#include "actors/core/catalog/merger.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "actors/core/catalog/session_timers.hpp"
+#include "actors/core/catalog/watched_rows.hpp"
+#include "actors/core/model/catalog/domain.hpp"
+#include "actors/core/model/catalog/tables.hpp"
+#include "actors/core/watch/hub.hpp"
+#include "actors/runtime/base/monitors.hpp"
+#include "actors/runtime/base/row_keeper.hpp"
+
+namespace muster::runtime {
+
+namespace {
+
+/// Messages to oneself: see which sessions nobody renews; go on with what
+/// services and the catalog have to hear of each other.
+struct look_at_sessions {};
+struct exchange_instances {};
+/// By a service: it has a new view, or it is to read the catalog.
+struct service_news {
+  service_key key;
+  bool has_view = false;
+};
+
+} // namespace
+
+} // namespace muster::runtime
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_sessions)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::exchange_instances)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_news)
+
+namespace muster::runtime {
+
+namespace {
+
+using keeper_actor = api::catalog_keeper_actor::extend<
+    caf::reacts_to<model::event>, caf::reacts_to<keeper_turn>,
+    caf::reacts_to<look_at_sessions>, caf::reacts_to<exchange_instances>,
+    caf::reacts_to<service_news>>;
+
+constexpr milliseconds session_tick{500};
+/// Without a majority for so long, clients could not renew either.
+constexpr milliseconds outage_min{2'000};
+/// Changes of services that follow each other faster are merged.
+constexpr milliseconds exchange_pause{100};
+
+struct kept_catalog {
+  using domain = model::catalog_domain;
+  using book = catalog::book;
+  static constexpr const char* what = "catalog";
+
+  static pb::RowsRead& question(pb::Query& in) {
+    return *in.mutable_catalog_rows();
+  }
+  static const pb::Rows& rows(const pb::Answer& in) {
+    return in.catalog_rows();
+  }
+  std::function<void(node_context&, const book&, const pb::Rows*)> show;
+};
+
+class catalog_keeper {
+public:
+  static constexpr const char* actor_name = "catalog_keeper";
+
+  catalog_keeper(keeper_actor::pointer self, node_context& node)
+      : self_(self), node_(node), watchers_(node.naming.watches_max),
+        targets_(self),
+        rows_(self, node,
+              {[this](node_context&, const catalog::book& now,
+                      const pb::Rows* changed) { show(now, changed); }}) {
+    self_->delayed_send(self_, session_tick, look_at_sessions{});
+  }
+
+  auto& rows() noexcept { return rows_; }
+
+  caf::result<api::done> watch(const api::watch_catalog& m) {
+    auto names = m.names;
+    for (const auto& name : names)
+      rows_seen_.add(name);
+    names.emplace_back(); // all were read anew
+    if (const auto fine = watchers_.watch({m.who.target, m.who.token}, names);
+        !fine)
+      return api::to_caf(fine.error());
+    targets_.add(m.who.target);
+    return api::done{};
+  }
+  caf::result<api::done> unwatch(const api::unwatch_catalog& m) {
+    watchers_.unwatch({m.who.target, m.who.token}, {});
+    return api::done{};
+  }
+  void on_down(const caf::down_msg& m) {
+    targets_.gone(m.source);
+    if (const auto target = caf::actor_cast<caf::actor>(m.source))
+      watchers_.drop(target);
+    rows_.on_down(m);
+  }
+  void on_news(const service_news& m) {
+    (m.has_view ? unseen_ : untold_).insert(m.key);
+    exchange();
+  }
+  void end_pause() {
+    pauses_ = false;
+    exchange();
+  }
+  void tick();
+
+private:
+  void show(const catalog::book& now, const pb::Rows* changed);
+  void merge(const pb::Rows& changed);
+  void wake(const pb::Rows* changed);
+  void note_services(const catalog::book& of, const pb::Rows* changed);
+  void exchange();
+  void tell_service(const service_key& key);
+  void tell_if_ready() const;
+  void end_sessions();
+
+  keeper_actor::pointer self_;
+  node_context& node_;
+  catalog::book_ptr book_; ///< null until this keeper has read it
+  catalog::merger merger_{{}};
+  /// Services whose view is news, and those for which the catalog has some.
+  std::set<service_key> unseen_, untold_;
+  std::size_t telling_ = 0;
+  bool told_all_ = true; ///< in this round, so far
+  bool pauses_ = false;
+  catalog::session_timers timers_;
+  catalog::watched_rows rows_seen_;
+  watch::hub<caf::actor> watchers_;
+  monitors targets_;
+  row_keeper<kept_catalog, keeper_actor::pointer> rows_;
+};
+
+void catalog_keeper::show(const catalog::book& now, const pb::Rows* changed) {
+  book_ = std::make_shared<const catalog::book>(now);
+  if (const auto before = node_.catalog.exchange(book_))
+    note_services(*before, changed);
+  note_services(now, changed);
+  if (!changed && node_.naming.catalog_shows_services) {
+    merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
+    for (const auto& slot : node_.services.in_space(public_namespace))
+      merger_.see(slot->key(), slot->view());
+  }
+  merge(changed ? *changed : pb::Rows::default_instance());
+  wake(changed);
+  exchange();
+  tell_if_ready();
+}
+
+void catalog_keeper::merge(const pb::Rows& changed) {
+  const auto rows = merger_.merge(*book_, changed, node_.time.wall());
+  node_.merged_catalog = merger_.merged();
+  wake(&rows);
+}
+
+/// One message for each target, however many of its watches fire.
+void catalog_keeper::wake(const pb::Rows* changed) {
+  if (watchers_.empty())
+    return;
+  std::set<std::string> names;
+  if (changed)
+    rows_seen_.visit(*changed,
+                     [&](const std::string& name) { names.insert(name); });
+  if (!changed
+      || names.contains(catalog::name_of_group(model::catalog::restores)))
+    names = {std::string{}};
+  std::map<caf::actor, std::vector<std::uint64_t>> fired;
+  for (const auto& name : names)
+    for (auto& each : watchers_.fire(name)) {
+      auto& tokens = fired[each.target];
+      tokens.insert(tokens.end(), each.tokens.begin(), each.tokens.end());
+    }
+  for (auto& [target, tokens] : fired)
+    caf::anon_send(target, api::catalog_fired{std::move(tokens)});
+}
+
+// -- services -----------------------------------------------------------------
+
+void catalog_keeper::note_services(const catalog::book& of,
+                                   const pb::Rows* changed) {
+  if (!node_.naming.services_show_catalog)
+    return;
+  const auto note = [this](const catalog::service& one) {
+    std::string_view noted;
+    for (const auto& each : one.instances)
+      if (each.what->name() != noted && catalog::is_for_services(*each.what)) {
+        noted = each.what->name();
+        const auto key = catalog::meant_service(noted);
+        untold_.insert({std::string(key.space), std::string(key.group),
+                        std::string(key.name)});
+      }
+    return true;
+  };
+  if (!changed) {
+    of.services().visit({}, note);
+    return;
+  }
+  const auto front = model::catalog::index_of_service({});
+  for (const auto& row : changed->rows())
+    if (const auto& key = row.key();
+        key.table()
+            == static_cast<std::uint32_t>(model::catalog::index_table::id)
+        && key.key().starts_with(front))
+      if (const auto one = of.services().find(key.key().substr(front.size())))
+        note(*one);
+}
+
+void catalog_keeper::exchange() {
+  if (!book_ || pauses_ || (unseen_.empty() && untold_.empty()))
+    return;
+  pauses_ = true;
+  told_all_ = true;
+  self_->delayed_send(self_, exchange_pause, exchange_instances{});
+  for (const auto& key : std::exchange(unseen_, {})) {
+    const auto slot = node_.services.find(key.view());
+    merger_.see(key, slot ? slot->view() : nullptr);
+  }
+  merge({});
+  for (const auto& key : std::exchange(untold_, {}))
+    tell_service(key);
+}
+
+/// One that is started for it, or anew, reads the catalog by itself.
+void catalog_keeper::tell_service(const service_key& key) {
+  const auto spaces = node_.namespaces();
+  if (!spaces) {
+    untold_.insert(key);
+    told_all_ = false;
+    return;
+  }
+  ++telling_;
+  self_
+      ->request(spaces, node_.naming.request_timeout,
+                api::open_service{{}, key})
+      .then(
+          [this](const api::service_opened& opened) {
+            if (const auto to = opened.slot->actor())
+              caf::anon_send(
+                  to, model::event{meta_partition, {}, model::row_changed{}});
+            --telling_;
+            tell_if_ready();
+          },
+          [this, key](const caf::error& e) {
+            --telling_;
+            if (api::from_caf(e).code != errc::resource_exhausted) {
+              told_all_ = false;
+              on_news({key, false});
+            }
+            tell_if_ready();
+          });
+}
+
+/// A node's first lists of services lack nothing of the catalog.
+void catalog_keeper::tell_if_ready() const {
+  if (node_.catalog_ready && telling_ == 0 && told_all_)
+    node_.catalog_ready();
+}
+
+// -- sessions -----------------------------------------------------------------
+
+void catalog_keeper::tick() {
+  self_->delayed_send(self_, session_tick, look_at_sessions{});
+  if (!book_)
+    return;
+  merge({});
+  const auto replica = node_.replica(meta_partition);
+  if (!replica || book_->sessions().empty()) {
+    timers_ = {};
+    return;
+  }
+  self_->request(replica, outage_min, api::read_barrier{})
+      .then([this](log_index) { end_sessions(); },
+            [this](const caf::error&) { timers_ = {}; });
+}
+
+/// All nodes do so; the first one ends it.
+void catalog_keeper::end_sessions() {
+  const auto replica = node_.replica(meta_partition);
+  if (!replica)
+    return;
+  for (const auto& each : timers_.look(*book_, node_.serving.now())) {
+    pb::CatalogChange change;
+    change.mutable_session_end()->set_id(each.id);
+    change.mutable_session_end()->set_renewals(each.renewals);
+    auto command = std::make_shared<pb::Command>();
+    command->set_time_ms(to_unix_ms(node_.time.wall()));
+    command->set_catalog(to_bytes(change));
+    spdlog::debug("session {} was not renewed", each.id);
+    caf::anon_send(replica, api::propose{{}, std::move(command)});
+  }
+}
+
+keeper_actor::behavior_type
+run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
+                   node_context* node) {
+  auto& s = self->state.it.emplace(self, *node);
+  drop_unexpected(self);
+  self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
+  return {
+      [&s](const model::event& e) { s.rows().on_event(e); },
+      [&s](const api::change_catalog& m) {
+        return s.rows().change(m.meta, m.command);
+      },
+      [&s](const api::catch_up_catalog&) { return s.rows().catch_up(); },
+      [&s](const api::watch_catalog& m) { return s.watch(m); },
+      [&s](const api::unwatch_catalog& m) { return s.unwatch(m); },
+      [&s](const keeper_turn& m) { s.rows().on_turn(m); },
+      [&s](const service_news& m) { s.on_news(m); },
+      [&s](exchange_instances) { s.end_pause(); },
+      [&s](look_at_sessions) { s.tick(); },
+  };
+}
+
+/// A keeper that is just starting looks at all services by itself.
+void send(const node_context& node, service_news news) {
+  if (!node.catalog_keeper)
+    return;
+  if (const auto keeper = node.catalog_keeper())
+    caf::anon_send(caf::actor_cast<keeper_actor>(keeper), std::move(news));
+}
+
+} // namespace
+
+api::catalog_keeper_actor spawn_catalog_keeper(caf::actor_system& system,
+                                               node_context& node) {
+  return system.spawn(run_catalog_keeper, &node);
+}
+
+void tell_catalog(const node_context& node, const service_key& key) {
+  if (node.naming.catalog_shows_services && key.space == public_namespace)
+    send(node, {key, true});
+}
+
+void tell_catalog_anew(const node_context& node, const service_key& key) {
+  send(node, {key, false});
+}
+
+} // namespace muster::runtime

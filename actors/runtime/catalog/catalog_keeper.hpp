@@ -1,0 +1,23 @@
+#pragma once
+
+#include <caf/fwd.hpp>
+
+#include "actors/api/catalog.hpp"
+
+namespace muster::runtime {
+
+struct node_context;
+
+/// Reads the tables of hosts, sessions and keys, keeps `node.catalog` as they
+/// are from then on, tells who watches, and ends sessions that nobody renews.
+/// What a predecessor left there stays until they are read. The caller monitors
+/// it and starts it anew.
+api::catalog_keeper_actor spawn_catalog_keeper(caf::actor_system& system,
+                                               node_context& node);
+
+/// By a service: it has published a view.
+void tell_catalog(const node_context& node, const service_key& key);
+/// By a service that has retired: its successor has to read the catalog.
+void tell_catalog_anew(const node_context& node, const service_key& key);
+
+} // namespace muster::runtime

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+
+#include "actors/core/catalog/book.hpp"
+#include "actors/core/model/apply.hpp"
+#include "muster/query.pb.h"
+#include "tests/support/map_state.hpp"
+
+namespace muster::test {
+
+/// Tables that changes reach as from a log, and the book that their events
+/// make.
+struct logged_catalog {
+  map_state state;
+  std::uint64_t index = 1;
+  wall_time now{milliseconds{1'800'000'000'000}};
+  muster::catalog::book_ptr book = std::make_shared<muster::catalog::book>();
+  pb::Rows changed; ///< by the last change
+
+  model::outcome change(const pb::CatalogChange& what) {
+    pb::Command command;
+    command.set_time_ms(to_unix_ms(now));
+    command.set_catalog(what.SerializeAsString());
+    const auto done =
+        model::apply(command, partition_id{0}, log_index{++index}, state);
+    changed.Clear();
+    for (const auto& event : done.events) {
+      const auto& row = std::get<model::row_changed>(event.what);
+      auto& told = *changed.add_rows();
+      told.mutable_key()->set_table(static_cast<std::uint32_t>(row.table));
+      told.mutable_key()->set_key(row.key);
+      if (!row.removed)
+        told.set_record(*row.record);
+    }
+    book = std::make_shared<const muster::catalog::book>(book->with(changed));
+    return done.result;
+  }
+};
+
+} // namespace muster::test
