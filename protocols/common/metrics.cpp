@@ -96,7 +96,7 @@ void metrics_registry::add_value(std::string name, std::string help,
   sources_.push_back(source);
 }
 
-std::string metrics_registry::text() const {
+std::vector<MetricFamily> metrics_registry::collect() const {
   std::vector<MetricFamily> all;
   {
     const std::lock_guard lock(mutex_);
@@ -104,8 +104,12 @@ std::string metrics_registry::text() const {
       if (const auto source = weak.lock())
         std::ranges::move(source->Collect(), std::back_inserter(all));
   }
+  return joined(std::move(all));
+}
+
+std::string metrics_registry::text() const {
   std::ostringstream out;
-  prometheus::TextSerializer{}.Serialize(out, joined(std::move(all)));
+  prometheus::TextSerializer{}.Serialize(out, collect());
   return std::move(out).str();
 }
 

@@ -29,6 +29,7 @@ public:
                  std::function<double()> read);
   /// All of it in Prometheus' text format (version 0.0.4).
   std::string text() const;
+  std::vector<prometheus::MetricFamily> collect() const;
 
 private:
   mutable std::mutex mutex_;

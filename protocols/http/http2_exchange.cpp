@@ -158,7 +158,8 @@ void http2_exchange::on_end() {
   if (phase_ != phase::reading)
     return;
   request_.body = body_;
-  if (const auto fine = request_.check_params(); !fine) {
+  if (const auto fine = request_.check_params();
+      !fine && home_->core().settings.reads_forms) {
     call_.refuse(refusal_kind::malformed, fine.error().message);
     return reject();
   }

@@ -192,8 +192,12 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
   client_link* client = &by;
   if (row.long_poll && core.dispatcher.is_guarded(row))
     client = &held.emplace(home_, *route_, asked, who_, by);
-  common::context context{core.node, asked, *client, core.registry.get(),
-                          route_->owner->parts.get()};
+  common::context context{core.node,
+                          asked,
+                          *client,
+                          core.registry.get(),
+                          route_->owner->parts.get(),
+                          &row};
   auto made = co_await row.call(context);
   if (made.live && !(held && held->refused()))
     co_await by.send_live(made);

@@ -37,6 +37,8 @@ struct server_settings {
                                                                 true, true};
   /// Null: nobody is limited.
   std::shared_ptr<common::traffic_control> traffic = {};
+  /// False: bodies are their handlers' affair, whatever they say they are.
+  bool reads_forms = true;
 };
 
 /// One port with its sessions, and the way from a request to a row of the

@@ -195,7 +195,8 @@ session::next session::on_body() {
     renew_views();
   else
     place_body();
-  if (const auto fine = s.request.check_params(); !fine)
+  if (const auto fine = s.request.check_params();
+      !fine && worker_->core().settings.reads_forms)
     return refuse(refusal_kind::malformed, fine.error().message);
   return next::ready;
 }

@@ -17,6 +17,7 @@ bool authorizer::guards(scope where) const noexcept {
   case scope::metrics:
     return switches_.metrics;
   case scope::always:
+  case scope::product:
     return false;
   }
   return true;

@@ -21,6 +21,7 @@
 namespace muster::common {
 
 class metrics_registry;
+struct route;
 
 /// What the handlers of one product share beside the node; each product derives
 /// its own, and its handlers know which. Used by all threads at once.
@@ -38,6 +39,8 @@ struct context {
   const metrics_registry* metrics = nullptr;
   /// `product::parts` of the route's product.
   const product_parts* parts = nullptr;
+  /// The row, for a handler that serves several.
+  const route* row = nullptr;
 
   bool client_gone() const noexcept { return client.gone(); }
 };
@@ -54,6 +57,8 @@ enum class scope : std::uint8_t {
   always,
   accounts, ///< guarded as soon as one of the first three is
   metrics,
+  /// The product has tokens of its own, and sets the caller by them.
+  product,
 };
 using access::action;
 /// What names the resource the permission is asked for. Requests say it in
