@@ -17,3 +17,4 @@ endforeach()
 target_sources(fuzz_peer PRIVATE
   "${PROJECT_SOURCE_DIR}/actors/runtime/partition/partition_wire.cpp")
 target_link_libraries(fuzz_acl_rules PRIVATE muster_protocols_consul_acl)
+target_link_libraries(fuzz_consul_api PRIVATE muster_protocols_consul_v1)

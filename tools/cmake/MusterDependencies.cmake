@@ -43,3 +43,8 @@ muster_add_pch(net DEPS CAF::core Boost::headers Boost::json OpenSSL::SSL
   <expected> <caf/typed_actor.hpp> <caf/actor_companion.hpp>
   <caf/actor_system.hpp> <boost/asio.hpp> <boost/json.hpp>
   <google/protobuf/message.h>)
+muster_add_pch(records DEPS Boost::headers Boost::json protobuf::libprotobuf
+  HEADERS <algorithm> <chrono> <expected> <functional> <map> <memory> <set>
+  <span> <string> <variant> <vector> <boost/json.hpp>
+  <google/protobuf/message.h> <google/protobuf/map_entry.h>
+  <google/protobuf/map_field_inl.h>)

@@ -25,6 +25,14 @@ struct listed_instance {
   bool warning = false;     ///< it passes no more, but is not critical yet
 };
 
+struct listed_node {
+  std::string name;
+  std::string address; ///< an IP address or a host's name
+  /// Its metadata: `key=value`, or the value alone of keys that begin with
+  /// `rfc1035-`.
+  std::vector<std::string> texts = {};
+};
+
 /// The instances of one service. Immutable.
 class instance_list {
 public:
@@ -33,14 +41,16 @@ public:
   virtual listed_instance at(std::size_t i) const = 0;
   /// Without regard to letter case.
   virtual bool has_tag(std::size_t i, std::string_view tag) const = 0;
-};
-
-struct listed_node {
-  std::string name;
-  std::string address; ///< an IP address or a host's name
-  /// Its metadata: `key=value`, or the value alone of keys that begin with
-  /// `rfc1035-`.
-  std::vector<std::string> texts = {};
+  /// Its node, if that has metadata.
+  virtual std::optional<listed_node> described_node(std::size_t /*i*/) const {
+    return {};
+  }
+  /// What a prepared query says: how long its answers may be kept, and whether
+  /// their order matters.
+  virtual std::optional<std::uint32_t> ttl() const { return {}; }
+  virtual bool is_sorted() const { return false; }
+  /// The service that it has found.
+  virtual std::string_view service_name() const { return {}; }
 };
 
 /// One source of services and nodes. Any thread; must not wait. Names are those
@@ -57,6 +67,20 @@ public:
   /// Services with an instance at that address, which is no node's.
   virtual std::vector<std::string>
   services_at(const dns::ip_address& address) const = 0;
+
+  /// What stands for a service in a mesh, and what a prepared query finds.
+  virtual std::shared_ptr<const instance_list>
+  in_mesh(std::string_view /*service*/) const {
+    return {};
+  }
+  virtual std::shared_ptr<const instance_list>
+  query(std::string_view /*name*/) const {
+    return {};
+  }
+  virtual std::optional<dns::ip_address>
+  virtual_ip(std::string_view /*service*/) const {
+    return {};
+  }
 };
 
 } // namespace muster::consul

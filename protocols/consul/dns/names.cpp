@@ -18,10 +18,10 @@ constexpr std::array<std::pair<std::string_view, std::optional<name_kind>>, 7>
     kinds{{{"service", name_kind::service},
            {"node", name_kind::node},
            {"addr", name_kind::addr},
-           {"connect", {}},
-           {"virtual", {}},
+           {"connect", name_kind::connect},
+           {"virtual", name_kind::virtual_ip},
            {"ingress", {}},
-           {"query", {}}}};
+           {"query", name_kind::query}}};
 
 const std::pair<std::string_view, std::optional<name_kind>>*
 find_kind(std::string_view label) {
@@ -56,8 +56,9 @@ std::optional<meaning> read_name(label_span labels,
         || !is_here(labels.subspan(at + 1), datacenter))
       return std::nullopt;
     return meaning{*kind->second, before,
-                   *kind->second == name_kind::service && before.size() == 2
-                       && has_form_of_rfc2782(before)};
+                   (*kind->second == name_kind::service
+                    || *kind->second == name_kind::query)
+                       && before.size() == 2 && has_form_of_rfc2782(before)};
   }
   // `_service._tcp` alone is enough.
   if (has_form_of_rfc2782(labels) && is_here(labels.subspan(2), datacenter))

@@ -8,7 +8,14 @@
 /// What the labels before `consul.` ask for. Pure.
 namespace muster::consul {
 
-enum class name_kind : std::uint8_t { service, node, addr };
+enum class name_kind : std::uint8_t {
+  service,
+  node,
+  addr,
+  connect,
+  virtual_ip,
+  query
+};
 
 struct meaning {
   name_kind kind;

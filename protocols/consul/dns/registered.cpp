@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/common/text/json.hpp"
+#include "actors/core/catalog/names.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/dns/live_hosts.hpp"
 
@@ -11,28 +11,7 @@ namespace muster::consul {
 
 namespace {
 
-constexpr std::string_view group_mark = "--";
-constexpr std::string_view other_mark = "@@";
 constexpr double weight_max = 65'535;
-
-/// What the metadata `consul.tags` says: a list between commas, or one in JSON.
-bool names_tag(std::string_view list, std::string_view tag) {
-  list = common::trim(list);
-  if (list.starts_with('[')) {
-    const auto read = common::parse_json(list);
-    return read && std::ranges::any_of((*read)->items(), [&](const auto& each) {
-             return common::same_letters(each.text(), tag);
-           });
-  }
-  while (true) {
-    const auto comma = list.find(',');
-    if (common::same_letters(common::trim(list.substr(0, comma)), tag))
-      return true;
-    if (comma == std::string_view::npos)
-      return false;
-    list.remove_prefix(comma + 1);
-  }
-}
 
 class registered_list final : public instance_list {
 public:
@@ -61,8 +40,12 @@ public:
 
   bool has_tag(std::size_t i, std::string_view tag) const override {
     const auto& metadata = hosts_.instance(hosts_[shown_[i]]).metadata;
-    const auto tags = metadata.find("consul.tags");
-    return tags != metadata.end() && names_tag(tags->second, tag);
+    const auto tags = metadata.find(muster::catalog::tags_key);
+    return tags != metadata.end()
+           && std::ranges::any_of(muster::catalog::read_tags(tags->second),
+                                  [&](const auto& each) {
+                                    return common::same_letters(each, tag);
+                                  });
   }
 
 private:
@@ -77,7 +60,7 @@ public:
 
   std::shared_ptr<const instance_list>
   service(std::string_view name) const override {
-    auto view = known_->find(meant_service(name));
+    auto view = known_->find(muster::catalog::meant_service(name));
     return view ? std::make_shared<registered_list>(std::move(view)) : nullptr;
   }
 
@@ -102,7 +85,7 @@ public:
         }))
       return std::nullopt;
     const auto text = address.text();
-    return listed_node{node_name(text), text};
+    return listed_node{muster::catalog::host_name_of(text), text};
   }
 
   std::vector<std::string>
@@ -115,22 +98,6 @@ private:
 };
 
 } // namespace
-
-key_view meant_service(std::string_view name) noexcept {
-  for (const auto mark : {other_mark, group_mark})
-    if (const auto at = name.find(mark);
-        at != std::string_view::npos && at != 0)
-      return {public_namespace, name.substr(0, at),
-              name.substr(at + mark.size())};
-  return {public_namespace, default_group, name};
-}
-
-std::string node_name(std::string_view address) {
-  std::string out(address);
-  std::ranges::replace(out, '.', '-');
-  std::ranges::replace(out, ':', '-');
-  return out;
-}
 
 std::shared_ptr<const catalog>
 make_registered_services(std::shared_ptr<dns::services> known) {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/catalog/names.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/consul/dns/registered.hpp"
 
 namespace muster::consul {
 
@@ -21,7 +21,8 @@ public:
     if (!list)
       return out;
     const auto add = [&](const cluster::member& one) {
-      listed_node node{"muster-" + node_name(one.host), one.host};
+      listed_node node{"muster-" + muster::catalog::host_name_of(one.host),
+                       one.host};
       if (std::ranges::find(out, node.name, &listed_node::name) == out.end())
         out.push_back(std::move(node));
     };

@@ -96,7 +96,8 @@ private:
                    const meaning& asked, int depth) const;
 
   found_service find(const meaning& asked) const;
-  found_service find(const std::string& service, std::string_view tag) const;
+  found_service find(const std::string& service, std::string_view tag,
+                     name_kind kind = name_kind::service) const;
   reply addresses_of(const question& what, const found_service& of,
                      int depth) const;
   reply servers_of(const question& what, const found_service& of,
@@ -129,7 +130,19 @@ reply consul_zone::in_domain(const question& what, int depth) const {
     return of_address(what, domain, asked->labels);
   case name_kind::node:
     return of_node(what, domain, asked->labels, depth);
+  case name_kind::virtual_ip:
+    for (const auto& each : catalogs_)
+      if (const auto ip = each->virtual_ip(dns::join(asked->labels));
+          ip && wants_address(what, *ip)) {
+        reply out;
+        out.answers.push_back(
+            record::address(what.asked, settings_.node_ttl, *ip));
+        return out;
+      }
+    return head(domain).nothing(what, outcome::done);
   case name_kind::service:
+  case name_kind::connect:
+  case name_kind::query:
     break;
   }
   return of_service(what, domain, *asked, depth);
@@ -227,11 +240,17 @@ std::optional<reply> consul_zone::backwards(const question& what) const {
 // -- services -----------------------------------------------------------------
 
 consul_zone::found_service consul_zone::find(const std::string& service,
-                                             std::string_view tag) const {
+                                             std::string_view tag,
+                                             name_kind kind) const {
   found_service out;
   out.ttl = settings_.services.of(service);
   for (const auto& each : catalogs_)
-    if (auto list = each->service(service)) {
+    if (auto list = kind == name_kind::query     ? each->query(service)
+                    : kind == name_kind::connect ? each->in_mesh(service)
+                                                 : each->service(service)) {
+      if (kind == name_kind::query)
+        out.ttl =
+            list->ttl().value_or(settings_.services.of(list->service_name()));
       for (std::size_t i = 0; i < list->size(); ++i)
         if ((tag.empty() || list->has_tag(i, tag))
             && !(settings_.only_passing && list->at(i).warning))
@@ -244,6 +263,10 @@ consul_zone::found_service consul_zone::find(const std::string& service,
 /// Consul takes all but the last label for one tag. Other clients name their
 /// services with dots: the shortest name that there is counts.
 consul_zone::found_service consul_zone::find(const meaning& asked) const {
+  if (asked.kind != name_kind::service)
+    return find(asked.is_rfc2782 ? std::string(asked.labels[0].substr(1))
+                                 : dns::join(asked.labels),
+                {}, asked.kind);
   if (asked.is_rfc2782) {
     const auto tag = asked.labels[1].substr(1);
     return find(std::string(asked.labels[0].substr(1)),
@@ -263,7 +286,8 @@ reply consul_zone::of_service(const question& what, const name& domain,
   auto found = find(asked);
   if (found.shown.empty())
     return head(domain).nothing(what, outcome::no_such_name);
-  std::ranges::shuffle(found.shown, what.order);
+  if (!found.lists.front()->is_sorted())
+    std::ranges::shuffle(found.shown, what.order);
   reply out;
   switch (what.type) {
   case record_type::srv:
@@ -346,6 +370,11 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
     else
       for (auto& known : addresses_in_domain(what, *target, depth))
         out.additional.push_back({std::move(known), at});
+    if (const auto node = each.in->described_node(each.at))
+      if (const auto owner = node_name_in(node->name, domain))
+        for (const auto& text : node->texts)
+          out.additional.push_back(
+              {record::txt(*owner, of.ttl, std::span(&text, 1)), at});
   }
   return out;
 }

@@ -1,0 +1,128 @@
+#include "protocols/consul/v1/acl/grants.hpp"
+
+#include <algorithm>
+
+namespace muster::consul::v1 {
+
+namespace {
+
+struct linked {
+  std::string_view list, sort, word;
+};
+constexpr linked links[] = {{"Policies", acl_policies, "policy"},
+                            {"Roles", acl_roles, "role"}};
+
+void settle_links(const call& c, json::object& of, const linked& to) {
+  json::array out;
+  for (const auto& link : objects_of(of, to.list)) {
+    const auto id = text_of(link, "ID");
+    const auto name = text_of(link, "Name");
+    const auto found = id.empty() ? find_acl_named(c, to.sort, name)
+                                  : find_acl(c, to.sort, id);
+    if (!found)
+      refuse(500, "No such ACL " + std::string(to.word)
+                      + (id.empty() ? " with name " + quote(name)
+                                    : " with ID " + quote(id)));
+    const json::value one = {{"ID", text_of(*found, "ID")}};
+    if (std::ranges::count(out, one) == 0)
+      out.push_back(one);
+  }
+  of[to.list] = std::move(out);
+}
+
+void check_identities(const json::object& of, const std::string& what,
+                      const std::string& holder) {
+  for (const auto& one : objects_of(of, what + "Identities")) {
+    const auto name = text_of(one, what + "Name");
+    if (name.empty())
+      refuse(500, what + " identity is missing the " + groups::lower(what)
+                      + " name field on this " + holder);
+    if (!is_made_of(name, "-_") || name != groups::lower(name))
+      refuse(500, what + " identity " + quote(name)
+                      + " has an invalid name. Only lowercase alphanumeric "
+                        "characters, '-' and '_' are allowed");
+    if (what == "Node" && text_of(one, "Datacenter").empty())
+      refuse(500,
+             "Node identity is missing the datacenter field on this " + holder);
+  }
+}
+
+} // namespace
+
+void settle_grants(const call& c, json::object& of, const std::string& holder) {
+  for (const auto& each : links)
+    settle_links(c, of, each);
+  check_identities(of, "Service", holder);
+  check_identities(of, "Node", holder);
+  for (const auto& one : objects_of(of, "TemplatedPolicies"))
+    synthetic_policy(text_of(one, "TemplateName"),
+                     text_of(object_of(one, "TemplateVariables"), "Name"));
+  of = without_empty(std::move(of));
+  of.emplace("Description", "");
+}
+
+json::object with_links(const call& c, json::object one) {
+  for (const auto& to : links) {
+    json::array now;
+    for (const auto& link : objects_of(one, to.list))
+      if (const auto found = find_acl(c, to.sort, text_of(link, "ID")))
+        now.push_back({{"ID", found->at("ID")}, {"Name", found->at("Name")}});
+    if (now.empty())
+      one.stable_erase(to.list);
+    else
+      one[to.list] = std::move(now);
+  }
+  return one;
+}
+
+bool has_grant(const json::object& one, std::string_view list,
+               std::string_view name, std::string_view wanted) {
+  return wanted.empty()
+         || std::ranges::any_of(objects_of(one, list), [&](const auto& each) {
+              return text_of(each, name) == wanted;
+            });
+}
+
+reply acl_resource::show(const call& c,
+                         const std::optional<json::object>& one) const {
+  if (!one)
+    refuse(404,
+           "Requested " + std::string(word) + " does not exist: ACL not found");
+  return answer(with_links(c, *one))
+      .of_documents(c, sort)
+      .when(news::other_body);
+}
+
+json::object acl_resource::to_delete(const call& c) const {
+  auto one = find_acl(c, sort, c.name);
+  if (!one)
+    refuse(404, "Cannot find " + std::string(word) + " to delete");
+  return std::move(*one);
+}
+
+reply acl_resource::store(const call& c, const std::string& id,
+                          json::object one) const {
+  // Names are unique in a sort, and binding rules go with their method.
+  return after(
+      edit(c)
+          .relies_on(sort)
+          .relies_on(acl_methods)
+          .put(sort, id, std::move(one))
+          .take(),
+      [*this, id](call& next) { return show(next, find_acl(next, sort, id)); });
+}
+
+std::string acl_resource::identify(const call& c, json::object& one,
+                                   const std::string& title) const {
+  if (const auto given = text_of(one, "ID"); !given.empty() && given != c.name)
+    refuse(400, c.name.empty() ? "Cannot specify the ID when creating a new "
+                                     + std::string(word)
+                               : title + " ID in URL and payload do not match");
+  if (!c.name.empty() && !find_acl(c, sort, c.name))
+    refuse(500, "cannot find " + std::string(word) + ' ' + std::string(c.name));
+  auto id = c.name.empty() ? draw_uuid() : std::string(c.name);
+  one["ID"] = id;
+  return id;
+}
+
+} // namespace muster::consul::v1

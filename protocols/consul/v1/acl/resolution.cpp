@@ -1,0 +1,237 @@
+#include "protocols/consul/v1/acl/resolution.hpp"
+
+#include <algorithm>
+
+#include "actors/core/base/base64.hpp"
+#include "actors/core/base/text.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/consul/acl/builtin.hpp"
+#include "protocols/consul/acl/refusal.hpp"
+#include "protocols/consul/v1/cluster/servers.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+constexpr std::string_view anonymous_secret = "anonymous";
+constexpr std::size_t remembered_max = 4'096;
+
+std::vector<json::object> built_in(std::string_view sort) {
+  std::vector<json::object> out;
+  if (sort == acl_tokens)
+    out.push_back({{"AccessorID", acl::anonymous},
+                   {"SecretID", anonymous_secret},
+                   {"Description", "Anonymous Token"},
+                   {"Local", false},
+                   {"CreateTime", time_text(0)}});
+  if (sort == acl_policies)
+    for (const auto& each : acl::builtin_policies())
+      out.push_back({{"ID", each.id},
+                     {"Name", each.name},
+                     {"Description", each.description},
+                     {"Rules", acl::shown_rules(each)}});
+  for (auto& each : out) {
+    each = with_hash(std::move(each));
+    each.insert({{"CreateIndex", 1}, {"ModifyIndex", 1}});
+  }
+  return out;
+}
+
+std::string id_of(const json::object& one) {
+  return text_of(one, one.contains("AccessorID") ? "AccessorID" : "ID");
+}
+
+std::uint64_t expiry_of(const json::object& one) {
+  return read_time(text_of(one, "ExpirationTime")).value_or(0);
+}
+
+bool counts_here(const call& c, const json::object& one) {
+  auto all = texts_of(one, "Datacenters");
+  if (one.contains("Datacenter"))
+    all.push_back(text_of(one, "Datacenter"));
+  return all.empty() || std::ranges::count(all, c.at.datacenter) != 0;
+}
+
+std::vector<acl::rule> rules_of(const json::object& policy) {
+  for (const auto& each : acl::builtin_policies())
+    if (each.id == text_of(policy, "ID"))
+      return acl::rules_of(each);
+  auto read = acl::read_rules(text_of(policy, "Rules"));
+  if (!read) // it may have forbidden something
+    refuse(500, "policy " + quote(text_of(policy, "Name")) + ": "
+                    + read.error().message);
+  return std::move(*read);
+}
+
+std::shared_ptr<const token>
+make_token(std::string accessor, acl::rights rights, std::uint64_t expires_ms) {
+  const access::caller caller{
+      .who = acl::make_principal(std::move(accessor), rights),
+      .by = access::credential::token,
+      .through = access::door::http,
+      .from = {}};
+  return std::make_shared<const token>(
+      token{caller, std::move(rights), expires_ms});
+}
+
+std::shared_ptr<const token> weigh(const call& c, std::string_view accessor) {
+  const auto one = find_acl(c, acl_tokens, accessor);
+  if (!one)
+    return nullptr;
+  std::vector<acl::rule> rules;
+  for (const auto& policy : policies_of(c, *one))
+    if (counts_here(c, policy))
+      std::ranges::move(rules_of(policy), std::back_inserter(rules));
+  return make_token(std::string(accessor), {rules, c.at.otherwise},
+                    expiry_of(*one));
+}
+
+/// For when nothing else works: this node's agent, and a look at the others.
+std::shared_ptr<const token> recovery_token(const call& c) {
+  const std::vector<acl::rule> rules{
+      {kind::agent, false, own_host(c).name(), acl::level::write},
+      {kind::node, true, "", acl::level::read}};
+  return make_token("agent-recovery", {rules, acl::default_policy::deny}, 0);
+}
+
+/// All that a token's rights follow from.
+struct grounds {
+  std::shared_ptr<const catalog::document> stored;
+  std::uint64_t policies = 0, roles = 0;
+  acl::default_policy otherwise{};
+  bool operator==(const grounds&) const = default;
+};
+
+/// Each thread remembers for itself, so that a request takes no lock.
+std::shared_ptr<const token> remembered(const call& c,
+                                        const std::string& accessor) {
+  thread_local text_map<std::pair<grounds, std::shared_ptr<const token>>> known;
+  if (known.size() > remembered_max)
+    known.clear();
+  const grounds now{
+      c.stored->documents().find(groups::document_key(acl_tokens, accessor)),
+      c.stored->index_of(groups::index_of_documents(acl_policies)),
+      c.stored->index_of(groups::index_of_documents(acl_roles)),
+      c.at.otherwise};
+  auto& [by, one] = known[accessor];
+  if (!one || by != now) {
+    one = weigh(c, accessor);
+    by = now;
+  }
+  return one && (one->expires_ms == 0 || one->expires_ms > to_unix_ms(c.now))
+             ? one
+             : nullptr;
+}
+
+void add_own_policies(const call& c, const json::object& holder,
+                      std::vector<json::object>& to) {
+  for (const auto& link : objects_of(holder, "Policies"))
+    if (auto one = find_acl(c, acl_policies, text_of(link, "ID")))
+      to.push_back(std::move(*one));
+  for (const auto& one : objects_of(holder, "ServiceIdentities"))
+    if (counts_here(c, one))
+      to.push_back(
+          synthetic_policy("builtin/service", text_of(one, "ServiceName")));
+  for (const auto& one : objects_of(holder, "NodeIdentities"))
+    if (counts_here(c, one))
+      to.push_back(synthetic_policy("builtin/node", text_of(one, "NodeName")));
+  for (const auto& one : objects_of(holder, "TemplatedPolicies"))
+    if (counts_here(c, one))
+      to.push_back(synthetic_policy(
+          text_of(one, "TemplateName"),
+          text_of(object_of(one, "TemplateVariables"), "Name")));
+}
+
+} // namespace
+
+bool is_bootstrapped(const call& c) {
+  return c.stored->find_document(acl_bootstrap, {}) != nullptr;
+}
+
+std::shared_ptr<const token> resolve_token(const call& c,
+                                           std::string_view secret) {
+  const auto by_default = secret.empty() ? c.at.default_token.load() : nullptr;
+  if (by_default)
+    secret = *by_default;
+  if (secret.empty() || secret == anonymous_secret)
+    return remembered(c, std::string(acl::anonymous));
+  // Sums are compared, so that the time it takes tells nothing of a secret.
+  const auto sum = sha256(secret);
+  if (const auto* link = c.stored->find_document(acl_secrets, hex(sum)))
+    return remembered(c, id_of(parse_object(link->record.body())));
+  return sum == sha256(c.at.recovery_token) ? recovery_token(c) : nullptr;
+}
+
+bool has_expired(const call& c, const json::object& one) {
+  const auto at = expiry_of(one);
+  return at != 0 && at <= to_unix_ms(c.now);
+}
+
+std::optional<json::object> find_acl(const call& c, std::string_view sort,
+                                     std::string_view id) {
+  if (auto one = find_document(c, sort, id))
+    return has_expired(c, *one) ? std::nullopt : one;
+  for (auto& each : built_in(sort))
+    if (id_of(each) == id)
+      return std::move(each);
+  return std::nullopt;
+}
+
+std::vector<json::object> all_acl(const call& c, std::string_view sort) {
+  auto out = all_documents(c, sort);
+  std::erase_if(out, [&](const auto& one) { return has_expired(c, one); });
+  for (auto& each : built_in(sort))
+    if (!c.stored->find_document(sort, id_of(each)))
+      out.push_back(std::move(each));
+  std::ranges::stable_sort(
+      out, {}, [](const auto& one) { return text_of(one, "Name"); });
+  return out;
+}
+
+std::optional<json::object> find_acl_named(const call& c, std::string_view sort,
+                                           std::string_view name) {
+  for (auto& each : all_acl(c, sort))
+    if (common::same_letters(text_of(each, "Name"), name))
+      return std::move(each);
+  return std::nullopt;
+}
+
+json::object synthetic_policy(std::string_view template_name,
+                              std::string_view name) {
+  const auto* of = acl::find_template(template_name);
+  if (!of)
+    refuse(400, "Invalid templated policy Name: " + std::string(template_name));
+  if (of->takes_name() && (name.empty() || !is_made_of(name, "-_.")))
+    refuse(400, "validation error for templated policy " + quote(template_name)
+                    + ": " + quote(name) + " is no valid name");
+  const auto rules = acl::to_text(acl::fill_in(*of, name));
+  const auto id = hex(sha256(rules));
+  auto out = with_hash(
+      {{"ID", id},
+       {"Name", "synthetic-policy-" + id},
+       {"Description", "synthetic policy generated from templated policy: "
+                           + std::string(template_name)},
+       {"Rules", rules}});
+  out.insert({{"CreateIndex", 0}, {"ModifyIndex", 0}});
+  return out;
+}
+
+std::vector<json::object> policies_of(const call& c,
+                                      const json::object& holder) {
+  std::vector<json::object> out;
+  add_own_policies(c, holder, out);
+  for (const auto& link : objects_of(holder, "Roles"))
+    if (const auto role = find_document(c, acl_roles, text_of(link, "ID")))
+      add_own_policies(c, *role, out);
+  return out;
+}
+
+json::object with_hash(json::object one) {
+  for (const auto* other : {"Hash", "CreateIndex", "ModifyIndex"})
+    one.stable_erase(other);
+  const auto sum = encode(base64::plain, sha256(json::serialize(one)));
+  one["Hash"] = sum;
+  return one;
+}
+
+} // namespace muster::consul::v1

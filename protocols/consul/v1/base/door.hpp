@@ -1,0 +1,44 @@
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "actors/core/base/clock.hpp"
+#include "actors/core/base/result.hpp"
+#include "protocols/consul/acl/rights.hpp"
+
+namespace muster::consul::v1 {
+
+/// The release of Consul whose answers these are; clients choose by it what to
+/// ask.
+inline constexpr std::string_view spoken_version = "1.20.1";
+
+/// What all requests to one node share. Set before the first one; any thread.
+struct door {
+  std::string datacenter = "dc1";
+  std::string node_name; ///< empty: after this node's address
+  milliseconds session_ttl_min{10'000};
+  milliseconds deregister_after_min{60'000};
+  /// Keys below it are configs; with its slash. Empty: none are.
+  std::string config_prefix;
+
+  bool acl_enabled = false;
+  acl::default_policy otherwise = acl::default_policy::allow;
+  bool key_list_policy = false;
+  /// Other doors ask who somebody is.
+  bool has_accounts = false;
+  std::string management_token, recovery_token;
+  /// Stand for whoever shows none; a request may replace them. May be null.
+  mutable std::atomic<std::shared_ptr<const std::string>> default_token,
+      dns_token;
+
+  /// These two block. The first IP address of a name; the body of a URL.
+  std::function<result<std::string>(const std::string& name)> resolve;
+  std::function<result<std::string>(const std::string& url)> fetch;
+  /// Has the node read its settings anew.
+  std::function<void()> reload;
+};
+
+} // namespace muster::consul::v1

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <functional>
+
+#include "protocols/consul/filter/expression.hpp"
+#include "protocols/consul/v1/base/call.hpp"
+
+namespace muster::consul::v1 {
+
+/// What `?filter=` asks of a `Thing`, which it sees as what `row_of` makes of
+/// it.
+template <class Thing, class RowOf>
+std::function<bool(const Thing&)> read_filter(const call& c, RowOf row_of) {
+  using row = std::invoke_result_t<RowOf, const Thing&>;
+  auto read = filter::parse_query<row>(c.get("filter"));
+  if (!read)
+    refuse(500, std::move(read.error().message));
+  if (read->takes_all())
+    return [](const Thing&) { return true; };
+  return [asked = std::move(*read), row_of](const Thing& one) {
+    return asked.matches(row_of(one));
+  };
+}
+
+} // namespace muster::consul::v1

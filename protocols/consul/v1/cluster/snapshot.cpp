@@ -1,0 +1,60 @@
+// All that came through this door, saved and restored.
+#include "actors/core/catalog/reads.hpp"
+#include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/json.hpp"
+#include "protocols/consul/v1/cluster/archive.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+reply save(call& c) {
+  const auto now = c.cluster();
+  json::object meta{{"Version", 1},
+                    {"ID", std::to_string(now.term) + '-'
+                               + std::to_string(now.applied) + '-'
+                               + std::to_string(to_unix_ms(c.now))},
+                    {"Index", now.applied},
+                    {"Term", now.term}};
+  return {.effect = slow_work([book = c.stored, meta]() mutable {
+            const auto state = catalog::image_of(*book).SerializeAsString();
+            meta["Size"] = state.size();
+            return pack_snapshot(json::serialize(meta), state);
+          }),
+          .then = [index = now.applied](call&, const outcome& packed) {
+            if (packed.code != errc::ok)
+              refuse(500, packed.message);
+            return reply{.type = "application/x-gzip",
+                         .body = packed.data,
+                         .index = std::max<std::uint64_t>(index, 1),
+                         .ends_wait = news::at_once};
+          }};
+}
+
+reply restore(call& c) {
+  return {.effect = slow_work(
+              [file = std::string(c.body)] { return unpack_snapshot(file); }),
+          .then = [](call&, const outcome& state) {
+            if (state.code != errc::ok)
+              refuse(500, state.message);
+            pb::CatalogChange change;
+            if (!change.mutable_restore()->ParseFromString(state.data))
+              refuse(500,
+                     "failed to read snapshot file: its state does not parse");
+            return after(std::move(change), text_reply());
+          }};
+}
+
+constexpr endpoint table[] = {
+    {"GET", "/v1/snapshot", save, writes(kind::acl), blocks},
+    {"PUT", "/v1/snapshot", restore, writes(kind::acl), bulky,
+     "of Muster's snapshots only"},
+};
+
+} // namespace
+
+endpoint_list snapshot_endpoints() {
+  return table;
+}
+
+} // namespace muster::consul::v1

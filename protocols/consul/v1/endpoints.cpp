@@ -1,0 +1,82 @@
+#include "protocols/consul/v1/endpoints.hpp"
+
+#include <vector>
+
+#include "protocols/consul/v1/acl/resolution.hpp"
+#include "protocols/consul/v1/cluster/servers.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+void refuse_enterprise(const call& c) {
+  for (const auto& [name, feature] :
+       {std::pair("ns", "Namespaces"), std::pair("partition", "Partitions")})
+    if (const auto value = c.get(name);
+        !value.empty() && value != "default" && value != "*")
+      refuse(400, "Invalid query parameter: " + quote(name) + " - " + feature
+                      + " are a Consul Enterprise feature");
+}
+
+void admit(const endpoint& to, call& c) {
+  if (!c.at.acl_enabled) {
+    if (to.is(of_acls))
+      refuse(401, "ACL support disabled");
+    if (to.is(of_cluster) && c.at.has_accounts)
+      refuse(403, "Permission denied: this cluster has accounts, so this "
+                  "request needs a token (consul.acl.enabled)");
+    return;
+  }
+  c.who = resolve_token(c, c.secret);
+  if (!c.who && !to.is(tokenless))
+    refuse(403, is_bootstrapped(c)
+                    ? "ACL not found"
+                    : "ACL system must be bootstrapped before making any "
+                      "requests that require authorization: ACL not found");
+  // A default that allows must not open what accounts guard.
+  if (to.is(of_cluster) && c.at.has_accounts
+      && c.at.otherwise == acl::default_policy::allow)
+    c.require(action::write, kind::acl);
+  const auto [what, of] = to.needs;
+  if (of == kind::agent)
+    c.require(what, of,
+              (to.is(of_cluster) ? own_host(c) : agent_host(c)).name());
+  else if (!acl::has_names(of))
+    c.require(what, of);
+}
+
+} // namespace
+
+endpoint_list endpoints() {
+  static const auto all = [] {
+    std::vector<endpoint> out;
+    for (const auto some :
+         {kv_endpoints(), session_endpoints(), txn_endpoints(),
+          health_endpoints(), catalog_endpoints(), agent_service_endpoints(),
+          agent_endpoints(), query_endpoints(), event_endpoints(),
+          coordinate_endpoints(), config_endpoints(), intention_endpoints(),
+          connect_endpoints(), operator_endpoints(), snapshot_endpoints(),
+          token_endpoints(), policy_endpoints(), login_endpoints(),
+          console_endpoints()})
+      out.insert(out.end(), some.begin(), some.end());
+    return out;
+  }();
+  return all;
+}
+
+reply dispatch(const endpoint& to, call& c) {
+  c.is_filtered = false;
+  auto out = run([&] {
+    if (to.is(scoped))
+      refuse_enterprise(c);
+    if (!to.pattern.starts_with("/v1/agent/"))
+      c.require_datacenter(c.get("dc"));
+    admit(to, c);
+    return to.handle(c);
+  });
+  if (to.is(index_on_errors) && (out.status == 403 || out.status == 500))
+    out.index = 1;
+  return out;
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,213 @@
+// Mesh and peering, as a Consul answers that has both switched off.
+#include <memory>
+
+#include <openssl/pem.h>
+#include <openssl/x509.h>
+
+#include "protocols/consul/v1/base/documents.hpp"
+#include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/mesh/entries.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+constexpr std::string_view roots = "ca";
+constexpr std::string_view active = "root";
+constexpr std::chrono::seconds root_lasts = std::chrono::days{3'650};
+
+/// In PEM. Its key is thrown away: nothing is signed with it.
+std::string self_signed(const std::string& name) {
+  const std::shared_ptr<EVP_PKEY> key(
+      EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), EVP_PKEY_free);
+  const std::shared_ptr<X509> kept(X509_new(), X509_free);
+  const std::shared_ptr<BIO> out(BIO_new(BIO_s_mem()), BIO_free);
+  auto* made = kept.get();
+  if (!key || !made || !out
+      || ASN1_INTEGER_set(X509_get_serialNumber(made), 1) != 1
+      || !X509_gmtime_adj(X509_getm_notBefore(made), 0)
+      || !X509_gmtime_adj(X509_getm_notAfter(made), root_lasts.count())
+      || X509_NAME_add_entry_by_txt(
+             X509_get_subject_name(made), "CN", MBSTRING_ASC,
+             reinterpret_cast<const unsigned char*>(name.c_str()), -1, -1, 0)
+             != 1
+      || X509_set_issuer_name(made, X509_get_subject_name(made)) != 1
+      || X509_set_pubkey(made, key.get()) != 1
+      || X509_sign(made, key.get(), EVP_sha256()) == 0
+      || PEM_write_bio_X509(out.get(), made) != 1)
+    refuse(500, "no root certificate can be made");
+  char* text = nullptr;
+  const auto size = BIO_get_mem_data(out.get(), &text);
+  return {text, static_cast<std::size_t>(size)};
+}
+
+/// The first who asks has it made.
+reply make_root(const call& c, reply (*then)(call&)) {
+  const auto domain = draw_uuid();
+  const auto pem = self_signed(domain + ".consul");
+  std::string id;
+  for (const char byte : sha256(pem).substr(0, 20))
+    id += (id.empty() ? "" : ":") + hex({&byte, 1});
+  const json::object root{
+      {"ID", id},
+      {"Name", "Consul CA Primary Cert"},
+      {"SerialNumber", 1},
+      {"SigningKeyID", id},
+      {"ExternalTrustDomain", domain},
+      {"NotBefore", time_text(to_unix_ms(c.now))},
+      {"NotAfter", time_text(to_unix_ms(c.now + root_lasts))},
+      {"RootCert", pem},
+      {"IntermediateCerts", nullptr},
+      {"Active", true},
+      {"PrivateKeyType", "ec"},
+      {"PrivateKeyBits", 256}};
+  return after(edit(c).put(roots, active, root).take(), then);
+}
+
+std::string trust_domain(const json::object& root) {
+  return text_of(root, "ExternalTrustDomain") + ".consul";
+}
+
+/// Harnesses of tests wait for one before they begin.
+reply list_roots(call& c) {
+  const auto root = find_document(c, roots, active);
+  if (!root)
+    return make_root(c, list_roots);
+  if (c.get("pem") == "true")
+    return reply{.type = "application/pem-certificate-chain",
+                 .body = text_of(*root, "RootCert")}
+        .of_documents(c, roots);
+  return answer({{"ActiveRootID", root->at("ID")},
+                 {"TrustDomain", trust_domain(*root)},
+                 {"Roots", json::array(1, *root)}})
+      .of_documents(c, roots);
+}
+
+reply no_mesh(call& /*c*/) {
+  refuse(500, "Connect must be enabled in order to use this endpoint");
+}
+
+std::string protocol_of(const call& c) {
+  const auto entry = [&](std::string_view of, std::string_view name) {
+    return find_document(c, entries_of(of), name).value_or(json::object());
+  };
+  auto out = text_of(entry("service-defaults", c.name), "Protocol");
+  if (out.empty())
+    out = text_of(object_of(entry("proxy-defaults", "global"), "Config"),
+                  "protocol");
+  return out.empty() ? "tcp" : out;
+}
+
+reply chain(call& c) {
+  const auto name = c.named("Missing chain name");
+  c.require(action::read, kind::service, name);
+  for (const auto* routes :
+       {"service-router", "service-splitter", "service-resolver"})
+    if (c.stored->find_document(entries_of(routes), name))
+      return no_mesh(c);
+  const auto root = find_document(c, roots, active);
+  if (!root)
+    return make_root(c, chain);
+  const auto& dc = c.at.datacenter;
+  const auto id = name + ".default.default." + dc;
+  const auto sni = name + ".default." + dc + ".internal." + trust_domain(*root);
+  const json::object none;
+  json::object nodes, targets, out;
+  nodes["resolver:" + id] = {
+      {"Type", "resolver"},
+      {"Name", id},
+      {"Resolver",
+       {{"ConnectTimeout", "5s"}, {"Default", true}, {"Target", id}}}};
+  targets[id] = {{"ConnectTimeout", "5s"},
+                 {"ID", id},
+                 {"Service", name},
+                 {"Namespace", "default"},
+                 {"Partition", "default"},
+                 {"Datacenter", dc},
+                 {"MeshGateway", none},
+                 {"Subset", none},
+                 {"TransparentProxy", none},
+                 {"SNI", sni},
+                 {"Name", sni}};
+  out["Chain"] = {{"ServiceName", name},
+                  {"Namespace", "default"},
+                  {"Partition", "default"},
+                  {"Datacenter", dc},
+                  {"Default", true},
+                  {"Protocol", protocol_of(c)},
+                  {"StartNode", "resolver:" + id},
+                  {"Nodes", nodes},
+                  {"Targets", targets},
+                  {"AutoVirtualIPs", nullptr},
+                  {"ManualVirtualIPs", nullptr}};
+  return answer(out)
+      .of_documents(c, entries_of("service-defaults"))
+      .of_documents(c, entries_of("proxy-defaults"));
+}
+
+/// Of peers and of what gateways lead to: without a mesh there are none.
+reply none(call& /*c*/) {
+  return {.type = json_type, .body = "[]", .index = 1};
+}
+
+reply peering(call& c) {
+  refuse(404, "Peering not found for " + quote(c.name));
+}
+
+reply end_peering(call& /*c*/) {
+  return text_reply(); // as for any that is not there
+}
+
+reply no_peering(call& /*c*/) {
+  refuse(500, "peering must be enabled to use this endpoint");
+}
+
+constexpr auto read = reads(kind::service);
+constexpr auto write = writes(kind::service);
+constexpr std::string_view meshless = "refused: there is no mesh";
+constexpr std::string_view peerless = "refused: there is no peering";
+constexpr std::string_view empty = "there are none";
+constexpr std::string_view idle = "one root, which signs nothing";
+constexpr endpoint table[] = {
+    {"GET", "/v1/connect/ca/roots", list_roots, {}, blocks | tokenless, idle},
+    {"GET",
+     "/v1/agent/connect/ca/roots",
+     list_roots,
+     {},
+     blocks | tokenless,
+     idle},
+    {"GET", "/v1/connect/ca/configuration", no_mesh, writes(kind::operator_),
+     local, meshless},
+    {"PUT", "/v1/connect/ca/configuration", no_mesh, writes(kind::operator_),
+     local, meshless},
+    {"GET", "/v1/agent/connect/ca/leaf/{service...}", no_mesh, write, local,
+     meshless},
+    {"POST", "/v1/agent/connect/authorize", no_mesh, write, local, meshless},
+    {"PUT", "/v1/internal/service-virtual-ip", no_mesh, writes(kind::mesh),
+     local, meshless},
+    {"GET", "/v1/discovery-chain/{service...}", chain, read, blocks | discovers,
+     "of services without router, splitter or resolver"},
+    {"POST", "/v1/discovery-chain/{service...}", no_mesh, read, local,
+     meshless},
+    {"GET", "/v1/catalog/gateway-services/{gateway...}", none, read,
+     blocks | discovers, empty},
+    {"GET", "/v1/health/ingress/{service...}", none, read, blocks | discovers,
+     empty},
+    {"GET", "/v1/exported-services", none, reads(kind::mesh), blocks, empty},
+    {"GET", "/v1/peerings", none, reads(kind::peering), blocks, empty},
+    {"GET", "/v1/peering/{name}", peering, reads(kind::peering), local, empty},
+    {"DELETE", "/v1/peering/{name}", end_peering, writes(kind::peering), local,
+     empty},
+    {"POST", "/v1/peering/token", no_peering, writes(kind::peering), local,
+     peerless},
+    {"POST", "/v1/peering/establish", no_peering, writes(kind::peering), local,
+     peerless},
+};
+
+} // namespace
+
+endpoint_list connect_endpoints() {
+  return table;
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,266 @@
+// Which service may call which. Each destination's are one configuration entry.
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "protocols/consul/v1/base/documents.hpp"
+#include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/filter.hpp"
+#include "protocols/consul/v1/mesh/entries.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+constexpr std::string_view any = "*";
+constexpr field intention_fields[] = {{"SourceName"},
+                                      {"DestinationName"},
+                                      {"Action"},
+                                      {"Description"},
+                                      {"Permissions", as::anything},
+                                      {"Meta", as::text_map},
+                                      {"*"}};
+
+const std::string& entries() {
+  static const auto sort = entries_of(intentions_kind);
+  return sort;
+}
+
+json::object intention_of(const json::object& entry,
+                          const json::object& source) {
+  return without_empty(
+      {{"ID", text_of(source, "LegacyID")},
+       {"Description", text_of(source, "Description")},
+       {"SourceNS", "default"},
+       {"SourceName", text_of(source, "Name")},
+       {"DestinationNS", "default"},
+       {"DestinationName", text_of(entry, "Name")},
+       {"SourceType", "consul"},
+       {"Action", text_of(source, "Action")},
+       {"Permissions",
+        source.contains("Permissions") ? source.at("Permissions") : nullptr},
+       {"Meta", object_of(source, "LegacyMeta")},
+       {"Precedence", integer_of(source, "Precedence")},
+       {"CreateIndex", index_of(entry, "CreateIndex")},
+       {"ModifyIndex", index_of(entry, "ModifyIndex")}});
+}
+
+/// The most exact first.
+std::vector<json::object> all_intentions(const call& c) {
+  std::vector<json::object> out;
+  for (const auto& entry : all_documents(c, entries()))
+    for (const auto& source : objects_of(entry, "Sources"))
+      out.push_back(intention_of(entry, source));
+  std::ranges::stable_sort(out, {}, [](const json::object& one) {
+    return std::pair(-integer_of(one, "Precedence"),
+                     text_of(one, "SourceName"));
+  });
+  return out;
+}
+
+std::string required(const call& c, const std::string& parameter) {
+  const auto value = c.get(parameter);
+  if (value.empty())
+    refuse(500, "required query parameter '" + parameter + "' not set");
+  return std::string(value.substr(value.rfind('/') + 1)); // behind a namespace
+}
+
+bool covers(const json::object& one, std::string_view side,
+            std::string_view service) {
+  const auto name = text_of(one, side);
+  return name == any || name == service;
+}
+
+bool may_read(const call& c, const json::object& one) {
+  return c.may(action::read, kind::intention, text_of(one, "SourceName"))
+         || c.may(action::read, kind::intention,
+                  text_of(one, "DestinationName"));
+}
+
+reply list(call& c) {
+  const auto fits = read_filter<json::object>(c, [](const json::object& one) {
+    std::map<std::string, std::string> texts;
+    for (const auto& each : one)
+      texts[each.key()] = each.value().is_string()
+                              ? text_of(one, each.key())
+                              : json::serialize(each.value());
+    return texts;
+  });
+  json::array out;
+  for (const auto& each : all_intentions(c))
+    if (!may_read(c, each))
+      c.is_filtered = true;
+    else if (fits(each))
+      out.push_back(each);
+  return answer(out).of_documents(c, entries());
+}
+
+reply match(call& c) {
+  const auto by = required(c, "by");
+  if (by != "source" && by != "destination")
+    refuse(500, "'by' parameter must be one of 'source' or 'destination'");
+  required(c, "name");
+  const auto all = all_intentions(c);
+  json::object out;
+  for (const auto name : c.all("name")) {
+    c.require(action::read, kind::intention, name);
+    json::array found;
+    for (const auto& each : all)
+      if (covers(each, by == "source" ? "SourceName" : "DestinationName", name))
+        found.push_back(each);
+    out[name] = found.empty() ? json::value() : found;
+  }
+  return answer(out).of_documents(c, entries());
+}
+
+reply check(call& c) {
+  const auto source = required(c, "source");
+  const auto destination = required(c, "destination");
+  c.require(action::read, kind::service, destination);
+  for (const auto& each : all_intentions(c))
+    if (covers(each, "SourceName", source)
+        && covers(each, "DestinationName", destination))
+      return answer({{"Allowed", text_of(each, "Action") == "allow"}});
+  return answer(
+      {{"Allowed",
+        !c.at.acl_enabled || c.at.otherwise == acl::default_policy::allow}});
+}
+
+/// By the path's id, or else by the parameters.
+json::object named_intention(const call& c) {
+  const auto source = c.name.empty() ? required(c, "source") : "";
+  const auto destination = c.name.empty() ? required(c, "destination") : "";
+  for (auto& each : all_intentions(c))
+    if (c.name.empty() ? text_of(each, "SourceName") == source
+                             && text_of(each, "DestinationName") == destination
+                       : text_of(each, "ID") == c.name) {
+      if (!may_read(c, each)) // the usual text would name its services
+        refuse(403, "Permission denied");
+      return std::move(each);
+    }
+  refuse(404, "Intention not found");
+}
+
+reply get(call& c) {
+  return answer(named_intention(c));
+}
+
+json::object source_of(const json::object& given, std::string_view name,
+                       std::string_view id) {
+  return without_empty(
+      {{"Name", name},
+       {"Action", text_of(given, "Action")},
+       {"Description", text_of(given, "Description")},
+       {"Permissions",
+        given.contains("Permissions") ? given.at("Permissions") : nullptr},
+       {"LegacyID", id},
+       {"LegacyMeta", object_of(given, "Meta")}});
+}
+
+/// Takes one source from a destination's entry and adds one; either may be
+/// none.
+reply replace(const call& c, const std::string& destination,
+              const std::string& gone, const std::optional<json::object>& added,
+              reply said) {
+  if (destination.empty())
+    refuse(500, "DestinationName must be set");
+  c.require(action::write, kind::intention, destination);
+  auto entry = find_document(c, entries(), destination)
+                   .value_or(json::object{{"Kind", intentions_kind},
+                                          {"Name", destination}});
+  auto sources = objects_of(entry, "Sources");
+  std::erase_if(sources,
+                [&](const auto& one) { return text_of(one, "Name") == gone; });
+  if (added)
+    sources.push_back(*added);
+  if (sources.empty())
+    return after(edit(c).erase(entries(), destination).take(), std::move(said));
+  entry["Sources"] = json::array(sources.begin(), sources.end());
+  settle_intentions(entry);
+  return after(edit(c).put(entries(), destination, entry).take(),
+               std::move(said));
+}
+
+reply put_exact(call& c) {
+  const auto source = required(c, "source");
+  return replace(c, required(c, "destination"), source,
+                 source_of(read_body(c, intention_fields), source, {}),
+                 flag_reply(true));
+}
+
+reply erase_exact(call& c) {
+  const auto source = required(c, "source");
+  return replace(c, required(c, "destination"), source, {}, flag_reply(true));
+}
+
+reply create(call& c) {
+  const auto given = read_body(c, intention_fields);
+  const auto id = draw_uuid();
+  return replace(c, text_of(given, "DestinationName"), {},
+                 source_of(given, text_of(given, "SourceName"), id),
+                 answer({{"ID", id}}));
+}
+
+reply update(call& c) {
+  const auto given = read_body(c, intention_fields);
+  const auto was = named_intention(c);
+  if (text_of(given, "DestinationName") != text_of(was, "DestinationName"))
+    refuse(500, "Cannot modify Destination partition/namespace/name for an "
+                "intention once it exists.");
+  return replace(c, text_of(was, "DestinationName"), text_of(was, "SourceName"),
+                 source_of(given, text_of(given, "SourceName"), c.name),
+                 answer({{"ID", c.name}}));
+}
+
+reply erase(call& c) {
+  const auto was = named_intention(c);
+  return replace(c, text_of(was, "DestinationName"), text_of(was, "SourceName"),
+                 {}, flag_reply(true));
+}
+
+constexpr auto read = reads(kind::intention);
+constexpr auto write = writes(kind::intention);
+constexpr endpoint table[] = {
+    {"GET", "/v1/connect/intentions", list, read, blocks},
+    {"POST", "/v1/connect/intentions", create, write},
+    {"GET", "/v1/connect/intentions/match", match, read, blocks | discovers},
+    {"GET", "/v1/connect/intentions/check", check, reads(kind::service)},
+    {"GET", "/v1/connect/intentions/exact", get, read},
+    {"PUT", "/v1/connect/intentions/exact", put_exact, write},
+    {"DELETE", "/v1/connect/intentions/exact", erase_exact, write},
+    {"GET", "/v1/connect/intentions/{id}", get, read},
+    {"PUT", "/v1/connect/intentions/{id}", update, write},
+    {"DELETE", "/v1/connect/intentions/{id}", erase, write},
+};
+
+} // namespace
+
+endpoint_list intention_endpoints() {
+  return table;
+}
+
+void settle_intentions(json::object& entry) {
+  auto sources = objects_of(entry, "Sources");
+  if (sources.empty())
+    refuse(500, "At least one source is required");
+  std::set<std::string> names;
+  for (auto& one : sources) {
+    const auto place = "Sources[" + std::to_string(names.size()) + ']';
+    const auto name = text_of(one, "Name");
+    const auto word = text_of(one, "Action");
+    if (name.empty())
+      refuse(500, place + ".Name is required");
+    if (!names.insert(name).second)
+      refuse(500, place + " defines " + quote(name) + " more than once");
+    if (word != "allow" && word != "deny"
+        && (!word.empty() || objects_of(one, "Permissions").empty()))
+      refuse(500, place + ".Action must be set to 'allow' or 'deny'");
+    one["Type"] = "consul";
+    // Consul's numbers: an exact destination counts more than an exact source.
+    one["Precedence"] =
+        (text_of(entry, "Name") == any ? 6 : 9) - (name == any ? 1 : 0);
+  }
+  entry["Sources"] = json::array(sources.begin(), sources.end());
+}
+
+} // namespace muster::consul::v1

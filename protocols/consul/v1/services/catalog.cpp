@@ -1,0 +1,221 @@
+// Nodes and services, written and read without an agent.
+#include <map>
+#include <set>
+
+#include "actors/core/model/table.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/services/filters.hpp"
+#include "protocols/consul/v1/services/records.hpp"
+#include "protocols/consul/v1/services/selection.hpp"
+#include "protocols/consul/v1/services/views.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+constexpr field register_fields[] = {
+    {"Datacenter"},
+    {"ID"},
+    {"Node"},
+    {"Address"},
+    {"TaggedAddresses", as::text_map},
+    {"NodeMeta", as::text_map},
+    {"Service", as::object, service_fields},
+    {"Check", as::object, check_fields},
+    {"Checks", as::objects, check_fields},
+    {"SkipNodeUpdate", as::flag},
+    {"Locality", as::object, locality_fields},
+    {"PeerName|WriteRequest|Token", as::anything}};
+constexpr field deregister_fields[] = {
+    {"Datacenter"}, {"Node"},    {"Address"},
+    {"ServiceID"},  {"CheckID"}, {"PeerName|WriteRequest|Token", as::anything}};
+
+bool is_stored_so(const call& c, const pb::Registration& what) {
+  const auto known = c.stored->find_host(what.host().name());
+  if (!known)
+    return false;
+  auto was = *known->record;
+  was.clear_create_index();
+  was.clear_modify_index();
+  was.clear_is_implicit();
+  return what.keeps_host() || to_bytes(was) == to_bytes(what.host());
+}
+
+reply put(call& c) {
+  const auto given = read_body(c, register_fields);
+  c.require_datacenter(text_of(given, "Datacenter"));
+  pb::Registration what;
+  const auto& host = *what.mutable_host() = read_host(given);
+  what.set_keeps_host(flag_of(given, "SkipNodeUpdate"));
+  if (is_stored_so(c, what))
+    what.set_keeps_host(true);
+  else
+    vet_host(c, host);
+  if (host.address().empty() && !what.keeps_host())
+    refuse(500, "Must provide address if SkipNodeUpdate is not set");
+  if (given.contains("Service")) {
+    auto& service = *what.add_services() =
+        read_service(object_of(given, "Service"), 500);
+    service.set_host(host.name());
+    vet_service(c, service);
+    // Tags that are overridden leave it its agent's.
+    if (const auto on = c.stored->find_host(host.name());
+        on && on->services.contains(service.id()))
+      service.set_by_agent(on->services.at(service.id())->by_agent());
+  }
+  auto checks = objects_of(given, "Checks");
+  if (given.contains("Check"))
+    checks.push_back(object_of(given, "Check"));
+  for (const auto& each : checks) {
+    auto& check = *what.add_checks() = read_check(each);
+    if (!check.host().empty()
+        && !common::same_letters(check.host(), host.name()))
+      refuse(500, "Node '" + check.host() + "' for check '" + check.id()
+                      + "' doesn't match register request node '" + host.name()
+                      + "'");
+    check.set_host(host.name());
+    vet_check(c, check);
+  }
+  if (what.services().empty() && what.checks().empty())
+    c.require(action::write, kind::node, host.name());
+  return register_all(c, std::move(what), flag_reply(true));
+}
+
+/// Whoever may write that may take it off any node; empty: there is none.
+std::string service_meant(const call& c, const pb::Deregistration& what) {
+  const auto on = c.stored->find_host(what.host());
+  if (!on)
+    return {};
+  auto id = what.service_id();
+  if (id.empty() && on->checks.contains(what.check_id()))
+    id = on->checks.at(what.check_id())->service_id();
+  return on->services.contains(id) ? on->services.at(id)->name() : "";
+}
+
+reply erase(call& c) {
+  const auto given = read_body(c, deregister_fields);
+  c.require_datacenter(text_of(given, "Datacenter"));
+  pb::CatalogChange change;
+  auto& what = *change.mutable_deregistration();
+  what.set_host(text_of(given, "Node"));
+  what.set_service_id(text_of(given, "ServiceID"));
+  what.set_check_id(text_of(given, "CheckID"));
+  if (what.host().empty())
+    refuse(500, "Must provide node");
+  if (const auto service = service_meant(c, what); service.empty())
+    c.require(action::write, kind::node, what.host());
+  else if (!c.may(action::write, kind::node, what.host()))
+    c.require(action::write, kind::service, service);
+  return after(std::move(change), flag_reply(true));
+}
+
+reply datacenters(call& c) {
+  return answer(json::array(1, json::string(c.at.datacenter)));
+}
+
+reply nodes(call& c) {
+  const auto fits = node_filter(c);
+  auto body = written([&](json_out& out) {
+    out.array();
+    for (const auto* each : select_hosts(c))
+      if (fits(*each->record))
+        write_node(out, *each->record, c.at.datacenter);
+    out.end();
+  });
+  return json_reply(std::move(body)).of(*c.merged, groups::all_hosts);
+}
+
+/// One name of another door that consul-template refuses would end it.
+bool is_listed(const pb::HostedServiceRecord& one) {
+  return one.create_index() != 0 || is_made_of(one.name(), "_-.");
+}
+
+reply services(call& c) {
+  const auto fits = flat_filter(c);
+  std::map<std::string_view, std::set<std::string_view>> tags;
+  c.merged->services().visit({}, [&](const catalog::service& one) {
+    for (const auto& each : one.instances)
+      if (is_listed(*each.what) && c.shows(kind::service, each.what->name())
+          && is_wanted(c, *each.on->record) && fits(each))
+        tags[each.what->name()].insert(each.what->tags().begin(),
+                                       each.what->tags().end());
+    return true;
+  });
+  auto said = json_reply(written([&](json_out& out) {
+    out.object();
+    for (const auto& [name, all] : tags) {
+      out.key(name).array();
+      for (const auto tag : all)
+        out.value(tag);
+      out.end();
+    }
+    out.end();
+  }));
+  if (c.has("node-meta") || c.has("filter"))
+    return of_groups(c, std::move(said),
+                     {groups::all_services, groups::all_hosts})
+        .when(news::greater_index);
+  return std::move(said).of(*c.merged, groups::all_services);
+}
+
+template <bool InMesh>
+reply service(call& c) {
+  const auto fits = flat_filter(c);
+  auto body = written([&](json_out& out) {
+    out.array();
+    for (const auto* each : select_instances(c, InMesh))
+      if (fits(*each))
+        write_flat(out, *each, c.at.datacenter);
+    out.end();
+  });
+  return of_service(c, json_reply(std::move(body)), InMesh)
+      .when(news::other_body);
+}
+
+template <bool AsList>
+reply node(call& c) {
+  const auto* on = c.merged->find_host(c.named("Missing node name")).get();
+  if (!on && c.name.size() > 1)
+    on = host_with_id(*c.merged, groups::lower(c.name));
+  const auto fits = service_filter(c);
+  std::string body = AsList ? R"({"Node":null,"Services":null})" : "null";
+  if (on && c.shows(kind::node, on->record->name()))
+    body = written([&](json_out& out) {
+      write_node(out.object().key("Node"), *on->record, c.at.datacenter);
+      AsList ? out.key("Services").array() : out.key("Services").object();
+      for (const auto& [id, each] : on->services)
+        if (c.shows(kind::service, each->name()) && fits(*each))
+          write_service(AsList ? out : out.key(id), *each);
+      out.end().end();
+    });
+  return of_groups(c, json_reply(std::move(body)),
+                   {groups::all_hosts, groups::all_services});
+}
+
+constexpr auto of_services = reads(kind::service);
+constexpr auto of_nodes = reads(kind::node);
+constexpr unsigned query = blocks | discovers | scoped;
+constexpr endpoint table[] = {
+    {"PUT", "/v1/catalog/register", put, writes(kind::node), scoped},
+    {"PUT", "/v1/catalog/deregister", erase, writes(kind::node), scoped},
+    {"GET", "/v1/catalog/datacenters", datacenters, {}, local | tokenless},
+    {"GET", "/v1/catalog/nodes", nodes, of_nodes,
+     blocks | discovers | index_on_errors},
+    {"GET", "/v1/catalog/services", services, of_services,
+     query | index_on_errors},
+    {"GET", "/v1/catalog/service/{service...}", service<false>, of_services,
+     query},
+    {"GET", "/v1/catalog/connect/{service...}", service<true>, of_services,
+     query},
+    {"GET", "/v1/catalog/node/{node...}", node<false>, of_nodes, query},
+    {"GET", "/v1/catalog/node-services/{node...}", node<true>, of_nodes, query},
+};
+
+} // namespace
+
+endpoint_list catalog_endpoints() {
+  return table;
+}
+
+} // namespace muster::consul::v1

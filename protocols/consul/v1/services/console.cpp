@@ -1,0 +1,174 @@
+// The summaries that Consul's web console asks for.
+#include <array>
+#include <map>
+#include <set>
+
+#include "actors/core/catalog/names.hpp"
+#include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/services/records.hpp"
+#include "protocols/consul/v1/services/selection.hpp"
+#include "protocols/consul/v1/services/views.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+/// How many there are, by the number of their status.
+using tally = std::array<std::size_t, 3>;
+
+void count(tally& in, pb::CheckRecord::Status status) {
+  ++in.at(static_cast<std::size_t>(status));
+}
+
+json::value list_or_null(const std::set<std::string_view>& all) {
+  return all.empty() ? json::value() : json::array(all.begin(), all.end());
+}
+
+reply show(const call& c, const json::value& body) {
+  return of_groups(
+      c, answer(body),
+      {groups::all_hosts, groups::all_services, groups::all_checks});
+}
+
+json::object whole_node(call& c, const catalog::host& one) {
+  auto out = parse_object(
+      written([&](json_out& to) { write_node(to, *one.record, {}); }));
+  out.erase("Datacenter");
+  out.erase("CreateIndex");
+  out.erase("ModifyIndex");
+  json::array services;
+  for (const auto& each : one.services)
+    if (c.shows(kind::service, each.second->name()))
+      services.push_back(parse_object(
+          written([&](json_out& to) { write_service(to, *each.second); })));
+  json::array checks;
+  for (const auto& each : one.checks)
+    if (shows_check(c, *each.second))
+      checks.push_back(parse_object(
+          written([&](json_out& to) { write_check(to, *each.second); })));
+  out.insert({{"Services", services}, {"Checks", checks}});
+  return out;
+}
+
+reply nodes(call& c) {
+  json::array out;
+  for (const auto* each : select_hosts(c))
+    out.push_back(whole_node(c, *each));
+  return show(c, out);
+}
+
+reply node(call& c) {
+  const auto one = c.merged->find_host(c.named("Missing node name"));
+  if (!one || !c.shows(kind::node, one->record->name()))
+    return {.status = 404};
+  return show(c, whole_node(c, *one));
+}
+
+json::object summary(const call& c, const instances& all, bool has_proxy) {
+  std::set<std::string_view> tags, hosts, sources;
+  std::set<const pb::CheckRecord*> checks;
+  tally states{};
+  bool is_native = false;
+  for (const auto* one : all) {
+    const auto& meta = one->what->meta();
+    tags.insert(one->what->tags().begin(), one->what->tags().end());
+    hosts.insert(one->on->record->name());
+    if (const auto source = meta.find(std::string(catalog::source_key));
+        source != meta.end())
+      sources.insert(source->second);
+    for (const auto* each : checks_of(*one))
+      if (checks.insert(each).second)
+        count(states, each->status());
+    is_native |= !one->what->connect().empty();
+  }
+  json::object out{{"Name", all.front()->what->name()},
+                   {"Datacenter", c.at.datacenter},
+                   {"Tags", list_or_null(tags)},
+                   {"Nodes", list_or_null(hosts)},
+                   {"ExternalSources", list_or_null(sources)},
+                   {"InstanceCount", all.size()},
+                   {"ChecksPassing", states[pb::CheckRecord::PASSING]},
+                   {"ChecksWarning", states[pb::CheckRecord::WARNING]},
+                   {"ChecksCritical", states[pb::CheckRecord::CRITICAL]},
+                   {"GatewayConfig", json::object()},
+                   {"TransparentProxy", false},
+                   {"ConnectNative", is_native},
+                   {"ConnectedWithProxy", has_proxy},
+                   {"ConnectedWithGateway", false}};
+  if (const auto& sort = all.front()->what->kind(); !sort.empty())
+    out["Kind"] = sort;
+  return out;
+}
+
+reply services(call& c) {
+  std::set<std::string> proxied;
+  c.stored->services().visit({}, [&](const catalog::service& one) {
+    if (const auto& first = *one.instances.front().what;
+        first.kind() == proxy_kind)
+      proxied.insert(groups::lower(mesh_name(first)));
+    return true;
+  });
+  json::array out;
+  c.merged->services().visit({}, [&](const catalog::service& one) {
+    if (const auto all = instances_of(c, one.name, false); !all.empty())
+      out.push_back(summary(c, all, proxied.contains(one.name)));
+    return true;
+  });
+  return show(c, out);
+}
+
+json::array counted(const std::map<std::string_view, tally>& all) {
+  json::array out;
+  for (const auto& [name, states] : all) {
+    const auto [critical, warning, passing] = states;
+    json::object one{{"Total", critical + warning + passing},
+                     {"Passing", passing},
+                     {"Warning", warning},
+                     {"Critical", critical}};
+    if (!name.empty())
+      one["Name"] = name;
+    out.push_back(std::move(one));
+  }
+  return out;
+}
+
+reply overview(call& c) {
+  std::map<std::string_view, tally> of_nodes, of_services, of_checks;
+  c.merged->hosts().visit({}, [&](const catalog::host& one) {
+    auto worst = pb::CheckRecord::PASSING;
+    for (const auto& [id, each] : one.checks) {
+      if (shows_check(c, *each))
+        count(of_checks[each->name()], each->status());
+      if (each->service_id().empty())
+        worst = std::min(worst, each->status());
+    }
+    count(of_nodes[{}], worst);
+    return true;
+  });
+  c.merged->services().visit({}, [&](const catalog::service& one) {
+    for (const auto* each : instances_of(c, one.name, false))
+      count(of_services[each->what->name()], status_of(*each));
+    return true;
+  });
+  return answer({{"Nodes", counted(of_nodes)},
+                 {"Services", counted(of_services)},
+                 {"Checks", counted(of_checks)}});
+}
+
+constexpr endpoint table[] = {
+    {"GET", "/v1/internal/ui/nodes", nodes, reads(kind::node), blocks,
+     "no filter"},
+    {"GET", "/v1/internal/ui/node/{node...}", node, reads(kind::node), blocks},
+    {"GET", "/v1/internal/ui/services", services, reads(kind::service), blocks,
+     "no filter"},
+    {"GET", "/v1/internal/ui/catalog-overview", overview,
+     reads(kind::operator_)},
+};
+
+} // namespace
+
+endpoint_list console_endpoints() {
+  return table;
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,250 @@
+#include "protocols/consul/v1/services/dns_catalog.hpp"
+
+#include <algorithm>
+#include <cstring>
+
+#include "actors/core/catalog/names.hpp"
+#include "protocols/consul/v1/acl/resolution.hpp"
+#include "protocols/consul/v1/services/queries.hpp"
+#include "protocols/consul/v1/services/records.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+/// Of a service's render cache; the API has the first two.
+constexpr std::size_t dns_slot = 2;
+
+/// Points into the book that it was made of.
+struct entry {
+  listed_instance shown;
+  const catalog::instance* of = nullptr;
+};
+static_assert(std::is_trivially_copyable_v<entry>);
+
+/// RFC 1464.
+std::vector<std::string> texts_of(const pb::HostRecord& one) {
+  std::vector<std::string> out;
+  for (const auto& [key, value] : one.meta()) {
+    auto& text = out.emplace_back();
+    if (!groups::lower(key).starts_with("rfc1035-")) {
+      for (const char c : key)
+        text.append(c == '`' || c == '=' ? "`" : "").push_back(c);
+      text += '=';
+    }
+    text += value;
+  }
+  std::ranges::sort(out);
+  return out;
+}
+
+listed_node listed(const pb::HostRecord& one) {
+  return {one.name(), one.address(), texts_of(one)};
+}
+
+/// As bytes, so that they can be kept with their service.
+std::string pack(const instances& all, bool with_critical = false) {
+  std::string out;
+  for (const auto* each : all) {
+    const auto status = status_of(*each);
+    if (status == pb::CheckRecord::CRITICAL && !with_critical)
+      continue;
+    const auto& what = *each->what;
+    entry one{{}, each};
+    one.shown.host = what.address();
+    if (what.address().empty()) {
+      one.shown.host = each->on->record->address();
+      one.shown.node = each->on->record->name();
+    }
+    one.shown.address = dns::ip_address::parse(one.shown.host);
+    one.shown.port = static_cast<std::uint16_t>(what.port());
+    one.shown.warning = status == pb::CheckRecord::WARNING;
+    one.shown.weight = static_cast<std::uint16_t>(
+        one.shown.warning ? what.weight_warning() : what.weight_passing());
+    out.append(reinterpret_cast<const char*>(&one), sizeof one);
+  }
+  return out;
+}
+
+class packed_list : public instance_list {
+public:
+  packed_list(const call& c, render_cache::bytes entries)
+      : books_{c.stored, c.merged}, entries_(std::move(entries)) {}
+  packed_list(const call& c, std::string entries)
+      : packed_list(c,
+                    std::make_shared<const std::string>(std::move(entries))) {}
+
+  std::size_t size() const override { return entries_->size() / sizeof(entry); }
+  listed_instance at(std::size_t i) const override { return get(i).shown; }
+  bool has_tag(std::size_t i, std::string_view tag) const override {
+    return v1::has_tag(*get(i).of->what, tag);
+  }
+  std::optional<listed_node> described_node(std::size_t i) const override {
+    const auto& on = *get(i).of->on->record;
+    return on.meta().empty() ? std::nullopt : std::optional(listed(on));
+  }
+
+private:
+  entry get(std::size_t i) const {
+    entry out;
+    std::memcpy(&out, entries_->data() + i * sizeof out, sizeof out);
+    return out;
+  }
+
+  std::array<catalog::book_ptr, 2> books_;
+  render_cache::bytes entries_;
+};
+
+class query_list final : public packed_list {
+public:
+  query_list(call& c, const json::object& query)
+      : packed_list(c, pack(run_query(c, query, {}), true)),
+        service_(text_of(object_of(query, "Service"), "Service")),
+        ttl_(read_duration(text_of(object_of(query, "DNS"), "TTL"))) {}
+
+  std::optional<std::uint32_t> ttl() const override {
+    if (!ttl_)
+      return std::nullopt;
+    return static_cast<std::uint32_t>(*ttl_ / std::chrono::seconds{1});
+  }
+  bool is_sorted() const override { return true; }
+  std::string_view service_name() const override { return service_; }
+
+private:
+  std::string service_;
+  result<nanoseconds> ttl_;
+};
+
+class dns_catalog final : public member_nodes {
+public:
+  using list_ptr = std::shared_ptr<const instance_list>;
+
+  dns_catalog(std::shared_ptr<const door> at,
+              std::function<void(call&)> refresh)
+      : at_(std::move(at)), refresh_(std::move(refresh)) {}
+
+  list_ptr service(std::string_view name) const override {
+    return asking([&](call& c) -> list_ptr {
+      if (const auto whole = shown_whole(c, name)) {
+        auto kept = whole->rendered.find(dns_slot);
+        if (!kept)
+          kept = whole->rendered.keep(dns_slot,
+                                      pack(instances_of(c, name, false)));
+        return std::make_shared<packed_list>(c, std::move(kept));
+      }
+      const auto found = instances_of(c, name, false);
+      return found.empty() ? nullptr
+                           : std::make_shared<packed_list>(c, pack(found));
+    });
+  }
+
+  list_ptr in_mesh(std::string_view name) const override {
+    return asking([&](call& c) {
+      return std::make_shared<packed_list>(c,
+                                           pack(instances_of(c, name, true)));
+    });
+  }
+
+  list_ptr query(std::string_view name) const override {
+    return asking([&](call& c) {
+      const auto found = find_query(c, name);
+      return found ? std::make_shared<query_list>(c, *found) : nullptr;
+    });
+  }
+
+  std::optional<dns::ip_address>
+  virtual_ip(std::string_view name) const override {
+    return asking([&](call& c) {
+      const auto one = find_document(c, virtual_ips, groups::lower(name));
+      return one && c.shows(kind::service, groups::lower(name))
+                 ? dns::ip_address::parse(text_of(*one, "Address"))
+                 : std::nullopt;
+    });
+  }
+
+  std::optional<listed_node> node(std::string_view name) const override {
+    return asking([&](call& c) {
+      const auto one = c.merged->find_host(name);
+      return one && c.shows(kind::node, one->record->name())
+                 ? std::optional(listed(*one->record))
+                 : std::nullopt;
+    });
+  }
+
+  std::optional<listed_node>
+  node_at(const dns::ip_address& address) const override {
+    const auto text = address.text();
+    if (auto implicit = node(v1::catalog::host_name_of(text)))
+      return implicit;
+    return asking([&](call& c) {
+      std::optional<listed_node> out;
+      c.stored->hosts().visit({}, [&](const v1::catalog::host& one) {
+        if (one.record->address() == text
+            && c.shows(kind::node, one.record->name()))
+          out = listed(*one.record);
+        return !out;
+      });
+      return out;
+    });
+  }
+
+  /// Consul names the first one only.
+  std::vector<std::string>
+  services_at(const dns::ip_address& address) const override {
+    return asking([text = address.text()](call& c) {
+      std::vector<std::string> out;
+      c.stored->services().visit({}, [&](const v1::catalog::service& one) {
+        for (const auto& each : one.instances)
+          if (each.what->address() == text
+              && c.shows(kind::service, each.what->name()))
+            out = {each.what->name()};
+        return out.empty();
+      });
+      return out;
+    });
+  }
+
+  std::vector<listed_node> all() const override {
+    return asking([](call& c) {
+      std::vector<listed_node> out;
+      for (const auto* each :
+           instances_of(c, v1::catalog::server_service, false))
+        out.push_back(listed(*each->on->record));
+      return out;
+    });
+  }
+
+private:
+  /// What is refused, or does not parse, is not there.
+  template <class Read>
+  std::invoke_result_t<Read, call&> asking(Read read) const {
+    call c{*at_, none_};
+    c.from = "localhost"; // `_agent` is this node
+    refresh_(c);
+    try {
+      if (!c.stored)
+        return {};
+      if (at_->acl_enabled) {
+        const auto secret = at_->dns_token.load();
+        c.who = resolve_token(c, secret ? *secret : "");
+      }
+      return read(c);
+    } catch (...) {
+      return {};
+    }
+  }
+
+  const std::shared_ptr<const door> at_;
+  const std::function<void(call&)> refresh_;
+  const common::params none_;
+};
+
+} // namespace
+
+std::shared_ptr<const member_nodes>
+make_dns_catalog(std::shared_ptr<const door> at,
+                 std::function<void(call&)> refresh) {
+  return std::make_shared<dns_catalog>(std::move(at), std::move(refresh));
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,19 @@
+#pragma once
+
+#include <functional>
+
+#include "protocols/consul/v1/base/call.hpp"
+
+/// What `?filter=` asks of each form of answer. Refused if it is no expression.
+namespace muster::consul::v1 {
+
+template <class Thing>
+using test = std::function<bool(const Thing&)>;
+
+test<pb::HostRecord> node_filter(const call& c);
+test<pb::HostedServiceRecord> service_filter(const call& c);
+test<pb::CheckRecord> check_filter(const call& c);
+test<catalog::instance> health_filter(const call& c);
+test<catalog::instance> flat_filter(const call& c);
+
+} // namespace muster::consul::v1

@@ -1,0 +1,117 @@
+// Instances with their checks.
+#include <algorithm>
+
+#include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/values.hpp"
+#include "protocols/consul/v1/services/filters.hpp"
+#include "protocols/consul/v1/services/selection.hpp"
+#include "protocols/consul/v1/services/views.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+bool wants_passing(const call& c) {
+  const auto given = c.query.find("passing");
+  if (!given || given->empty())
+    return given.has_value();
+  const auto value = filter::read_boolean(*given);
+  if (!value)
+    refuse(400, "Invalid value for ?passing");
+  return *value;
+}
+
+/// The service whose answer is the same for all who ask so; null: there is
+/// none.
+std::shared_ptr<const catalog::service> asked_plainly(const call& c) {
+  for (const auto* narrows :
+       {"tag", "filter", "near", "node-meta", "peer", "sg", "sameness-group"})
+    if (c.has(narrows))
+      return nullptr;
+  return shown_whole(c, c.name);
+}
+
+std::string list(call& c, bool in_mesh, bool only_passing) {
+  const auto fits = health_filter(c);
+  return written([&](json_out& out) {
+    out.array();
+    for (const auto* each : select_instances(c, in_mesh))
+      if ((!only_passing || status_of(*each) == pb::CheckRecord::PASSING)
+          && fits(*each))
+        write_health(out, *each, c.at.datacenter);
+    out.end();
+  });
+}
+
+reply service(call& c) {
+  const bool only_passing = wants_passing(c);
+  const auto plain = asked_plainly(c);
+  if (!plain)
+    return of_service(c, json_reply(list(c, false, only_passing)));
+  const std::size_t slot = only_passing ? 1 : 0;
+  auto kept = plain->rendered.find(slot);
+  if (!kept)
+    kept = plain->rendered.keep(slot, list(c, false, only_passing));
+  return of_service(c, {.type = json_type, .kept = std::move(kept)});
+}
+
+reply connect(call& c) {
+  return of_service(c, json_reply(list(c, true, wants_passing(c))), true);
+}
+
+reply show(call& c, const std::vector<const pb::CheckRecord*>& all) {
+  const auto fits = check_filter(c);
+  return json_reply(written([&](json_out& out) {
+    out.array();
+    for (const auto* each : all)
+      if (shows_check(c, *each) && fits(*each))
+        write_check(out, *each);
+    out.end();
+  }));
+}
+
+reply node(call& c) {
+  std::vector<const pb::CheckRecord*> all;
+  const auto on = c.merged->find_host(c.named("Missing node name"));
+  if (on && c.shows(kind::node, on->record->name()))
+    for (const auto& [id, each] : on->checks)
+      all.push_back(each.get());
+  return of_groups(c, show(c, all), {groups::all_checks});
+}
+
+reply checks(call& c) {
+  std::vector<const pb::CheckRecord*> all;
+  for (const auto* one : select_instances(c, false))
+    for (const auto* each : checks_of(*one))
+      if (!each->service_id().empty())
+        all.push_back(each);
+  return of_service(c, show(c, all)).when(news::other_body);
+}
+
+reply state(call& c) {
+  const auto wanted = c.named("Missing check state");
+  std::vector<const pb::CheckRecord*> all;
+  for (const auto* on : select_hosts(c))
+    for (const auto& [id, each] : on->checks)
+      if (wanted == "any" || wanted == status_text(each->status()))
+        all.push_back(each.get());
+  return of_groups(c, show(c, all), {groups::all_checks});
+}
+
+constexpr auto read = reads(kind::service);
+constexpr unsigned query = blocks | discovers | scoped;
+constexpr endpoint table[] = {
+    {"GET", "/v1/health/service/{service...}", service, read, query},
+    {"GET", "/v1/health/connect/{service...}", connect, read, query},
+    {"GET", "/v1/health/checks/{service...}", checks, read, query},
+    {"GET", "/v1/health/node/{node...}", node, reads(kind::node), query},
+    {"GET", "/v1/health/state/{state...}", state, reads(kind::node), query},
+};
+
+} // namespace
+
+endpoint_list health_endpoints() {
+  return table;
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,343 @@
+#include "protocols/consul/v1/services/queries.hpp"
+
+#include <algorithm>
+#include <random>
+
+#include <re2/re2.h>
+
+#include "actors/core/base/text.hpp"
+#include "protocols/consul/v1/acl/resolution.hpp"
+#include "protocols/consul/v1/base/documents.hpp"
+#include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/services/views.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+constexpr std::string_view queries = "query";
+constexpr std::string_view not_applied = "raft apply failed: ";
+
+constexpr field template_fields[] = {
+    {"Type"}, {"Regexp"}, {"RemoveEmptyTags", as::flag}};
+constexpr field failover_fields[] = {{"NearestN", as::integer},
+                                     {"Datacenters", as::texts},
+                                     {"Targets", as::anything}};
+constexpr field wanted_fields[] = {{"Service"},
+                                   {"SamenessGroup"},
+                                   {"Failover", as::object, failover_fields},
+                                   {"OnlyPassing", as::flag},
+                                   {"IgnoreCheckIDs", as::texts},
+                                   {"Near"},
+                                   {"Tags", as::texts},
+                                   {"NodeMeta", as::text_map},
+                                   {"ServiceMeta", as::text_map},
+                                   {"Connect", as::flag},
+                                   {"Peer"}};
+constexpr field dns_fields[] = {{"TTL"}};
+constexpr field query_fields[] = {{"ID"},
+                                  {"Name"},
+                                  {"Session"},
+                                  {"Token"},
+                                  {"Template", as::object, template_fields},
+                                  {"Service", as::object, wanted_fields},
+                                  {"DNS", as::object, dns_fields},
+                                  {"CreateIndex", as::index},
+                                  {"ModifyIndex", as::index}};
+
+bool is_template(const json::object& query) {
+  return !text_of(object_of(query, "Template"), "Type").empty();
+}
+
+/// Others are known to whoever has their id.
+bool has_name(const json::object& query) {
+  return !text_of(query, "Name").empty() || is_template(query);
+}
+
+/// Fills in the texts of a template for the name that was asked for.
+class renderer {
+public:
+  renderer(const json::object& query, std::string_view name)
+      : name_(name), prefix_(text_of(query, "Name")) {
+    const RE2 pattern(text_of(object_of(query, "Template"), "Regexp"),
+                      RE2::Quiet);
+    if (!pattern.ok())
+      fault("Bad Regexp: " + pattern.error());
+    matches_.resize(static_cast<std::size_t>(pattern.NumberOfCapturingGroups())
+                    + 1);
+    if (!pattern.Match(name_, 0, name_.size(), RE2::UNANCHORED, matches_.data(),
+                       static_cast<int>(matches_.size())))
+      matches_.clear();
+  }
+
+  void render(json::value& one) const {
+    if (auto* members = one.if_object()) {
+      for (auto& each : *members)
+        render(each.value());
+    } else if (auto* elements = one.if_array()) {
+      for (auto& each : *elements)
+        render(each);
+    } else if (one.is_string()) {
+      const auto text = interpolate(
+          one.get_string(), [this](auto name) { return value_of(name); });
+      if (!text)
+        fault(text.error().message);
+      one = *text;
+    }
+  }
+
+  [[noreturn]] static void fault(const std::string& why) {
+    refuse(500, std::string(not_applied) + "failed compiling template: " + why);
+  }
+
+private:
+  std::optional<std::string> value_of(std::string_view variable) const {
+    constexpr std::string_view match = "match(";
+    if (variable == "name.full")
+      return name_;
+    if (variable == "name.prefix")
+      return prefix_;
+    if (variable == "name.suffix")
+      return name_.substr(prefix_.size());
+    if (variable == "agent.segment")
+      return "";
+    if (!variable.starts_with(match) || !variable.ends_with(')'))
+      return std::nullopt;
+    const auto at = parse_number<std::size_t>(
+        variable.substr(match.size(), variable.size() - match.size() - 1));
+    return at && *at < matches_.size() ? std::string(matches_[*at]) : "";
+  }
+
+  const std::string name_, prefix_;
+  std::vector<re2::StringPiece> matches_;
+};
+
+json::object rendered(json::object query, std::string_view name) {
+  renderer(query, name).render(query["Service"]);
+  if (flag_of(object_of(query, "Template"), "RemoveEmptyTags")) {
+    auto tags = texts_of(object_of(query, "Service"), "Tags");
+    std::erase(tags, "");
+    query["Service"].as_object()["Tags"] =
+        json::array(tags.begin(), tags.end());
+  }
+  return query;
+}
+
+void validate(const call& c, const json::object& query) {
+  const auto invalid = [](const std::string& why) {
+    refuse(500, "Invalid prepared query: " + why);
+  };
+  const auto& wanted = object_of(query, "Service");
+  if (!has_name(query) && text_of(query, "Session").empty())
+    invalid("Must be bound to a session");
+  if (text_of(query, "Token") == hidden)
+    invalid("Bad Token '<hidden>', it looks like a query definition with a "
+            "redacted token was submitted");
+  if (text_of(wanted, "Service").empty())
+    invalid("Must provide a Service name to query");
+  if (const auto n = integer_of(object_of(wanted, "Failover"), "NearestN");
+      n < 0)
+    invalid("Bad NearestN '" + std::to_string(n) + "', must be >= 0");
+  if (const auto text = text_of(object_of(query, "DNS"), "TTL"); !text.empty())
+    if (const auto ttl = read_duration(text); !ttl || ttl->count() < 0)
+      invalid("Bad DNS TTL '" + text
+              + "': " + (ttl ? "must be >= 0" : ttl.error().message));
+  const auto name = text_of(query, "Name");
+  if (const auto type = text_of(object_of(query, "Template"), "Type");
+      type == "name_prefix_match")
+    rendered(query, name);
+  else if (!type.empty())
+    renderer::fault("Bad Template.Type '" + type + "'");
+  for (const auto& other : all_documents(c, queries))
+    if (has_name(query) && has_name(other) && other.at("ID") != query.at("ID")
+        && groups::lower(text_of(other, "Name")) == groups::lower(name))
+      refuse(500, "raft apply failed: name '" + name
+                      + "' aliases an existing query name");
+}
+
+reply store(call& c, std::string_view id, reply said) {
+  auto query = completed(read_body(c, query_fields), query_fields);
+  query["ID"] = id;
+  if (has_name(query))
+    c.require(action::write, kind::query, text_of(query, "Name"));
+  validate(c, query);
+  return after(edit(c)
+                   .relies_on(queries)
+                   .put(queries, id, query, text_of(query, "Session"))
+                   .take(),
+               std::move(said), not_applied);
+}
+
+void require_changeable(const call& c) {
+  const auto was = find_document(c, queries, c.name);
+  if (!was)
+    refuse(500, "Cannot modify non-existent prepared query: '"
+                    + std::string(c.name) + "'");
+  if (has_name(*was))
+    c.require(action::write, kind::query, text_of(*was, "Name"));
+}
+
+reply create(call& c) {
+  const auto id = draw_uuid();
+  return store(c, id, answer({{"ID", id}}));
+}
+
+reply update(call& c) {
+  require_changeable(c);
+  return store(c, c.name, text_reply());
+}
+
+reply erase(call& c) {
+  require_changeable(c);
+  return after(edit(c).erase(queries, c.name).take(), text_reply());
+}
+
+json::object for_reader(const call& c, json::object query) {
+  if (has_name(query))
+    c.require(action::read, kind::query, text_of(query, "Name"));
+  if (!text_of(query, "Token").empty() && !c.may(action::write, kind::acl))
+    query["Token"] = hidden;
+  return query;
+}
+
+reply list(call& c) {
+  json::array out;
+  for (const auto& each : all_documents(c, queries))
+    if (has_name(each) ? c.shows(kind::query, text_of(each, "Name"))
+                       : c.may(action::write, kind::acl))
+      out.push_back(for_reader(c, each));
+  return answer(out).of_documents(c, queries);
+}
+
+reply not_found(const call& c) {
+  return text_reply("Query not found", 404)
+      .of_documents(c, queries)
+      .when(news::at_once);
+}
+
+reply get(call& c) {
+  if (!uuid_fault(c.name).empty())
+    refuse(500, "failed prepared query lookup: index error: UUID must be 36 "
+                "characters");
+  const auto one = find_document(c, queries, c.name);
+  if (!one)
+    return not_found(c);
+  return answer(json::array(1, for_reader(c, *one))).of_documents(c, queries);
+}
+
+reply at_once(const call& c, json::object body) {
+  auto out = answer(with_query_meta(c, std::move(body)));
+  out.index = 1;
+  return std::move(out).when(news::at_once);
+}
+
+reply explain(call& c) {
+  const auto one = find_query(c, c.name);
+  if (!one)
+    return not_found(c);
+  json::object out;
+  out["Query"] = for_reader(c, *one);
+  return at_once(c, std::move(out));
+}
+
+reply execute(call& c) {
+  const auto limit = parse_number<int>(c.get("limit"));
+  if (!limit && !c.get("limit").empty())
+    refuse(500, "Bad limit: strconv.Atoi: parsing " + quote(c.get("limit"))
+                    + ": invalid syntax");
+  const auto query = find_query(c, c.name);
+  if (!query)
+    return not_found(c);
+  auto found = run_query(c, *query, c.get("near"));
+  if (limit > 0 && std::ssize(found) > *limit)
+    found.resize(static_cast<std::size_t>(*limit));
+  json::array nodes;
+  for (const auto* each : found)
+    nodes.push_back(parse_object(written(
+        [&](json_out& out) { write_health(out, *each, c.at.datacenter); })));
+  // Consul, too, passes over datacenters that it does not know.
+  return at_once(c,
+                 {{"Service", text_of(object_of(*query, "Service"), "Service")},
+                  {"Nodes", nodes},
+                  {"DNS", object_of(*query, "DNS")},
+                  {"Datacenter", c.at.datacenter},
+                  {"PeerName", ""},
+                  {"Failovers", 0}});
+}
+
+bool fits(const json::object& wanted, const catalog::instance& one) {
+  const auto ignored = texts_of(wanted, "IgnoreCheckIDs");
+  const auto least = flag_of(wanted, "OnlyPassing") ? pb::CheckRecord::PASSING
+                                                    : pb::CheckRecord::WARNING;
+  for (const auto* each : checks_of(one))
+    if (each->status() < least && std::ranges::count(ignored, each->id()) == 0)
+      return false;
+  for (const auto& tag : texts_of(wanted, "Tags"))
+    if (const bool is_unwanted = tag.starts_with('!');
+        has_tag(*one.what, tag.substr(is_unwanted ? 1 : 0)) == is_unwanted)
+      return false;
+  const auto has_all = [&](const auto& meta, std::string_view name) {
+    return std::ranges::all_of(pairs_of(wanted, name), [&](const auto& pair) {
+      return meta.contains(pair.first) && meta.at(pair.first) == pair.second;
+    });
+  };
+  return has_all(one.on->record->meta(), "NodeMeta")
+         && has_all(one.what->meta(), "ServiceMeta")
+         && text_of(wanted, "Peer").empty();
+}
+
+constexpr auto read = reads(kind::query);
+constexpr auto write = writes(kind::query);
+constexpr unsigned asks = blocks | discovers;
+constexpr endpoint table[] = {
+    {"GET", "/v1/query", list, read, asks},
+    {"POST", "/v1/query", create, write},
+    {"GET", "/v1/query/{id}", get, read, asks | index_on_errors},
+    {"PUT", "/v1/query/{id}", update, write},
+    {"DELETE", "/v1/query/{id}", erase, write},
+    {"GET", "/v1/query/{name}/execute", execute, reads(kind::service), asks,
+     "no other datacenter to fail over to"},
+    {"GET", "/v1/query/{name}/explain", explain, read, asks},
+};
+
+} // namespace
+
+endpoint_list query_endpoints() {
+  return table;
+}
+
+std::optional<json::object> find_query(const call& c, std::string_view name) {
+  const auto wanted = groups::lower(name);
+  if (auto one = find_document(c, queries, wanted); one && !is_template(*one))
+    return one;
+  std::optional<json::object> best;
+  for (auto& each : all_documents(c, queries)) {
+    const auto own = groups::lower(text_of(each, "Name"));
+    if (!is_template(each) && own == wanted)
+      return std::move(each);
+    if (is_template(each) && wanted.starts_with(own)
+        && (!best || text_of(*best, "Name").size() < own.size()))
+      best = std::move(each);
+  }
+  return best ? std::optional(rendered(*best, name)) : std::nullopt;
+}
+
+instances run_query(call& c, const json::object& query, std::string_view near) {
+  auto by = c;
+  if (const auto secret = text_of(query, "Token");
+      c.at.acl_enabled && !secret.empty())
+    by.who = resolve_token(c, secret);
+  if (c.at.acl_enabled && !by.who)
+    refuse(403, "ACL not found");
+  const auto& wanted = object_of(query, "Service");
+  auto out =
+      instances_of(by, text_of(wanted, "Service"),
+                   flag_of(wanted, "Connect") || c.get("connect") == "true");
+  c.is_filtered = by.is_filtered;
+  std::erase_if(out, [&](const auto* one) { return !fits(wanted, *one); });
+  std::ranges::shuffle(out, std::minstd_rand(draw_number()));
+  sort_near(c, near.empty() ? text_of(wanted, "Near") : std::string(near), out);
+  return out;
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,149 @@
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "protocols/consul/v1/base/json.hpp"
+
+/// Nodes, services and checks as requests describe them.
+namespace muster::consul::v1 {
+
+inline constexpr field locality_fields[] = {{"Region"}, {"Zone"}};
+inline constexpr field address_fields[] = {{"Address"}, {"Port", as::integer}};
+inline constexpr field weight_fields[] = {{"Passing", as::integer},
+                                          {"Warning", as::integer}};
+
+inline constexpr field upstream_fields[] = {
+    {"DestinationType|destination_type"},
+    {"DestinationNamespace|destination_namespace"},
+    {"DestinationPartition|destination_partition"},
+    {"DestinationPeer|destination_peer"},
+    {"DestinationName|destination_name"},
+    {"Datacenter"},
+    {"LocalBindAddress|local_bind_address"},
+    {"LocalBindPort|local_bind_port", as::integer},
+    {"LocalBindSocketPath|local_bind_socket_path"},
+    {"LocalBindSocketMode|local_bind_socket_mode"},
+    {"Config", as::anything},
+    {"MeshGateway|mesh_gateway", as::anything},
+    {"CentrallyConfigured", as::flag}};
+inline constexpr field proxy_fields[] = {
+    {"DestinationServiceName|destination_service_name"},
+    {"DestinationServiceID|destination_service_id"},
+    {"LocalServiceAddress|local_service_address"},
+    {"LocalServicePort|local_service_port", as::integer},
+    {"LocalServiceSocketPath|local_service_socket_path"},
+    {"Mode"},
+    {"Upstreams", as::objects, upstream_fields},
+    {"Config", as::anything},
+    {"EnvoyExtensions|envoy_extensions", as::anything},
+    {"TransparentProxy|transparent_proxy", as::anything},
+    {"MeshGateway|mesh_gateway", as::anything},
+    {"Expose", as::anything},
+    {"AccessLogs|access_logs", as::anything}};
+inline constexpr field connect_fields[] = {
+    {"Native", as::flag}, {"SidecarService|sidecar_service", as::anything}};
+
+inline constexpr field node_fields[] = {
+    {"ID"},
+    {"Node"},
+    {"Address"},
+    {"Datacenter"},
+    {"TaggedAddresses", as::text_map},
+    {"Meta", as::text_map},
+    {"Locality", as::object, locality_fields},
+    {"Partition"},
+    {"PeerName"},
+    {"CreateIndex", as::index},
+    {"ModifyIndex", as::index}};
+inline constexpr field service_fields[] = {
+    {"Kind"},
+    {"ID"},
+    {"Service"},
+    {"Tags", as::texts},
+    {"Address"},
+    {"TaggedAddresses", as::object_map, address_fields},
+    {"Meta", as::text_map},
+    {"Port", as::integer},
+    {"SocketPath"},
+    {"Weights", as::object, weight_fields},
+    {"EnableTagOverride", as::flag},
+    {"Proxy", as::object, proxy_fields},
+    {"Connect", as::object, connect_fields},
+    {"Locality", as::object, locality_fields},
+    {"ModifyIndex", as::index},
+    {"CreateIndex|ContentHash|PeerName|Datacenter|Namespace|Partition",
+     as::anything}};
+inline constexpr field definition_fields[] = {
+    {"HTTP"},
+    {"Header", as::anything},
+    {"Method"},
+    {"Body"},
+    {"DisableRedirects", as::flag},
+    {"TLSServerName"},
+    {"TLSSkipVerify", as::flag},
+    {"TCP"},
+    {"TCPUseTLS", as::flag},
+    {"UDP"},
+    {"H2PING"},
+    {"H2PingUseTLS", as::flag},
+    {"GRPC"},
+    {"GRPCUseTLS", as::flag},
+    {"OSService"},
+    {"AliasNode"},
+    {"AliasService"},
+    {"OutputMaxSize", as::integer},
+    {"Interval", as::duration},
+    {"Timeout", as::duration},
+    {"TTL", as::duration},
+    {"DeregisterCriticalServiceAfter", as::duration},
+    {"*"}};
+inline constexpr field check_fields[] = {
+    {"Node"},
+    {"CheckID"},
+    {"Name"},
+    {"Status"},
+    {"Notes"},
+    {"Output"},
+    {"ServiceID"},
+    {"ServiceName"},
+    {"ServiceTags", as::texts},
+    {"Type"},
+    {"Interval"},
+    {"Timeout"},
+    {"Definition", as::object, definition_fields},
+    {"ModifyIndex", as::index},
+    {"CreateIndex|ExposedPort|PeerName|Namespace|Partition", as::anything}};
+
+inline constexpr std::string_view proxy_kind = "connect-proxy";
+
+std::optional<pb::CheckRecord::Status> read_status(std::string_view word);
+
+pb::HostRecord read_host(const json::object& given);
+/// What cannot be right is refused with that status.
+pb::HostedServiceRecord read_service(const json::object& given,
+                                     unsigned status);
+pb::CheckRecord read_check(const json::object& given);
+
+/// Refuse what lacks a name, and what the token may not write, or put in the
+/// place of what is stored.
+void vet_host(const call& c, const pb::HostRecord& record);
+void vet_service(const call& c, const pb::HostedServiceRecord& record);
+void vet_check(const call& c, const pb::CheckRecord& record);
+
+/// The only one whose id begins so; null for an empty text.
+const catalog::host* host_with_id(const catalog::book& in,
+                                  std::string_view front);
+
+/// The service that one stands for in a mesh; empty: it is in none.
+std::string mesh_name(const pb::HostedServiceRecord& one);
+
+/// The sort of the documents that give such names an `Address`, and the tagged
+/// address under which instances show it.
+inline constexpr std::string_view virtual_ips = "virtual-ip";
+inline constexpr std::string_view virtual_tag = "consul-virtual";
+
+/// Makes the registration, once the services' host names are looked up.
+reply register_all(call& c, pb::Registration what, reply said);
+
+} // namespace muster::consul::v1

@@ -1,0 +1,159 @@
+#include "protocols/consul/v1/services/selection.hpp"
+
+#include <algorithm>
+
+#include "actors/core/catalog/names.hpp"
+#include "actors/core/catalog/stamps.hpp"
+#include "actors/core/catalog/watched_rows.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/consul/v1/cluster/coordinates.hpp"
+#include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/services/records.hpp"
+
+namespace muster::consul::v1 {
+
+namespace {
+
+/// `ORDER@@web` is understood, too.
+std::string spelled(const catalog::book& in, std::string_view service) {
+  return service.contains("@@") && !in.find_service(service)
+             ? catalog::name_in_catalog(catalog::meant_service(service))
+             : std::string(service);
+}
+
+template <class Thing, class HostOf>
+void sort_by_distance(const call& c, std::string_view node,
+                      std::vector<Thing>& all, HostOf host_of) {
+  if (node.empty())
+    return;
+  const auto origin = groups::lower(
+      node == "_agent" || node == "_ip" ? agent_host(c).name() : node);
+  std::vector<std::pair<double, Thing>> ranked;
+  ranked.reserve(all.size());
+  for (const auto each : all)
+    ranked.emplace_back(distance(c, origin, host_of(each)), each);
+  std::ranges::stable_sort(ranked, {}, &std::pair<double, Thing>::first);
+  std::ranges::transform(ranked, all.begin(),
+                         &std::pair<double, Thing>::second);
+}
+
+} // namespace
+
+bool has_tag(const pb::HostedServiceRecord& one, std::string_view tag) {
+  return std::ranges::any_of(one.tags(), [tag](const std::string& each) {
+    return common::same_letters(each, tag);
+  });
+}
+
+bool is_wanted(const call& c, const pb::HostRecord& one) {
+  for (const auto pair : c.all("node-meta")) {
+    const auto key = pair.substr(0, pair.find(':'));
+    const auto found = one.meta().find(std::string(key));
+    if (found == one.meta().end()
+        || found->second != pair.substr(std::min(key.size() + 1, pair.size())))
+      return false;
+  }
+  return c.get("peer").empty();
+}
+
+instances instances_of(call& c, std::string_view service, bool in_mesh) {
+  instances out;
+  const auto add = [&](const catalog::service& of) {
+    for (const auto& each : of.instances)
+      if ((!in_mesh || common::same_letters(mesh_name(*each.what), service))
+          && c.shows(kind::service, each.what->name())
+          && c.shows(kind::node, each.on->record->name()))
+        out.push_back(&each);
+    return true;
+  };
+  if (in_mesh) {
+    if (c.shows(kind::service, service))
+      c.stored->services().visit({}, add);
+  } else if (const auto found =
+                 c.merged->find_service(spelled(*c.merged, service))) {
+    add(*found);
+  }
+  // Other doors tell `Web` from `web`.
+  const auto is_spelled = [service](const auto* one) {
+    return one->what->name() == service;
+  };
+  if (!in_mesh && std::ranges::any_of(out, is_spelled))
+    std::erase_if(out, [&](const auto* one) {
+      return one->what->create_index() == 0 && !is_spelled(one);
+    });
+  return out;
+}
+
+std::shared_ptr<const catalog::service> shown_whole(const call& c,
+                                                    std::string_view service) {
+  auto found = c.merged->find_service(service);
+  if (!found || found->instances.front().what->name() != service)
+    return nullptr;
+  if (c.at.acl_enabled)
+    for (const auto& each : found->instances)
+      if (!c.may(action::read, kind::service, each.what->name())
+          || !c.may(action::read, kind::node, each.on->record->name()))
+        return nullptr;
+  return found;
+}
+
+instances select_instances(call& c, bool in_mesh) {
+  if (!c.get("sg").empty() || !c.get("sameness-group").empty())
+    refuse(500, "sameness groups are not supported in consul CE");
+  auto out = instances_of(c, c.named("Missing service name"), in_mesh);
+  auto tags = c.all("tag");
+  std::erase(tags, "");
+  std::erase_if(out, [&](const catalog::instance* one) {
+    return !is_wanted(c, *one->on->record)
+           || !std::ranges::all_of(
+               tags, [&](auto tag) { return has_tag(*one->what, tag); });
+  });
+  sort_near(c, c.get("near"), out);
+  return out;
+}
+
+std::vector<const catalog::host*> select_hosts(call& c) {
+  std::vector<const catalog::host*> out;
+  c.merged->hosts().visit({}, [&](const catalog::host& one) {
+    if (is_wanted(c, *one.record) && c.shows(kind::node, one.record->name()))
+      out.push_back(&one);
+    return true;
+  });
+  sort_by_distance(c, c.get("near"), out,
+                   [](const auto* one) { return one->name; });
+  return out;
+}
+
+void sort_near(const call& c, std::string_view node, instances& all) {
+  sort_by_distance(c, node, all, [](const auto* one) { return one->on->name; });
+}
+
+reply of_service(const call& c, reply said, bool in_mesh) {
+  if (in_mesh)
+    return std::move(said)
+        .of(*c.stored, groups::all_services)
+        .of(*c.stored, groups::all_checks)
+        .of(*c.stored, groups::all_hosts)
+        .when(news::other_body);
+  const auto name = spelled(*c.merged, c.name);
+  said.index = c.merged->index_of_service(name);
+  return std::move(said).of(*c.merged, groups::index_of_service(name));
+}
+
+/// The greatest stamp alone would not tell of a change of the other groups.
+reply of_groups(const call& c, reply said,
+                std::initializer_list<std::string_view> all) {
+  std::uint64_t digits = 0;
+  for (const auto group : all) {
+    const auto index = c.merged->index_of(group);
+    said.index = std::max({said.index, index, std::uint64_t{1}});
+    said.watches.push_back(catalog::name_of_group(group));
+    digits += catalog::digits_of(index);
+  }
+  if (catalog::is_stamp(said.index))
+    said.index += catalog::digits_of(digits) - catalog::digits_of(said.index);
+  said.ends_wait = news::other_body;
+  return said;
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <string_view>
+
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/consul/v1/base/call.hpp"
+
+/// Nodes, services and checks as answers show them.
+namespace muster::consul::v1 {
+
+using common::json_out;
+
+std::string_view status_text(pb::CheckRecord::Status status) noexcept;
+
+/// Whether the token may see it: by its service, or else by its node.
+bool shows_check(call& c, const pb::CheckRecord& one);
+
+void write_node(json_out& out, const pb::HostRecord& one,
+                std::string_view datacenter);
+void write_service(json_out& out, const pb::HostedServiceRecord& one);
+/// Agents know no indexes.
+void write_check(json_out& out, const pb::CheckRecord& one,
+                 bool with_indexes = true);
+/// Node, service and checks.
+void write_health(json_out& out, const catalog::instance& one,
+                  std::string_view datacenter);
+/// Node and service in one flat object.
+void write_flat(json_out& out, const catalog::instance& one,
+                std::string_view datacenter);
+/// As an agent has it; the object is left open.
+void begin_agent_service(json_out& out, const pb::HostedServiceRecord& one,
+                         std::string_view datacenter);
+
+/// What `write` writes.
+template <class Write>
+std::string written(const Write& write) {
+  std::string text;
+  json_out out(text);
+  write(out);
+  return text;
+}
+
+} // namespace muster::consul::v1

@@ -1,0 +1,79 @@
+// What all handlers stand on: values, bodies, archives, and when to answer.
+#include <doctest/doctest.h>
+
+#include "actors/core/catalog/stamps.hpp"
+#include "protocols/consul/v1/base/blocking.hpp"
+#include "protocols/consul/v1/base/gzip.hpp"
+#include "protocols/consul/v1/base/json.hpp"
+#include "protocols/consul/v1/cluster/archive.hpp"
+
+using namespace muster::consul::v1;
+using namespace std::chrono_literals;
+
+TEST_CASE("durations are read and written as Go does") {
+  for (const std::string text :
+       {"0s", "1ns", "1.5µs", "200ms", "1m30s", "24h0m0s", "-1.001s"})
+    CHECK(duration_text(read_duration(text).value()) == text);
+  CHECK(read_duration("15.000000s").value() == 15s);
+  CHECK(read_duration(".5h").value() == 30min);
+  for (const auto* text : {"", "-", "5", "s", "1d", "1 s", "1..5s", "9999999h"})
+    CHECK_FALSE(read_duration(text));
+}
+
+TEST_CASE("a body is read as editors save it, or refused with the cause") {
+  static constexpr field fields[] = {
+      {"Name"}, {"Flags", as::index}, {"Any", as::anything}};
+  const auto read = [](std::string_view text) {
+    return run([&] {
+             return answer(read_object(parse_body(text, ""), fields, ""));
+           })
+        .body;
+  };
+  CHECK(read("\xEF\xBB\xBF{\r\n\"NAME\": \"a\", \"flags\": null}\r\n\r\nmore")
+        == R"({"Name":"a"})");
+  CHECK(read(R"({"Flags":18446744073709551615})")
+        == R"({"Flags":18446744073709551615})");
+  CHECK(read(R"({"Flags":-1})").contains("Flags of type uint64"));
+  CHECK(read("{'Name':1}").starts_with("invalid JSON near byte 1"));
+  CHECK(read(R"({"Any":1e999})") == "a number is out of range");
+  CHECK(read(std::string(100'000, '[')).contains("too deep"));
+  CHECK(read(std::string_view("\xFF\xFE{\0}\0", 6)).contains("UTF-16"));
+}
+
+TEST_CASE("no archive that is cut or changed is taken") {
+  const auto file = pack_snapshot("{}", "the state").value();
+  CHECK(unpack_snapshot(file).value() == "the state");
+  for (std::size_t size = 0; size < file.size(); ++size)
+    CHECK_FALSE(unpack_snapshot(file.substr(0, size)));
+  auto tar = gunzip(file, 1U << 20U).value();
+  tar[tar.find("the state")] = 'T';
+  CHECK(unpack_snapshot(gzip(tar)).error().message.contains("hash check"));
+  CHECK_FALSE(gunzip(gzip(std::string(100'000, 'x')), 99'999));
+}
+
+TEST_CASE("a client that changes nodes neither spins nor misses a change") {
+  const muster::steady_time now{1h};
+  const auto at = [](std::uint64_t seconds, std::uint64_t digits) {
+    return reply{.index = muster::catalog::stamp_after(
+                     0, 1'800'000'000'000 + 1'000 * seconds, digits)};
+  };
+  const auto known = at(10, 7).index;
+  SUBCASE("the same, heard earlier") {
+    for (const auto& same : {at(5, 7), reply{.index = 7}}) {
+      const blocking_query query(known, same, now);
+      CHECK_FALSE(query.is_news(same, now + 1h));
+      CHECK(query.index_to_tell(same) >= known);
+      CHECK(query.is_news(at(6, 3), now));
+      CHECK(query.index_to_tell(at(6, 3)) > known);
+    }
+  }
+  SUBCASE("something newer") {
+    CHECK(blocking_query(known, at(11, 3), now).is_news(at(11, 3), now));
+  }
+  SUBCASE("a node that may be behind gets a second") {
+    const blocking_query query(known, at(9, 3), now);
+    CHECK_FALSE(query.is_news(at(9, 3), now));
+    CHECK(query.news_at(at(9, 3)) == now + 1s);
+    CHECK_FALSE(query.is_news(at(10, 7), now + 1s));
+  }
+}

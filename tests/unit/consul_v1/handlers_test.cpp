@@ -1,0 +1,126 @@
+// What recorded exchanges cannot show: other hosts, other times, other doors.
+#include <doctest/doctest.h>
+
+#include "protocols/consul/v1/base/json.hpp"
+#include "tests/support/consul_door.hpp"
+
+using namespace muster::consul::v1;
+using namespace std::chrono_literals;
+using muster::test::consul_door;
+
+namespace {
+
+constexpr std::string_view register_service = "/v1/agent/service/register";
+
+struct guarded_door : consul_door {
+  guarded_door() {
+    door.acl_enabled = true;
+    door.otherwise = muster::consul::acl::default_policy::deny;
+    become(ask("PUT", "/v1/acl/bootstrap"));
+  }
+  void become(const reply& made) {
+    REQUIRE(made.status == 200);
+    secret = text_of(parse_object(made.body), "SecretID");
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(consul_door,
+                  "a caller's node is there while anything stands on it") {
+  from = "10.0.0.7";
+  ask("PUT", register_service, "", R"({"Name":"web"})");
+  const auto session =
+      text_of(parse_object(ask("PUT", "/v1/session/create").body), "ID");
+  ask("PUT", "/v1/agent/service/deregister/", "web");
+  CHECK(book->find_host("10-0-0-7"));
+  ask("PUT", "/v1/session/destroy/", session);
+  CHECK_FALSE(book->find_host("10-0-0-7"));
+}
+
+TEST_CASE_FIXTURE(
+    consul_door,
+    "a host reaches another one's instance only if there is no doubt") {
+  for (const auto* host : {"10.0.0.1", "10.0.0.2"}) {
+    from = host;
+    ask("PUT", register_service, "", R"({"Name":"web"})");
+  }
+  from = "10.0.0.3";
+  CHECK(ask("PUT", "/v1/agent/service/deregister/", "web").status == 404);
+  from = "10.0.0.1";
+  CHECK(ask("PUT", "/v1/agent/service/deregister/", "web").status == 200);
+  REQUIRE(book->find_service("web"));
+  CHECK(book->find_service("web")->instances.at(0).on->name == "10-0-0-2");
+  // A stop script that runs twice, or a heartbeat of who was removed.
+  CHECK(ask("PUT", "/v1/agent/service/deregister/", "web").status == 404);
+
+  ask("PUT", register_service, "", R"({"Name":"db","Address":"10.0.1.9"})");
+  from = "10.0.0.3"; // the same client, through another balancer
+  CHECK(ask("PUT", "/v1/agent/service/deregister/", "db").status == 200);
+  CHECK_FALSE(book->find_service("db"));
+}
+
+TEST_CASE_FIXTURE(consul_door,
+                  "a restore moves no index back, and locks stay locks") {
+  const auto session =
+      text_of(parse_object(ask("PUT", "/v1/session/create").body), "ID");
+  ask("PUT", "/v1/kv/", "a?acquire=" + session, "old");
+  const auto file = ask("GET", "/v1/snapshot").body;
+  ask("PUT", "/v1/session/destroy/", session);
+  ask("PUT", "/v1/kv/", "b", "new");
+  const auto before = index;
+  REQUIRE(ask("PUT", "/v1/snapshot", "", file).status == 200);
+  for (const auto* target : {"a", "b", "?recurse"})
+    CHECK(ask("GET", "/v1/kv/", target).index > before);
+  CHECK(ask("GET", "/v1/kv/", "?keys").body == R"(["a"])");
+  CHECK(book->keys().find("a")->record.session() == session);
+  ask("PUT", "/v1/session/destroy/", session);
+  CHECK(book->keys().find("a")->record.session().empty());
+}
+
+TEST_CASE_FIXTURE(guarded_door, "what was decided by an old book is not done") {
+  const auto before = book;
+  CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})").status == 200);
+  book = before;
+  CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})")
+            .body.contains("changed meanwhile"));
+  CHECK(changed.rows().empty());
+}
+
+TEST_CASE_FIXTURE(guarded_door, "a token ends with its time") {
+  become(ask("PUT", "/v1/acl/token", "", R"({"ExpirationTTL":"2m"})"));
+  now += 119s;
+  CHECK(ask("GET", "/v1/catalog/nodes").status == 200);
+  now += 1s;
+  CHECK(ask("GET", "/v1/catalog/nodes").body == "ACL not found");
+}
+
+TEST_CASE_FIXTURE(guarded_door, "nobody takes another one's place by its id") {
+  ask("PUT", register_service, "", R"({"Name":"db","Check":{"TTL":"5s"}})");
+  become(ask("PUT", "/v1/acl/token", "",
+             R"({"ServiceIdentities":[{"ServiceName":"web"}]})"));
+  CHECK(ask("PUT", register_service, "", R"({"Name":"web"})").status == 200);
+  for (
+      const auto* body :
+      {R"({"Name":"web","ID":"db"})",
+       R"({"Name":"web","Check":{"CheckID":"service:db","TTL":"5s"}})",
+       R"({"Name":"web","Check":{"CheckID":"serfHealth","TTL":"5s"}})",
+       R"({"Name":"web","Kind":"connect-proxy","Port":1,"Proxy":{"DestinationServiceName":"db"}})"})
+    CHECK_MESSAGE(ask("PUT", register_service, "", body).status == 403, body);
+  CHECK(
+      ask("PUT", "/v1/txn", "",
+          R"([{"Service":{"Verb":"delete","Node":"muster-127-0-0-1","Service":{"ID":"db","Service":"web"}}}])")
+          .status
+      == 409);
+}
+
+TEST_CASE_FIXTURE(consul_door, "what accounts guard is not open here") {
+  CHECK(ask("GET", "/v1/agent/monitor").status == 200);
+  door.has_accounts = true;
+  for (const bool has_acls : {false, true}) {
+    door.acl_enabled = has_acls;
+    CHECK(ask("GET", "/v1/agent/monitor").status == 403);
+    CHECK(ask("DELETE", "/v1/operator/raft/peer", "?id=x").status == 403);
+  }
+  CHECK(ask("PUT", "/v1/acl/bootstrap").status == 403);
+}
