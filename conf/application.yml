@@ -157,6 +157,45 @@ muster:
     requests-per-user: 0
     connections-per-address: 0
 
+  consul:
+    # Consul's HTTP API, with the limits and the TLS of the main port. Switch it
+    # on for all members of a cluster or for none: each runs a share of the checks.
+    enabled: false
+    port: 8500
+    # IP address to listen on, when it is another one than server.address.
+    address: ""
+    # Empty: the member's own datacenter, else dc1.
+    datacenter: ""
+    # Of this node in the catalog. Empty: after its address, muster-10-0-0-1.
+    node-name: ""
+    # Networks, such as 10.0.0.0/8,::1: of proxies whose X-Forwarded-For names the
+    # caller, and those that checks may connect to (empty: all but link-local ones).
+    trusted-proxies: ""
+    check-networks: ""
+    # false: clients of Consul and of Nacos do not see each other's services.
+    share-services: true
+    # Tags that all of Nacos' instances get, between commas: traefik.enable=false.
+    nacos-tags: ""
+    # Keys below it are Nacos' configs. Empty: none are.
+    config-prefix: nacos
+    # Milliseconds: the least TTL of a session, and DeregisterCriticalServiceAfter.
+    session-ttl-min: 10000
+    deregister-after-min: 60000
+    acl:
+      enabled: false
+      # allow or deny: what no rule speaks of.
+      default-policy: allow
+      # true: listing keys needs `list` on their prefix.
+      enable-key-list-policy: false
+      tokens:
+        # Secrets: of a management token that is made if it is not there; of one
+        # for this node's agent alone; of the tokens that stand for requests
+        # without one, and for questions by DNS.
+        initial-management: ""
+        agent-recovery: ""
+        default: ""
+        dns: ""
+
   dns:
     # Services as names, by UDP and TCP: `dig web.svc.muster.local SRV -p 8600`.
     enabled: false

@@ -6,7 +6,7 @@ add_subdirectory(settings)
 add_library(muster_application STATIC accounts.cpp address_server.cpp
   application.cpp audit.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
-  front_ends/sdk_port.cpp
+  front_ends/consul_port.cpp front_ends/sdk_port.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   node_metrics.cpp oidc.cpp
   own_data.cpp reload.cpp run.cpp)
@@ -16,7 +16,8 @@ target_link_libraries(muster_application
     muster_protocols_common
     muster_protocols_http muster_protocols_grpc muster_protocols_nacos
     muster_protocols_nacos_grpc muster_protocols_nacos_dns
-    muster_protocols_consul_dns muster_protocols_dns_server
+    muster_protocols_consul_dns muster_protocols_consul_http
+    muster_protocols_dns_server
     muster_protocols_muster muster_options)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.

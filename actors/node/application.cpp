@@ -95,6 +95,9 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.facts.partitions = s.storage.partitions;
   o.self = self;
   o.naming.push_merge = s.naming.push_delay;
+  o.naming.services_show_catalog = s.consul.share_services;
+  o.naming.catalog_shows_services = s.consul.enabled && s.consul.share_services;
+  o.naming.catalog_tags = s.consul.nacos_tags;
   o.naming.service.expire_instances = s.naming.expire_instances;
   o.naming.service.empty_kept = s.naming.empty_service_expire;
   o.naming.service.forget_empty = s.naming.empty_service_auto_clean;

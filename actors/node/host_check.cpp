@@ -63,6 +63,9 @@ std::vector<door> doors_of(const settings& s, bool clustered) {
        port + s.grpc.port_offset}};
   if (s.dns.enabled)
     out.push_back({"dns.port", "dns.address", s.dns_address(), s.dns.port});
+  if (s.consul.enabled)
+    out.push_back(
+        {"consul.port", "consul.address", s.consul_address(), s.consul.port});
   if (clustered)
     out.push_back({"server.main.port", "server.address", s.server.address,
                    port + cluster_port_offset});

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/node/settings/settings.hpp"
+#include "protocols/consul/http/routes.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
@@ -52,7 +53,7 @@ std::string list_requests() {
     // What only servers send each other is refused at this port.
     if (type.from != nacos::remote::source::cluster)
       add_message(type.name);
-  return out;
+  return out + consul::list_routes();
 }
 
 } // namespace muster

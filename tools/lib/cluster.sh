@@ -4,6 +4,7 @@
 # 127.0.0.1:(8848 + 10 i) and keeps its data in <data>/node<i>; --port and --data
 # among the arguments move that. With --tls the nodes talk by TLS; the
 # certificates are made once, in <data>/tls.
+# Where they are switched on, Consul's API is on 8500 + 10 i, DNS on 8600 + 10 i.
 run_cluster() {
   local count=$1 musterd=$2 port=8848 data="$ROOT/data" list="" i
   local tls=""
@@ -39,6 +40,7 @@ run_cluster() {
     mkdir -p "$data"
     "$musterd" --bind 127.0.0.1 --port $((port + 10 * i)) \
       --data "$data/node$((i + 1))" --members "$list" \
+      "--consul.port=$((8500 + 10 * i))" "--dns.port=$((8600 + 10 * i))" \
       ${secure[@]+"${secure[@]}"} ${rest[@]+"${rest[@]}"} &
     CLUSTER_NODES+=($!)
   done

@@ -10,6 +10,8 @@
 #include "protocols/consul/dns/registered.hpp"
 #include "protocols/consul/dns/servers.hpp"
 #include "protocols/consul/dns/zone.hpp"
+#include "protocols/consul/http/effects.hpp"
+#include "protocols/consul/v1/services/dns_catalog.hpp"
 #include "protocols/dns/server/server.hpp"
 #include "protocols/dns/services.hpp"
 #include "protocols/nacos/dns/zone.hpp"
@@ -94,6 +96,15 @@ private:
     wanted.small_answers_max = s.dns.small_answers_max;
     wanted.addresses_max = s.dns.addresses_max;
     wanted.tell_cut = s.dns.tell_cut;
+    if (parts_.consul) {
+      wanted.datacenter = parts_.consul->datacenter;
+      const auto whole = consul::v1::make_dns_catalog(
+          parts_.consul, [&node = parts_.node](consul::v1::call& c) {
+            consul::refresh(c, node);
+          });
+      return consul::make_dns_zone(
+          {whole}, [whole] { return whole->all(); }, wanted);
+    }
     const auto members = consul::make_member_nodes(
         [&node = parts_.node] { return node.members(); });
     return consul::make_dns_zone(

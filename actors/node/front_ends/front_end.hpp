@@ -20,6 +20,10 @@ namespace muster::common {
 class oidc_log_in;
 } // namespace muster::common
 
+namespace muster::consul::v1 {
+struct door;
+} // namespace muster::consul::v1
+
 /// What the process listens with. A new product is a class derived from
 /// `front_end` and a line in `make_front_ends`.
 namespace muster {
@@ -35,6 +39,8 @@ struct front_end_parts {
   std::shared_ptr<common::traffic_control> traffic;
   std::shared_ptr<audit::recorder> audit;    ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
+  /// What Consul's API and DNS share; null if that is off.
+  std::shared_ptr<consul::v1::door> consul = {};
 };
 
 /// A port with what answers there, or several that belong together. Used by
@@ -60,14 +66,20 @@ std::unique_ptr<front_end> make_main_port(const front_end_parts& parts);
 /// Nacos' gRPC port for SDKs.
 std::unique_ptr<front_end> make_sdk_port(const front_end_parts& parts);
 
+/// For `front_end_parts::consul`.
+std::shared_ptr<consul::v1::door> make_consul_door(const settings& chosen);
+/// Consul's HTTP API, with the checks that it runs; null if it is off.
+std::unique_ptr<front_end> make_consul_port(const front_end_parts& parts);
 /// DNS; null if it is off.
 std::unique_ptr<front_end> make_dns_port(const front_end_parts& parts);
 
 /// All of them, in the order in which they are opened and stopped.
 inline std::vector<std::unique_ptr<front_end>>
-make_front_ends(const front_end_parts& parts) {
+make_front_ends(front_end_parts parts) {
+  parts.consul = make_consul_door(parts.chosen);
   std::vector<std::unique_ptr<front_end>> all;
-  for (auto* make : {make_main_port, make_sdk_port, make_dns_port})
+  for (auto* make :
+       {make_main_port, make_sdk_port, make_consul_port, make_dns_port})
     if (auto one = make(parts))
       all.push_back(std::move(one));
   return all;

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -6,6 +5,7 @@
 
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
+#include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
 #include "actors/node/interfaces.hpp"
 #include "protocols/http/server.hpp"
@@ -19,26 +19,6 @@
 namespace muster {
 
 namespace {
-
-http::server_settings http_of(const settings& s) {
-  http::server_settings o;
-  o.bind = s.server.address;
-  o.port = s.server.port;
-  o.limits.connections_max = s.http.connections_max;
-  if (s.limits.connections_per_address != 0)
-    o.limits.connections_per_ip_max = s.limits.connections_per_address;
-  o.limits.head_bytes_max = s.http.head_bytes_max;
-  o.limits.body_bytes_max = s.http.body_bytes_max;
-  o.limits.body_bytes_total_max = std::max<std::size_t>(
-      o.limits.body_bytes_total_max, s.http.body_bytes_max);
-  o.limits.head_timeout = s.http.head_timeout;
-  o.limits.body_total_timeout = s.http.request_timeout;
-  o.limits.idle_timeout = s.http.keep_alive;
-  o.auth = switches_of(s);
-  o.compat_switches = {true, s.compatibility.client, s.compatibility.admin,
-                       s.compatibility.console};
-  return o;
-}
 
 std::shared_ptr<const nacos::topology_parts>
 topology_of(const runtime::node& node) {
@@ -81,13 +61,8 @@ public:
     pushes_ = std::move(*pushes);
     parts_.metrics->add(pushes_->metrics());
     products_ = products_of(parts_, *pushes_);
-    auto wanted = http_of(s);
-    wanted.who_is = parts_.who_is;
-    wanted.traffic = parts_.traffic;
-    wanted.audit = parts_.audit;
-    wanted.tls = parts_.http_tls;
     http_ = std::make_unique<http::server>(
-        std::move(wanted), parts_.node, parts_.pool, products_, parts_.metrics);
+        http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
     return http_->start();
   }
 

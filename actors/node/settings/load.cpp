@@ -204,7 +204,12 @@ std::string summary(const loaded_settings& from) {
          + std::to_string(values.server.port) + values.server.context_path
          + "\nSDK gRPC  " + reachable(values.grpc_address()) + ":"
          + std::to_string(values.sdk_port()) + "\n"
-         "data      " + values.storage.data_dir + "\n";
+         "data      " + values.storage.data_dir + "\n"
+         + (values.consul.enabled
+              ? "Consul    " + reachable(values.consul_address()) + ":"
+                  + std::to_string(values.consul.port) + "\n"
+              : "")
+         + (values.auth.enabled ? "accounts  on\n" : "");
 }
 
 result<loaded_settings> load(int argc, const char* const* argv,

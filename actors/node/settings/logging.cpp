@@ -106,6 +106,13 @@ std::unique_ptr<spdlog::formatter> make_formatter(bool json) {
 /// Where all lines go. What is behind it can be changed while others write, and
 /// lines that tell of each request cannot fill a disk in an hour.
 class outlet : public spdlog::sinks::dist_sink_mt {
+public:
+  void add(std::weak_ptr<const listener> who) {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(listeners_, [](const auto& one) { return one.expired(); });
+    listeners_.push_back(std::move(who));
+  }
+
 protected:
   void sink_it_(const spdlog::details::log_msg& line) override {
     const auto now =
@@ -116,7 +123,7 @@ protected:
       tell_left_out();
     }
     if (line.level > spdlog::level::debug || details_++ < details_max)
-      dist_sink::sink_it_(line);
+      pass_on(line);
     else
       ++left_out_;
   }
@@ -124,6 +131,15 @@ protected:
 private:
   /// Lines of level debug or trace in a second.
   static constexpr std::size_t details_max = 1'000;
+
+  void pass_on(const spdlog::details::log_msg& line) {
+    dist_sink::sink_it_(line);
+    const auto level = spdlog::level::to_string_view(line.level);
+    for (const auto& each : listeners_)
+      if (const auto to = each.lock())
+        (*to)({level.data(), level.size()},
+              {line.payload.data(), line.payload.size()});
+  }
 
   void tell_left_out() {
     if (left_out_ == 0)
@@ -134,10 +150,18 @@ private:
     dist_sink::sink_it_({"", spdlog::level::debug, text});
   }
 
+  std::vector<std::weak_ptr<const listener>> listeners_;
   std::chrono::sys_seconds second_{};
   std::size_t details_ = 0;
   std::size_t left_out_ = 0;
 };
+
+/// Null: the log was not started.
+std::shared_ptr<outlet> current_outlet() {
+  const auto& sinks = spdlog::default_logger()->sinks();
+  return sinks.empty() ? nullptr
+                       : std::dynamic_pointer_cast<outlet>(sinks.front());
+}
 
 /// Throws if a file cannot be opened.
 std::vector<spdlog::sink_ptr> open_sinks(const settings::log_group& options) {
@@ -172,11 +196,13 @@ result<void> start(const settings::log_group& options) {
   return set_level(options.level);
 }
 
+void listen(std::weak_ptr<const listener> who) {
+  if (const auto all = current_outlet())
+    all->add(std::move(who));
+}
+
 result<void> reopen(const settings::log_group& options) {
-  const auto& sinks = spdlog::default_logger()->sinks();
-  const auto all = sinks.empty()
-                     ? nullptr
-                     : std::dynamic_pointer_cast<outlet>(sinks.front());
+  const auto all = current_outlet();
   if (!all)
     return fail(errc::failed_precondition, "the log was not started");
   try {

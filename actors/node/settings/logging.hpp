@@ -1,5 +1,7 @@
 #pragma once
 
+#include <functional>
+#include <memory>
 #include <string_view>
 
 #include "actors/core/base/result.hpp"
@@ -28,5 +30,11 @@ std::string_view level();
 
 /// Writes out what is buffered; before the process ends.
 void flush();
+
+/// Takes lines from the threads that write them; must not wait, or log.
+using listener =
+    std::function<void(std::string_view level, std::string_view text)>;
+/// For as long as it lives, it gets what the log gets.
+void listen(std::weak_ptr<const listener> who);
 
 } // namespace muster::logging

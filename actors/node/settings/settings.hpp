@@ -266,6 +266,29 @@ struct settings {
     bool tell_cut = false;               ///< mark answers that lack some
   } dns;
 
+  struct consul_group {
+    /// Off for the same reason as DNS.
+    bool enabled = false;
+    std::string address; ///< bind; empty = server.address
+    std::uint16_t port = 8500;
+    std::string datacenter; ///< empty = cluster.datacenter, else dc1
+    std::string node_name;  ///< empty = after this node's address
+    /// Networks between commas: whose X-Forwarded-For counts, and which may be
+    /// checked (empty: all but link-local ones).
+    std::string trusted_proxies, check_networks;
+    /// Each door shows the services of the other one.
+    bool share_services = true;
+    std::string nacos_tags; ///< of all of Nacos' instances, between commas
+    std::string config_prefix = "nacos"; ///< empty = configs are no keys
+    milliseconds session_ttl_min{10'000};
+    milliseconds deregister_after_min{60'000};
+
+    bool acl_enabled = false;
+    std::string default_policy = "allow";
+    bool key_list_policy = false;
+    secret management_token, recovery_token, default_token, dns_token;
+  } consul;
+
   std::uint16_t sdk_port() const noexcept {
     return static_cast<std::uint16_t>(server.port + grpc.port_offset);
   }
@@ -274,6 +297,9 @@ struct settings {
   }
   const std::string& dns_address() const noexcept {
     return dns.address.empty() ? server.address : dns.address;
+  }
+  const std::string& consul_address() const noexcept {
+    return consul.address.empty() ? server.address : consul.address;
   }
   const std::string& grpc_address() const noexcept {
     return grpc.address.empty() ? server.address : grpc.address;

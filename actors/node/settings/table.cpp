@@ -211,6 +211,14 @@ bool is_time_of_service(std::string_view text) {
               <= second_max;
 }
 
+bool is_network(std::string_view text) {
+  const auto parts = values::split(text, '/');
+  const std::uint64_t bits = text.contains(':') ? 128 : 32;
+  return !parts.empty() && parts.size() <= 2 && values::ip_address(parts[0])
+         && (parts.size() == 1
+             || values::number(parts[1]).value_or(bits + 1) <= bits);
+}
+
 bool is_resolver(std::string_view text) {
   const auto where = parse_host_port(text, 53);
   return where && values::ip_address(where->host);
@@ -406,6 +414,46 @@ constexpr std::array rows{
     "dns.udp-answer-limit", 1, 8),
   number<&s::dns, &s::dns_group::addresses_max>("dns.a-record-limit", 0, 4096),
   flag<&s::dns, &s::dns_group::tell_cut>("dns.enable-truncate"),
+
+  // -- Consul ---------------------------------------------------------------
+  flag<&s::consul, &s::consul_group::enabled>(
+    "consul.enabled"),
+  address<&s::consul, &s::consul_group::address>(
+    "consul.address"),
+  number<&s::consul, &s::consul_group::port>(
+    "consul.port", 1, 65535),
+  list<&s::consul, &s::consul_group::datacenter, is_domain>(
+    "consul.datacenter", "a name that DNS can hold"),
+  text<&s::consul, &s::consul_group::node_name>(
+    "consul.node-name"),
+  list<&s::consul, &s::consul_group::trusted_proxies, is_network>(
+    "consul.trusted-proxies", "networks such as 10.0.0.0/8 between commas"),
+  list<&s::consul, &s::consul_group::check_networks, is_network>(
+    "consul.check-networks", "networks such as 10.0.0.0/8 between commas"),
+  flag<&s::consul, &s::consul_group::share_services>(
+    "consul.share-services"),
+  text<&s::consul, &s::consul_group::nacos_tags>(
+    "consul.nacos-tags"),
+  text<&s::consul, &s::consul_group::config_prefix>(
+    "consul.config-prefix"),
+  number<&s::consul, &s::consul_group::session_ttl_min>(
+    "consul.session-ttl-min", 100, 86'400'000),
+  number<&s::consul, &s::consul_group::deregister_after_min>(
+    "consul.deregister-after-min", 100, 86'400'000),
+  flag<&s::consul, &s::consul_group::acl_enabled>(
+    "consul.acl.enabled"),
+  choice<&s::consul, &s::consul_group::default_policy>(
+    "consul.acl.default-policy", "allow|deny"),
+  flag<&s::consul, &s::consul_group::key_list_policy>(
+    "consul.acl.enable-key-list-policy"),
+  hidden_text<&s::consul, &s::consul_group::management_token>(
+    "consul.acl.tokens.initial-management"),
+  hidden_text<&s::consul, &s::consul_group::recovery_token>(
+    "consul.acl.tokens.agent-recovery"),
+  hidden_text<&s::consul, &s::consul_group::default_token>(
+    "consul.acl.tokens.default"),
+  hidden_text<&s::consul, &s::consul_group::dns_token>(
+    "consul.acl.tokens.dns"),
 
   // -- naming ---------------------------------------------------------------
   flag<&s::naming, &s::naming_group::expire_instances>("naming.expireInstance"),

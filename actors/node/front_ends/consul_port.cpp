@@ -1,0 +1,195 @@
+#include <csignal>
+#include <memory>
+#include <stop_token>
+#include <string>
+
+#include <spdlog/spdlog.h>
+#include <unistd.h>
+
+#include "actors/accounts/oidc/url.hpp"
+#include "actors/node/front_ends/http_settings.hpp"
+#include "actors/node/settings/logging.hpp"
+#include "actors/resolver/look_up.hpp"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/consul/checks/runner.hpp"
+#include "protocols/consul/http/effects.hpp"
+#include "protocols/consul/http/routes.hpp"
+#include "protocols/http_client/fetch.hpp"
+
+namespace muster {
+
+namespace {
+
+/// A registration waits for it.
+constexpr milliseconds look_up_wait{1'000};
+
+/// IPv4 first: some clients of Nacos keep no others.
+result<std::string> resolve(const std::string& name) {
+  result<std::string> out = fail(errc::not_found, name + " has no address");
+  // No machine has these (RFC 6761), or this very cluster would be asked.
+  for (const auto* ending : {".invalid", ".example", ".example.com",
+                             ".example.net", ".example.org", ".consul"})
+    if (name.ends_with(ending) || name.ends_with(std::string(ending) + '.'))
+      return out;
+  for (const auto& each : look_up(name, look_up_wait).value_or(ip_addresses{}))
+    if (!consul::checks::is_loopback(each) && (!out || out->contains(':')))
+      out = each;
+  return out;
+}
+
+result<std::string> fetch(const std::string& text,
+                          const std::stop_token& stop) {
+  const auto url = oidc::parse_url(text);
+  if (!url)
+    return fail(errc::invalid_argument, "the address of the keys is no URL");
+  http_client::request wanted{
+      .host = url->host, .port = url->port, .target = url->target()};
+  if (url->is_secure) {
+    static const auto trusted =
+        http_client::trust_store::read("the system's CAs", {});
+    if (!trusted)
+      return std::unexpected(trusted.error());
+    wanted.trusted = *trusted;
+  }
+  auto got = http_client::fetch(wanted, {}, stop);
+  if (!got)
+    return std::unexpected(got.error());
+  if (got->status != 200)
+    return fail(errc::unavailable,
+                url->host + " answers " + std::to_string(got->status));
+  return std::move(got->body);
+}
+
+void warn_of_open_doors(const settings& s) {
+  const bool denies = s.consul.acl_enabled && s.consul.default_policy == "deny";
+  if (s.consul.share_services && denies != switches_of(s).open)
+    spdlog::warn("{}: whoever reaches that port sees the services of the other "
+                 "one, and can add instances to them. "
+                 "consul.share-services=false keeps them apart",
+                 denies
+                     ? "Consul's port asks for tokens, Nacos' for no account"
+                     : "Nacos' port asks for accounts, Consul's for no token");
+}
+
+class consul_port final : public front_end {
+public:
+  explicit consul_port(const front_end_parts& parts) : parts_(parts) {}
+
+  result<void> open() override {
+    const auto& s = parts_.chosen;
+    warn_of_open_doors(s);
+    auto proxies = consul::checks::networks::parse(s.consul.trusted_proxies);
+    if (!proxies)
+      return std::unexpected(proxies.error());
+    parts_.consul->fetch = [stop = stop_.get_token()](const std::string& url) {
+      return fetch(url, stop);
+    };
+    shared_->door = parts_.consul;
+    shared_->proxies = std::move(*proxies);
+    shared_->listen_to_log = &logging::listen;
+    product_ = consul::http_product(shared_);
+    auto wanted = http_of(parts_);
+    wanted.label = "consul";
+    wanted.bind = s.consul_address();
+    wanted.port = s.consul.port;
+    wanted.reads_forms = false;
+    http_ = std::make_unique<http::server>(std::move(wanted), parts_.node,
+                                           parts_.pool, std::span(&product_, 1),
+                                           parts_.metrics);
+    if (auto started = http_->start(); !started)
+      return started;
+    parts_.pool.spawn([&node = parts_.node, shared = shared_] {
+      return consul::tend_catalog(node, shared);
+    });
+    return run_checks();
+  }
+
+  std::string where() const override {
+    const auto& s = parts_.chosen;
+    return "Consul's API on " + s.consul_address() + ":"
+           + std::to_string(s.consul.port);
+  }
+
+  void stop(milliseconds grace) override {
+    shared_->stops = true;
+    stop_.request_stop();
+    checks_.reset();
+    if (http_)
+      http_->stop(grace);
+    shared_->workers.join();
+  }
+
+private:
+  result<void> run_checks() {
+    auto& node = parts_.node;
+    auto started = consul::checks::runner::start(
+        {.time = node.time(),
+         .book =
+             [&node] {
+               const bool has_leader =
+                   node.facts().standalone
+                   || node.group(runtime::meta_partition).leader.value != 0;
+               return has_leader && node.state() == api::node_state::serving
+                          ? node.catalog()
+                          : nullptr;
+             },
+         .members = [&node] { return node.members(); },
+         .propose =
+             [&node](const pb::CatalogChange& change) {
+               common::tell(node.replica(runtime::meta_partition),
+                            api::propose{{}, consul::command_of(node, change)});
+             },
+         .networks = parts_.chosen.consul.check_networks});
+    if (!started)
+      return std::unexpected(started.error());
+    checks_ = std::move(*started);
+    return {};
+  }
+
+  const front_end_parts parts_;
+  std::stop_source stop_;
+  const std::shared_ptr<consul::http_parts> shared_ =
+      std::make_shared<consul::http_parts>();
+  common::product product_;
+  std::unique_ptr<http::server> http_;
+  std::unique_ptr<consul::checks::runner> checks_;
+};
+
+} // namespace
+
+std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
+  if (!s.consul.enabled)
+    return nullptr;
+  auto out = std::make_shared<consul::v1::door>();
+  for (const auto& name : {s.cluster.datacenter, s.consul.datacenter})
+    if (!name.empty())
+      out->datacenter = name;
+  out->node_name = s.consul.node_name;
+  out->session_ttl_min = s.consul.session_ttl_min;
+  out->deregister_after_min = s.consul.deregister_after_min;
+  out->has_accounts = switches_of(s).any() || switches_of(s).metrics;
+  // Configs are never more open here than through their own door.
+  if (!s.consul.config_prefix.empty()
+      && (s.consul.acl_enabled || !out->has_accounts))
+    out->config_prefix = s.consul.config_prefix
+                         + (s.consul.config_prefix.ends_with('/') ? "" : "/");
+  out->acl_enabled = s.consul.acl_enabled;
+  if (s.consul.default_policy == "deny")
+    out->otherwise = consul::acl::default_policy::deny;
+  out->key_list_policy = s.consul.key_list_policy;
+  out->management_token = s.consul.management_token.text;
+  out->recovery_token = s.consul.recovery_token.text;
+  out->default_token =
+      std::make_shared<const std::string>(s.consul.default_token.text);
+  out->dns_token = std::make_shared<const std::string>(s.consul.dns_token.text);
+  if (s.consul.share_services)
+    out->resolve = &resolve;
+  out->reload = [] { ::kill(::getpid(), SIGHUP); };
+  return out;
+}
+
+std::unique_ptr<front_end> make_consul_port(const front_end_parts& parts) {
+  return parts.consul ? std::make_unique<consul_port>(parts) : nullptr;
+}
+
+} // namespace muster

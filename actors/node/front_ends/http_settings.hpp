@@ -1,0 +1,37 @@
+#pragma once
+
+#include <algorithm>
+
+#include "actors/node/accounts.hpp"
+#include "actors/node/front_ends/front_end.hpp"
+#include "protocols/http/server.hpp"
+
+namespace muster {
+
+/// Of the main port; other ports of HTTP have its limits and its TLS.
+inline http::server_settings http_of(const front_end_parts& parts) {
+  const auto& s = parts.chosen;
+  http::server_settings o;
+  o.bind = s.server.address;
+  o.port = s.server.port;
+  o.limits.connections_max = s.http.connections_max;
+  if (s.limits.connections_per_address != 0)
+    o.limits.connections_per_ip_max = s.limits.connections_per_address;
+  o.limits.head_bytes_max = s.http.head_bytes_max;
+  o.limits.body_bytes_max = s.http.body_bytes_max;
+  o.limits.body_bytes_total_max = std::max<std::size_t>(
+      o.limits.body_bytes_total_max, s.http.body_bytes_max);
+  o.limits.head_timeout = s.http.head_timeout;
+  o.limits.body_total_timeout = s.http.request_timeout;
+  o.limits.idle_timeout = s.http.keep_alive;
+  o.auth = switches_of(s);
+  o.compat_switches = {true, s.compatibility.client, s.compatibility.admin,
+                       s.compatibility.console};
+  o.who_is = parts.who_is;
+  o.traffic = parts.traffic;
+  o.audit = parts.audit;
+  o.tls = parts.http_tls;
+  return o;
+}
+
+} // namespace muster

@@ -1,0 +1,154 @@
+#include "protocols/consul/http/effects.hpp"
+
+#include <boost/asio/post.hpp>
+#include <spdlog/spdlog.h>
+
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/consul/v1/acl/tokens.hpp"
+#include "protocols/consul/v1/cluster/servers.hpp"
+
+namespace muster::consul {
+
+namespace {
+
+constexpr partition_id catalog_partition{0};
+constexpr milliseconds leader_wait{7'000};
+constexpr milliseconds tend_every{1'000};
+constexpr unsigned reap_every = 60; ///< times that
+
+} // namespace
+
+void refresh(v1::call& c, const api::node& node) {
+  c.now = node.time().wall();
+  c.stored = node.catalog();
+  c.merged = node.merged_catalog();
+  c.cluster = [&node] {
+    const auto group = node.group(catalog_partition);
+    v1::cluster_view out{node.members(), group.leader,  {},
+                         group.term,     group.applied, group.last_contact};
+    if (node.facts().standalone) {
+      out.leader = out.members->self;
+      out.voters = {out.leader};
+      out.last_contact = {};
+    } else if (group.voters) {
+      out.voters = *group.voters;
+    }
+    return out;
+  };
+}
+
+api::request_meta one_ask(const api::node& node,
+                          const api::trace_context& trace) {
+  return {trace, node.time().steady() + leader_wait};
+}
+
+std::shared_ptr<const pb::Command> command_of(const api::node& node,
+                                              const pb::CatalogChange& change) {
+  auto out = std::make_shared<pb::Command>();
+  out->set_time_ms(to_unix_ms(node.time().wall()));
+  out->set_catalog(change.SerializeAsString());
+  return out;
+}
+
+awaitable<result<api::done>> effects::catch_up() const {
+  return common::ask(node.catalog_keeper(),
+                     api::catch_up_catalog{one_ask(node, trace)});
+}
+
+awaitable<result<model::outcome>>
+effects::change(const pb::CatalogChange& what) const {
+  return common::ask(
+      node.catalog_keeper(),
+      api::change_catalog{one_ask(node, trace), command_of(node, what)});
+}
+
+awaitable<v1::outcome> effects::order(const v1::member_order& what) const {
+  using kind = api::change_member::what;
+  if (node.facts().standalone)
+    co_return v1::outcome{errc::failed_precondition, "this is the only server"};
+  const auto meta = one_ask(node, trace);
+  api::change_member message{meta, what.leads ? kind::lead : kind::remove,
+                             what.who};
+  const auto done = co_await common::ask(node.placement(), std::move(message));
+  if (!done)
+    co_return v1::outcome{done.error().code, done.error().message};
+  const auto pause = common::actor_bridge::here().open_inbox();
+  while (what.leads && node.group(catalog_partition).leader != what.who.id) {
+    if (node.time().steady() >= meta.deadline || parts.stops)
+      co_return v1::outcome{errc::deadline_exceeded,
+                            "leadership transfer timeout"};
+    co_await pause->wait(node.time().steady() + milliseconds(20));
+  }
+  co_return v1::outcome{done->code, done->message};
+}
+
+awaitable<v1::outcome> effects::work(v1::slow_work what) const {
+  const common::held_permit one(parts.work_permits);
+  if (!one)
+    co_return v1::outcome{errc::resource_exhausted,
+                          "too many such requests at once"};
+  const auto start = [this, &what](auto done) {
+    boost::asio::post(parts.workers,
+                      [job = std::move(what), done] { done(job()); });
+  };
+  auto made = co_await common::wait_for<std::string>(start);
+  if (!made)
+    co_return v1::outcome{made.error().code, made.error().message};
+  co_return v1::outcome{.data = std::move(*made)};
+}
+
+awaitable<void> effects::announce() const {
+  static constexpr std::array lacks{&v1::announce_server, &v1::seed_tokens};
+  const common::params none;
+  v1::call c{*parts.door, none};
+  for (const auto find : lacks) {
+    refresh(c, node);
+    if (c.cluster().leader.value == 0)
+      co_return;
+    if (const auto missing = find(c)) {
+      const auto done = co_await change(*missing);
+      if (!done || done->code != errc::ok)
+        spdlog::debug("Consul's catalog lacks this node still: {}",
+                      done ? done->message : done.error().message);
+    }
+  }
+  parts.is_announced = true;
+}
+
+awaitable<void> tend_catalog(api::node& node,
+                             std::shared_ptr<const http_parts> parts) {
+  const effects by{node, *parts};
+  const common::params none;
+  const auto pause = common::actor_bridge::here().open_inbox();
+  for (unsigned round = 1; !parts->stops; ++round) {
+    if (node.state() == api::node_state::serving) {
+      co_await by.announce();
+      v1::call c{*parts->door, none};
+      refresh(c, node);
+      if (round % reap_every == 0)
+        if (const auto expired = v1::reap_tokens(c))
+          co_await by.change(*expired);
+    }
+    co_await pause->wait(
+        node.time().steady()
+        + (parts->is_announced ? tend_every : tend_every / 10));
+  }
+}
+
+v1::reply unanswered(const error& why) {
+  switch (why.code) {
+  case errc::unavailable:
+    return v1::text_reply("No cluster leader: " + why.message, 500);
+  case errc::unknown:
+  case errc::deadline_exceeded:
+    return v1::text_reply(
+        "The request may or may not have been done: " + why.message, 500);
+  case errc::resource_exhausted:
+    return v1::text_reply("rate limit exceeded: " + why.message, 429);
+  default:
+    return v1::text_reply(why.message, 500);
+  }
+}
+
+} // namespace muster::consul

@@ -1,0 +1,48 @@
+#pragma once
+
+#include <memory>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "protocols/consul/http/parts.hpp"
+#include "protocols/consul/v1/base/call.hpp"
+
+namespace muster::consul {
+
+using boost::asio::awaitable;
+
+/// Has the call show the node as it is now.
+void refresh(v1::call& c, const api::node& node);
+
+/// With the time that Consul waits for a leader.
+api::request_meta one_ask(const api::node& node,
+                          const api::trace_context& trace);
+
+std::shared_ptr<const pb::Command> command_of(const api::node& node,
+                                              const pb::CatalogChange& change);
+
+/// Has the node do what handlers ask for. On a thread with an actor bridge; it
+/// and all arguments live until a coroutine has ended.
+struct effects {
+  api::node& node;
+  const http_parts& parts;
+  api::trace_context trace = {};
+
+  /// Until this node shows all that was acknowledged anywhere.
+  awaitable<result<api::done>> catch_up() const;
+  awaitable<result<model::outcome>> change(const pb::CatalogChange& what) const;
+  awaitable<v1::outcome> order(const v1::member_order& what) const;
+  awaitable<v1::outcome> work(v1::slow_work what) const;
+
+  /// Puts this node and the token of its settings into the catalog.
+  awaitable<void> announce() const;
+};
+
+/// Keeps doing that, and removes tokens whose time is over, until `parts` stop.
+awaitable<void> tend_catalog(api::node& node,
+                             std::shared_ptr<const http_parts> parts);
+
+/// What a client is told when the cluster did not answer.
+v1::reply unanswered(const error& why);
+
+} // namespace muster::consul

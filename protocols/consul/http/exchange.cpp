@@ -1,0 +1,346 @@
+#include "protocols/consul/http/exchange.hpp"
+
+#include <algorithm>
+
+#include <boost/asio/steady_timer.hpp>
+
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/consul/http/config_keys.hpp"
+#include "protocols/consul/http/effects.hpp"
+#include "protocols/consul/http/monitoring.hpp"
+#include "protocols/consul/http/wire.hpp"
+#include "protocols/consul/v1/acl/resolution.hpp"
+#include "protocols/consul/v1/base/blocking.hpp"
+#include "protocols/consul/v1/endpoints.hpp"
+
+namespace muster::consul {
+
+namespace {
+
+using v1::handed_over;
+using v1::reply;
+
+/// How often it is looked whether who waits still may, and has a leader.
+constexpr milliseconds look_every{3'000};
+/// Before a watch that failed is tried again.
+constexpr milliseconds watch_pause{500};
+/// Of a change that others keep getting ahead of.
+constexpr unsigned tries_max = 100;
+constexpr std::uint64_t jitter_part = 16;
+
+/// Null also where its policies cannot be read.
+std::shared_ptr<const v1::token>
+token_now(const api::node& node, const v1::door& at, std::string_view secret) {
+  const common::params none;
+  v1::call c{at, none};
+  refresh(c, node);
+  try {
+    return v1::resolve_token(c, secret);
+  } catch (const v1::refused&) {
+    return nullptr;
+  }
+}
+
+/// Calls a function again and again for as long as it lives.
+class ticker {
+public:
+  explicit ticker(std::function<void()> tick) : tick_(std::move(tick)) {
+    wait();
+  }
+  ticker(const ticker&) = delete;
+
+private:
+  void wait() {
+    timer_.expires_after(look_every);
+    timer_.async_wait([this, alive = std::weak_ptr(alive_)](const auto& ec) {
+      if (ec || alive.expired())
+        return;
+      tick_();
+      wait();
+    });
+  }
+
+  std::function<void()> tick_;
+  boost::asio::steady_timer timer_{common::actor_bridge::here().io()};
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+};
+
+class exchange {
+public:
+  exchange(common::context& from, const v1::endpoint& to)
+      : from_(from), to_(to),
+        by_{from.node, static_cast<const http_parts&>(*from.parts),
+            from.request.meta.trace},
+        call_{*by_.parts.door, query_} {}
+
+  /// The refusal, if the request makes no sense.
+  std::optional<reply> read();
+  /// Whether the node has to do something before the handler may run.
+  bool must_prepare() const {
+    return !by_.parts.is_announced || needs_leader();
+  }
+  reply decide();
+  awaitable<reply> prepare_and_decide();
+  /// Does what the reply wants done, until there is an answer.
+  awaitable<void> settle(reply& said);
+  bool may_wait(const reply& said) const {
+    return said.ends_wait == v1::news::not_yet
+           || (to_.is(v1::blocks) && options_.index != 0);
+  }
+  awaitable<void> hold(reply& said);
+  http::response respond(reply said);
+
+private:
+  using inbox = common::actor_bridge::inbox;
+
+  steady_time now() const { return from_.node.time().steady(); }
+  api::group_facts group() const { return from_.node.group(partition_id{0}); }
+  bool has_leader() const {
+    return from_.node.facts().standalone || group().leader.value != 0;
+  }
+  bool needs_leader() const;
+  reply go_on(const reply& after, const v1::outcome& done);
+  awaitable<reply> take_over(handed_over what);
+  awaitable<bool> watch(inbox& with, std::vector<std::string> names);
+  void add_query_headers(reply& to) const;
+
+  common::context& from_;
+  const v1::endpoint& to_;
+  const effects by_;
+  common::params query_;
+  v1::call call_;
+  v1::query_options options_;
+  bool is_of_configs_ = false;
+  std::shared_ptr<const http::live_answer> live_;
+};
+
+std::optional<reply> exchange::read() {
+  const auto& request = from_.request;
+  if (auto refused = refuse_target(request))
+    return refused;
+  if (const auto fine = query_.parse(request.query); !fine)
+    return v1::text_reply(fine.error().message, 400);
+  if (!request.path_values.empty())
+    call_.name = request.path_values.front().second;
+  call_.body = request.body;
+  call_.accept = request.header("Accept");
+  call_.from = caller_of(request, by_.parts.proxies);
+  if (call_.at.acl_enabled)
+    call_.secret = secret_of(request, query_);
+  try {
+    if (!to_.is(v1::local))
+      options_ = v1::read_query_options(call_, request.header("Cache-Control"));
+  } catch (v1::refused& why) {
+    return v1::text_reply(std::move(why.text), why.status);
+  }
+  if (options_.stale_max > milliseconds{0}
+      && group().last_contact > options_.stale_max)
+    options_.is_stale = false;
+  call_.consistency = options_.is_stale        ? "stale"
+                      : options_.is_consistent ? "consistent"
+                                               : "leader";
+  return std::nullopt;
+}
+
+/// A node that stands alone shows all that it has acknowledged.
+bool exchange::needs_leader() const {
+  if (from_.node.facts().standalone)
+    return false;
+  if (to_.is(v1::lenient))
+    return has_leader();
+  // Whether a change is allowed is never decided by old rights.
+  if (call_.at.acl_enabled && to_.needs.what == v1::action::write
+      && !to_.is(v1::local) && !to_.is(v1::blocks))
+    return true;
+  if (!options_.is_stale && !to_.is(v1::local) && !to_.is(v1::blind))
+    return true;
+  // The token may have been made a moment ago, at another node.
+  return !call_.secret.empty() && !to_.is(v1::tokenless) && has_leader()
+         && !token_now(from_.node, call_.at, call_.secret);
+}
+
+reply exchange::decide() {
+  refresh(call_, from_.node);
+  return v1::dispatch(to_, call_);
+}
+
+awaitable<reply> exchange::prepare_and_decide() {
+  if (!by_.parts.is_announced)
+    co_await by_.announce();
+  if (needs_leader()) {
+    const auto done = co_await by_.catch_up();
+    if (!done && done.error().code == errc::resource_exhausted)
+      co_return unanswered(done.error());
+    if (!done)
+      co_return v1::text_reply("No cluster leader", 500);
+  }
+  co_return decide();
+}
+
+reply exchange::go_on(const reply& after, const v1::outcome& done) {
+  refresh(call_, from_.node);
+  return v1::run([&] { return after.then(call_, done); });
+}
+
+awaitable<void> exchange::settle(reply& said) {
+  for (unsigned tries = 1; said.effect.index() != 0; ++tries) {
+    if (const auto* change = std::get_if<pb::CatalogChange>(&said.effect)) {
+      auto done = co_await by_.change(*change);
+      if (!done)
+        said = unanswered(done.error());
+      else if (done->code == errc::aborted && tries < tries_max)
+        said = decide();
+      else
+        said = go_on(said, {done->code, std::move(done->message), done->existed,
+                            std::move(done->data)});
+    } else if (const auto* order =
+                   std::get_if<v1::member_order>(&said.effect)) {
+      const auto done = co_await by_.order(*order);
+      said = go_on(said, done);
+    } else if (auto* work = std::get_if<v1::slow_work>(&said.effect)) {
+      const auto done = co_await by_.work(std::move(*work));
+      said = go_on(said, done);
+    } else {
+      said = co_await take_over(std::get<handed_over>(said.effect));
+    }
+  }
+}
+
+awaitable<reply> exchange::take_over(handed_over what) {
+  try {
+    is_of_configs_ = what == handed_over::config;
+    if (is_of_configs_)
+      co_return co_await serve_config(by_, call_, from_.request.verb);
+    if (what == handed_over::machine)
+      co_return show_machine(call_);
+    if (what == handed_over::metrics)
+      co_return show_metrics(from_, call_);
+    live_ = stream(from_, call_, what, [&from = from_, &to = to_] {
+              exchange anew(from, to);
+              return !anew.read() && anew.decide().status == 200;
+            }).live;
+    co_return v1::text_reply();
+  } catch (v1::refused& why) {
+    co_return v1::text_reply(std::move(why.text), why.status);
+  }
+}
+
+awaitable<bool> exchange::watch(inbox& with, std::vector<std::string> names) {
+  if (!is_of_configs_) {
+    const auto done =
+        co_await with.watch(from_.node.catalog_keeper(), std::move(names));
+    co_return done.has_value();
+  }
+  const config_path path(call_);
+  api::open_config_group open{one_ask(from_.node, by_.trace), path.space,
+                              path.group};
+  const auto opened =
+      co_await common::ask(from_.node.namespaces(), std::move(open));
+  if (!opened)
+    co_return false;
+  names.push_back(call_.has("keys") || call_.has("recurse") ? ""
+                                                            : path.data_id);
+  const auto done = co_await with.watch(*opened, std::move(names));
+  co_return done.has_value();
+}
+
+awaitable<void> exchange::hold(reply& said) {
+  const v1::blocking_query query(options_.index, said, now());
+  if (query.is_news(said, now()))
+    co_return;
+  // Those who came together do not come back together.
+  const auto spread =
+      static_cast<std::uint64_t>(options_.wait.count()) / jitter_part;
+  const auto until = now() + options_.wait
+                     + milliseconds(1 + v1::draw_number() % (spread + 1));
+  const auto news = common::actor_bridge::here().open_inbox();
+  std::unique_ptr<ticker> guard;
+  if (call_.at.acl_enabled || needs_leader())
+    guard = std::make_unique<ticker>([this, &news] {
+      if ((!has_leader() && needs_leader())
+          || (call_.at.acl_enabled
+              && call_.who != token_now(from_.node, call_.at, call_.secret)))
+        news->wake();
+    });
+  bool is_watching = false;
+  do {
+    auto latest = std::min(until, query.news_at(said).value_or(until));
+    // Who waits holds neither an answer nor the books that it came from.
+    auto names = std::exchange(said, {}).watches;
+    call_.stored = call_.merged = nullptr;
+    if (!is_watching) { // register first, compare second
+      is_watching = co_await watch(*news, std::move(names));
+      latest = is_watching ? now() : std::min(latest, now() + watch_pause);
+    }
+    co_await news->wait(latest, from_.client);
+    is_watching &= !news->take_lost();
+    news->take_configs();
+    news->take_overflow();
+    if (has_leader() || from_.client_gone())
+      said = decide();
+    else
+      said = co_await prepare_and_decide();
+    if (said.effect.index() != 0)
+      co_await settle(said);
+  } while (!query.is_news(said, now()) && now() < until
+           && !from_.client_gone());
+  said.index = query.index_to_tell(said);
+}
+
+void exchange::add_query_headers(reply& to) const {
+  auto& all = to.headers;
+  all.reserve(all.size() + 10);
+  all.emplace_back("X-Consul-Index", std::to_string(to.index));
+  all.emplace_back("X-Consul-KnownLeader", has_leader() ? "true" : "false");
+  // What is not stale the leader has just confirmed.
+  all.emplace_back("X-Consul-LastContact",
+                   options_.is_stale && !from_.node.facts().standalone
+                       ? std::to_string(group().last_contact.count())
+                       : "0");
+  all.emplace_back("X-Consul-Query-Backend", "blocking-query");
+  if (!to_.is(v1::discovers) || to.status != 200)
+    return;
+  all.emplace_back("X-Consul-Effective-Consistency", call_.consistency);
+  if (call_.has("cached"))
+    all.emplace_back("X-Cache", "MISS");
+}
+
+http::response exchange::respond(reply said) {
+  const auto& at = call_.at;
+  if (call_.who) // for the audit log
+    from_.request.caller.who = call_.who->caller.who;
+  if (to_.is(v1::blocks) && said.index != 0)
+    add_query_headers(said);
+  if (call_.tells_filtered())
+    said.headers.emplace_back("X-Consul-Results-Filtered-By-ACLs", "true");
+  if (said.type == v1::json_type && call_.has("pretty")) {
+    said.body = v1::pretty(said.kept ? *said.kept : said.body);
+    said.kept = nullptr;
+  }
+  auto out =
+      to_response(std::move(said), from_.request,
+                  at.acl_enabled && at.otherwise == acl::default_policy::deny);
+  out.live = std::move(live_);
+  return out;
+}
+
+} // namespace
+
+awaitable<http::response> exchange_with(common::context& from,
+                                        const v1::endpoint& to) {
+  exchange one(from, to);
+  auto said = one.read();
+  if (said)
+    co_return one.respond(std::move(*said));
+  if (one.must_prepare())
+    said = co_await one.prepare_and_decide();
+  else
+    said = one.decide();
+  if (said->effect.index() != 0)
+    co_await one.settle(*said);
+  if (one.may_wait(*said))
+    co_await one.hold(*said);
+  co_return one.respond(std::move(*said));
+}
+
+} // namespace muster::consul

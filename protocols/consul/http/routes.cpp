@@ -1,0 +1,101 @@
+#include "protocols/consul/http/routes.hpp"
+
+#include <limits>
+#include <vector>
+
+#include "protocols/consul/http/exchange.hpp"
+#include "protocols/consul/http/parts.hpp"
+#include "protocols/consul/http/wire.hpp"
+#include "protocols/consul/v1/endpoints.hpp"
+
+namespace muster::consul {
+
+namespace {
+
+boost::asio::awaitable<http::response> serve(common::context& from);
+
+common::route route_of(const v1::endpoint& one) {
+  common::route out{
+      http::method::get, one.pattern, {common::scope::product, one.needs.what}};
+  for (const auto verb :
+       {http::method::put, http::method::post, http::method::del})
+    if (to_string(verb) == one.method)
+      out.verb = verb;
+  if (one.is(v1::heartbeat))
+    out.needs.recorded = common::audited::nothing;
+  else if (out.verb != http::method::get && one.is(v1::tokenless))
+    out.needs.recorded = one.pattern.ends_with("/login")
+                             ? common::audited::log_in
+                             : common::audited::change;
+  out.call = &serve;
+  out.body_bytes_max =
+      one.is(v1::bulky) ? std::numeric_limits<std::size_t>::max() : 0;
+  out.long_poll = one.is(v1::blocks) || one.is(v1::lasts);
+  return out;
+}
+
+/// In the order of the endpoints.
+const std::vector<common::route>& routes() {
+  static const auto all = [] {
+    std::vector<common::route> out;
+    std::ranges::transform(v1::endpoints(), std::back_inserter(out), route_of);
+    return out;
+  }();
+  return all;
+}
+
+boost::asio::awaitable<http::response> serve(common::context& from) {
+  return exchange_with(
+      from,
+      v1::endpoints()[static_cast<std::size_t>(from.row - routes().data())]);
+}
+
+template <bool Denies>
+http::response refuse(const common::refusal& why,
+                      const http::request& request) {
+  return refusal_response(why, request, Denies);
+}
+
+/// For the audit log. No path has a secret in it.
+std::vector<std::string> name_resources(const common::route& /*row*/,
+                                        const http::request& request) {
+  return {std::string(request.path)};
+}
+
+} // namespace
+
+common::product http_product(std::shared_ptr<const http_parts> parts) {
+  const auto& at = *parts->door;
+  const bool denies =
+      at.acl_enabled && at.otherwise == acl::default_policy::deny;
+  return {.name = "consul",
+          .context_path = {},
+          .routes = routes(),
+          .refuse = denies ? &refuse<true> : &refuse<false>,
+          .parts = std::move(parts),
+          .paths = {.slashes_in_values = true, .head_like_get = false},
+          .name_resources = &name_resources,
+          .audit = {.says_not_done = [](std::string_view body) {
+            return body == "false";
+          }}};
+}
+
+std::string list_routes() {
+  std::string out;
+  for (const auto& each : v1::endpoints()) {
+    out.append("consul ")
+        .append(each.method)
+        .append(" ")
+        .append(each.pattern)
+        .append("\t");
+    if (each.needs.what != v1::action::none)
+      out.append(to_string(each.needs.of))
+          .append(each.needs.what == v1::action::read ? ":read" : ":write");
+    out.append(each.is(v1::blocks) || each.is(v1::lasts) ? "\tyes\t" : "\t\t")
+        .append(each.remark)
+        .append("\n");
+  }
+  return out;
+}
+
+} // namespace muster::consul
