@@ -5,7 +5,6 @@ Nacos' Java SDK is at the first node; consul/api writes at the second and reads 
 
 import base64
 import itertools
-import json
 import time
 from dataclasses import dataclass
 from functools import partial
@@ -229,17 +228,17 @@ def published_config_wakes_a_query(ends: Ends) -> None:
 
 def config_written_with_cas(ends: Ends) -> None:
     key = f"{CONFIGS}/typed.txt"
-    config = partial(ask, ends.trio.nodes[0], path="/v1/cs/configs", dataId="typed.txt",
-                     group=GROUP)
-    config("POST", content="a: 1", type="yaml")
+    node = ends.trio.nodes[0]
+    ask(node, "POST", "/v1/cs/configs", dataId="typed.txt", group=GROUP, content="a: 1",
+        type="yaml")
     ends.nacos("listen", dataId="typed.txt", tag="typed")
     becomes(lambda: bool(ends.consul("get", 2, name=key)), True)
     index = ends.consul("get", 2, name=key)["ModifyIndex"]
     same(ends.consul("cas", name=key, value="a: 2", index=index), True)
     becomes(lambda: ends.sdk.events("typed")[-1], "a: 2")
     same(ends.consul("cas", name=key, value="a: 3", index=index), False)
-    stored = json.loads(config("GET", show="all"))
-    same((stored["content"], stored["type"]), ("a: 2", "yaml"))
+    stored = Api(node.port).ok("GET", f"/nacos/v1/cs/configs?dataId=typed.txt&group={GROUP}")
+    same((stored.text, stored.headers["Config-Type"]), ("a: 2", "yaml"))
 
 
 def deleting_all_keys_spares_configs(ends: Ends) -> None:

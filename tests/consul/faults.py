@@ -115,27 +115,40 @@ def contents(api: Api, name: str) -> dict[str, Any]:
 
 
 def restart_of_all_keeps_everything(trio: Trio) -> None:
-    host, fleeting = "127.0.30.1", "/v1/health/service/fleeting"
+    host = "127.0.30.1"
     api = trio.apis[0].but(source=host)
     fill(api, "kept")
     api.put("/v1/kv/kept/gone")
     api.ok("DELETE", "/v1/kv/kept/gone")
-    trio.nacos_register(1, "fleeting", "127.0.16.3")
-    becomes(lambda: passing(api, "fleeting"), ["127.0.16.3"])
     before, of_keys = contents(api, "kept"), api.ok("GET", "/v1/kv/kept?keys").index
-    of_nacos = api.ok("GET", fleeting).index
     with trio.without(0, 1, 2):
         pass
     for each in trio.apis:
         for path, content in contents(each.but(source=host), "kept").items():
             same((path, content), (path, before[path]))
         assert each.ok("GET", "/v1/kv/kept?keys").index >= of_keys, "the index went back"
-        # Its instance lived in memory: nobody may wait for that index to come again.
-        same(addresses(each.get(after(fleeting, of_nacos))), [])
     becomes(lambda: trio.nacos_ips(2, "kept"), [host, "127.0.30.2"])
+
+
+def old_indexes_are_answered_after_a_restart(trio: Trio) -> None:
+    target, ips = "/v1/health/service/beaten", ["127.0.16.3", "127.0.16.4"]
+    indexes = []
+    for count, ip in enumerate(ips, 1):
+        trio.nacos_register(1, "beaten", ip)
+        trio.everywhere(lambda api: passing(api, "beaten"), ips[:count])
+        indexes.append(trio.apis[0].ok("GET", target).index)
+    with trio.without(0, 1, 2):
+        pass
+    for ip in ips:  # as their clients would
+        trio.nacos_register(1, "beaten", ip)
+    trio.everywhere(lambda api: passing(api, "beaten"), ips)
+    for api in trio.apis:
+        for index in indexes:
+            if index != api.ok("GET", target).index:
+                same(addresses(api.get(after(target, index))), ips)
 
 
 OF_LEADERS = [leader_killed_under_load, leader_transferred_under_load,
               timers_and_waiters_outlive_the_leader, a_node_alone_answers_only_stale_reads]
 OF_NODES = [checks_are_taken_over, lock_and_service_outlive_the_node_used,
-            restart_of_all_keeps_everything]
+            restart_of_all_keeps_everything, old_indexes_are_answered_after_a_restart]

@@ -60,7 +60,8 @@ def _plant(trio: Trio, api: Api, method: dict[str, Any]) -> dict[str, list[str]]
             {"Action": "allow", **told})
     api.put("/v1/acl/auth-method", method | told)
     rule = {"AuthMethod": NAME, "BindType": "service", "BindName": MARK}
-    query = api.ok("POST", "/v1/query", {"Name": NAME, "Service": {"Service": MARK}}).json["ID"]
+    asked = {"Service": NAME, "IgnoreCheckIDs": [MARK]}
+    query = api.ok("POST", "/v1/query", {"Name": NAME, "Service": asked}).json["ID"]
     session = {"Name": MARK, "Node": NAME, "Checks": []}
     return {
         "kv/": [NAME, "?recurse", f"{NAME[0]}?keys", f"nacos/public/G/{NAME}",
@@ -68,6 +69,8 @@ def _plant(trio: Trio, api: Api, method: dict[str, Any]) -> dict[str, list[str]]
         "(acl/(policy|role)/name|session/node)/": [NAME],
         "session/": [api.put("/v1/session/create", session)["ID"]],
         "query/": [query],
+        "connect/intentions/": [api.ok("POST", "/v1/connect/intentions", {
+            "SourceName": MARK, "DestinationName": MARK, "Action": "allow"}).json["ID"]],
         "acl/token/": [api.put("/v1/acl/token", told)["AccessorID"]],
         "acl/policy/": [api.put("/v1/acl/policy", {"Name": NAME, **told})["ID"]],
         "acl/role/": [api.put("/v1/acl/role", {"Name": NAME, **told})["ID"]],

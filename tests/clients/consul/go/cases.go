@@ -145,16 +145,16 @@ func transactions(c *api.Client) {
 }
 
 func catalog(c *api.Client) {
-	enter(c, "c1", "go-catalog", "passing", "a")
+	enter(c, "shelf", "go-catalog", "passing", "a")
 	equal(must(c.Catalog().Datacenters()), []string{"dc1"})
 	equal(first(c.Catalog().Services(nil))["go-catalog"], []string{"a"})
-	equal(first(c.Catalog().Service("go-catalog", "a", nil))[0].ServiceMeta["at"], "c1")
-	equal(first(c.Catalog().Node("c1", nil)).Services["go-catalog"].Port, 80)
-	equal(len(first(c.Catalog().NodeServiceList("c1", nil)).Services), 1)
-	inRack := &api.QueryOptions{NodeMeta: map[string]string{"rack": "c1"}}
+	equal(first(c.Catalog().Service("go-catalog", "a", nil))[0].ServiceMeta["at"], "shelf")
+	equal(first(c.Catalog().Node("shelf", nil)).Services["go-catalog"].Port, 80)
+	equal(len(first(c.Catalog().NodeServiceList("shelf", nil)).Services), 1)
+	inRack := &api.QueryOptions{NodeMeta: map[string]string{"rack": "shelf"}}
 	equal(len(first(c.Catalog().Nodes(inRack))), 1)
-	must(c.Catalog().Deregister(&api.CatalogDeregistration{Node: "c1"}, nil))
-	equal(first(c.Catalog().Node("c1", nil)), nil)
+	must(c.Catalog().Deregister(&api.CatalogDeregistration{Node: "shelf"}, nil))
+	equal(first(c.Catalog().Node("shelf", nil)), nil)
 }
 
 func filters(c *api.Client) {
