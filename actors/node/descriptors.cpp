@@ -21,10 +21,13 @@ result<int> fit_descriptors(settings& s) {
                                     + std::generic_category().message(errno));
   auto& http = s.http.connections_max;
   auto& grpc = s.grpc.connections_max;
-  const auto shares = divide_descriptors(
-      limit.rlim_max, std::thread::hardware_concurrency(), http, grpc);
+  // Consul's port takes as many connections as the main one.
+  const std::uint32_t ports = s.consul.enabled ? 2 : 1;
+  auto shares = divide_descriptors(
+      limit.rlim_max, std::thread::hardware_concurrency(), ports * http, grpc);
   if (!shares)
     return std::unexpected(shares.error());
+  shares->http_connections = (shares->http_connections + ports - 1) / ports;
   if (shares->http_connections != http || shares->grpc_connections != grpc)
     spdlog::warn(
         "this process may have {} open files (ulimit -n, "

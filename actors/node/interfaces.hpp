@@ -28,7 +28,7 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
 
 /// `http METHOD PATH` for each route and `grpc TYPE` for each message, one a
 /// line, from the tables that dispatch them; and the two messages that open a
-/// connection.
+/// connection. Then Consul's routes, as `consul::list_routes` has them.
 std::string list_requests();
 
 } // namespace muster
