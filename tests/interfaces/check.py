@@ -13,6 +13,8 @@ import subprocess
 import sys
 from pathlib import Path
 
+import consul_page
+
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
@@ -81,7 +83,10 @@ def main() -> int:
         print(f"FAIL: is gone: {line}")
     for line in silent:
         print(f"FAIL: is listed, but not served: {line}")
-    failed = len(gone) + len(silent)
+    is_outdated = consul_page.page(here) != consul_page.PAGE.read_text()
+    if is_outdated:
+        print(f"FAIL: {consul_page.PAGE.name} is out of date: run tests/interfaces/consul_page.py")
+    failed = len(gone) + len(silent) + is_outdated
     print(f"{len(released) - len(gone)} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0
 
