@@ -1,0 +1,64 @@
+"""The real Consul: $CONSUL, or on PATH, or else conda-forge's, installed below build/."""
+
+import contextlib
+import dataclasses
+import os
+import re
+import shutil
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+from bench.driver.consul import Consul
+from support.consul_door import Api, Door
+from support.server import ROOT
+
+Version = tuple[int, ...]
+PACKAGE = "consul=1.7.3"
+# As `Consul` names its node. Muster's gets that name, too, so that lists have the same order.
+NODE = "bench"
+
+
+@dataclasses.dataclass(frozen=True)
+class Program:
+    path: str
+    version: Version
+
+
+def _install() -> str:
+    prefix = ROOT / "build/consul-real"
+    if not (prefix / "bin/consul").exists():
+        if not shutil.which("micromamba"):
+            raise SystemExit("FAIL: no Consul: set CONSUL, or put consul or micromamba on PATH")
+        subprocess.run(["micromamba", "create", "-qy", "-p", prefix, "--override-channels",
+                        "-c", "conda-forge", PACKAGE], check=True)
+    return str(prefix / "bin/consul")
+
+
+def find() -> Program:
+    path = shutil.which(os.environ.get("CONSUL") or shutil.which("consul") or _install())
+    assert path, "CONSUL names no program"
+    told = subprocess.run([path, "version"], capture_output=True, text=True, check=True).stdout
+    found = re.match(r"Consul v?(\d+)\.(\d+)", told)
+    assert found, f"no version in {told}"
+    print(f"beside {told.splitlines()[0]}", flush=True)
+    return Program(str(Path(path).absolute()), tuple(map(int, found.groups())))
+
+
+class _Reference(Consul):
+    def __init__(self, version: Version) -> None:
+        super().__init__("consul-reference")
+        # Else a check's new output takes minutes to reach the catalog.
+        self._more = ['-hcl=check_update_interval="0s"']
+        if version >= (1, 14):  # else it takes a fixed port
+            self._more.append("-hcl=ports{grpc_tls=-1}")
+
+    def _begin(self, command: list[str]) -> None:
+        super()._begin(command + self._more)
+
+
+@contextlib.contextmanager
+def server(program: Program) -> Iterator[Api]:
+    with (contextlib.closing(Door()) as door,
+          contextlib.closing(_Reference(program.version)) as consul):
+        yield consul.start(program.path, door).api
