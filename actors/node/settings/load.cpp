@@ -56,10 +56,10 @@ public:
       warn_once(each, "is not UTF-8, and taken byte for byte",
                 keys::flatten(each.key) + " as text");
     // Files written for containers set what is not set to an empty text; only
-    // a context path has a meaning when empty.
-    const bool is_root
-      = value.empty() && key->names.starts_with("server.context-path");
-    if (value.empty() && !is_root)
+    // two prefixes have a meaning when empty.
+    const bool may_be_empty = key->names.starts_with("server.context-path")
+                              || key->names == "consul.config-prefix";
+    if (value.empty() && !may_be_empty)
       return;
     if (const auto wanted = keys::assign(*key, value, out_.values)) {
       complain(each, "'" + (key->hidden ? "(hidden)" : std::string(value))

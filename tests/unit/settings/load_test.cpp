@@ -67,6 +67,12 @@ TEST_CASE("order of precedence") {
   }
 }
 
+TEST_CASE("an empty prefix switches configs as keys off") {
+  const auto loaded = load({"--consul.config-prefix="}, {});
+  REQUIRE(loaded);
+  CHECK(loaded->values.consul.config_prefix.empty());
+}
+
 TEST_CASE("values of every type reach their member") {
   const temp_file file(".properties",
                        "nacos.server.contextPath=/x/\n"
