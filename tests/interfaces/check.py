@@ -13,11 +13,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-import consul_page
-
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
+from interfaces import consul_page  # noqa: E402
 from support.server import Server  # noqa: E402
 
 RELEASED = Path(__file__).parent / "released.txt"
