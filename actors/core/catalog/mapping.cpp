@@ -164,7 +164,7 @@ pb::HostRecord implicit_host(std::string_view address) {
   out.set_address(std::string(address));
   // Traefik tells instances apart by the ids of their nodes.
   auto id = plain_md5_hex(model::catalog::lower(out.name()));
-  for (const std::size_t at : {8, 13, 18, 23})
+  for (const std::size_t at : {8U, 13U, 18U, 23U})
     id.insert(at, 1, '-');
   out.set_id(std::move(id));
   out.set_is_implicit(true);

@@ -72,7 +72,11 @@ struct check_rows {
     return on_host(r.host(), r.id());
   }
   static refusal put(const apply_step& step, const pb::CheckRecord& r) {
-    return put_check(step, r);
+    const auto why = put_check(step, r);
+    // Consul has other words for it here than in a registration.
+    return why && why->starts_with("Unknown service")
+               ? refusal("Missing service registration")
+               : why;
   }
   static void erase(const apply_step& step, const pb::CheckRecord& r) {
     erase_check(step, r.host(), r.id());

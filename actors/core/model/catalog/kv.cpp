@@ -20,7 +20,13 @@ constexpr std::uint64_t tombstone_ms = 15ULL * 60 * 1'000;
 constexpr std::size_t forgotten_at_once = 4'096;
 
 std::string quoted(std::string_view text) {
-  return '"' + std::string(text) + '"';
+  std::string out = "\"";
+  for (const char each : text) {
+    if (each == '"' || each == '\\')
+      out += '\\';
+    out += each;
+  }
+  return out + '"';
 }
 
 op_failure stale(std::string_view doing, const pb::KvOp& op) {

@@ -183,6 +183,10 @@ reply node(call& c) {
   if (on && c.shows(kind::node, on->record->name()))
     body = written([&](json_out& out) {
       write_node(out.object().key("Node"), *on->record, c.at.datacenter);
+      if (AsList && on->services.empty() && c.get("filter").empty()) {
+        out.member_raw("Services", "null").end();
+        return;
+      }
       AsList ? out.key("Services").array() : out.key("Services").object();
       for (const auto& [id, each] : on->services)
         if (c.shows(kind::service, each->name()) && fits(*each))

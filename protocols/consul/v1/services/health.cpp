@@ -85,6 +85,13 @@ reply checks(call& c) {
     for (const auto* each : checks_of(*one))
       if (!each->service_id().empty())
         all.push_back(each);
+  // By their ids within each node; the nodes may be in the order of `near`.
+  for (auto first = all.begin(); first != all.end();) {
+    const auto last = std::find_if(first, all.end(), [&](const auto* each) {
+      return each->host() != (*first)->host();
+    });
+    first = std::ranges::sort(first, last, {}, &pb::CheckRecord::id);
+  }
   return of_service(c, show(c, all)).when(news::other_body);
 }
 
