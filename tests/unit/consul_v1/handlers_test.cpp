@@ -78,6 +78,40 @@ TEST_CASE_FIXTURE(consul_door,
   CHECK(book->keys().find("a")->record.session().empty());
 }
 
+TEST_CASE_FIXTURE(consul_door,
+                  "lists of the console and the mesh take filters") {
+  ask("PUT", register_service, "", R"({"Name":"web","Port":80})");
+  ask("PUT", "/v1/config", "",
+      R"({"Kind":"service-defaults","Name":"web","Meta":{"a":"80"}})");
+  ask("POST", "/v1/connect/intentions", "",
+      R"({"SourceName":"a","DestinationName":"b","Action":"deny","Meta":{"a":"80"}})");
+  const std::pair<const char*, std::string> rows[] = {
+      {"/v1/internal/ui/nodes", "?filter=Services.Port==80"},
+      {"/v1/internal/ui/services", "?filter=InstanceCount==1"},
+      {"/v1/config/", "service-defaults?filter=Meta.a==80"},
+      {"/v1/connect/intentions", "?filter=Meta.a==80"},
+      {"/v1/agent/members", "?filter=Tags.role==consul"}};
+  for (const auto& row : rows) {
+    CAPTURE(row.first);
+    CHECK(ask("GET", row.first, row.second).body.starts_with("[{"));
+    CHECK(ask("GET", row.first, row.second + '0').body == "[]");
+    CHECK(ask("GET", row.first, row.second + "+and+No==1").status == 500);
+  }
+}
+
+TEST_CASE_FIXTURE(consul_door, "what is missing is told as Consul tells it") {
+  ask("PUT", "/v1/catalog/register", "",
+      R"({"Node":"n","Address":"10.0.0.1"})");
+  CHECK(ask("GET", "/v1/catalog/node-services/", "n")
+            .body.ends_with(R"(},"Services":null})"));
+  const auto failed = ask("PUT", "/v1/txn", "", R"([
+      {"KV":{"Verb":"get","Key":"a\"b"}},
+      {"Check":{"Verb":"set","Check":{"Node":"n","CheckID":"c","ServiceID":"s"}}}])");
+  const auto errors = objects_of(parse_object(failed.body), "Errors");
+  CHECK(text_of(errors.at(0), "What") == R"(key "a\"b" doesn't exist)");
+  CHECK(text_of(errors.at(1), "What") == "Missing service registration");
+}
+
 TEST_CASE_FIXTURE(guarded_door, "what was decided by an old book is not done") {
   const auto before = book;
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})").status == 200);

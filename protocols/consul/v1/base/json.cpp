@@ -205,8 +205,11 @@ bool flag_of(const json::object& in, std::string_view name) {
 }
 
 std::int64_t integer_of(const json::object& in, std::string_view name) {
-  const auto* number = member(in, name).if_int64();
-  return number ? *number : 0;
+  const auto* found = in.if_contains(name);
+  // What is made here, and not parsed, may be a number without a sign.
+  json::error_code wrong;
+  const auto number = found ? found->to_number<std::int64_t>(wrong) : 0;
+  return wrong ? 0 : number;
 }
 
 std::uint64_t index_of(const json::object& in, std::string_view name) {

@@ -4,6 +4,7 @@
 #include "actors/core/base/host_port.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/json_filters.hpp"
 #include "protocols/consul/v1/cluster/coordinates.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 
@@ -94,12 +95,15 @@ reply members(call& c) {
   const bool is_wan = !c.get("wan").empty();
   if (is_wan && !c.get("segment").empty() && c.get("segment") != "_all")
     refuse(400, "Cannot provide a segment with wan=true");
+  const auto fits = member_filter(c);
   json::array out;
   const auto known = c.cluster().members;
   for (const auto& each : known->all)
     if (const auto name = server_name(c, each); c.shows(kind::node, name))
-      out.push_back(
-          server(c, each, is_wan ? name + '.' + c.at.datacenter : name));
+      if (auto one =
+              server(c, each, is_wan ? name + '.' + c.at.datacenter : name);
+          fits(one))
+        out.push_back(std::move(one));
   return answer(out);
 }
 
@@ -186,7 +190,7 @@ constexpr endpoint table[] = {
     {"GET", "/v1/agent/host", hand_over<handed_over::machine>,
      reads(kind::operator_), of_server, "system, memory and number of cores"},
     {"GET", "/v1/agent/members", members, reads(kind::node), local,
-     "the servers; no filter"},
+     "the servers"},
     {"PUT", "/v1/agent/join/{address...}", join, write, local,
      "refused unless that is a member"},
     {"PUT", "/v1/agent/leave", leave, write, 0,

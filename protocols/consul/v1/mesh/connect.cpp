@@ -150,6 +150,16 @@ reply none(call& /*c*/) {
   return {.type = json_type, .body = "[]", .index = 1};
 }
 
+reply federation(call& c) {
+  const json::object own{{"Datacenter", c.at.datacenter},
+                         {"UpdatedAt", "0001-01-01T00:00:00Z"},
+                         {"PrimaryModifyIndex", 1},
+                         {"CreateIndex", 1},
+                         {"ModifyIndex", 1}};
+  return {
+      .type = json_type, .body = '[' + json::serialize(own) + ']', .index = 1};
+}
+
 reply peering(call& c) {
   refuse(404, "Peering not found for " + quote(c.name));
 }
@@ -194,6 +204,15 @@ constexpr endpoint table[] = {
     {"GET", "/v1/health/ingress/{service...}", none, read, blocks | discovers,
      empty},
     {"GET", "/v1/exported-services", none, reads(kind::mesh), blocks, empty},
+    {"GET", "/v1/internal/ui/exported-services", none, read, blocks, empty},
+    {"GET", "/v1/internal/ui/gateway-services-nodes/{gateway...}", none, read,
+     blocks, empty},
+    {"GET", "/v1/internal/ui/gateway-intentions/{gateway...}", none, read,
+     blocks, empty},
+    {"GET", "/v1/internal/ui/service-topology/{service...}", no_mesh, read,
+     local, meshless},
+    {"GET", "/v1/internal/federation-states", federation,
+     reads(kind::operator_), blocks, "of this datacenter"},
     {"GET", "/v1/peerings", none, reads(kind::peering), blocks, empty},
     {"GET", "/v1/peering/{name}", peering, reads(kind::peering), local, empty},
     {"DELETE", "/v1/peering/{name}", end_peering, writes(kind::peering), local,

@@ -5,6 +5,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/json_filters.hpp"
 
 namespace muster::consul::v1 {
 
@@ -170,14 +171,14 @@ json::object show(const catalog::document& one) {
 }
 
 reply list(call& c, std::span<const entry_kind> wanted) {
-  if (!c.get("filter").empty())
-    refuse(400, "filtering is not supported for config entries");
+  const auto fits = entry_filter(c);
   json::array all;
   auto out = json_reply({});
   for (const auto& of : wanted) {
     for (const auto* each : c.stored->documents_of(entries_of(of.name)))
       if (c.shows(of.read_as, thing(of.read_as, each->own_name())))
-        all.push_back(show(*each));
+        if (auto one = show(*each); fits(one))
+          all.push_back(std::move(one));
     out = reply(std::move(out).of_documents(c, entries_of(of.name)));
   }
   out.body = json::serialize(all);
@@ -217,7 +218,7 @@ constexpr endpoint table[] = {
     {"PUT", "/v1/config", put, writes(kind::service), scoped,
      "stored; only the outermost keys are checked"},
     {"GET", "/v1/config/{entry...}", get, reads(kind::service), blocks | scoped,
-     "no filter"},
+     "filters see `Name`, `Meta`, `Protocol` and the modes"},
     {"DELETE", "/v1/config/{entry...}", erase, writes(kind::service), scoped},
 };
 

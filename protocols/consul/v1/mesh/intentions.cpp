@@ -5,7 +5,7 @@
 
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
-#include "protocols/consul/v1/base/filter.hpp"
+#include "protocols/consul/v1/base/json_filters.hpp"
 #include "protocols/consul/v1/mesh/entries.hpp"
 
 namespace muster::consul::v1 {
@@ -78,14 +78,7 @@ bool may_read(const call& c, const json::object& one) {
 }
 
 reply list(call& c) {
-  const auto fits = read_filter<json::object>(c, [](const json::object& one) {
-    std::map<std::string, std::string> texts;
-    for (const auto& each : one)
-      texts[each.key()] = each.value().is_string()
-                              ? text_of(one, each.key())
-                              : json::serialize(each.value());
-    return texts;
-  });
+  const auto fits = intention_filter(c);
   json::array out;
   for (const auto& each : all_intentions(c))
     if (!may_read(c, each))

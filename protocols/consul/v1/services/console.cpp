@@ -5,6 +5,7 @@
 
 #include "actors/core/catalog/names.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/json_filters.hpp"
 #include "protocols/consul/v1/services/records.hpp"
 #include "protocols/consul/v1/services/selection.hpp"
 #include "protocols/consul/v1/services/views.hpp"
@@ -51,9 +52,11 @@ json::object whole_node(call& c, const catalog::host& one) {
 }
 
 reply nodes(call& c) {
+  const auto fits = node_summary_filter(c);
   json::array out;
   for (const auto* each : select_hosts(c))
-    out.push_back(whole_node(c, *each));
+    if (auto one = whole_node(c, *each); fits(one))
+      out.push_back(std::move(one));
   return show(c, out);
 }
 
@@ -101,6 +104,7 @@ json::object summary(const call& c, const instances& all, bool has_proxy) {
 }
 
 reply services(call& c) {
+  const auto fits = service_summary_filter(c);
   std::set<std::string> proxied;
   c.stored->services().visit({}, [&](const catalog::service& one) {
     if (const auto& first = *one.instances.front().what;
@@ -111,7 +115,8 @@ reply services(call& c) {
   json::array out;
   c.merged->services().visit({}, [&](const catalog::service& one) {
     if (const auto all = instances_of(c, one.name, false); !all.empty())
-      out.push_back(summary(c, all, proxied.contains(one.name)));
+      if (auto row = summary(c, all, proxied.contains(one.name)); fits(row))
+        out.push_back(std::move(row));
     return true;
   });
   return show(c, out);
@@ -155,14 +160,18 @@ reply overview(call& c) {
                  {"Checks", counted(of_checks)}});
 }
 
+reply no_metrics_proxy(call& /*c*/) {
+  refuse(404, "Metrics proxy is not enabled");
+}
+
 constexpr endpoint table[] = {
-    {"GET", "/v1/internal/ui/nodes", nodes, reads(kind::node), blocks,
-     "no filter"},
+    {"GET", "/v1/internal/ui/nodes", nodes, reads(kind::node), blocks},
     {"GET", "/v1/internal/ui/node/{node...}", node, reads(kind::node), blocks},
-    {"GET", "/v1/internal/ui/services", services, reads(kind::service), blocks,
-     "no filter"},
+    {"GET", "/v1/internal/ui/services", services, reads(kind::service), blocks},
     {"GET", "/v1/internal/ui/catalog-overview", overview,
      reads(kind::operator_)},
+    {"GET", "/v1/internal/ui/metrics-proxy/{path...}", no_metrics_proxy,
+     reads(kind::node), local, "404, as while it is off"},
 };
 
 } // namespace
