@@ -25,8 +25,9 @@ def leader_transferred_under_load(trio: Trio) -> None:
     with Load(trio, "handed").running() as load:
         old = trio.leader()
         new, asked = (old + 1) % 3, trio.apis[(old + 2) % 3]
-        ids = {server["Address"]: server["ID"]
-               for server in asked.get("/v1/operator/raft/configuration")["Servers"]}
+        servers = asked.get("/v1/operator/raft/configuration")["Servers"]
+        same({server["LastIndex"] for server in servers}, {0})
+        ids = {server["Address"]: server["ID"] for server in servers}
         same(sorted(ids), sorted(trio.peers))
         transfer = "/v1/operator/raft/transfer-leader"
         same(asked.ok("POST", f"{transfer}?id={ids[trio.peers[new]]}").json, {"Success": True})

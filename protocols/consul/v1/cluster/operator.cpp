@@ -34,10 +34,11 @@ reply peers(call& c) {
 }
 
 /// How far others are, this node does not know.
+/// How far the others are is not known here, and clients subtract the indexes.
 json::object describe(const cluster_view& now, const cluster::member& one) {
   return {{"ID", server_id(one)},
           {"Address", server_address(one)},
-          {"LastIndex", one.id == now.members->self ? now.applied : 0}};
+          {"LastIndex", now.members->all.size() == 1 ? now.applied : 0}};
 }
 
 reply configuration(call& c) {
@@ -239,7 +240,7 @@ constexpr endpoint table[] = {
     {"GET", "/v1/status/leader", leader, {}, local | tokenless},
     {"GET", "/v1/status/peers", peers, {}, local | tokenless},
     {"GET", "/v1/operator/raft/configuration", configuration, read, 0,
-     "`LastIndex` of the node that answers only"},
+     "`LastIndex` is 0 in a cluster"},
     {"DELETE", "/v1/operator/raft/peer", remove_peer, write, of_cluster},
     {"POST", "/v1/operator/raft/transfer-leader", transfer, write, of_cluster},
     {"GET", "/v1/operator/autopilot/configuration", get_autopilot, read},
