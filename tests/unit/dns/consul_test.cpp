@@ -125,7 +125,6 @@ TEST_CASE("all forms of a service's name") {
       {"consul", none},
       {"one.connect.consul", none},
       {"one.ingress.consul", none},
-      {"one.virtual.consul", none},
       {"one.query.consul", none},
   };
   for (const auto& row : rows) {
@@ -137,6 +136,11 @@ TEST_CASE("all forms of a service's name") {
     CHECK(got.authority.size() == (row.found.empty() ? 1 : 0));
   }
   CHECK(ask(s.dns, "none.service.consul").authority == soa);
+  // In Consul these names are there, also without an address.
+  const auto unassigned = ask(s.dns, "one.virtual.consul");
+  CHECK(unassigned.code == "NOERROR");
+  CHECK(unassigned.answers.empty());
+  CHECK(unassigned.authority == soa);
 }
 
 TEST_CASE("a service whose name has dots, and one that is asked with a tag") {
