@@ -1,6 +1,7 @@
 # about: unit tests, and suites marked so, under AddressSanitizer and UBSan
 # lane: full
 # needs: test-packages
+# builds: asan all
 # minutes: 60
 set -euo pipefail
 . "$ROOT/tools/lib/common.sh"

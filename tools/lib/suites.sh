@@ -7,6 +7,8 @@
 #   # lane: fast (every run), full (not with --fast), long (only with --long)
 #   # needs: words of: release (build/release is built), test-packages (of
 #   #        tools/lib/packages-test.txt are installed)
+#   # builds: a preset and a target that it builds; that begins while the suites
+#   #         before it run
 #   # minutes: it is killed after this long (default 10)
 #   # asan: yes, if the asan suite shall run it once more with the sanitized
 #   #       server in MUSTERD
