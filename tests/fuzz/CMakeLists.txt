@@ -17,4 +17,6 @@ endforeach()
 target_sources(fuzz_peer PRIVATE
   "${PROJECT_SOURCE_DIR}/actors/runtime/partition/partition_wire.cpp")
 target_link_libraries(fuzz_acl_rules PRIVATE muster_protocols_consul_acl)
-target_link_libraries(fuzz_consul_api PRIVATE muster_protocols_consul_v1)
+# It needs none of the other front-ends.
+set_property(TARGET fuzz_consul_api PROPERTY LINK_LIBRARIES
+  muster_protocols_consul_v1 muster_options)
