@@ -30,18 +30,18 @@ error cannot_listen(const std::string& address, std::uint16_t port,
 }
 
 /// SO_REUSEPORT would let a second process share the port unnoticed: see first
-/// whether it is free.
-boost::system::error_code probe(asio::io_context& io, tcp::endpoint where) {
+/// whether it is free. On a context that no thread waits on: a socket that
+/// epoll is looking at outlives its closing until that thread next wakes.
+boost::system::error_code probe(tcp::endpoint where) {
   boost::system::error_code ec;
   if (where.port() == 0)
     return ec;
-  tcp_acceptor acceptor(io);
+  asio::io_context idle;
+  tcp_acceptor acceptor(idle);
   if (acceptor.open(where.protocol(), ec))
     return ec;
   acceptor.set_option(tcp::acceptor::reuse_address(true), ec);
-  if (!ec && !acceptor.bind(where, ec))
-    acceptor.listen(1, ec);
-  return ec;
+  return ec ? ec : acceptor.bind(where, ec);
 }
 
 boost::system::error_code listen(tcp_acceptor& acceptor, tcp::endpoint where) {
@@ -56,7 +56,7 @@ boost::system::error_code listen(tcp_acceptor& acceptor, tcp::endpoint where) {
 /// A socket for every thread of the pool, or none.
 boost::system::error_code listen_all(common::io_pool& pool, tcp::endpoint where,
                                      std::vector<tcp_acceptor>& out) {
-  auto ec = probe(pool.io(0), where);
+  auto ec = probe(where);
   for (std::size_t i = 0; !ec && i < pool.size(); ++i) {
     auto& acceptor = out.emplace_back(pool.io(i));
     ec = listen(acceptor, where);

@@ -79,8 +79,10 @@ result<datagram_socket> open_datagrams(asio::io_context& io,
                                        const udp::endpoint& at, bool probe) {
   error_code ec;
   if (probe && at.port() != 0) {
-    // Sharing would let a second server have the port unnoticed.
-    datagram_socket alone(io.get_executor());
+    // Sharing would let a second server have the port unnoticed. Not on `io`:
+    // its thread may keep a closed socket bound until it next wakes.
+    asio::io_context idle;
+    datagram_socket alone(idle.get_executor());
     ec = bind(alone, at, false);
   }
   datagram_socket socket(io.get_executor());
