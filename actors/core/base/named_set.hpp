@@ -43,34 +43,41 @@ public:
   /// Calls `visit(const T&)` from that name on, for as long as it returns true.
   template <class Visit>
   void visit(std::string_view from, Visit&& visit) const {
-    auto chunk = std::ranges::upper_bound(chunks_, from, {}, first_name);
-    if (chunk != chunks_.begin())
-      --chunk;
-    for (; chunk != chunks_.end(); ++chunk)
-      for (const auto& each : **chunk)
-        if (each->name >= from && !visit(*each))
-          return;
+    auto chunk = chunk_of(from);
+    if (chunk == chunks_.end())
+      return;
+    const auto wants_more = [&](const pointer& one) { return visit(*one); };
+    if (!std::all_of(std::ranges::lower_bound(**chunk, from, {}, name_of),
+                     (*chunk)->end(), wants_more))
+      return;
+    for (++chunk; chunk != chunks_.end(); ++chunk)
+      if (!std::ranges::all_of(**chunk, wants_more))
+        return;
   }
 
   /// The greatest `changed_at` of those whose names begin with `front`; 0: none
   /// does. Looks at one number for some hundred of them.
   std::uint64_t newest_below(std::string_view front) const {
+    const auto front_of = [&](const pointer& one) {
+      return name_of(one).substr(0, front.size());
+    };
+    const auto first = chunk_of(front);
+    const auto behind =
+        std::partition_point(first, chunks_.end(), [&](const auto& one) {
+          return front_of(one->front()) <= front;
+        });
     std::uint64_t newest = 0;
-    auto chunk = std::ranges::upper_bound(chunks_, front, {}, first_name);
-    if (chunk != chunks_.begin())
-      --chunk;
-    for (; chunk != chunks_.end(); ++chunk) {
-      const auto& all = **chunk;
-      if (all.front()->name.starts_with(front)
-          && all.back()->name.starts_with(front)) {
-        newest = std::max(newest, newest_[index_of(chunk)]);
+    for (auto chunk = first; chunk != behind; ++chunk) {
+      const auto of_chunk = newest_[index_of(chunk)];
+      if (of_chunk <= newest)
+        continue;
+      if (chunk != first && std::next(chunk) != behind) {
+        newest = of_chunk;
         continue;
       }
-      for (const auto& each : all)
-        if (each->name.starts_with(front))
-          newest = std::max(newest, each->changed_at());
-      if (all.back()->name > front && !all.back()->name.starts_with(front))
-        break;
+      for (const auto& each :
+           std::ranges::equal_range(**chunk, front, {}, front_of))
+        newest = std::max(newest, each->changed_at());
     }
     return newest;
   }
@@ -109,6 +116,13 @@ private:
   static std::string_view name_of(const pointer& one) { return one->name; }
   static std::string_view first_name(const chunk_pointer& of) {
     return of->front()->name;
+  }
+
+  /// Where that name is or would be.
+  typename std::vector<chunk_pointer>::const_iterator
+  chunk_of(std::string_view name) const {
+    const auto behind = std::ranges::upper_bound(chunks_, name, {}, first_name);
+    return behind == chunks_.begin() ? behind : std::prev(behind);
   }
 
   std::size_t
