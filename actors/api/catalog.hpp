@@ -44,6 +44,7 @@ struct unwatch_catalog {
 /// To a target, once the catalog shows the change.
 struct catalog_fired {
   std::vector<std::uint64_t> tokens;
+  trace::shared_span traced = {};
 };
 
 /// Keeps the node's catalog. One per node.

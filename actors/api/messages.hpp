@@ -17,20 +17,13 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/naming/view.hpp"
+#include "actors/trace/span.hpp"
 #include "muster/query.pb.h"
 
 /// Messages of the actor interfaces in actors.hpp. They stay inside the
 /// process (bulk data by shared pointer); what crosses nodes has its own,
 /// serialisable forms behind the gate.
 namespace muster::api {
-
-/// W3C trace context as carried along by every request (https://www.w3.org/TR/
-/// trace-context/). All zero = none came in.
-struct trace_context {
-  std::array<std::uint8_t, 16> trace{};
-  std::array<std::uint8_t, 8> parent{};
-  std::uint8_t flags = 0;
-};
 
 /// Carried by every request that a front-end sends.
 struct request_meta {
@@ -166,6 +159,7 @@ struct unwatch_configs {
 struct config_fired {
   std::vector<std::uint64_t> tokens;
   model::config_changed change;
+  trace::shared_span traced = {};
 };
 
 /// -> service_watched{current view}; later changes come as service_fired, after
@@ -179,6 +173,7 @@ struct unwatch_service {
 struct service_fired {
   std::vector<std::uint64_t> tokens;
   naming::service_view_ptr view;
+  trace::shared_span traced = {};
 };
 
 /// Watches which names exist in a namespace (fuzzy watch). -> done

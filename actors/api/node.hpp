@@ -79,10 +79,17 @@ public:
   /// Its hosts, services and checks together with the instances of `services()`.
   /// Keys, sessions and documents are not to be looked for here.
   virtual catalog_ptr merged_catalog() const { return catalog(); }
+  /// The services of another namespace than the default one, in that form.
+  /// Null: that namespace is not shown so.
+  virtual catalog_ptr catalog_of(std::string_view /*space*/) const {
+    return {};
+  }
   /// Who changes them; null while being restarted.
   virtual catalog_keeper_actor catalog_keeper() const { return {}; }
 
   virtual group_facts group(partition_id /*partition*/) const { return {}; }
+  /// How far a member last said it had applied partition 0; 0: not known.
+  virtual log_index applied_by(node_id /*member*/) const { return {}; }
   /// The group member of a partition; null while it is being restarted.
   virtual replica_actor replica(partition_id partition) const = 0;
   /// Who reads that partition's tables; null while being restarted.

@@ -209,7 +209,8 @@ struct application::parts {
                                   who_is,
                                   traffic,
                                   audit,
-                                  oidc});
+                                  oidc,
+                                  engine->tables()});
   }
 
   /// Ends the process as an operator would.

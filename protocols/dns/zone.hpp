@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "protocols/dns/address.hpp"
 #include "protocols/dns/name.hpp"
 #include "protocols/dns/record.hpp"
 
@@ -36,6 +37,8 @@ struct question {
   std::size_t answers_max = 1;
   std::uint32_t now = 0; ///< Unix time in seconds, for serial numbers
   chance& order;
+  /// Who asks, or the network for which a resolver does (RFC 7871).
+  std::optional<ip_address> from = {};
 
   bool wants(record_type one) const noexcept {
     return type == one || type == record_type::any;

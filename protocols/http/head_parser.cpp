@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "protocols/common/trace.hpp"
+#include "actors/trace/propagation.hpp"
 
 namespace muster::http {
 
@@ -120,7 +120,7 @@ void head_parser::on_field_impl(beast_http::field id, text name, text value,
   case beast_http::field::unknown:
     if (name.size() == 11 && equal_ignoring_case(name, "traceparent"))
       head_.trace =
-          common::parse_traceparent(value).value_or(api::trace_context{});
+          trace::parse_traceparent(value).value_or(trace_context{});
     break;
   default:
     break;

@@ -31,7 +31,7 @@ struct raw_head {
   method verb = method::get;
   piece target;
   std::vector<std::pair<piece, piece>> fields;
-  api::trace_context trace;
+  trace_context trace;
   bool expects_continue = false;
   bool has_host = false;
   bool has_coding = false;   ///< Transfer-Encoding

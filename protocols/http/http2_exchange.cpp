@@ -10,8 +10,8 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/trace.hpp"
 #include "protocols/http/http2_answer.hpp"
 #include "protocols/http/request_log.hpp"
 
@@ -65,6 +65,7 @@ void http2_exchange::begin() {
 bool http2_exchange::read_head() {
   auto& r = request_;
   r.peer_ip = *peer_;
+  r.version = "2";
   r.headers.reserve(head_.count());
   head_.each([this](const http2::field& one) { return read_field(one); });
   if (!cookies_.empty())
@@ -95,6 +96,8 @@ bool http2_exchange::read_field(const http2::field& one) {
     r.verb = known.value_or(method::get);
   } else if (one.name == ":path") {
     r.target = one.value;
+  } else if (one.name == ":scheme") {
+    r.is_tls = one.value == "https";
   } else if (one.name == ":authority") {
     r.headers.emplace_back("host", one.value);
   } else if (one.name == "cookie") {
@@ -106,7 +109,7 @@ bool http2_exchange::read_field(const http2::field& one) {
   }
   if (one.name == "traceparent")
     r.meta.trace =
-        common::parse_traceparent(one.value).value_or(api::trace_context{});
+        trace::parse_traceparent(one.value).value_or(trace_context{});
   return true;
 }
 

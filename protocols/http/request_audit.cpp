@@ -4,6 +4,7 @@
 #include <string_view>
 
 #include "actors/core/audit/text.hpp"
+#include "actors/trace/propagation.hpp"
 #include "protocols/common/access/audit_record.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/http/request_dispatcher.hpp"
@@ -74,6 +75,7 @@ std::optional<record> audit_record_of(const common::bound_route& to,
   out.set_request(std::string(to_string(asked.verb)) + " "
                   + to.owner->context_path + std::string(to.row->pattern));
   out.set_code(status);
+  out.set_trace_id(trace::trace_id(asked.meta.trace));
   out.set_request_id(audit::clip(asked.header("X-Request-Id")));
   return out;
 }

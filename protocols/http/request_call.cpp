@@ -13,6 +13,7 @@
 #include "protocols/http/held_request.hpp"
 #include "protocols/http/request_audit.hpp"
 #include "protocols/http/request_log.hpp"
+#include "protocols/http/request_trace.hpp"
 
 namespace muster::http {
 
@@ -133,6 +134,7 @@ void request_call::take(admission found) {
 }
 
 asio::awaitable<response> request_call::answer(request& asked, requester& by) {
+  auto traced = trace::span::enter(asked.meta.trace);
   response r;
   if (!refusal_)
     r = co_await call(asked, by);
@@ -140,6 +142,9 @@ asio::awaitable<response> request_call::answer(request& asked, requester& by) {
     r = say_no(asked);
   record(asked, r, steady_clock::now() - started_);
   audit(asked, r);
+  if (traced)
+    describe_span(traced, route_, asked, status_of(r),
+                  home_.core().settings.port);
   co_return r;
 }
 

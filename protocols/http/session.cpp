@@ -209,6 +209,8 @@ bool session::place_views() {
   r.verb = s.head.verb;
   r.target = s.head.target.in(begin);
   r.peer_ip = place_.address();
+  r.version = s.parser->is_http_1_0() ? "1.0" : "1.1";
+  r.is_tls = stream_.is_tls();
   r.meta.trace = s.head.trace;
   r.headers.clear();
   r.path_values.clear();

@@ -37,6 +37,7 @@ DIRECTIONS = {
     "actors/audit/": (("actors/core/audit/", "actors/core/base/", "actors/audit/", "muster/"),
                       CAF + GRPC + NET + DISK + ("boost/", "openssl/", "yaml-cpp/",
                                                  "prometheus/")),
+    "actors/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/tls/": (("actors/core/base/", "actors/tls/"),
                     CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/accounts/ldap/": (("actors/core/base/", "actors/resolver/", "actors/accounts/ldap/"),
@@ -114,7 +115,7 @@ BANNED = {
 LOOP_OVER_LOST = re.compile(r"\bfor \([^;{}()]*: (?:[^;{}()]|\([^()]*\))*(?<!leading)\(\)->")
 RANDOM = r"(?<![\w.>])s?rand\s*\(|\brandom_device\b"
 RANDOM_ALLOWED = ("actors/node/", "actors/runtime/", "actors/core/base/", "storage/",
-                  "protocols/common/")
+                  "actors/trace/", "protocols/common/", "protocols/otlp/")
 # GCC 12 destroys such an aggregate twice (protocols/common/calls/ask.hpp).
 BRACED_ASK = re.compile(r"\bco_await\s+(?:\w+::)*ask\s*\([^;]*?,\s*[\w:]+(?:<[^;{}]*>)?"
                         r"\s*\{\s*[^}\s]")
@@ -178,6 +179,8 @@ def directions_of(name):
     if folder == "protocols/":
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
+    if not name.startswith("actors/core/"):  # spans read the clock
+        allowed += ("actors/trace/",)
     return folder, (allowed, forbidden)
 
 

@@ -25,6 +25,7 @@ struct member_facts {
   bool compares = false;
   /// The newest set of commands that it applies (model::command_set).
   std::uint32_t command_set = 0;
+  log_index applied{}; ///< of partition 0
   bool operator==(const member_facts&) const = default;
 };
 

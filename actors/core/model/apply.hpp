@@ -7,6 +7,7 @@
 
 #include "actors/core/base/ids.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/core/base/trace_context.hpp"
 #include "actors/core/model/keys.hpp"
 #include "actors/core/model/snapshot.hpp"
 #include "actors/core/model/state_view.hpp"
@@ -80,6 +81,8 @@ struct event {
   partition_id partition;
   log_index index;
   any_change what;
+  /// Of the request that caused it; set by who calls `apply`.
+  trace_context trace = {};
 };
 
 /// Result of one command.

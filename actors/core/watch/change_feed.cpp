@@ -11,12 +11,13 @@ void change_feed::begin(log_index applied) {
   complete_from_ = reached_ = applied;
 }
 
-void change_feed::add(log_index at, model::any_change what) {
+void change_feed::add(log_index at, model::any_change what,
+                      const trace_context& trace) {
   if (at <= reached_)
     return;
   if (auto* config = std::get_if<model::config_changed>(&what))
     config->now = nullptr;
-  changes_.push_back({at, std::move(what)});
+  changes_.push_back({at, std::move(what), trace});
   while (changes_.size() > changes_max_) {
     complete_from_ = changes_.front().at;
     changes_.pop_front();

@@ -15,6 +15,7 @@ namespace muster::watch {
 struct fed_change {
   log_index at;
   model::any_change what;
+  trace_context trace = {};
 };
 
 /// A bounded queue that says when it forgot something. Pure; not thread-safe.
@@ -25,7 +26,7 @@ public:
   /// Forgets all: from here on, behind `applied`, it is told everything.
   void begin(log_index applied);
   /// In the order of their indexes; what is not behind `reached` is ignored.
-  void add(log_index at, model::any_change what);
+  void add(log_index at, model::any_change what, const trace_context& trace = {});
   /// Everything up to here was added.
   void reach(log_index applied);
   log_index reached() const noexcept { return reached_; }

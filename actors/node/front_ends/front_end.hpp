@@ -39,6 +39,7 @@ struct front_end_parts {
   std::shared_ptr<common::traffic_control> traffic;
   std::shared_ptr<audit::recorder> audit;    ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
+  raft::state_store& tables;                 ///< for back-ups
   /// What Consul's API and DNS share; null if that is off.
   std::shared_ptr<consul::v1::door> consul = {};
 };

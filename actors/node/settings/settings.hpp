@@ -183,7 +183,39 @@ struct settings {
     std::string level = "info"; ///< trace debug info warn error off
     std::string format = "plain"; ///< plain or json
     std::string file;           ///< beside stderr; empty = none
+    std::uint64_t file_bytes_max = 0; ///< then it is rotated; 0 = never
+    std::uint32_t files_max = 10;     ///< the current one included
+    bool to_stderr = true;
+    bool to_journal = false;
+    /// Batata's way to name `file`: `muster.log` in `directory`.
+    bool to_directory = false;
+    std::string directory = "logs";
   } log;
+
+  /// A line for each HTTP request.
+  struct access_log_group {
+    bool enabled = false;
+    std::string directory; ///< empty = log.directory
+    std::string pattern;   ///< in Tomcat's letters; empty = Nacos' default
+    std::uint32_t retention_days = 30; ///< 0 = for ever
+  } access_log;
+
+  struct metrics_group {
+    bool service_discovery = false; ///< /nacos/prometheus
+  } metrics;
+
+  /// Of traces, by their usual names, and not checked yet: OpenTelemetry wants
+  /// a wrong value to be a warning. May hold secrets.
+  std::map<std::string, std::string, std::less<>> otel;
+
+  /// The database that mirrors the data.
+  struct database_group {
+    secret url; ///< empty = none
+    secret url_1, url_2; ///< further hosts, of which one takes writes
+    std::string user;
+    secret password;
+    std::string time_zone; ///< of its times without one; empty = this host's
+  } database;
 
   struct auth_group {
     bool enabled = false;
@@ -278,6 +310,7 @@ struct settings {
     std::string trusted_proxies, check_networks;
     /// Each door shows the services of the other one.
     bool share_services = true;
+    std::string namespaces; ///< which `ns` selects, between commas; `*` = all
     std::string nacos_tags; ///< of all of Nacos' instances, between commas
     std::string config_prefix = "nacos"; ///< empty = configs are no keys
     milliseconds session_ttl_min{10'000};

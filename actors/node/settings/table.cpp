@@ -169,6 +169,15 @@ constexpr row hidden_text(std::string_view names) {
           .shape = "a text", .hidden = true};
 }
 
+constexpr row otel(std::string_view names) {
+  constexpr auto set = [](s& into, std::string_view value, const row& key) {
+    into.otel[std::string(key.names.substr(0, key.names.find('|')))] = value;
+    return true;
+  };
+  return {.names = names, .does = effect::effective, .set = set,
+          .shape = "a text", .hidden = true};
+}
+
 /// Who searches a directory. Nacos has two such settings, whose names differ in
 /// the case of a letter; it does not use the other one, a pattern with a `{0}`.
 template <auto Group, auto Member>
@@ -591,6 +600,41 @@ constexpr std::array rows{
   refused("core.auth.plugin.oidc.strict-nonce-validation"
           "|core.auth.plugin.oidc.strict-audience-validation",
           "true"),
+
+  // -- traces -----------------------------------------------------------------
+  otel("otel.enabled"),
+  otel("otel.sdk.disabled"),
+  otel("otel.traces.exporter|otel.exporter.type"),
+  otel("otel.service.name"),
+  otel("otel.service.version"),
+  otel("otel.resource.attributes"),
+  otel("otel.traces.sampler"),
+  otel("otel.traces.sampler.arg|otel.sampling-ratio"),
+  otel("otel.propagators"),
+  otel("otel.record-names"),
+  otel("otel.export-timeout-secs"),
+  otel("otel.bsp.schedule.delay"),
+  otel("otel.bsp.export.timeout"),
+  otel("otel.bsp.max.queue.size"),
+  otel("otel.bsp.max.export.batch.size"),
+  otel("otel.exporter.otlp.endpoint|otel.endpoint"),
+  otel("otel.exporter.otlp.traces.endpoint"),
+  otel("otel.exporter.otlp.protocol"),
+  otel("otel.exporter.otlp.traces.protocol"),
+  otel("otel.exporter.otlp.headers"),
+  otel("otel.exporter.otlp.traces.headers"),
+  otel("otel.exporter.otlp.timeout"),
+  otel("otel.exporter.otlp.traces.timeout"),
+  otel("otel.exporter.otlp.compression"),
+  otel("otel.exporter.otlp.traces.compression"),
+  otel("otel.exporter.otlp.insecure"),
+  otel("otel.exporter.otlp.traces.insecure"),
+  otel("otel.exporter.otlp.certificate"),
+  otel("otel.exporter.otlp.traces.certificate"),
+  otel("otel.exporter.otlp.client.certificate"),
+  otel("otel.exporter.otlp.traces.client.certificate"),
+  otel("otel.exporter.otlp.client.key"),
+  otel("otel.exporter.otlp.traces.client.key"),
 
   // -- which doors and checks -----------------------------------------------
   flag<&s::compatibility, &s::compatibility_group::client>(

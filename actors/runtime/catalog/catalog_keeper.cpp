@@ -1,5 +1,6 @@
 #include "actors/runtime/catalog/catalog_keeper.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <map>
 #include <memory>
@@ -61,6 +62,20 @@ constexpr milliseconds outage_min{2'000};
 /// Changes of services that follow each other faster are merged.
 constexpr milliseconds exchange_pause{100};
 
+/// Nothing is stored for other namespaces than the default one.
+const catalog::book_ptr& no_rows() {
+  static const auto empty = std::make_shared<const catalog::book>();
+  return empty;
+}
+
+bool has_catalog(const naming_settings& rules, std::string_view space) {
+  return rules.catalog_shows_services
+         && (space == public_namespace
+             || std::ranges::any_of(rules.catalog_spaces, [&](const auto& one) {
+                  return one == "*" || one == space;
+                }));
+}
+
 struct kept_catalog {
   using domain = model::catalog_domain;
   using book = catalog::book;
@@ -89,6 +104,11 @@ public:
   }
 
   auto& rows() noexcept { return rows_; }
+  void on_event(const model::event& e) {
+    if (e.trace.is_sampled())
+      cause_ = e.trace;
+    rows_.on_event(e);
+  }
 
   caf::result<api::done> watch(const api::watch_catalog& m) {
     auto names = m.names;
@@ -124,6 +144,8 @@ public:
 private:
   void show(const catalog::book& now, const pb::Rows* changed);
   void merge(const pb::Rows& changed);
+  void merge_spaces();
+  catalog::merger& merger_of(const std::string& space);
   void wake(const pb::Rows* changed);
   void note_services(const catalog::book& of, const pb::Rows* changed);
   void exchange();
@@ -135,6 +157,8 @@ private:
   node_context& node_;
   catalog::book_ptr book_; ///< null until this keeper has read it
   catalog::merger merger_{{}};
+  std::map<std::string, catalog::merger> of_spaces_;
+  trace_context cause_; ///< of changes that nobody was told of yet
   /// Services whose view is news, and those for which the catalog has some.
   std::set<service_key> unseen_, untold_;
   std::size_t telling_ = 0;
@@ -154,11 +178,15 @@ void catalog_keeper::show(const catalog::book& now, const pb::Rows* changed) {
   note_services(now, changed);
   if (!changed && node_.naming.catalog_shows_services) {
     merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
-    for (const auto& slot : node_.services.in_space(public_namespace))
-      merger_.see(slot->key(), slot->view());
+    for (const auto& space : node_.services.spaces())
+      if (has_catalog(node_.naming, space))
+        for (const auto& slot : node_.services.in_space(space))
+          merger_of(space).see(slot->key(), slot->view());
+    merge_spaces();
   }
   merge(changed ? *changed : pb::Rows::default_instance());
   wake(changed);
+  cause_ = {};
   exchange();
   tell_if_ready();
 }
@@ -167,6 +195,32 @@ void catalog_keeper::merge(const pb::Rows& changed) {
   const auto rows = merger_.merge(*book_, changed, node_.time.wall());
   node_.merged_catalog = merger_.merged();
   wake(&rows);
+}
+
+catalog::merger& catalog_keeper::merger_of(const std::string& space) {
+  if (space == public_namespace)
+    return merger_;
+  return of_spaces_
+      .try_emplace(space, catalog::read_tags(node_.naming.catalog_tags))
+      .first->second;
+}
+
+/// Watches know no namespaces: who is woken for another one finds its own index
+/// unmoved, and waits on.
+void catalog_keeper::merge_spaces() {
+  if (node_.naming.catalog_spaces.empty())
+    return;
+  auto books = std::make_shared<node_context::catalog_map>();
+  pb::Rows changed;
+  for (auto& [space, merger] : of_spaces_) {
+    changed.MergeFrom(merger.merge(*no_rows(), {}, node_.time.wall()));
+    if (merger.merged())
+      books->emplace(space, merger.merged());
+  }
+  std::erase_if(of_spaces_,
+                [](const auto& each) { return !each.second.merged(); });
+  node_.space_catalogs = std::move(books);
+  wake(&changed);
 }
 
 /// One message for each target, however many of its watches fire.
@@ -186,8 +240,12 @@ void catalog_keeper::wake(const pb::Rows* changed) {
       auto& tokens = fired[each.target];
       tokens.insert(tokens.end(), each.tokens.begin(), each.tokens.end());
     }
+  std::size_t woken = 0;
+  for (const auto& [target, tokens] : fired)
+    woken += tokens.size();
+  const auto traced = trace::push_span(cause_, "push catalog", woken);
   for (auto& [target, tokens] : fired)
-    caf::anon_send(target, api::catalog_fired{std::move(tokens)});
+    caf::anon_send(target, api::catalog_fired{std::move(tokens), traced});
 }
 
 // -- services -----------------------------------------------------------------
@@ -229,9 +287,10 @@ void catalog_keeper::exchange() {
   self_->delayed_send(self_, exchange_pause, exchange_instances{});
   for (const auto& key : std::exchange(unseen_, {})) {
     const auto slot = node_.services.find(key.view());
-    merger_.see(key, slot ? slot->view() : nullptr);
+    merger_of(key.space).see(key, slot ? slot->view() : nullptr);
   }
   merge({});
+  merge_spaces();
   for (const auto& key : std::exchange(untold_, {}))
     tell_service(key);
 }
@@ -279,6 +338,7 @@ void catalog_keeper::tick() {
   if (!book_)
     return;
   merge({});
+  merge_spaces();
   const auto replica = node_.replica(meta_partition);
   if (!replica || book_->sessions().empty()) {
     timers_ = {};
@@ -313,7 +373,7 @@ run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
   drop_unexpected(self);
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
   return {
-      [&s](const model::event& e) { s.rows().on_event(e); },
+      [&s](const model::event& e) { s.on_event(e); },
       [&s](const api::change_catalog& m) {
         return s.rows().change(m.meta, m.command);
       },
@@ -342,8 +402,17 @@ api::catalog_keeper_actor spawn_catalog_keeper(caf::actor_system& system,
   return system.spawn(run_catalog_keeper, &node);
 }
 
+api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
+  if (!has_catalog(node.naming, space))
+    return nullptr;
+  if (const auto all = node.space_catalogs.load())
+    if (const auto found = all->find(space); found != all->end())
+      return found->second;
+  return no_rows();
+}
+
 void tell_catalog(const node_context& node, const service_key& key) {
-  if (node.naming.catalog_shows_services && key.space == public_namespace)
+  if (has_catalog(node.naming, key.space))
     send(node, {key, true});
 }
 

@@ -20,4 +20,7 @@ void tell_catalog(const node_context& node, const service_key& key);
 /// By a service that has retired: its successor has to read the catalog.
 void tell_catalog_anew(const node_context& node, const service_key& key);
 
+/// As `api::node::catalog_of`. Any thread.
+api::catalog_ptr catalog_of(const node_context& node, std::string_view space);
+
 } // namespace muster::runtime

@@ -68,11 +68,19 @@ public:
     if (!change || !change->content_changed)
       return;
     const bool idle = telling_.empty();
-    telling_.add(change->key.data_id, hub_.fire(change->key.data_id),
-                 api::config_fired{{}, *change});
+    const auto fire = [&](const std::string& name) {
+      auto all = hub_.fire(name);
+      std::size_t watchers = 0;
+      for (const auto& each : all)
+        watchers += each.tokens.size();
+      if (watchers != 0)
+        telling_.add(
+          name, std::move(all),
+          {{}, *change, trace::push_span(e.trace, "push config", watchers)});
+    };
+    fire(change->key.data_id);
     // No config has the empty name: it stands for any of the group.
-    if (auto all = hub_.fire({}); !all.empty())
-      telling_.add({}, std::move(all), api::config_fired{{}, *change});
+    fire({});
     if (idle)
       tell();
   }

@@ -11,6 +11,7 @@
 
 #include "actors/core/distro/distro_core.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/naming/distro_traces.hpp"
 #include "actors/runtime/node/handles.hpp"
 
 namespace muster::runtime {
@@ -91,6 +92,7 @@ private:
   const steady_time started_;
   /// Who waits for the end of a call.
   std::unordered_map<std::uint64_t, reply> callers_;
+  distro_traces to_tell_, heard_;
   /// Orders that no service has acknowledged yet, in batches.
   std::size_t unshown_ = 0;
   bool carry_sent_ = false;
@@ -136,18 +138,22 @@ void distro_state::follow_members() {
 // -- inputs -------------------------------------------------------------------
 
 void distro_state::changed(const publications_changed& m) {
-  for (const auto& p : m.all)
+  for (const auto& p : m.all) {
     core_.changed(p, now());
+    to_tell_.add(*p->service, p->client_id, m.trace);
+  }
   later();
 }
 
 caf::result<distro::call_answer> distro_state::call(const call_elsewhere& m) {
+  to_tell_.add(m.call.service, m.call.client_id, m.trace);
   callers_.emplace(core_.call(m.to, m.call, now()), reply{self_});
   later();
   return caf::delegated<distro::call_answer>{};
 }
 
 void distro_state::receive(const distro_in& m) {
+  heard_.add_from(m.body);
   core_.receive(m.from, m.body, now());
   later();
 }
@@ -193,11 +199,15 @@ void distro_state::carry_out_now() {
       caller.mapped().deliver(std::move(ended.answer));
   const auto peer_sender = parts_.handles.peer_sender.load();
   for (auto& m : out.messages) {
+    to_tell_.append_to(m.body);
     if (peer_sender)
       self_->send(peer_sender, distro_out{m.to, std::move(m.body)});
     else
       core_.unsent(m.to, now());
   }
+  heard_.clear();
+  if (!core_.flush_due())
+    to_tell_.clear();
   if (!peer_sender && !out.messages.empty())
     later();
   if (core_.flush_due() && !std::exchange(tell_armed_, true))
@@ -236,6 +246,10 @@ void distro_state::with_service(const service_key& key, Job job,
 void distro_state::give(const service_key& key,
                         std::vector<distro::order> orders) {
   ++unshown_;
+  trace_context cause;
+  for (const auto& each : orders)
+    if (!cause.is_sampled())
+      cause = heard_.find(key, each.publication->client_id);
   const auto shown = [this](const api::done&) {
     --unshown_;
     check_ready();
@@ -247,7 +261,7 @@ void distro_state::give(const service_key& key,
   with_service(
       key,
       [this, shown, failed,
-       m = distro_orders{std::move(orders)}](const caf::actor& service) {
+       m = distro_orders{std::move(orders), cause}](const caf::actor& service) {
         self_->request(service, parts_.context.naming.request_timeout, m)
             .then(shown,
                   [failed](const caf::error& e) { failed(api::from_caf(e)); });
@@ -280,17 +294,18 @@ void distro_state::serve(distro::output::incoming in) {
     answered(in, {});
     return;
   }
+  const api::request_meta meta{heard_.find(c.service, c.client_id)};
   switch (c.kind) {
   case what::publish:
     ask_service<api::done>(
-        in, api::publish_instances{{}, c.client_id, {}, c.instances, true});
+        in, api::publish_instances{meta, c.client_id, {}, c.instances, true});
     return;
   case what::retract:
-    ask_service<api::done>(in, api::retract_instances{{}, c.client_id, true});
+    ask_service<api::done>(in, api::retract_instances{meta, c.client_id, true});
     return;
   case what::beat:
     ask_service<api::beat_answer>(
-        in, api::beat_instance{{},
+        in, api::beat_instance{meta,
                                c.client_id,
                                registers ? c.instances.front()
                                          : naming::instance_ptr{},

@@ -21,16 +21,19 @@ namespace muster::runtime {
 /// From a service: others have to know. The view that shows it is published.
 struct publications_changed {
   std::vector<naming::publication_ptr> all;
+  trace_context trace = {};
 };
 /// From a service: have the node that is responsible do this. -> call_answer,
 /// after the orders that make this service show it.
 struct call_elsewhere {
   node_id to;
   distro::client_call call;
+  trace_context trace = {};
 };
 /// To a service: what other nodes know. -> done, once the view shows it
 struct distro_orders {
   std::vector<distro::order> all;
+  trace_context trace = {};
 };
 
 /// From another node's.

@@ -20,6 +20,7 @@
 #include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/naming/distro.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
+#include "actors/trace/commands.hpp"
 
 namespace muster::runtime {
 
@@ -108,13 +109,24 @@ private:
     if (retired_)
       pass_on<Answer>(m, share(std::move(to)));
     else if (!must_wait(m))
-      handle(m, std::move(to));
+      handle_traced(m, std::move(to));
     else
       waiting_.push_back([this, m, owed = share(std::move(to))] {
         take<Answer>(m, std::move(*owed));
       });
   }
 
+  template <class M>
+  void handle_traced(const M& m, reply to) {
+    trace::span traced;
+    if constexpr (std::is_same_v<M, distro_orders>)
+      traced = {m.trace, "distro apply"};
+    else if constexpr (requires { m.here; })
+      traced = {m.meta.trace, "update instances"};
+    handle(m, std::move(to));
+    if (traced && core_.dirty())
+      view_cause_ = traced.context();
+  }
   void handle(const api::publish_instances& m, reply to);
   void handle(const api::retract_instances& m, reply to);
   void handle(const api::beat_instance& m, reply to);
@@ -182,6 +194,8 @@ private:
   std::unordered_map<caf::actor_addr, std::string> owners_;
   watch::hub<caf::actor> hub_;
   fan_out<api::service_fired> telling_;
+  /// The last sampled request behind the next view, and behind the next push.
+  trace_context view_cause_, push_cause_;
 
   /// Answers that go out with the next view.
   std::vector<owed_answer> owed_;
@@ -293,7 +307,8 @@ void service::handle(const api::change_service& m, reply to) {
   }
   auto command = std::get<naming::command_ptr>(std::move(next));
   auto& in_progress = naming::fixes_kind(*command) ? fixing_ : others_;
-  propose(std::move(command), in_progress, std::move(to));
+  propose(trace::with_context(std::move(command), m.meta.trace), in_progress,
+          std::move(to));
 }
 
 void service::handle(const api::watch_service& m, reply to) {
@@ -362,7 +377,10 @@ void service::flush() {
     untold_ = true;
     if (!hub_.empty())
       arm_push();
+    if (!hub_.empty() && view_cause_.is_sampled())
+      push_cause_ = view_cause_;
   }
+  view_cause_ = {};
   for (auto& o : std::exchange(owed_, {}))
     std::visit([&](auto& value) { o.to.deliver(std::move(value)); }, o.value);
   tell_presence();
@@ -387,6 +405,8 @@ void service::push() {
   const bool idle = telling_.empty();
   auto newcomers = std::exchange(newcomers_, {});
   api::service_fired event{{}, parts_.slot->view()};
+  event.traced = trace::push_span(std::exchange(push_cause_, {}),
+                                  "push service", hub_.size());
   if (std::exchange(untold_, false))
     telling_.add({}, hub_.fire({}), std::move(event));
   else
@@ -431,7 +451,7 @@ void service::call(node_id node, M m, distro::client_call call, reply to) {
   }
   self_
     ->request(distro, rules_.request_timeout,
-              call_elsewhere{node, std::move(call)})
+              call_elsewhere{node, std::move(call), m.meta.trace})
     .then(
       [this, owed, do_here](const distro::call_answer& a) {
         const auto code = a.failure.code;
@@ -476,7 +496,7 @@ void service::tell_others() {
   auto changes = core_.take_changes();
   const auto distro = share_->actor();
   if (!changes.empty() && distro)
-    self_->send(distro, publications_changed{std::move(changes)});
+    self_->send(distro, publications_changed{std::move(changes), view_cause_});
 }
 
 // -- what is stored -----------------------------------------------------------
@@ -501,6 +521,8 @@ void service::on_event(const model::event& e) {
   }
   if (e.index <= loaded_index_)
     return;
+  if (e.trace.is_sampled())
+    view_cause_ = e.trace;
   wanted_index_ = std::max(wanted_index_, e.index);
   load();
 }

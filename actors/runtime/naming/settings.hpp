@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/naming/service_core.hpp"
@@ -52,6 +53,8 @@ struct naming_settings {
   bool services_show_catalog = true;
   bool catalog_shows_services = false;
   std::string catalog_tags{};
+  /// Namespaces that have a catalog of their own; `*` stands for all.
+  std::vector<std::string> catalog_spaces{};
 };
 
 } // namespace muster::runtime

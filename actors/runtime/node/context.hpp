@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 
 #include "actors/api/accounts.hpp"
@@ -52,6 +53,9 @@ struct node_context {
   std::atomic<api::catalog_ptr> catalog{};
   /// As `api::node::merged_catalog`; null: it is the same. Written likewise.
   std::atomic<api::catalog_ptr> merged_catalog{};
+  /// As `api::node::catalog_of`, for namespaces with instances. Likewise.
+  using catalog_map = std::map<std::string, api::catalog_ptr, std::less<>>;
+  std::atomic<std::shared_ptr<const catalog_map>> space_catalogs{};
   /// Called, if set, each time these are newer ones.
   std::function<void()> catalog_ready{};
   /// If set; the handle is null while the keeper is being restarted.
@@ -59,6 +63,8 @@ struct node_context {
   /// Who is in the cluster now; a node that stands alone is its only member.
   /// Written by the membership actor.
   std::atomic<api::member_list_ptr> members{};
+  /// As `api::node::applied_by`; may be null. Written likewise.
+  std::atomic<std::shared_ptr<const std::map<node_id, log_index>>> applied_by{};
   /// Which data directories the members have, as far as known here; null until
   /// anything is. Written by the membership actor.
   std::atomic<std::shared_ptr<const pb::MembershipRecord>> cluster{};

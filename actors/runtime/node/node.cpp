@@ -17,6 +17,7 @@
 #include "actors/core/accounts/book.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/model/check.hpp"
+#include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/node/store_keeper.hpp"
@@ -183,6 +184,7 @@ struct node::impl {
   distro_share share{{options.self, boot},
                      [this] { return handles.distro.load(); }};
   shown_services shown{options.journal};
+  std::atomic<bool> is_kept_closed{false};
   std::atomic<api::node_state> state{api::node_state::starting};
   std::atomic<unsigned> parts_up{0};
   mutable std::mutex serving_mutex;
@@ -261,8 +263,18 @@ result<void> node::start() {
 bool node::wait_serving(milliseconds at_most) const {
   std::unique_lock lock(impl_->serving_mutex);
   return impl_->serving.wait_for(lock, at_most, [this] {
-    return state() == api::node_state::serving;
+    return impl_->current_state() == api::node_state::serving;
   });
+}
+
+void node::keep_closed(bool closed) {
+  impl_->is_kept_closed = closed;
+}
+
+void node::hold_writes(milliseconds at_most) {
+  for (const auto& each : impl_->handles.replicas)
+    if (const auto to = each.load())
+      caf::anon_send(caf::actor_cast<caf::actor>(to), hold_proposals{at_most});
 }
 
 void node::drain() {
@@ -301,7 +313,12 @@ caf::actor_system& node::system() { return impl_->system; }
 const clock& node::time() const { return impl_->context.time; }
 const api::node_facts& node::facts() const { return impl_->options.facts; }
 const node_figures& node::figures() const { return impl_->handles.figures; }
-api::node_state node::state() const { return impl_->current_state(); }
+api::node_state node::state() const {
+  const auto now = impl_->current_state();
+  return now != api::node_state::draining && impl_->is_kept_closed
+             ? api::node_state::starting
+             : now;
+}
 api::member_list_ptr node::members() const {
   return impl_->context.members.load();
 }
@@ -346,6 +363,15 @@ api::account_keeper_actor node::account_keeper() const {
 
 api::catalog_ptr node::catalog() const {
   return impl_->context.catalog.load();
+}
+
+api::catalog_ptr node::catalog_of(std::string_view space) const {
+  return runtime::catalog_of(impl_->context, space);
+}
+
+log_index node::applied_by(node_id member) const {
+  const auto all = impl_->context.applied_by.load();
+  return all && all->contains(member) ? all->at(member) : log_index{};
 }
 
 api::catalog_ptr node::merged_catalog() const {

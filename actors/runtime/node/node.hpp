@@ -61,6 +61,14 @@ public:
   /// Blocks until the node serves; false if it did not within `at_most`.
   bool wait_serving(milliseconds at_most) const;
 
+  /// While true, clients are told that the node is starting; `wait_serving` and
+  /// the node's own work go on. Any thread.
+  void keep_closed(bool closed);
+
+  /// Writes to the partitions that this node leads wait, for so long from now
+  /// on; 0 lets them go. Any thread.
+  void hold_writes(milliseconds at_most);
+
   /// From now on `state()` is draining; requests in progress go on. A client
   /// whose stream ends now is kept, for other nodes or the next process.
   void drain();
@@ -84,6 +92,8 @@ public:
   api::account_keeper_actor account_keeper() const override;
   api::catalog_ptr catalog() const override;
   api::catalog_ptr merged_catalog() const override;
+  api::catalog_ptr catalog_of(std::string_view space) const override;
+  log_index applied_by(node_id member) const override;
   api::group_facts group(partition_id partition) const override;
   api::catalog_keeper_actor catalog_keeper() const override;
   result<void> set_log_level(std::string_view name) override;

@@ -20,6 +20,8 @@
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/leader_forwarder.hpp"
+#include "actors/trace/commands.hpp"
+#include "actors/trace/propagation.hpp"
 
 namespace muster::runtime {
 
@@ -102,6 +104,7 @@ private:
     /// Reads the own tables instead, once they are shown.
     std::function<void()> here;
     owed_reply to;
+    trace::span traced;
   };
   using remote_read_ptr = std::shared_ptr<remote_read>;
 
@@ -245,6 +248,9 @@ partition_proxy_state::read(const M& m, pb::Query what,
   ++reads_;
   auto r = std::make_shared<remote_read>();
   r->what = std::move(what);
+  r->traced = {m.meta.trace, "read at replica", trace::kind::client};
+  if (r->traced)
+    r->what.set_traceparent(trace::format_traceparent(r->traced.context()));
   r->until = now() + parts_.times.leader_wait;
   r->to = share(reply{self_});
   r->done = [to = r->to, take = std::move(take)](pb::Answer a) {
@@ -279,6 +285,7 @@ void partition_proxy_state::start_read(const remote_read_ptr& r) {
         }
         --reads_;
         behind_since_.reset();
+        r->traced.end();
         r->done(std::move(answer));
       },
       [this, r, to](const error& why) {
@@ -289,6 +296,7 @@ void partition_proxy_state::start_read(const remote_read_ptr& r) {
           return;
         }
         --reads_;
+        r->traced.fail(errc::unavailable);
         r->to->fail({errc::unavailable, why.message});
       });
 }
@@ -362,8 +370,10 @@ bool partition_proxy_state::take_part(std::optional<log_index> asked,
     auto change = from_wire(each);
     if (change.at > order.upto)
       break;
+    const auto cause = trace::parse_traceparent(each.traceparent());
     route_event(parts_.context,
-                {parts_.partition, change.at, std::move(change.what)});
+                {parts_.partition, change.at, std::move(change.what),
+                 cause.value_or(trace_context{})});
   }
   led_by(node_id{part.leader()});
   announce();
@@ -405,7 +415,7 @@ partition_proxy_state::propose(const api::propose& m) {
     return api::to_caf(fine.error());
   if (spdlog::should_log(spdlog::level::debug))
     spdlog::debug("asked of this node: {}", model::describe(*m.command));
-  return forwarder_.pass(m.command);
+  return forwarder_.pass(trace::with_context(m.command, m.meta.trace));
 }
 
 caf::result<log_index>

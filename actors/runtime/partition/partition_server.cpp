@@ -124,7 +124,7 @@ auto partition_server_state::begun(partition_id partition) -> served* {
 
 void partition_server_state::changed(const model::event& e) {
   if (auto* s = begun(e.partition))
-    s->feed.add(e.index, e.what);
+    s->feed.add(e.index, e.what, e.trace);
 }
 
 /// While the tables were not shown nothing was told.

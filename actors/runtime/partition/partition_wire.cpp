@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "actors/core/model/config/queries.hpp"
+#include "actors/trace/propagation.hpp"
 
 namespace muster::runtime {
 
@@ -90,6 +91,8 @@ config_snapshot_ptr from_wire(const config_key& key, pb::ConfigVersions in) {
 
 void to_wire(const watch::fed_change& in, pb::FedChange& out) {
   out.set_index(in.at.value);
+  if (in.trace.is_sampled())
+    out.set_traceparent(trace::format_traceparent(in.trace));
   std::visit([&](const auto& what) { put(what, out); }, in.what);
 }
 

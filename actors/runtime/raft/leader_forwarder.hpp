@@ -10,6 +10,8 @@
 #include <vector>
 
 #include "actors/runtime/raft/member.hpp"
+#include "actors/trace/commands.hpp"
+#include "actors/trace/propagation.hpp"
 #include "muster/command.pb.h"
 
 /// Writes and reads of one partition that a member which leads it does for this
@@ -132,12 +134,14 @@ private:
   struct passed_write : passed {
     using answer = model::outcome;
     std::shared_ptr<const pb::Command> command;
+    trace::span traced;
 
     propose_here for_here() const { return {command}; }
     propose_at for_other(node_id leader, partition_id partition) const {
       return {leader, partition, command};
     }
     late_answer late(const answer& o) {
+      traced.end();
       return {o.index, o, std::move(this->to)};
     }
   };
@@ -174,9 +178,13 @@ private:
     auto copy = std::make_shared<pb::Command>(*command);
     copy->set_client(parts_.client);
     copy->set_sequence(++number_);
+    trace::span traced(trace::context_of(*copy), "forward to leader",
+                       trace::kind::client);
+    if (traced)
+      copy->set_traceparent(trace::format_traceparent(traced.context()));
     return std::make_shared<passed_write>(
         passed_write{{number_, now() + parts_.times.leader_wait, std::move(to)},
-                     std::move(copy)});
+                     std::move(copy), std::move(traced)});
   }
 
   std::shared_ptr<passed_read> read_for(reply to) {
@@ -268,6 +276,7 @@ private:
   }
 
   static void give_up(passed_write& w, const error& why) {
+    w.traced.fail(why.code);
     if (w.perhaps_done)
       w.to.fail({errc::unknown, "the partition's leader did not answer"});
     else

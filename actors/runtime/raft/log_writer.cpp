@@ -9,6 +9,7 @@
 
 #include "actors/api/errors.hpp"
 #include "actors/runtime/raft/log_writer.hpp"
+#include "actors/trace/commands.hpp"
 
 namespace muster::runtime {
 
@@ -43,17 +44,34 @@ struct log_writer_state {
 
 using pointer = actor_type::stateful_pointer<log_writer_state>;
 
+/// One for each sampled command, though all share one sync.
+std::vector<trace::span> spans_of(const std::vector<raft::append_batch>& all) {
+  std::vector<trace::span> out;
+  if (!trace::is_on())
+    return out;
+  for (const auto& batch : all)
+    for (const auto& each : batch.entries)
+      if (each.kind == raft::entry_kind::command)
+        if (trace::span one{trace::context_of_entry(*each.payload), "log sync"})
+          out.push_back(std::move(one));
+  return out;
+}
+
 void flush(pointer self, raft::log_store& logs, node_figures& figures) {
   if (self->state.batches.empty())
     return;
   auto batches = std::exchange(self->state.batches, {});
   auto notices = std::exchange(self->state.notices, {});
+  auto traced = spans_of(batches);
   if (const auto done = logs.append(batches); !done) {
+    for (auto& each : traced)
+      each.fail(done.error().code);
     spdlog::critical("log write failed, the replicas stop: {}",
                      done.error().message);
     self->quit(caf::exit_reason::unhandled_exception);
     return;
   }
+  traced.clear();
   figures.log_syncs.add();
   for (const auto& batch : batches)
     figures.log_entries.add(batch.entries.size());

@@ -89,6 +89,10 @@ struct plan_cut {
 struct log_cut {
   log_index upto;
 };
+/// To a replica: proposals wait for so long from now on; 0 lets them go.
+struct hold_proposals {
+  milliseconds at_most{};
+};
 /// To whoever started a replica: it leads, and has applied what it found.
 struct replica_ready {
   partition_id partition;
@@ -172,5 +176,6 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::make_way)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::answer_at_once)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::replica_ready)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::plan_cut)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::hold_proposals)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::log_cut)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::raft::snapshot_meta)

@@ -13,6 +13,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/describe.hpp"
 #include "actors/runtime/node/messages.hpp"
+#include "actors/trace/commands.hpp"
 
 namespace muster::runtime {
 
@@ -177,8 +178,9 @@ caf::result<model::outcome> replica_state::propose(const api::propose& m) {
     return api::to_caf(fine.error());
   if (spdlog::should_log(spdlog::level::debug))
     spdlog::debug("asked of this node: {}", model::describe(*m.command));
-  return leads() || !has_others() ? take(m.command, false)
-                                  : forwarder_->pass(m.command);
+  auto command = trace::with_context(m.command, m.meta.trace);
+  return leads() || !has_others() ? take(std::move(command), false)
+                                  : forwarder_->pass(command);
 }
 
 /// Another member looked at the command already; this one looks again, since it
@@ -193,6 +195,10 @@ caf::result<model::outcome>
 replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other) {
   if (!leads())
     return api::to_caf({errc::unavailable, "the partition has no leader yet"});
+  trace::span traced(trace::context_of(*command), "raft commit",
+                     by_other ? trace::kind::server : trace::kind::internal);
+  if (traced)
+    command = trace::with_context(std::move(command), traced.context());
   auto payload =
       std::make_shared<const std::string>(command->SerializeAsString());
   if (collected_.size() + waiting_.size() >= parts_->proposals_max
@@ -202,18 +208,29 @@ replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other) {
   if (collected_.empty())
     self_->send(self_, flush_proposals{});
   bytes_in_progress_ += payload->size();
-  collected_.push_back(
-      {std::move(command), std::move(payload), reply{self_}, by_other});
+  collected_.push_back({std::move(command), std::move(payload), reply{self_},
+                        by_other, std::move(traced)});
   return caf::delegated<model::outcome>{};
 }
 
+void replica_state::hold(const hold_proposals& m) {
+  held_until_ = now() + m.at_most;
+  flush();
+}
+
 void replica_state::flush() {
+  if (const auto left = held_until_ - now();
+      held_until_ != steady_time{} && left.count() > 0) {
+    self_->delayed_send(self_, left, flush_proposals{});
+    return;
+  }
   for (auto& c : std::exchange(collected_, {})) {
     const auto bytes = c.payload->size();
     const auto position = leads() ? core_->propose(std::move(c.payload))
                                   : fail(errc::unavailable, "not the leader");
     if (!position) {
       bytes_in_progress_ -= bytes;
+      c.traced.fail(position.error().code);
       // Leadership goes elsewhere: the next leader does it.
       if (position.error().code == errc::unavailable && has_others()
           && !c.passed)
@@ -222,8 +239,11 @@ void replica_state::flush() {
         c.to.fail(position.error());
       continue;
     }
-    waiting_.push_back(
-        {*position, std::move(c.command), bytes, std::move(c.to)});
+    c.traced.set("muster.partition", parts_->partition.value)
+        .set("raft.term", position->term.value)
+        .set("raft.index", position->index.value);
+    waiting_.push_back({*position, std::move(c.command), bytes, std::move(c.to),
+                        std::move(c.traced)});
   }
   if (has_input())
     carry_out(core_->take_output());
@@ -372,6 +392,8 @@ void replica_state::send_apply(raft::output& out) {
       return std::pair{w.at.index, w.at.term};
     });
   }
+  for (auto& w : work->waiting)
+    w.traced.end();
   self_->send(parts_->worker, apply_committed{std::move(work)});
 }
 
@@ -414,6 +436,7 @@ replica_impl::behavior_type replica(pointer self, const replica_parts& parts) {
       [&s](const log_written& m) { s.on_written(m); },
       [&s](const applied_upto& m) { s.on_applied(m); },
       [&s](const flush_proposals&) { s.flush(); },
+      [&s](const hold_proposals& m) { s.hold(m); },
       [&s](get_group) { return s.status(); },
       [&s](const change_group& m) { return s.change(m); },
       [&s](const hand_over& m) { return s.hand_over_to(m); },

@@ -25,6 +25,7 @@ struct flush_proposals {};
 
 using replica_impl = member_actor::extend<caf::reacts_to<log_written>,
                                           caf::reacts_to<applied_upto>,
+                                          caf::reacts_to<hold_proposals>,
                                           caf::reacts_to<flush_proposals>>;
 
 /// One member of one partition's group: carries out what the Raft core says,
@@ -45,6 +46,7 @@ public:
   caf::result<log_index> read(const read_here& m);
   caf::result<log_index> begin_read(bool by_other);
   void flush();
+  void hold(const hold_proposals& m);
   void on_written(const log_written& m);
   void on_applied(const applied_upto& m);
   void on_tick();
@@ -74,6 +76,7 @@ private:
     reply to;
     /// Another member passed it on, and does so again if need be.
     bool passed = false;
+    trace::span traced = {};
   };
   struct waiting_read {
     std::uint64_t context;
@@ -126,6 +129,7 @@ private:
   std::optional<replica_parts> parts_;
   std::optional<raft::fsm> core_;
   std::vector<collected> collected_;
+  steady_time held_until_{}; ///< they stay there until then
   std::size_t bytes_in_progress_ = 0;
   std::deque<waiting_proposal> waiting_;
   /// Proposed while this node led: applied or overtaken, some day.

@@ -23,6 +23,8 @@
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/partition/partition_wire.hpp"
 #include "actors/runtime/raft/state_worker.hpp"
+#include "actors/trace/commands.hpp"
+#include "actors/trace/propagation.hpp"
 
 namespace muster::runtime {
 
@@ -112,6 +114,7 @@ private:
     std::unique_ptr<raft::state_store::batch> batch;
     std::vector<model::event> events;
     std::vector<owed_outcome> answers;
+    std::vector<trace::span> traced;
   };
 
   result<void> apply(pending& to, apply_work& work);
@@ -260,7 +263,13 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
     if (!awaited && !parsed.ParseFromString(*e.payload))
       return fail(errc::data_loss, "a committed command does not parse");
     const auto& command = awaited ? *next->command : parsed;
+    trace::span traced(trace::context_of(command), "apply");
     auto done = model::apply(command, partition, e.index, rows);
+    if (traced) {
+      for (auto& each : done.events)
+        each.trace = traced.context();
+      to.traced.push_back(std::move(traced));
+    }
     std::ranges::move(done.events, std::back_inserter(to.events));
     if (awaited) {
       to.answers.push_back({std::move(next->to), std::move(done.result)});
@@ -300,6 +309,7 @@ result<void> state_worker_state::finish(pending& all) {
     return done;
   for (const auto& e : std::exchange(all.events, {}))
     publish(e);
+  all.traced.clear();
   const api::burst together;
   for (auto& a : std::exchange(all.answers, {}))
     a.to.deliver(std::move(a.outcome));
@@ -498,6 +508,9 @@ caf::result<api::answer> state_worker_state::query(const api::query& m) {
 caf::result<std::string> state_worker_state::query(const read_partition& m) {
   if (!shows(m.partition))
     return api::to_caf({errc::unavailable, "the partition is not here"});
+  const trace::span traced(
+      trace::parse_traceparent(m.what->traceparent()).value_or(trace_context{}),
+      "read tables", trace::kind::server);
   const auto found = answer(m.partition, *m.what);
   if (!found)
     return api::to_caf(found.error());

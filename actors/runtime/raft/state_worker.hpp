@@ -30,6 +30,7 @@ struct waiting_proposal {
   std::shared_ptr<const pb::Command> command;
   std::size_t bytes = 0;
   reply to;
+  trace::span traced = {}; ///< until it is committed
 };
 /// Work for a state worker: apply everything up to `upto`. Entries not given
 /// here are read from the log store.

@@ -54,28 +54,39 @@ result<Answer> take_answer(caf::mailbox_element& element) {
 template <class Answer, class Handler>
 class typed_ask final : public pending_ask {
 public:
-  explicit typed_ask(Handler handler) : handler_(std::move(handler)) {}
+  typed_ask(Handler handler, trace::span traced)
+      : handler_(std::move(handler)), traced_(std::move(traced)) {}
   void complete(caf::mailbox_element& answer) override {
-    std::move(handler_)(take_answer<Answer>(answer));
+    finish(take_answer<Answer>(answer));
   }
-  void fail(error why) override {
-    std::move(handler_)(result<Answer>{std::unexpected(std::move(why))});
-  }
+  void fail(error why) override { finish(std::unexpected(std::move(why))); }
 
 private:
+  void finish(result<Answer>&& answer) {
+    if (!answer)
+      traced_.fail(answer.error().code);
+    traced_.end();
+    std::move(handler_)(std::move(answer));
+  }
+
   Handler handler_;
+  trace::span traced_;
 };
 
 template <class Answer, class Handle, class Message, class Handler>
 void start_ask(const Handle& target, Message&& message, Handler handler) {
   auto& here = actor_bridge::here();
   auto deadline = here.default_deadline();
+  trace::span traced;
   if constexpr (has_meta<Message>) {
     if (message.meta.deadline != steady_time{})
       deadline = message.meta.deadline;
+    if (message.meta.trace.is_sampled())
+      traced = trace::span::ask(message.meta.trace, typeid(Message));
   }
   std::unique_ptr<pending_ask> ask =
-      std::make_unique<typed_ask<Answer, Handler>>(std::move(handler));
+      std::make_unique<typed_ask<Answer, Handler>>(std::move(handler),
+                                                   std::move(traced));
   if (!target) {
     here.fail_later(std::move(ask),
                     {errc::unavailable, "the actor to ask is not there now"});

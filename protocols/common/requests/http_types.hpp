@@ -56,6 +56,8 @@ public:
   /// Of a path with encoded slashes: what `path_values` are views into.
   std::list<std::string> path_parts;
   std::string_view peer_ip; ///< TCP peer, text form
+  std::string_view version = "1.1"; ///< of HTTP: 1.0, 1.1 or 2
+  bool is_tls = false;
   api::request_meta meta;
   /// Who asks; set before the handler runs.
   access::caller caller;

@@ -38,8 +38,7 @@ void refresh(v1::call& c, const api::node& node) {
   };
 }
 
-api::request_meta one_ask(const api::node& node,
-                          const api::trace_context& trace) {
+api::request_meta one_ask(const api::node& node, const trace_context& trace) {
   return {trace, node.time().steady() + leader_wait};
 }
 

@@ -15,8 +15,7 @@ using boost::asio::awaitable;
 void refresh(v1::call& c, const api::node& node);
 
 /// With the time that Consul waits for a leader.
-api::request_meta one_ask(const api::node& node,
-                          const api::trace_context& trace);
+api::request_meta one_ask(const api::node& node, const trace_context& trace);
 
 std::shared_ptr<const pb::Command> command_of(const api::node& node,
                                               const pb::CatalogChange& change);
@@ -26,7 +25,7 @@ std::shared_ptr<const pb::Command> command_of(const api::node& node,
 struct effects {
   api::node& node;
   const http_parts& parts;
-  api::trace_context trace = {};
+  trace_context trace = {};
 
   /// Until this node shows all that was acknowledged anywhere.
   awaitable<result<api::done>> catch_up() const;

@@ -34,7 +34,8 @@ reply failure(std::string_view type, code what, std::string_view text,
               std::string_view members) {
   return {.type = type,
           .body = failed_body(what, text, members),
-          .failed = true};
+          .failed = true,
+          .why = what};
 }
 
 reply refusal(code what, std::string_view text) {

@@ -41,6 +41,7 @@ struct reply {
   std::shared_ptr<const std::string> encoded = {};
   bool failed = false;
   bool delayed = false; ///< goes out late, as refusals of limits do
+  code why = code::ok;  ///< of one that failed
 };
 
 /// `{"resultCode":200,"errorCode":0,<members>,"success":true}`; `members` is

@@ -12,10 +12,10 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/audit/text.hpp"
+#include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
-#include "protocols/common/trace.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/request_audit.hpp"
 #include "protocols/nacos/grpc/resources.hpp"
@@ -97,6 +97,7 @@ private:
   std::optional<reply> refusal_of(std::optional<common::overload> over) const;
   std::optional<reply> admit(result<common::admitted> known);
   void audit(const reply& r) const;
+  void end_span(const reply& r);
   std::string_view address() const { return from_->info().remote_address; }
   reply check_server() const;
 
@@ -110,6 +111,7 @@ private:
   common::json_document body_;
   access::caller caller_;
   api::request_meta meta_;
+  trace::span traced_;
   bool is_read_ = false; ///< type, sender and body are known
   bool has_to_log_in_ = false;
   bool answered_ = false;
@@ -123,6 +125,12 @@ bool job::decode() {
 }
 
 std::optional<reply> job::open() {
+  auto parent = call_.header("traceparent");
+  // Code around an SDK can set a message's headers, but not gRPC's metadata.
+  if (parent.empty() && trace::is_on())
+    parent = wire_.header("traceparent");
+  meta_.trace = trace::parse_traceparent(parent).value_or(trace_context{});
+  traced_ = trace::span::enter(meta_.trace);
   if (api::is_closed(parts_.streams.node))
     return refusal(code::starting, "the server is starting, try again later");
   if (wire_.type == server_check)
@@ -137,9 +145,6 @@ std::optional<reply> job::open() {
   const auto now = parts_.streams.node.time().steady();
   from_->touch(now);
   meta_.deadline = now + parts_.request_timeout;
-  if (const auto parent = call_.header("traceparent"); !parent.empty())
-    if (const auto trace = common::parse_traceparent(parent))
-      meta_.trace = common::child_of(*trace);
   return check_permission();
 }
 
@@ -257,12 +262,41 @@ void job::audit(const reply& r) const {
   told->set_address(who.remote_address);
   if (who.client_ip != who.remote_address)
     told->set_claimed_address(audit::clip(who.client_ip));
+  told->set_trace_id(trace::trace_id(meta_.trace));
   to->add(std::move(*told));
+}
+
+/// All calls have one method: the message's type tells them apart.
+void job::end_span(const reply& r) {
+  const auto type = type_ != nullptr             ? type_->name
+                    : wire_.type == server_check ? server_check
+                                                 : "unknown";
+  traced_.name("Request/request " + std::string(type))
+      .set("rpc.system", "grpc")
+      .set("rpc.service", "Request")
+      .set("rpc.method", "request")
+      .set("rpc.grpc.status_code", std::uint64_t{0})
+      .set("muster.door", "nacos")
+      .set("nacos.request.type", type);
+  if (from_)
+    traced_.set("client.address", address());
+  if (is_read_)
+    if (const auto all = resources_of(type_->needs.of, *body_); !all.empty())
+      traced_.set_sensitive("muster.resource", all.front());
+  const auto why = std::to_string(static_cast<std::int32_t>(r.why));
+  if (r.failed)
+    traced_.set("nacos.error_code", why);
+  if (r.why == code::server || r.why == code::busy)
+    traced_.fail(why);
+  call_.add_header("traceparent", trace::format_traceparent(meta_.trace));
+  traced_.end();
 }
 
 void job::answer(const reply& r) {
   answered_ = true;
   audit(r);
+  if (traced_)
+    end_span(r);
   parts_.metrics.count(type_, r.failed);
   if (r.failed)
     spdlog::debug("SDK at {}: {} is refused: {}", call_.peer(), wire_.type,

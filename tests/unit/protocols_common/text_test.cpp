@@ -6,7 +6,6 @@
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
-#include "protocols/common/trace.hpp"
 
 using namespace muster;
 using namespace muster::common;
@@ -195,36 +194,6 @@ TEST_CASE("json parsing is bounded") {
 TEST_CASE("md5 is that of RFC 1321") {
   CHECK(md5_hex("") == "d41d8cd98f00b204e9800998ecf8427e");
   CHECK(md5_hex("abc") == "900150983cd24fb0d6963f7d28e17f72");
-}
-
-TEST_CASE("traceparent: the standard's examples and its refusals") {
-  constexpr std::string_view good =
-      "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
-  const auto t = parse_traceparent(good);
-  REQUIRE(t);
-  CHECK(t->flags == 1);
-  CHECK(has_trace(*t));
-  CHECK(format_traceparent(*t) == good);
-  const auto later = std::string("01") + std::string(good.substr(2)) + "-more";
-  CHECK(parse_traceparent(later));
-  for (const auto* bad : {
-           "",
-           "00",
-           "ff-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
-           "00-4BF92F3577B34DA6A3CE929D0E0E4736-00f067aa0ba902b7-01",
-           "00-00000000000000000000000000000000-00f067aa0ba902b7-01",
-           "00-4bf92f3577b34da6a3ce929d0e0e4736-0000000000000000-01",
-           "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01-x",
-           "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-0",
-           "00_4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
-           "00-4bf92f3577b34da6a3ce929d0e0e473g-00f067aa0ba902b7-01",
-       })
-    CHECK_MESSAGE(!parse_traceparent(bad), bad);
-  const auto mine = new_trace();
-  CHECK(has_trace(mine));
-  CHECK(child_of(mine).trace == mine.trace);
-  CHECK(child_of(mine).parent != mine.parent);
-  CHECK(parse_traceparent(format_traceparent(mine)));
 }
 
 TEST_CASE("a rendered response is sent as the plain one is") {

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
@@ -48,6 +49,8 @@ struct cluster_view {
   std::uint64_t term = 0;
   std::uint64_t applied = 0;
   milliseconds last_contact{};
+  /// The same of other members, as they last told it.
+  std::map<node_id, std::uint64_t> applied_by = {};
 };
 
 /// One request, and what the node knows at one moment. Views live as long as
@@ -66,6 +69,8 @@ struct call {
   catalog::book_ptr stored = {};
   /// Hosts, services and checks, with those of other doors.
   catalog::book_ptr merged = {};
+  /// Those of the namespace that `ns` names; null: none that is shown.
+  catalog::book_ptr of_namespace = {};
   /// Null: ACLs are off, or the route needs no token.
   std::shared_ptr<const token> who = {};
   std::string_view secret = {}; ///< of the token, as the request has it

@@ -23,6 +23,8 @@ struct door {
   milliseconds deregister_after_min{60'000};
   /// Keys below it are configs; with its slash. Empty: none are.
   std::string config_prefix;
+  /// `ns` selects a namespace of the other doors.
+  bool has_namespaces = false;
 
   bool acl_enabled = false;
   acl::default_policy otherwise = acl::default_policy::allow;

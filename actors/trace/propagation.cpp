@@ -1,12 +1,9 @@
-#include "protocols/common/trace.hpp"
+#include "actors/trace/propagation.hpp"
 
 #include <algorithm>
-#include <random>
 #include <span>
 
-#include "protocols/common/text/digest.hpp"
-
-namespace muster::common {
+namespace muster::trace {
 
 namespace {
 
@@ -34,27 +31,24 @@ bool all_zero(std::span<const std::uint8_t> bytes) noexcept {
   return std::ranges::all_of(bytes, [](auto b) { return b == 0; });
 }
 
-void fill_random(std::span<std::uint8_t> out) {
-  thread_local std::mt19937_64 source{[] {
-    std::random_device seed;
-    return (std::uint64_t{seed()} << 32) | seed();
-  }()};
-  do {
-    for (auto& byte : out)
-      byte = static_cast<std::uint8_t>(source());
-  } while (all_zero(out));
+std::string hex(std::span<const std::uint8_t> bytes) {
+  constexpr std::string_view digits = "0123456789abcdef";
+  std::string out;
+  for (const unsigned byte : bytes)
+    out += {digits[byte / 16], digits[byte % 16]};
+  return out;
 }
 
 } // namespace
 
-std::optional<api::trace_context> parse_traceparent(std::string_view header) {
+std::optional<trace_context> parse_traceparent(std::string_view header) {
   // version "-" trace-id "-" parent-id "-" flags; later versions may add more.
   static constexpr std::size_t size = 55;
   if (header.size() < size || header[2] != '-' || header[35] != '-'
       || header[52] != '-')
     return std::nullopt;
   std::uint8_t version = 0;
-  api::trace_context trace;
+  trace_context trace;
   if (!read_hex(header, {&version, 1}) || version == 0xff
       || !read_hex(header.substr(3), trace.trace)
       || !read_hex(header.substr(36), trace.parent)
@@ -67,31 +61,13 @@ std::optional<api::trace_context> parse_traceparent(std::string_view header) {
   return trace;
 }
 
-std::string format_traceparent(const api::trace_context& trace) {
-  std::string out = "00-";
-  append_hex(out, trace.trace.data(), trace.trace.size());
-  out += '-';
-  append_hex(out, trace.parent.data(), trace.parent.size());
-  out += '-';
-  append_hex(out, &trace.flags, 1);
-  return out;
+std::string format_traceparent(const trace_context& trace) {
+  return "00-" + hex(trace.trace) + "-" + hex(trace.parent) + "-"
+         + hex({&trace.flags, 1});
 }
 
-api::trace_context new_trace() {
-  api::trace_context trace;
-  fill_random(trace.trace);
-  fill_random(trace.parent);
-  return trace;
+std::string trace_id(const trace_context& trace) {
+  return all_zero(trace.trace) ? std::string{} : hex(trace.trace);
 }
 
-api::trace_context child_of(const api::trace_context& trace) {
-  auto child = trace;
-  fill_random(child.parent);
-  return child;
-}
-
-bool has_trace(const api::trace_context& trace) noexcept {
-  return !all_zero(trace.trace);
-}
-
-} // namespace muster::common
+} // namespace muster::trace

@@ -1,0 +1,30 @@
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+
+#include "actors/core/base/trace_context.hpp"
+#include "actors/core/model/keys.hpp"
+
+namespace muster::runtime {
+
+/// Which sampled requests are behind clients' publications. They travel at the
+/// end of distro's messages, whose core knows nothing of them. Bounded: more
+/// than some are left out. Owned by one actor.
+class distro_traces {
+public:
+  void add(const service_key& service, const std::string& client,
+           const trace_context& trace);
+  trace_context find(const service_key& service,
+                     const std::string& client) const;
+  void clear() noexcept { all_.clear(); }
+
+  void append_to(std::string& message) const;
+  void add_from(const std::string& message);
+
+private:
+  std::map<std::pair<service_key, std::string>, trace_context> all_;
+};
+
+} // namespace muster::runtime
