@@ -199,9 +199,8 @@ void distro_state::carry_out_now() {
       caller.mapped().deliver(std::move(ended.answer));
   const auto peer_sender = parts_.handles.peer_sender.load();
   for (auto& m : out.messages) {
-    to_tell_.append_to(m.body);
     if (peer_sender)
-      self_->send(peer_sender, distro_out{m.to, std::move(m.body)});
+      self_->send(peer_sender, distro_out{m.to, to_tell_.appended_to(m.body)});
     else
       core_.unsent(m.to, now());
   }

@@ -24,7 +24,10 @@ trace_context distro_traces::find(const service_key& service,
   return found == all_.end() ? trace_context{} : found->second;
 }
 
-void distro_traces::append_to(std::string& message) const {
+std::shared_ptr<const std::string> distro_traces::appended_to(
+    const std::shared_ptr<const std::string>& message) const {
+  if (all_.empty())
+    return message;
   pb::DistroTraces out;
   for (const auto& [of, context] : all_) {
     auto& row = *out.add_rows();
@@ -34,7 +37,8 @@ void distro_traces::append_to(std::string& message) const {
     row.set_client_id(of.second);
     row.set_traceparent(trace::format_traceparent(context));
   }
-  out.AppendToString(&message);
+  return std::make_shared<const std::string>(*message
+                                             + out.SerializeAsString());
 }
 
 void distro_traces::add_from(const std::string& message) {

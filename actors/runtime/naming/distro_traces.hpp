@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -20,7 +21,8 @@ public:
                      const std::string& client) const;
   void clear() noexcept { all_.clear(); }
 
-  void append_to(std::string& message) const;
+  std::shared_ptr<const std::string>
+  appended_to(const std::shared_ptr<const std::string>& message) const;
   void add_from(const std::string& message);
 
 private:
