@@ -317,6 +317,32 @@ muster:
     format: plain
     # A file beside the standard error output.
     file: ""
+    # How large it grows before the next one begins (0 = without end), and how
+    # many are kept.
+    file-size: 0
+    file-count: 10
+    # To the standard error output; to systemd's journal, with priorities.
+    console: true
+    journal: false
+
+  logs:
+    # Where the access log is; under the package's unit take /var/log/muster.
+    path: logs
+    # true: without log.file, the log's file is muster.log in there.
+    file.enabled: false
+
+  # A line for each HTTP request, in a file for each day.
+  server.http.access-log:
+    enabled: false
+    # Empty: logs.path.
+    directory: ""
+    # In Tomcat's letters, see monitoring.md. Empty: as Nacos has it.
+    pattern: ""
+    # Days that the files are kept; 0 = for ever.
+    max-days: 30
+
+  # Offer the instances to Prometheus as targets, at /nacos/prometheus.
+  prometheus.metrics.enabled: false
 
   audit:
     # Record who changed what, and who was refused. Empty: where accounts are on.
@@ -349,7 +375,7 @@ muster:
       admin.enabled: ""
       console.enabled: ""
       metrics:
-        # The figures at /nacos/actuator/prometheus need the permission to read
+        # The metrics, at all of their paths, need the permission to read
         # nacos/metrics.
         enabled: false
       # ldap: who is no user here may log in by a company's directory. nacos: nobody.

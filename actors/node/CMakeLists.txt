@@ -8,6 +8,7 @@ add_library(muster_application STATIC accounts.cpp address_server.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
   front_ends/consul_port.cpp front_ends/sdk_port.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
+  monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp
   own_data.cpp reload.cpp run.cpp)
 target_link_libraries(muster_application

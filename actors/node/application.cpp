@@ -22,6 +22,8 @@
 #include "actors/node/descriptors.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/limits.hpp"
+#include "actors/node/monitoring/access_files.hpp"
+#include "actors/node/monitoring/process_metrics.hpp"
 #include "actors/node/node_metrics.hpp"
 #include "actors/node/oidc.hpp"
 #include "actors/node/own_data.hpp"
@@ -198,6 +200,10 @@ struct application::parts {
     metrics = std::make_shared<common::metrics_registry>();
     node_figures = node_metrics(*node);
     metrics->add(node_figures);
+    process_figures = process_metrics(chosen.storage.data_dir);
+    metrics->add(process_figures);
+    access_log = open_access_log(chosen);
+    metrics->add(access_log);
     limit_clients();
     keep_audit_log();
     front_ends = make_front_ends({chosen,
@@ -234,6 +240,7 @@ struct application::parts {
   std::shared_ptr<common::authenticator> who_is;
   std::shared_ptr<audit::journal> audit; ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
+  std::shared_ptr<prometheus::Collectable> process_figures, access_log;
   std::unique_ptr<common::io_pool> pool;
   std::shared_ptr<common::traffic_control> traffic;
   std::optional<limit_files> limit_rules;

@@ -5,12 +5,14 @@
 
 #include "actors/node/settings/settings.hpp"
 #include "protocols/consul/http/routes.hpp"
+#include "protocols/muster/health.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
 #include "protocols/nacos/http/audit.hpp"
 #include "protocols/nacos/http/oauth.hpp"
 #include "protocols/nacos/http/parts.hpp"
+#include "protocols/nacos/http/prometheus.hpp"
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
 
@@ -32,8 +34,11 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
 std::string list_requests() {
   std::string out;
   const settings defaults;
-  for (const auto& product : http_products(nullptr, nullptr, nullptr, nullptr,
-                                           defaults.server.context_path))
+  const auto& path = defaults.server.context_path;
+  auto products = http_products(nullptr, nullptr, nullptr, nullptr, path);
+  products.push_back(nacos::prometheus_product(path, true));
+  admin::add_health(products, {}, path);
+  for (const auto& product : products)
     for (const auto& row : product.routes) {
       out += "http ";
       out += http::to_string(row.verb);

@@ -126,6 +126,12 @@ ClientMetric metric(const described& what, const figure& value) {
   return one;
 }
 
+milliseconds leaderless_for(const runtime::partition_figures& of,
+                            steady_time now) {
+  const auto since = of.leaderless_since.get();
+  return since == 0 ? milliseconds{0} : now - steady_time{milliseconds{since}};
+}
+
 class collector : public prometheus::Collectable {
 public:
   explicit collector(const runtime::node& node) : node_(node) {}
@@ -152,26 +158,35 @@ public:
     }
     all.push_back(members());
     all.push_back(leaderless());
+    all.push_back(serving());
     return all;
   }
 
 private:
+  MetricFamily serving() const {
+    ClientMetric one;
+    one.gauge.value = node_.state() == api::node_state::serving ? 1 : 0;
+    return {"muster_serving",
+            "0 while the node starts, stops or cannot store anything",
+            MetricType::Gauge,
+            {std::move(one)}};
+  }
+
   MetricFamily leaderless() const {
     MetricFamily family{"muster_raft_leaderless_seconds",
                         "For how long the partition's member here has known of "
                         "no leader; 0 = it knows one",
                         MetricType::Gauge,
                         {}};
-    const auto now = node_.time().steady().time_since_epoch().count();
+    const auto now = node_.time().steady();
     const auto& partitions = node_.figures().partitions;
     for (std::size_t p = 0; p < partitions.size(); ++p) {
       if (partitions[p].held.get() == 0)
         continue;
       ClientMetric one;
-      if (const auto since = partitions[p].leaderless_since.get(); since != 0)
-        one.gauge.value =
-            static_cast<double>(now - static_cast<std::int64_t>(since))
-            / 1'000.0;
+      const std::chrono::duration<double> so_long =
+          leaderless_for(partitions[p], now);
+      one.gauge.value = so_long.count();
       one.label = {{"partition", std::to_string(p)}};
       family.metric.push_back(std::move(one));
     }
@@ -204,6 +219,15 @@ private:
 std::shared_ptr<prometheus::Collectable>
 node_metrics(const runtime::node& node) {
   return std::make_shared<collector>(node);
+}
+
+std::size_t count_leaderless(const runtime::node& node, milliseconds at_least) {
+  const auto now = node.time().steady();
+  std::size_t count = 0;
+  for (const auto& each : node.figures().partitions)
+    if (each.held.get() != 0 && leaderless_for(each, now) >= at_least)
+      ++count;
+  return count;
 }
 
 } // namespace muster

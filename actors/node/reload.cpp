@@ -20,8 +20,15 @@ constexpr std::string_view clients_tls = "muster.tls.";
 constexpr std::string_view sdk_port_tls = "muster.remote.server.rpc.tls.";
 /// Fixed at the start: listeners were told.
 constexpr std::string_view plain_too = ".compatibility";
-constexpr std::array<std::string_view, 4> changeable{
-    "muster.log.level", "muster.log.format", "muster.log.file",
+constexpr std::array<std::string_view, 9> changeable{
+    "muster.log.level",
+    "muster.log.format",
+    "muster.log.file",
+    "muster.log.file-size",
+    "muster.log.file-count",
+    "muster.log.console",
+    "muster.log.journal",
+    "muster.logs.file.enabled",
     "muster.server.shutdown.drain-timeout"};
 
 std::string joined(const std::vector<std::string>& names) {
@@ -116,7 +123,8 @@ void reload(application& app, loaded_settings& running,
   const auto commit = app.prepare_renewal(fresh->values);
   if (!commit)
     return refuse(running, commit.error().message);
-  const auto& log = fresh->values.log;
+  auto log = fresh->values.log;
+  log.directory = running.values.log.directory; // the access log stays there
   if (const auto done = logging::reopen(log); !done)
     return refuse(running, "log.file: " + done.error().message);
   (*commit)();

@@ -86,6 +86,8 @@ void send_answer(http2::stream& to, response r, std::string_view date,
   if (r.rendered) {
     split = r.rendered->find("\r\n\r\n");
     add_rendered_fields(head, std::string_view(*r.rendered).substr(0, split));
+    for (const auto& [name, value] : r.headers)
+      add_field(head, name, value);
     split += 4;
     size = r.rendered->size() - split;
   } else {

@@ -76,7 +76,6 @@ std::optional<record> audit_record_of(const common::bound_route& to,
                   + to.owner->context_path + std::string(to.row->pattern));
   out.set_code(status);
   out.set_trace_id(trace::trace_id(asked.meta.trace));
-  out.set_request_id(audit::clip(asked.header("X-Request-Id")));
   return out;
 }
 

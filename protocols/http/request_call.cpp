@@ -8,8 +8,11 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/trace/propagation.hpp"
 #include "protocols/common/requests/params.hpp"
+#include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/requests/response_writer.hpp"
+#include "protocols/http/access_log.hpp"
 #include "protocols/http/held_request.hpp"
 #include "protocols/http/request_audit.hpp"
 #include "protocols/http/request_log.hpp"
@@ -135,13 +138,17 @@ void request_call::take(admission found) {
 
 asio::awaitable<response> request_call::answer(request& asked, requester& by) {
   auto traced = trace::span::enter(asked.meta.trace);
+  is_traced_ = static_cast<bool>(traced);
+  take_id(asked);
   response r;
   if (!refusal_)
     r = co_await call(asked, by);
   if (refusal_)
     r = say_no(asked);
-  record(asked, r, steady_clock::now() - started_);
   audit(asked, r);
+  if (!r.live)
+    add_ids(asked, r);
+  record(asked, r, steady_clock::now() - started_);
   if (traced)
     describe_span(traced, route_, asked, status_of(r),
                   home_.core().settings.port);
@@ -204,8 +211,10 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
                           route_->owner->parts.get(),
                           &row};
   auto made = co_await row.call(context);
-  if (made.live && !(held && held->refused()))
+  if (made.live && !(held && held->refused())) {
+    add_ids(asked, made);
     co_await by.send_live(made);
+  }
   if (held)
     refusal_ = held->refused();
   co_return made;
@@ -228,6 +237,8 @@ asio::awaitable<void> request_call::delay(requester& by) {
 
 response request_call::reject(const request& asked) {
   auto r = say_no(asked);
+  take_id(asked);
+  add_ids(asked, r);
   record(asked, r, std::chrono::nanoseconds{0});
   return r;
 }
@@ -246,14 +257,40 @@ void request_call::record(const request& asked, const response& r,
       home_.index(), route_ != nullptr ? route_->index : core.dispatcher.rows(),
       status_of(r), took);
   log_request(asked, r, status_of(r));
+  if (auto* to = access_log::current())
+    to->add({asked, r, id_,
+             core.node.time().wall() - std::chrono::floor<milliseconds>(took),
+             took, core.settings.port});
 }
 
-void request_call::audit(const request& asked, const response& r) const {
+void request_call::audit(const request& asked, const response& r) {
   const auto& to = home_.core().settings.audit;
   if (!to || !is_checked_)
     return;
-  if (auto told = audit_record_of(*route_, asked, r))
-    to->add(std::move(*told));
+  auto told = audit_record_of(*route_, asked, r);
+  if (!told)
+    return;
+  if (id_.empty())
+    id_ = common::draw_request_id();
+  told->set_request_id(id_);
+  to->add(std::move(*told));
+}
+
+void request_call::take_id(const request& asked) {
+  const auto given = asked.header(common::request_id_header);
+  if (common::is_request_id(given))
+    id_ = given;
+  else if (access_log::current() != nullptr)
+    id_ = common::draw_request_id();
+}
+
+/// Tells the client by what it finds its request in logs and traces.
+void request_call::add_ids(const request& asked, response& to) const {
+  if (!id_.empty())
+    to.headers.emplace_back(common::request_id_header, id_);
+  if (is_traced_)
+    to.headers.emplace_back("traceparent",
+                            trace::format_traceparent(asked.meta.trace));
 }
 
 void request_call::next() noexcept {
@@ -265,6 +302,8 @@ void request_call::next() noexcept {
   is_checked_ = false;
   needs_log_in_ = false;
   is_delayed_ = false;
+  is_traced_ = false;
+  id_.clear();
   place_.reset();
   who_ = {};
 }

@@ -80,7 +80,9 @@ private:
   response say_no(const request& asked);
   void record(const request& asked, const response& r,
               std::chrono::nanoseconds took);
-  void audit(const request& asked, const response& r) const;
+  void audit(const request& asked, const response& r);
+  void take_id(const request& asked);
+  void add_ids(const request& asked, response& to) const;
 
   worker& home_;
   const common::bound_route* route_ = nullptr;
@@ -92,6 +94,8 @@ private:
   bool needs_log_in_ = false;
   common::admitted who_;
   bool is_delayed_ = false;
+  bool is_traced_ = false;
+  std::string id_; ///< empty: the client gave none, and no log needs one
   /// Among the clients that stay, if it waits.
   std::optional<common::traffic_control::place> place_;
   std::size_t body_permits_ = 0;

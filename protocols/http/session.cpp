@@ -386,6 +386,7 @@ asio::awaitable<void> session::reject() {
   if (std::exchange(views_stale_, false))
     place_views();
   timed_out_ = false;
+  s.request.peer_ip = place_.address(); // also if there was no head
   const auto r = call_.reject(s.request);
   const auto tail = queue(r, false, steady_clock::now());
   auto rest = tail;

@@ -244,14 +244,14 @@ result<identity> read_identity(const fs::path& path) {
 }
 
 /// Whether there is anything but what `open` itself may have left, and rules of
-/// limits, which may be there before a node is.
+/// limits and logs, which may be there before a node is.
 result<bool> holds_data(const fs::path& directory) {
   std::error_code ec;
   for (fs::directory_iterator it{directory, ec}, end; !ec && it != end;
        it.increment(ec)) {
     const auto name = it->path().filename();
     if (name != "LOCK" && name != "IDENTITY.tmp" && name != "connection"
-        && name != "tps")
+        && name != "tps" && name != "logs")
       return true;
   }
   if (ec)

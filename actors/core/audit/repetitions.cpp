@@ -49,6 +49,7 @@ bool repetitions::is_new(const pb::AuditRecord& one, steady_time now) {
     last.clear_resource();
     last.clear_detail();
     last.clear_request_id();
+    last.clear_trace_id();
   }
   return false;
 }

@@ -68,6 +68,7 @@ void append_line(std::string& out, const pb::AuditRecord& record) {
   add(out, "outcome", name_of(record.outcome()));
   out.append(",\"code\":").append(std::to_string(record.code()));
   add(out, "requestId", record.request_id());
+  add(out, "traceId", record.trace_id());
   if (record.count() > 1)
     out.append(",\"count\":").append(std::to_string(record.count()));
   out.append("}\n");

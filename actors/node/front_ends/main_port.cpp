@@ -8,10 +8,13 @@
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
 #include "actors/node/interfaces.hpp"
+#include "actors/node/node_metrics.hpp"
 #include "protocols/http/server.hpp"
+#include "protocols/muster/health.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/nacos/http/audit.hpp"
 #include "protocols/nacos/http/oauth.hpp"
+#include "protocols/nacos/http/prometheus.hpp"
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
@@ -48,6 +51,17 @@ std::vector<common::product> products_of(const front_end_parts& from,
                        s.server.context_path);
 }
 
+void add_monitoring(std::vector<common::product>& to,
+                    const front_end_parts& from) {
+  const auto& s = from.chosen;
+  to.push_back(nacos::prometheus_product(s.server.context_path,
+                                         s.metrics.service_discovery));
+  const auto leaderless = [&node = from.node](milliseconds at_least) {
+    return count_leaderless(node, at_least);
+  };
+  admin::add_health(to, {&from.pool, leaderless}, s.server.context_path);
+}
+
 class main_port final : public front_end {
 public:
   explicit main_port(const front_end_parts& parts) : parts_(parts) {}
@@ -61,6 +75,7 @@ public:
     pushes_ = std::move(*pushes);
     parts_.metrics->add(pushes_->metrics());
     products_ = products_of(parts_, *pushes_);
+    add_monitoring(products_, parts_);
     http_ = std::make_unique<http::server>(
         http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
     return http_->start();

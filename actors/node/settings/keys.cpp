@@ -110,6 +110,8 @@ std::string listing() {
 
 std::optional<std::string> assign(const row& key, std::string_view value,
                                   settings& into) {
+  if (!value.empty() && value == key.means_zero)
+    value = "0";
   if (key.set == nullptr || key.set(into, value, key))
     return std::nullopt;
   if (!key.choices.empty()) {

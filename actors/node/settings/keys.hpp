@@ -44,6 +44,10 @@ struct row {
   bool hidden = false; ///< the value is a secret: never shown
   /// `later`: says what is missing, once for all rows with the same text.
   std::string_view missing{};
+  /// A wrong value is only a warning: a released version started with it.
+  bool is_lenient = false;
+  /// Another product's way to say 0.
+  std::string_view means_zero = {};
 };
 
 /// All rows. Static, any thread.

@@ -62,8 +62,9 @@ public:
     if (value.empty() && !may_be_empty)
       return;
     if (const auto wanted = keys::assign(*key, value, out_.values)) {
-      complain(each, "'" + (key->hidden ? "(hidden)" : std::string(value))
-                       + "' is wrong: wanted is " + *wanted);
+      refuse(each, *key,
+             "'" + (key->hidden ? "(hidden)" : std::string(value))
+               + "' is wrong: wanted is " + *wanted);
       return;
     }
     if (key->set != nullptr)
@@ -87,9 +88,16 @@ public:
   const std::string& errors() const { return errors_; }
 
 private:
+  void refuse(const entry& each, const keys::row& key, const std::string& why) {
+    if (key.is_lenient)
+      warn_once(each, why + "; ignored");
+    else
+      complain(each, why);
+  }
+
   void take_problem(const entry& each, const keys::row& key) {
     if (key.set != nullptr)
-      complain(each, each.problem);
+      refuse(each, key, each.problem);
     else if (key.missing.empty())
       warn_once(each, each.problem);
     else

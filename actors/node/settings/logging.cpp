@@ -3,19 +3,18 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
-#include <exception>
 #include <memory>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <spdlog/pattern_formatter.h>
-#include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/sinks/dist_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/node/settings/log_sinks.hpp"
 
 namespace muster::logging {
 namespace {
@@ -163,16 +162,45 @@ std::shared_ptr<outlet> current_outlet() {
                        : std::dynamic_pointer_cast<outlet>(sinks.front());
 }
 
-/// Throws if a file cannot be opened.
-std::vector<spdlog::sink_ptr> open_sinks(const settings::log_group& options) {
-  std::vector<spdlog::sink_ptr> sinks{
-    std::make_shared<spdlog::sinks::stderr_sink_mt>()};
-  if (!options.file.empty())
-    sinks.push_back(
-      std::make_shared<spdlog::sinks::basic_file_sink_mt>(options.file));
-  for (auto& each : sinks)
-    each->set_formatter(make_formatter(options.format == "json"));
-  return sinks;
+std::unique_ptr<spdlog::formatter> message_only() {
+  auto made = std::make_unique<spdlog::pattern_formatter>();
+  made->add_flag<one_line_message>('*').set_pattern("%*");
+  return made;
+}
+
+/// Only a file that was named has to be there: settings that were made for
+/// another product's machine must not keep a node from starting.
+result<void> open_sinks(outlet& of, const settings::log_group& options) {
+  const bool json = options.format == "json";
+  std::vector<spdlog::sink_ptr> sinks;
+  std::vector<std::string> warnings;
+  const auto add = [&](const result<spdlog::sink_ptr>& sink,
+                       std::unique_ptr<spdlog::formatter> form) {
+    if (sink)
+      sinks.emplace_back(*sink)->set_formatter(std::move(form));
+    else
+      warnings.push_back("the log is not written there: "
+                         + sink.error().message);
+  };
+  if (const bool named = !options.file.empty(); named || options.to_directory) {
+    const auto file =
+        open_file(named ? options.file : options.directory + "/muster.log",
+                  options.file_bytes_max, options.files_max);
+    if (!file && named)
+      return std::unexpected(file.error());
+    add(file, make_formatter(json));
+  }
+  if (options.to_journal)
+    add(open_journal(), message_only());
+  if (options.to_stderr || sinks.empty())
+    add(std::make_shared<spdlog::sinks::stderr_sink_mt>(),
+        make_formatter(json));
+  // The file comes last: when it fails, no sink behind it gets the line.
+  std::ranges::reverse(sinks);
+  of.set_sinks(std::move(sinks));
+  for (const auto& each : warnings)
+    of.log({"", spdlog::level::warn, each});
+  return {};
 }
 
 const level_name* find_level(std::string_view name) {
@@ -185,14 +213,11 @@ const level_name* find_level(std::string_view name) {
 } // namespace
 
 result<void> start(const settings::log_group& options) {
-  try {
-    auto all = std::make_shared<outlet>();
-    all->set_sinks(open_sinks(options));
-    spdlog::set_default_logger(
-      std::make_shared<spdlog::logger>("muster", std::move(all)));
-  } catch (const std::exception& problem) {
-    return fail(errc::failed_precondition, problem.what());
-  }
+  auto all = std::make_shared<outlet>();
+  if (auto opened = open_sinks(*all, options); !opened)
+    return opened;
+  spdlog::set_default_logger(
+    std::make_shared<spdlog::logger>("muster", std::move(all)));
   return set_level(options.level);
 }
 
@@ -205,12 +230,7 @@ result<void> reopen(const settings::log_group& options) {
   const auto all = current_outlet();
   if (!all)
     return fail(errc::failed_precondition, "the log was not started");
-  try {
-    all->set_sinks(open_sinks(options));
-  } catch (const std::exception& problem) {
-    return fail(errc::failed_precondition, problem.what());
-  }
-  return {};
+  return open_sinks(*all, options);
 }
 
 result<void> set_level(std::string_view name) {

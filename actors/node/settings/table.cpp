@@ -240,6 +240,12 @@ constexpr row not_yet(row key, std::string_view inert = {}) {
   return key;
 }
 
+constexpr row lenient(row key, std::string_view means_zero = {}) {
+  key.means_zero = means_zero;
+  key.is_lenient = true;
+  return key;
+}
+
 constexpr row later(std::string_view names, std::string_view inert = {}) {
   return {.names = names, .does = effect::later, .inert = inert};
 }
@@ -520,6 +526,24 @@ constexpr std::array rows{
   choice<&s::log, &s::log_group::format>(
     "log.format", "plain|json|text=plain"),
   text<&s::log, &s::log_group::file>("log.file"),
+  size<&s::log, &s::log_group::file_bytes_max>("log.file-size", 0, bytes_max),
+  number<&s::log, &s::log_group::files_max>("log.file-count", 1, 1000),
+  flag<&s::log, &s::log_group::to_journal>("log.journal"),
+  lenient(flag<&s::log, &s::log_group::to_stderr>(
+    "log.console|logs.console.enabled")),
+  lenient(flag<&s::log, &s::log_group::to_directory>("logs.file.enabled")),
+  lenient(file<&s::log, &s::log_group::directory>("logs.path")),
+  lenient(flag<&s::access_log, &s::access_log_group::enabled>(
+    "server.http.access-log.enabled|server.tomcat.accesslog.enabled")),
+  lenient(file<&s::access_log, &s::access_log_group::directory>(
+    "server.http.access-log.directory|server.tomcat.accesslog.directory")),
+  lenient(text<&s::access_log, &s::access_log_group::pattern>(
+    "server.http.access-log.pattern|server.tomcat.accesslog.pattern")),
+  lenient(number<&s::access_log, &s::access_log_group::retention_days>(
+    "server.http.access-log.max-days|server.tomcat.accesslog.max-days",
+    0, many), "-1"),
+  lenient(flag<&s::metrics, &s::metrics_group::service_discovery>(
+    "prometheus.metrics.enabled")),
 
   // -- auth -------------------------------------------------------------------
   flag<&s::auth, &s::auth_group::enabled>("core.auth.enabled"),
@@ -681,20 +705,12 @@ constexpr std::array rows{
                "|remote.client.grpc.cluster.tls.*|server.ssl.*|tls.*"),
   later("server.http.compression.*"),
   later("server.tomcat.accesslog.*|server.http.access-log.*"),
-  later("server.tomcat.accesslog.enabled|server.http.access-log.enabled",
-        "false"),
   database(later("spring.sql.init.platform|spring.datasource.platform"
                  "|sql.init.platform",
                  "derby")),
   database(later_secret("db.*|spring.datasource.*|mysql.service.*")),
   later("embeddedStorage|persistence.*", "embedded"),
-  later("logs.path"),
-  later("logs.console.enabled", "true"),
-  later("logs.file.enabled", "false"),
   later("otel.*|metrics.*"),
-  // Nacos' switch of its service discovery for Prometheus, /nacos/prometheus;
-  // the metrics at /nacos/actuator/prometheus are another thing.
-  later("prometheus.metrics.enabled", "false"),
   later("management.endpoints.web.exposure.include"),
   later("plugin.control.*|ratelimit.*"),
   later_secret("config.encryption.*"),

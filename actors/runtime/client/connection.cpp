@@ -60,6 +60,12 @@ watch::push_core::limits push_limits(const naming_settings& rules) {
   return out;
 }
 
+api::push_tallies* tallies_of(watch::push_kind kind) {
+  return kind == watch::push_kind::config    ? &api::tallies().config_pushes
+         : kind == watch::push_kind::service ? &api::tallies().service_pushes
+                                             : nullptr;
+}
+
 } // namespace
 
 connection::connection(connection_impl::pointer self, node_context& node,
@@ -184,6 +190,7 @@ connection::subscribe(const api::client_subscribe& m) {
       if (!use.subscribed)
         use.pushed = false;
       use.subscribed = true;
+      use.counted = api::tally_share(api::tallies().subscriptions);
       use.clusters = clusters;
       use.view = view;
       to->deliver(view);
@@ -201,6 +208,7 @@ caf::result<api::done> connection::unsubscribe(const api::client_unsubscribe& m)
                          [this, to, key = m.key](service_use& use,
                                                  const api::done& d) {
                            use.subscribed = false;
+                           use.counted = {};
                            use.view = nullptr;
                            forget(push_key_of(key));
                            to->deliver(d);
@@ -308,6 +316,7 @@ void connection::add_listens(const config_key& group,
             [this, ids](group_use& use) {
               for (const auto& id : ids)
                 listens_ += use.data_ids.insert(id).second ? 1 : 0;
+              count_listens();
             });
 }
 
@@ -320,6 +329,7 @@ void connection::drop_listens(const config_key& group,
                 listens_ -= use.data_ids.erase(id);
                 forget(push_key_of(config_key{group.space, group.group, id}));
               }
+              count_listens();
             });
 }
 
@@ -503,8 +513,8 @@ void connection::reset(const api::client_reset& m) {
 void connection::push(watch::push_kind kind, api::push_item item) {
   if (outlived_)
     return;
-  const auto& [at, fresh]
-    = items_.insert_or_assign(item.key, std::move(item));
+  open_push one{std::move(item), api::push_meter(tallies_of(kind))};
+  const auto& [at, fresh] = items_.insert_or_assign(one.key, std::move(one));
   carry_out(pushes_.enqueue(at->first, kind, now()));
 }
 
@@ -525,7 +535,10 @@ bool connection::send(const std::string& key, std::uint64_t request_id) {
       return false;
     item.service = use->second.view;
     item.clusters = use->second.clusters;
+    if (item.service->hosts.empty())
+      api::tallies().empty_pushes.add();
   }
+  item.meter.sent();
   spdlog::debug("client {} is told of {}", id_, key);
   return sink_->push(item, request_id);
 }
@@ -538,7 +551,8 @@ void connection::carry_out(watch::push_core::output out) {
   for (const auto& key : out.given_up)
     items_.erase(key);
   for (const auto& key : out.done) {
-    items_.erase(key);
+    if (const auto done = items_.extract(key))
+      done.mapped().meter.acknowledged();
     if (key == probe_key)
       liveness_.probe_answered(true, now());
     sync_answered(key);

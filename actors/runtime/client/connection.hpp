@@ -12,6 +12,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/api/connection.hpp"
+#include "actors/api/tallies.hpp"
 #include "actors/core/watch/liveness.hpp"
 #include "actors/core/watch/push_core.hpp"
 #include "actors/runtime/base/accept.hpp"
@@ -94,6 +95,7 @@ private:
   struct service_use {
     /// What a successor of the service's actor is told; empty = none.
     std::vector<naming::instance_ptr> instances;
+    api::tally_share counted; ///< while the client subscribes
     bool subscribed = false;
     bool pushed = false; ///< since it subscribed
     std::string clusters;
@@ -128,6 +130,9 @@ private:
     std::set<std::string> unanswered;
     std::shared_ptr<const api::name_batch> finish;
   };
+  struct open_push : api::push_item {
+    api::push_meter meter;
+  };
   using service_links = links<service_key, api::service_actor>;
   using group_links = links<config_key, api::config_group_actor>;
   using space_links = links<std::string, caf::actor, std::hash<std::string>>;
@@ -157,6 +162,9 @@ private:
                    const std::shared_ptr<joint>& job);
   void drop_listens(const config_key& group, std::vector<std::string> ids,
                     const std::shared_ptr<joint>& job);
+  void count_listens() {
+    listens_counted_ = api::tally_share(api::tallies().listens, listens_);
+  }
   void tidy_service(const service_key& key);
   void tidy_group(const config_key& group);
   void service_seen(const service_key& key, naming::service_view_ptr view);
@@ -210,13 +218,14 @@ private:
   /// When the client last listened.
   steady_time listened_at_{};
   std::size_t listens_ = 0;
+  api::tally_share listens_counted_;
   service_links service_links_;
   group_links group_links_;
   space_links space_links_;
 
   watch::push_core pushes_;
   /// What the keys in `pushes_` stand for.
-  std::unordered_map<std::string, api::push_item> items_;
+  std::unordered_map<std::string, open_push> items_;
   watch::liveness liveness_;
   bool open_ = false;
 

@@ -14,6 +14,7 @@
 #include <caf/send.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/api/tallies.hpp"
 #include "actors/core/accounts/book.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/model/check.hpp"
@@ -140,6 +141,7 @@ struct node::impl {
 
   /// At once: nobody is to take this node for a ready one meanwhile.
   void stores_stopped() {
+    api::tallies().store_stops.add();
     handles.stores_work = false;
     caf::anon_send(keeper, store_stopped{});
   }

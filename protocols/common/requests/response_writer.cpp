@@ -126,8 +126,10 @@ std::string_view append_body(std::string& out, std::string_view body) {
 }
 
 /// `render` put a date line behind the status line: that one is replaced.
-std::string_view append_rendered(std::string& out, std::string_view bytes,
+/// Headers of this one request come behind it.
+std::string_view append_rendered(std::string& out, const response& r,
                                  const framing& f) {
+  std::string_view bytes = *r.rendered;
   const auto status_line = bytes.find('\n') + 1;
   const auto rest = status_line + date_name.size() + no_date.size() + 2;
   out += bytes.substr(0, status_line);
@@ -135,6 +137,8 @@ std::string_view append_rendered(std::string& out, std::string_view bytes,
   out += f.date;
   out += "\r\n";
   out += f.connection;
+  for (const auto& [name, value] : r.headers)
+    append_field(out, name, value);
   bytes.remove_prefix(rest);
   if (f.head_only)
     bytes = bytes.substr(0, bytes.find("\r\n\r\n") + 4);
@@ -150,7 +154,7 @@ bool may_have_body(unsigned status) noexcept {
 std::string_view append_response(std::string& out, const response& r,
                                  const framing& f) {
   if (r.rendered)
-    return append_rendered(out, *r.rendered, f);
+    return append_rendered(out, r, f);
   const auto body = r.body_view();
   append_start(out, r.status, f.date);
   out += f.connection;

@@ -1,40 +1,35 @@
 #pragma once
 
-#include <atomic>
+#include <chrono>
 #include <cstddef>
-#include <cstdint>
 #include <functional>
-#include <memory>
-#include <string>
 #include <vector>
 
 #include <prometheus/collectable.h>
 
+#include "actors/api/tallies.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 
 namespace muster::nacos::remote {
 
-/// Counts unary calls by message type and outcome, and tells how many clients
-/// are registered: `muster_grpc_requests_total{type,outcome}` and
-/// `muster_grpc_clients`. Any thread.
+/// Counts and times unary calls by message type and outcome, and tells how many
+/// clients are registered. Any thread.
 class call_metrics final : public prometheus::Collectable {
 public:
   /// `clients` is called at each scrape.
-  explicit call_metrics(std::function<std::size_t()> clients);
+  call_metrics(std::function<std::size_t()> clients, std::size_t threads);
 
   /// `type` is null for what is in no table (ServerCheck, unknown types).
-  void count(const message_type* type, bool failed) noexcept;
+  void count(const message_type* type, const reply& r,
+             std::chrono::nanoseconds took) noexcept;
 
   std::vector<prometheus::MetricFamily> Collect() const override;
 
 private:
-  struct alignas(64) row_counts {
-    std::atomic<std::uint64_t> good{0};
-    std::atomic<std::uint64_t> failed{0};
-  };
   const std::function<std::size_t()> clients_;
-  /// One per row of the table, and one for the rest.
-  std::vector<row_counts> rows_;
+  const std::size_t threads_;
+  /// By row of the table, with one for the rest, and by error code.
+  mutable std::vector<api::timing> times_;
 };
 
 } // namespace muster::nacos::remote

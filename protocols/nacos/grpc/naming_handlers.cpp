@@ -4,6 +4,7 @@
 #include <string_view>
 #include <tuple>
 
+#include "actors/api/tallies.hpp"
 #include "actors/core/naming/publication.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/calls/naming_command.hpp"
@@ -129,12 +130,14 @@ awaitable<reply> change_instance(request& r) {
         (void)co_await ask_client(r, std::move(claim));
       }
     }
+    api::tallies().sdk_deregistrations.add();
     api::client_retract message{r.meta, *names};
     const auto done = co_await ask_client(r, std::move(message));
     co_return done ? good(r, type_member(type)) : bad(r, done.error());
   }
   if (type != register_word)
     co_return unsupported(r, type);
+  api::tallies().sdk_registrations.add();
   const auto* object = in.object("instance");
   if (!object)
     co_return in.good() ? bad(r, code::invalid, "Instance can not be null.")
@@ -180,6 +183,8 @@ awaitable<reply> change_persistent_instance(request& r) {
   const auto put = type == register_word;
   if (!put && type != deregister_word)
     co_return unsupported(r, type);
+  auto& counted = api::tallies();
+  (put ? counted.sdk_registrations : counted.sdk_deregistrations).add();
   const auto* object = in.object("instance");
   if (!object)
     co_return in.good() ? bad(r, code::invalid, "Instance can not be null.")

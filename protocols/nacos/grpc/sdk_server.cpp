@@ -46,7 +46,7 @@ struct sdk_server::impl {
         streams{n,       *clients, limits, s.rules, {s.auth, n, s.who_is},
                 s.traffic, s.audit},
         metrics(std::make_shared<call_metrics>(
-            [all = clients] { return all->size(); })),
+            [all = clients] { return all->size(); }, thread_count())),
         bytes(s.bytes_max), unary{streams, *metrics, s.message_bytes_max, bytes,
                                   s.request_timeout} {
     // nop

@@ -1,5 +1,6 @@
 #include "protocols/nacos/grpc/unary.hpp"
 
+#include <chrono>
 #include <exception>
 #include <memory>
 #include <string>
@@ -105,6 +106,8 @@ private:
   rpc::unary_call& call_;
   const std::string_view bytes_; ///< until it is answered
   const bool admitted_;
+  const std::chrono::steady_clock::time_point began_ =
+      std::chrono::steady_clock::now();
   envelope wire_;
   const message_type* type_ = nullptr;
   std::shared_ptr<client> from_;
@@ -297,7 +300,7 @@ void job::answer(const reply& r) {
   audit(r);
   if (traced_)
     end_span(r);
-  parts_.metrics.count(type_, r.failed);
+  parts_.metrics.count(type_, r, std::chrono::steady_clock::now() - began_);
   if (r.failed)
     spdlog::debug("SDK at {}: {} is refused: {}", call_.peer(), wire_.type,
                   std::string_view(r.body).substr(0, reason_bytes_max));
@@ -330,6 +333,7 @@ void say_no(const std::shared_ptr<job>& work, const reply& r) {
 
 /// Runs the slow handler; a bug in it is answered, not swallowed.
 boost::asio::awaitable<void> run(std::shared_ptr<job> work) {
+  const api::tally_share waiting(api::tallies().sdk_calls_waiting);
   reply made;
   try {
     auto asked = work->ask();

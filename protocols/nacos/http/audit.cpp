@@ -95,6 +95,7 @@ void write(json_out& out, const record& one) {
       .member("request", one.request())
       .member("detail", one.detail())
       .member("requestId", one.request_id())
+      .member("traceId", one.trace_id())
       .member("count", std::max(1U, one.count()))
       .member("createdTime", shown_time(one.time_ms()))
       .end();

@@ -4,6 +4,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/api/tallies.hpp"
 #include "protocols/common/calls/config_wait.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/listening.hpp"
@@ -120,6 +121,8 @@ awaitable<response> config_listen_v1(context& c) {
   for (const auto& item : *items)
     spdlog::debug("HTTP client {} listens to {}/{}/{}", request.source_ip(),
                   space_or_public(item.tenant), item.group, item.data_id);
+  const api::tally_share poll(api::tallies().long_polls);
+  const api::tally_share configs(api::tallies().polled_configs, items->size());
   changed = co_await wait.hold(c.node.time().steady() + asked);
   if (!changed)
     co_return poll_error(request, changed.error());

@@ -1,11 +1,10 @@
 #include <array>
 
-#include "protocols/common/metrics.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/http/accounts.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 
-/// State, health and metrics.
+/// State and health.
 namespace muster::nacos {
 
 namespace {
@@ -134,13 +133,6 @@ awaitable<response> liveness_console(context&) {
 
 awaitable<response> readiness_console(context& c) {
   co_return with_policy(ready_envelope(c));
-}
-
-awaitable<response> prometheus_text(context& c) {
-  if (!c.metrics)
-    co_return no_endpoint(c.request);
-  co_return http::reply(200, "text/plain;version=0.0.4;charset=utf-8",
-                        c.metrics->text());
 }
 
 } // namespace muster::nacos

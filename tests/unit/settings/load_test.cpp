@@ -186,7 +186,9 @@ TEST_CASE("later and refused settings are never silent") {
       {"--nacos.standalone=false", true},
       {"--nacos.core.param.check.enabled=false", false},
       {"--nacos.core.namespace.validation.enabled=true", true},
-      {"--nacos.prometheus.metrics.enabled=true", true},
+      {"--nacos.prometheus.metrics.enabled=true", false},
+      {"--server.tomcat.accesslog.max-days=-1", false},
+      {"--server.tomcat.accesslog.max-days=many", true},
       {"--nacos.prometheus.metrics.enabled=false", false},
       {"--nacos.naming.clean.empty-service.interval=1000", false},
   };

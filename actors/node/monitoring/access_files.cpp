@@ -1,0 +1,112 @@
+#include "actors/node/monitoring/access_files.hpp"
+
+#include <chrono>
+#include <filesystem>
+#include <limits>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <fnmatch.h>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/core/base/utc_text.hpp"
+#include "protocols/http/access_log.hpp"
+#include "storage/journal/line_file.hpp"
+
+namespace muster {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr std::string_view nacos_pattern =
+    R"(%h %l %u %t "%r" %s %b %D %{User-Agent}i %{Request-Source}i)";
+
+/// Names, addresses and switches.
+constexpr std::string_view shown_params[] = {
+    // Nacos
+    "app", "appName", "clientIP", "clusterName", "clusters", "dataId",
+    "enabled", "ephemeral", "group", "groupName", "healthy", "healthyOnly",
+    "ip", "namespaceId", "pageNo", "pageSize", "port", "role", "search",
+    "serviceName", "show", "tag", "tenant", "type", "udpPort", "username",
+    "weight",
+    // Consul
+    "cached", "cas", "consistent", "dc", "format", "index", "keys", "near",
+    "ns", "passing", "pretty", "raw", "recurse", "separator", "stale", "wait"};
+
+/// Old clients of Consul name a token by its secret, and the id of a prepared
+/// query lends the rights of its token.
+constexpr std::string_view hidden_below[] = {
+    "/v1/acl/clone/", "/v1/acl/destroy/", "/v1/acl/info/", "/v1/acl/token/",
+    "/v1/query/"};
+
+/// As Tomcat names them; they sort by their days.
+std::string name_of(wall_time day) {
+  constexpr std::size_t date_size = 10;
+  return "access_log." + utc_text(to_unix_ms(day)).substr(0, date_size)
+         + ".log";
+}
+constexpr auto any_name =
+    "access_log.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].log";
+
+/// A file for each day in UTC. Used by one thread.
+class daily_files {
+public:
+  daily_files(fs::path directory, std::chrono::days kept)
+      : directory_(std::move(directory)), kept_(kept) {}
+
+  result<void> write(std::string_view lines) {
+    const auto now = system_clock().wall();
+    if (auto name = name_of(now); name != name_) {
+      name_ = std::move(name);
+      file_.emplace(storage::line_file_options{
+          .path = directory_ / name_,
+          .bytes_max = std::numeric_limits<std::uint64_t>::max()});
+      if (kept_.count() != 0 && kept_ < now.time_since_epoch())
+        remove_before(name_of(now - kept_));
+    }
+    return file_->write(lines);
+  }
+
+private:
+  void remove_before(const std::string& oldest) const {
+    std::error_code ec;
+    for (fs::directory_iterator at(directory_, ec), end; at != end;
+         at.increment(ec)) {
+      const auto name = at->path().filename().string();
+      if (name < oldest && ::fnmatch(any_name, name.c_str(), 0) == 0
+          && !fs::remove(at->path(), ec))
+        spdlog::warn("cannot remove {}: {}", at->path().string(), ec.message());
+    }
+  }
+
+  const fs::path directory_;
+  const std::chrono::days kept_; ///< 0: for ever
+  std::string name_;
+  std::optional<storage::line_file> file_;
+};
+
+} // namespace
+
+std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s) {
+  if (!s.access_log.enabled)
+    return nullptr;
+  http::access_pattern pattern(
+      s.access_log.pattern.empty() ? nacos_pattern : s.access_log.pattern,
+      {shown_params, hidden_below, s.auth.identity_key});
+  if (!pattern.unknown().empty())
+    spdlog::warn("server.http.access-log.pattern: not known, and written as "
+                 "'-': {}",
+                 pattern.unknown());
+  const auto files = std::make_shared<daily_files>(
+      s.access_log.directory.empty() ? s.log.directory : s.access_log.directory,
+      std::chrono::days(s.access_log.retention_days));
+  return std::make_shared<http::access_log>(
+      std::move(pattern),
+      [files](std::string_view lines) { return files->write(lines); });
+}
+
+} // namespace muster

@@ -1,0 +1,176 @@
+#include "actors/node/monitoring/process_metrics.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <mutex>
+#include <numeric>
+#include <optional>
+#include <thread>
+#include <utility>
+
+#include "actors/api/tallies.hpp"
+#include "actors/node/version/version.hpp"
+#include "protocols/common/metric_list.hpp"
+
+namespace muster {
+
+namespace {
+
+namespace fs = std::filesystem;
+using common::metric_list;
+
+constexpr double kib = 1024;
+
+template <class Clock>
+double seconds_by() {
+  return std::chrono::duration<double>(Clock::now().time_since_epoch()).count();
+}
+
+/// The number behind the word `key`; without one, at the file's beginning.
+std::optional<double> number_in(const fs::path& file,
+                                std::string_view key = {}) {
+  std::ifstream in(file);
+  for (std::string word; in && word != key;)
+    in >> word;
+  double out = 0;
+  return in >> out ? std::optional(out) : std::nullopt;
+}
+
+/// The machine's, or what a control group above this process allows.
+double memory_limit() {
+  auto least = number_in("/proc/meminfo", "MemTotal:").value_or(0) * kib;
+  const auto lower = [&least](const fs::path& file) {
+    least = std::min(least, number_in(file).value_or(least));
+  };
+  lower("/sys/fs/cgroup/memory/memory.limit_in_bytes");
+  fs::path group = "/sys/fs/cgroup";
+  lower(group / "memory.max");
+  std::ifstream groups("/proc/self/cgroup");
+  constexpr std::string_view unified = "0::/";
+  for (std::string line; std::getline(groups, line);)
+    if (line.starts_with(unified))
+      for (const auto& step : fs::path(line.substr(unified.size())))
+        lower((group /= step) / "memory.max");
+  return least;
+}
+
+struct processor_times {
+  double at = 0, own = 0;   ///< seconds
+  double all = 0, idle = 0; ///< ticks of the machine; 0: not known
+};
+
+processor_times read_times() {
+  std::ifstream in("/proc/stat");
+  std::string name;
+  in >> name;
+  // user, nice, system, idle, iowait, irq, softirq, steal
+  std::array<double, 8> ticks{};
+  for (auto& each : ticks)
+    in >> each;
+  return {seconds_by<std::chrono::steady_clock>(),
+          static_cast<double>(std::clock()) / CLOCKS_PER_SEC,
+          std::accumulate(ticks.begin(), ticks.end(), 0.0),
+          ticks[3] + ticks[4]};
+}
+
+void add_pushes(metric_list& out, const char* kind, api::push_tallies& of) {
+  const common::metric_labels labels{{"kind", kind}};
+  out.counter("muster_pushes_total", "Pushes to SDKs", of.sent.get(), labels);
+  out.counter("muster_pushes_repeated_total",
+              "Pushes sent again for want of a good answer", of.repeated.get(),
+              labels);
+  out.gauge("muster_pushes_pending", "Pushes that wait for their answers",
+            of.pending.get(), labels);
+  out.timer("muster_push_seconds", "Time from a push to the SDK's answer",
+            of.acknowledged.read(), labels);
+}
+
+void add_tallies(metric_list& out) {
+  auto& all = api::tallies();
+  add_pushes(out, "config", all.config_pushes);
+  add_pushes(out, "service", all.service_pushes);
+  for (const auto& [door, count] :
+       {std::pair{"grpc", &all.listens}, {"http", &all.polled_configs}})
+    out.gauge("muster_config_listens", "Configs that clients listen to",
+              count->get(), {{"door", door}});
+  out.gauge("muster_grpc_subscriptions", "Services that SDKs subscribe to",
+            all.subscriptions.get());
+  out.counter("muster_storage_stops_total",
+              "Times that a store stopped taking writes",
+              all.store_stops.get());
+}
+
+class collector final : public prometheus::Collectable {
+public:
+  explicit collector(std::string data_dir) : data_dir_(std::move(data_dir)) {}
+
+  metric_list::families Collect() const override {
+    metric_list out;
+    out.gauge("muster_build_info", "1, with the version as a label", 1,
+              {{"version", std::string(version())}});
+    add_times(out);
+    add_room(out);
+    add_tallies(out);
+    return out.take();
+  }
+
+private:
+  /// What usage is measured from: some seconds ago, however many scrape.
+  processor_times earlier_than(const processor_times& now) const {
+    constexpr double seconds_min = 5;
+    const std::lock_guard lock(mutex_);
+    if (now.at - newer_.at >= seconds_min && now.all > 0)
+      older_ = std::exchange(newer_, now);
+    return older_;
+  }
+
+  void add_times(metric_list& out) const {
+    const auto now = read_times();
+    const auto before = earlier_than(now);
+    out.gauge("process_start_time_seconds", "Since 1970", started_);
+    out.gauge("process_uptime_seconds", "Since the start", now.at - first_.at);
+    out.counter("process_cpu_seconds_total", "User and system time", now.own);
+    out.gauge("system_cpu_count", "Cores of the machine", cores_);
+    if (now.at > before.at)
+      out.gauge("process_cpu_usage", "Share of all cores that Muster used",
+                (now.own - before.own) / (now.at - before.at) / cores_);
+    if (now.all > before.all)
+      out.gauge("system_cpu_usage", "Share of all cores that had work",
+                1 - (now.idle - before.idle) / (now.all - before.all));
+    if (const auto load = number_in("/proc/loadavg"))
+      out.gauge("system_load_average_1m", "Load of the machine", *load);
+  }
+
+  void add_room(metric_list& out) const {
+    if (const auto used = number_in("/proc/self/status", "VmRSS:"))
+      out.gauge("process_resident_memory_bytes", "Memory in use", *used * kib);
+    if (const auto threads = number_in("/proc/self/status", "Threads:"))
+      out.gauge("process_threads", "Threads of the process", *threads);
+    if (const auto limit = memory_limit(); limit > 0)
+      out.gauge("muster_memory_limit_bytes",
+                "Memory of the control group, or else of the machine", limit);
+    std::error_code ec;
+    if (const auto room = fs::space(data_dir_, ec); !ec)
+      out.gauge("muster_storage_free_bytes", "Room for the data directory",
+                static_cast<double>(room.available));
+  }
+
+  const std::string data_dir_;
+  const double cores_ = std::max(1U, std::thread::hardware_concurrency());
+  const double started_ = seconds_by<std::chrono::system_clock>();
+  const processor_times first_ = read_times();
+  mutable std::mutex mutex_;
+  mutable processor_times older_ = first_, newer_ = first_;
+};
+
+} // namespace
+
+std::shared_ptr<prometheus::Collectable> process_metrics(std::string data_dir) {
+  return std::make_shared<collector>(std::move(data_dir));
+}
+
+} // namespace muster

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <prometheus/metric_family.h>
+
+#include "actors/api/tallies.hpp"
+
+namespace muster::common {
+
+using metric_labels = std::vector<prometheus::ClientMetric::Label>;
+
+/// Empty if the series has no such label.
+std::string_view label_of(const prometheus::ClientMetric& series,
+                          std::string_view name) noexcept;
+
+/// The metrics of one scrape, to be added to and looked up. A value.
+class metric_list {
+public:
+  using families = std::vector<prometheus::MetricFamily>;
+  using series = prometheus::ClientMetric;
+
+  explicit metric_list(families all = {}) : all_(std::move(all)) {}
+
+  void add(std::string_view name, std::string_view help,
+           prometheus::MetricType type, series one);
+  void gauge(std::string_view name, std::string_view help, double value,
+             metric_labels labels = {});
+  void counter(std::string_view name, std::string_view help, double value,
+               metric_labels labels = {});
+  /// `name_count`, `name_sum` and `name_max`, as Micrometer has them.
+  void timer(std::string_view name, std::string_view help,
+             const api::timing::reading& value, metric_labels labels);
+
+  /// The series of that name that have all of these labels. A wanted value that
+  /// begins with `*` stands for all that end like it.
+  std::vector<series> find(std::string_view name,
+                           const metric_labels& wanted = {}) const;
+  /// Their values added up, of timers the counts; 0 if there are none.
+  double sum(std::string_view name, const metric_labels& wanted = {}) const;
+  /// Adds those of a timer to `total`.
+  void sum_timer(api::timing::reading& total, std::string_view name,
+                 const metric_labels& wanted) const;
+
+  /// In Prometheus' text format (version 0.0.4).
+  std::string text() const;
+  families take() noexcept { return std::move(all_); }
+
+private:
+  families all_;
+};
+
+} // namespace muster::common

@@ -1,0 +1,168 @@
+#include "protocols/muster/health.hpp"
+
+#include <atomic>
+#include <memory>
+#include <string_view>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+
+#include "protocols/common/text/json_out.hpp"
+
+namespace muster::admin {
+
+namespace {
+
+using api::node_state;
+using boost::asio::awaitable;
+using common::context;
+using common::json_out;
+
+constexpr milliseconds loop_silence_max{5'000};
+/// An election is no reason to send clients away.
+constexpr milliseconds leaderless_max{5'000};
+
+struct health_parts final : common::product_parts {
+  health_sources from;
+  /// By event loop: since when it owes an answer; zero if it owes none.
+  std::vector<std::shared_ptr<std::atomic<steady_time>>> asked_at;
+};
+
+const health_parts& parts_of(const context& c) {
+  return *static_cast<const health_parts*>(c.parts);
+}
+
+// Each of these says what is wrong, or nothing.
+
+/// A probe leaves a question with every loop, and later ones see whether it was
+/// answered: none waits, and nothing piles up at a loop that hangs.
+std::string_view loop_trouble(const context& c) {
+  const auto& parts = parts_of(c);
+  const auto now = c.node.time().steady();
+  bool hangs = false;
+  for (std::size_t i = 0; i < parts.asked_at.size(); ++i) {
+    steady_time since{};
+    if (parts.asked_at[i]->compare_exchange_strong(since, now))
+      boost::asio::post(parts.from.pool->io(i),
+                        [cell = parts.asked_at[i]] { *cell = steady_time{}; });
+    else if (now - since > loop_silence_max)
+      hangs = true;
+  }
+  return hangs ? "an event loop does not answer" : "";
+}
+
+std::string_view node_trouble(const context& c) {
+  const auto now = c.node.state();
+  return now == node_state::starting   ? "the node is starting"
+         : now == node_state::draining ? "the node is stopping"
+                                       : "";
+}
+
+std::string_view storage_trouble(const context& c) {
+  return c.node.state() == node_state::impaired ? "nothing can be stored" : "";
+}
+
+std::string_view cluster_trouble(const context& c) {
+  return parts_of(c).from.leaderless_for(leaderless_max) != 0
+             ? "a partition has no leader"
+             : "";
+}
+
+struct component {
+  std::string_view name;
+  std::string_view (*trouble)(const context&);
+};
+constexpr component components[] = {{"node", &node_trouble},
+                                    {"storage", &storage_trouble},
+                                    {"cluster", &cluster_trouble},
+                                    {"loops", &loop_trouble}};
+
+std::string_view first_trouble(const context& c) {
+  for (const auto& each : components)
+    if (const auto found = each.trouble(c); !found.empty())
+      return found;
+  return {};
+}
+
+/// Leaves the object open.
+json_out& begin_status(json_out& out, std::string_view trouble) {
+  out.object().member("status", trouble.empty() ? "UP" : "DOWN");
+  return trouble.empty() ? out : out.member("message", trouble);
+}
+
+void write_components(json_out& out, const context& c) {
+  out.key("components").object();
+  for (const auto& each : components)
+    begin_status(out.key(each.name), each.trouble(c)).end();
+  out.end();
+}
+
+void write_as_batata(json_out& out, const context& c) {
+  const auto members = c.node.members();
+  begin_status(out.key("database"), storage_trouble(c)).end();
+  begin_status(out.key("cluster"), cluster_trouble(c))
+      .member("memberCount", members->all.size())
+      .member("isLeader",
+              c.node.facts().standalone
+                  || c.node.group(partition_id{0}).leader == members->self)
+      .end();
+}
+
+http::response verdict(const context& c, std::string_view trouble,
+                       void (*details)(json_out&, const context&) = nullptr) {
+  std::string body;
+  json_out out(body);
+  begin_status(out, trouble);
+  if (details != nullptr)
+    details(out, c);
+  out.end();
+  return http::reply(trouble.empty() ? 200 : 503, "application/json",
+                     std::move(body));
+}
+
+awaitable<http::response> live(context& c) {
+  co_return verdict(c, loop_trouble(c));
+}
+
+awaitable<http::response> ready(context& c) {
+  co_return verdict(c, first_trouble(c));
+}
+
+awaitable<http::response> by_component(context& c) {
+  co_return verdict(c, first_trouble(c), &write_components);
+}
+
+awaitable<http::response> as_batata(context& c) {
+  co_return verdict(c, first_trouble(c), &write_as_batata);
+}
+
+constexpr common::route probe(std::string_view path, common::handler call) {
+  return {http::method::get, path, {}, common::compat_switch::none, call};
+}
+
+constexpr common::route own_rows[] = {probe("/health", &by_component),
+                                      probe("/health/live", &live),
+                                      probe("/health/ready", &ready)};
+constexpr common::route batata_rows[] = {
+    probe("/v3/console/health", &as_batata),
+    probe("/v3/console/health/detailed", &as_batata)};
+
+} // namespace
+
+void add_health(std::vector<common::product>& to, health_sources from,
+                std::string console_path) {
+  auto parts = std::make_shared<health_parts>();
+  while (from.pool != nullptr && parts->asked_at.size() < from.pool->size())
+    parts->asked_at.push_back(std::make_shared<std::atomic<steady_time>>());
+  parts->from = std::move(from);
+  to.push_back({.name = "muster",
+                .context_path = {},
+                .routes = own_rows,
+                .parts = parts});
+  to.push_back({.name = "muster",
+                .context_path = std::move(console_path),
+                .routes = batata_rows,
+                .parts = parts});
+}
+
+} // namespace muster::admin

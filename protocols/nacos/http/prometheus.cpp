@@ -1,0 +1,257 @@
+#include "protocols/nacos/http/prometheus.hpp"
+
+#include <algorithm>
+#include <map>
+#include <memory>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "actors/core/base/base64.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "protocols/common/metrics.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/codec/resource_name.hpp"
+#include "protocols/nacos/http/credentials.hpp"
+#include "protocols/nacos/http/handlers.hpp"
+#include "protocols/nacos/http/metric_names.hpp"
+#include "protocols/nacos/http/routes.hpp"
+
+namespace muster::nacos {
+
+namespace {
+
+using common::metric_list;
+using service_views = std::vector<naming::service_view_ptr>;
+
+/// A node in trouble is scraped all the same, without what it cannot count.
+constexpr milliseconds count_wait{1'000};
+
+/// The services of one namespace; of all, if `only` is empty.
+awaitable<result<service_views>> views_in(context& c, std::string_view only) {
+  service_views out;
+  auto spaces = c.node.services().spaces();
+  for (auto& space : spaces) {
+    if (!only.empty() && space != only)
+      continue;
+    api::list_services all{c.request.meta, std::move(space), {}};
+    const auto found =
+        co_await common::ask(c.node.namespaces(), std::move(all));
+    if (!found)
+      co_return std::unexpected(found.error());
+    for (const auto& slot : found->services)
+      if (auto view = slot->view(); exists(view.get()))
+        out.push_back(std::move(view));
+  }
+  co_return out;
+}
+
+// -- metrics ------------------------------------------------------------------
+
+using by_space = std::map<std::string, double>;
+
+void add_by_space(metric_list& to, std::string_view name, std::string_view help,
+                  by_space counts) {
+  counts.emplace(public_namespace, 0);
+  for (const auto& [space, count] : counts)
+    to.gauge(name, help, count, {{"namespace", to_utf8(space)}});
+}
+
+void add_configs(metric_list& to, const std::vector<api::answer>& partitions) {
+  by_space counts;
+  for (const auto& each : partitions)
+    for (const auto& row : each.what->config_counts().rows())
+      counts[row.space()] += static_cast<double>(row.count());
+  add_by_space(to, "muster_configs", "Configs of the cluster",
+               std::move(counts));
+}
+
+std::string_view kind_of(const naming::hosted_instance& host) {
+  return !host.is_own()                      ? "catalog"
+         : !host.shown->ephemeral            ? "persistent"
+         : host.client_id.ends_with("#true") ? "heartbeat"
+                                             : "connection";
+}
+
+void add_services(metric_list& to, const service_views& views) {
+  by_space counts;
+  std::map<std::pair<std::string_view, bool>, double> instances;
+  for (const auto& view : views) {
+    ++counts[view->key.space];
+    for (const auto& host : view->hosts)
+      ++instances[{kind_of(*host), host->shown->healthy}];
+  }
+  add_by_space(to, "muster_services", "Services of the cluster",
+               std::move(counts));
+  for (const auto* kind : {"catalog", "connection", "heartbeat", "persistent"})
+    for (const bool healthy : {false, true})
+      to.gauge("muster_instances", "Instances of the cluster",
+               instances[{kind, healthy}],
+               {{"healthy", healthy ? "true" : "false"}, {"kind", kind}});
+}
+
+enum class other_names : std::uint8_t { none, batata, all };
+
+awaitable<response> scrape(context& c, other_names with) {
+  if (c.metrics == nullptr)
+    co_return no_endpoint(c.request);
+  metric_list all(c.metrics->collect());
+  if (!api::is_closed(c.node)) {
+    c.request.meta.deadline = c.node.time().steady() + count_wait;
+    const auto views = co_await views_in(c, {});
+    if (views)
+      add_services(all, *views);
+    pb::Query query;
+    query.set_config_counts(true);
+    const auto counted =
+        co_await common::ask_partitions(asker_of(c), std::move(query));
+    if (counted)
+      add_configs(all, *counted);
+  }
+  if (with == other_names::all)
+    add_nacos_names(all);
+  if (with != other_names::none)
+    add_batata_names(all);
+  co_return http::reply(200, "text/plain;version=0.0.4;charset=utf-8",
+                        all.text());
+}
+
+awaitable<response> own_metrics(context& c) {
+  return scrape(c, other_names::none);
+}
+
+awaitable<response> batata_metrics(context& c) {
+  return scrape(c, other_names::batata);
+}
+
+// -- service discovery --------------------------------------------------------
+
+/// For one bad name of a label Prometheus refuses all targets.
+std::string label_name(std::string key) {
+  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+  for (auto& c : key)
+    if (const auto low = common::to_lower(c);
+        !is_digit(c) && (low < 'a' || low > 'z'))
+      c = '_';
+  return key.empty() || is_digit(key.front()) ? '_' + key : key;
+}
+
+void write_target(common::json_out& out, const service_key& key,
+                  const naming::instance& one) {
+  std::map<std::string, std::string_view> labels{
+      {"__meta_namespaceId", key.space},
+      {"__meta_groupName", key.group},
+      {"__meta_serviceName", key.service},
+      {"__meta_clusterName", one.cluster}};
+  for (const auto& [name, value] : one.metadata)
+    labels.emplace(label_name(name), value);
+  const bool is_bare_v6 = one.ip.contains(':') && !one.ip.starts_with('[');
+  const auto host = is_bare_v6 ? '[' + one.ip + ']' : one.ip;
+  out.object().key("targets").array();
+  out.value(host + ':' + std::to_string(one.port)).end();
+  out.key("labels").object();
+  for (const auto& [name, value] : labels)
+    out.member(name, value);
+  out.end().end();
+}
+
+std::string targets_of(const service_views& views, const http::request& asked) {
+  const auto only = asked.path_value("service");
+  std::string body;
+  common::json_out out(body);
+  out.array();
+  for (const auto& view : views) {
+    if ((!only.empty() && view->key.service != only)
+        || !asked.caller.may(common::action::read,
+                             resource_name(naming_type, view->key.view())))
+      continue;
+    const auto shown = naming::select(*view, {});
+    for (const auto& host : shown.hosts)
+      write_target(out, view->key, *host->shown);
+  }
+  out.end();
+  return body;
+}
+
+awaitable<response> discover(context& c) {
+  const auto views = co_await views_in(c, c.request.path_value("namespaceId"));
+  if (!views)
+    co_return error_reply(family::envelope, c.request,
+                          to_api_error(views.error()));
+  co_return json_reply(targets_of(*views, c.request));
+}
+
+// -- routes -------------------------------------------------------------------
+
+/// Prometheus cannot log in for a token, but knows RFC 7617. The views last
+/// until this thread's next call; the dispatcher copies what it keeps longer.
+common::shown_credentials read_basic(const http::request& request) {
+  constexpr std::string_view scheme = "Basic ";
+  auto out = read_credentials(request);
+  const auto field = request.header("Authorization");
+  if (!out.token.empty() || !out.user.empty()
+      || !common::same_letters(field.substr(0, scheme.size()), scheme))
+    return out;
+  thread_local std::string decoded;
+  const auto letters = field.substr(0, field.find('=')).substr(scheme.size());
+  decoded = decode(base64::plain, letters).value_or(std::string{});
+  const std::string_view both = decoded;
+  if (const auto colon = both.find(':'); colon != both.npos) {
+    out.user = both.substr(0, colon);
+    out.password = both.substr(colon + 1);
+  }
+  return out;
+}
+
+/// Rows with their whole paths: `/prometheus` is Batata's metrics, and below
+/// the context path Nacos' discovery. Who comes first keeps a path.
+struct whole_paths final : common::product_parts {
+  void add(std::string path, const common::permission& needs,
+           common::handler call) {
+    if (const auto [kept, is_new] = taken.insert(std::move(path)); is_new)
+      rows.push_back(
+          {http::method::get, *kept, needs, common::compat_switch::none, call});
+  }
+
+  std::set<std::string> taken{"/actuator/prometheus"};
+  std::vector<common::route> rows;
+};
+
+constexpr common::permission metrics_read{
+    common::scope::metrics, common::action::read, common::resource::fixed,
+    "nacos/metrics"};
+/// Everybody is shown the services whose instances they may list.
+constexpr common::permission somebody{common::scope::open, common::action::read,
+                                      common::resource::identity,
+                                      "nacos/prometheus"};
+
+} // namespace
+
+/// Batata has this path, too.
+awaitable<response> prometheus_text(context& c) {
+  return scrape(c, other_names::all);
+}
+
+common::product prometheus_product(const std::string& context_path,
+                                   bool discovers) {
+  const auto paths = std::make_shared<whole_paths>();
+  if (discovers)
+    for (const auto* path :
+         {"/prometheus", "/prometheus/namespaceId/{namespaceId}",
+          "/prometheus/namespaceId/{namespaceId}/service/{service}"})
+      paths->add(context_path + path, somebody, &discover);
+  paths->add("/metrics", metrics_read, &own_metrics);
+  paths->add("/prometheus", metrics_read, &batata_metrics);
+  for (const auto* path :
+       {"/v3/console/metrics", "/v3/console/prometheus/metrics"}) {
+    paths->add(path, metrics_read, &batata_metrics);
+    paths->add(context_path + path, metrics_read, &batata_metrics);
+  }
+  auto out = product_beside(paths->rows, paths, {});
+  out.read_credentials = &read_basic;
+  return out;
+}
+
+} // namespace muster::nacos
