@@ -41,6 +41,8 @@ def contents(package, unpacked):
     """Files, rights and dependencies are those of the documentation."""
     for name, mode in (("usr/bin/musterd", 0o755), ("usr/bin/musterctl", 0o755),
                        ("etc/muster/application.yml", 0o644), (UNIT, 0o644),
+                       ("usr/share/muster/monitoring/alerts.yml", 0o644),
+                       ("usr/share/muster/monitoring/dashboard.json", 0o644),
                        ("usr/share/doc/muster/README.md", 0o644),
                        ("usr/share/doc/muster/clusters.md", 0o644),
                        ("usr/share/doc/muster/three-machines.md", 0o644)):

@@ -11,6 +11,7 @@ install(CODE "file(READ \"${CMAKE_SOURCE_DIR}/README.md\" readme)
 install(FILES "${installed_readme}" LICENSE DESTINATION share/doc/muster)
 install(DIRECTORY deploy/docs/ DESTINATION share/doc/muster
   FILES_MATCHING PATTERN "*.md")
+install(DIRECTORY deploy/monitoring DESTINATION share/muster)
 # Known only when it is installed: where the settings go (beside /usr they are in
 # /etc), and with that what the unit starts.
 install(CODE "set(muster_source \"${CMAKE_SOURCE_DIR}\")
