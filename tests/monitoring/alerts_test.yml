@@ -1,0 +1,195 @@
+# For `promtool test rules`: each alert fires for the node `ill`, and not for `well`.
+rule_files: [../../deploy/monitoring/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{instance="ill"}', values: '1 0x29'}
+      - {series: 'up{instance="well"}', values: '1x30'}
+      - {series: 'muster_build_info{instance="ill"}', values: '1 stale'}
+      - {series: 'muster_build_info{instance="well"}', values: '1x30'}
+      - {series: 'up{instance="no Muster"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: MusterNodeDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill does not answer."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_serving{instance="ill"}', values: '0x30'}
+      - {series: 'muster_serving{instance="well"}', values: '1x18 0x11'}
+    alert_rule_test:
+      - alertname: MusterNotServing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill runs, but is not ready."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_raft_leaderless_seconds{instance="ill"}', values: '0+60x30'}
+      - {series: 'muster_raft_leaderless_seconds{instance="well"}', values: '2x30'}
+    alert_rule_test:
+      - alertname: MusterNoLeader
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill reaches no majority, so writes fail there."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_cluster_members{instance="ill",state="DOWN"}', values: '1x30'}
+      - {series: 'muster_cluster_members{instance="well",state="DOWN"}', values: '0x30'}
+      - {series: 'muster_cluster_members{instance="ill",state="UP"}', values: '2x30'}
+      - {series: 'muster_cluster_members{instance="well",state="UP"}', values: '3x30'}
+    alert_rule_test:
+      - alertname: MusterMemberDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill misses a member. See musterctl member list."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_storage_stopped{instance="ill"}', values: '1x30'}
+      - {series: 'muster_storage_stopped{instance="well"}', values: '0x30'}
+    alert_rule_test:
+      - alertname: MusterStorageStopped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill cannot store anything. Its log says why."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_storage_free_bytes{instance="ill"}', values: '900000000x30'}
+      - {series: 'muster_storage_free_bytes{instance="well"}', values: '2000000000x30'}
+    alert_rule_test:
+      - alertname: MusterDiskNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill has less than 1 GiB of room for its data."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'process_resident_memory_bytes{instance="ill"}', values: '95x30'}
+      - {series: 'process_resident_memory_bytes{instance="well"}', values: '80x30'}
+      - {series: 'muster_memory_limit_bytes{instance="ill"}', values: '100x30'}
+      - {series: 'muster_memory_limit_bytes{instance="well"}', values: '100x30'}
+    alert_rule_test:
+      - alertname: MusterMemoryNearlyFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill uses over 90 % of the memory it may have."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_table_differences_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_table_differences_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterTablesDiffer
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: critical}
+            exp_annotations: {summary: "ill found members with different data. Check their disks and memory."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'http_server_requests_seconds_count{instance="ill",outcome="SERVER_ERROR"}', values: '0+10x30'}
+      - {series: 'http_server_requests_seconds_count{instance="well",outcome="SERVER_ERROR"}', values: '0+1x30'}
+      - {series: 'http_server_requests_seconds_count{instance="ill",outcome="SUCCESS"}', values: '0+90x30'}
+      - {series: 'http_server_requests_seconds_count{instance="well",outcome="SUCCESS"}', values: '0+99x30'}
+      - {series: 'muster_build_info{instance="ill"}', values: '1x30'}
+      - {series: 'muster_build_info{instance="well"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: MusterHttpErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill fails over 5 % of HTTP requests."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'grpc_server_requests_seconds_count{instance="ill",errorCode="503"}', values: '0+10x30'}
+      - {series: 'grpc_server_requests_seconds_count{instance="well",errorCode="503"}', values: '0+1x30'}
+      - {series: 'grpc_server_requests_seconds_count{instance="ill",errorCode="300"}', values: '0+90x30'}
+      - {series: 'grpc_server_requests_seconds_count{instance="well",errorCode="300"}', values: '0+99x30'}
+      - {series: 'muster_build_info{instance="ill"}', values: '1x30'}
+      - {series: 'muster_build_info{instance="well"}', values: '1x30'}
+    alert_rule_test:
+      - alertname: MusterGrpcErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill fails over 5 % of the requests of SDKs."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_pushes_repeated_total{instance="ill"}', values: '0+20x30'}
+      - {series: 'muster_pushes_repeated_total{instance="well"}', values: '0+1x30'}
+      - {series: 'muster_pushes_total{instance="ill"}', values: '0+100x30'}
+      - {series: 'muster_pushes_total{instance="well"}', values: '0+100x30'}
+    alert_rule_test:
+      - alertname: MusterPushesRepeated
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "Clients of ill do not take over 10 % of their pushes."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_audit_lost_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_audit_lost_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterAuditRecordsLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill loses records of its audit log."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_access_log_lost_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_access_log_lost_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterAccessLogLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill loses lines of its access log."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_db_lag_seconds{instance="ill"}', values: '0+60x30'}
+      - {series: 'muster_db_lag_seconds{instance="well"}', values: '3x30'}
+    alert_rule_test:
+      - alertname: MusterDatabaseBehind
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "The SQL mirror is over a minute behind ill."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_db_errors_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_db_errors_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterDatabaseErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill keeps failing to write to the SQL mirror."}
+
+  - interval: 1m
+    input_series:
+      - {series: 'muster_otel_dropped_total{instance="ill"}', values: '0+1x30'}
+      - {series: 'muster_otel_dropped_total{instance="well"}', values: '7x30'}
+    alert_rule_test:
+      - alertname: MusterSpansDropped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {instance: ill, severity: warning}
+            exp_annotations: {summary: "ill drops spans. Is the collector away?"}

@@ -1,0 +1,18 @@
+"""What operators see of a node. Arguments: names of checks; default all."""
+
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from monitoring import health, logs, metrics, scraping
+from support.checks import run_checks
+from support.volume import missing_for_volumes
+
+if __name__ == "__main__":
+    checks = [*metrics.CHECKS, *scraping.CHECKS, *health.CHECKS, *logs.CHECKS]
+    if why := missing_for_volumes():
+        print(f"note: the full disk and the journal are left out: {why}")
+    else:
+        checks += [health.full_disk_is_not_ready, logs.journal_gets_priorities]
+    sys.exit(run_checks(checks))
