@@ -356,6 +356,53 @@ muster:
     file-size: 100MB
     file-count: 10
 
+  # Traces (deploy/docs/tracing.md). Each is also OpenTelemetry's variable of that
+  # name: OTEL_EXPORTER_OTLP_ENDPOINT.
+  otel:
+    # Empty: where an endpoint or an exporter is named.
+    enabled: ""
+    sdk.disabled: false
+    # otlp or none.
+    traces.exporter: ""
+    # Below exporter.otlp.traces the same names go before these.
+    exporter.otlp:
+      # http://collector:4317
+      endpoint: ""
+      # grpc or http/protobuf. Empty: HTTP for port 4318 or a path, else gRPC.
+      protocol: ""
+      # name=value between commas.
+      headers: ""
+      # Milliseconds for one request. Empty: export-timeout-secs.
+      timeout: ""
+      # gzip or none.
+      compression: none
+      # true: an endpoint without http:// or https:// has no TLS.
+      insecure: false
+      # PEM files: the receiver's CA, and what this node shows.
+      certificate: ""
+      client.certificate: ""
+      client.key: ""
+    export-timeout-secs: 10
+    # A caller's decision counts; of other requests this part is traced.
+    traces.sampler: parentbased_traceidratio
+    traces.sampler.arg: 1
+    # tracecontext or none.
+    propagators: tracecontext
+    # true: spans have the names of configs, keys, services and checks.
+    record-names: false
+    # Empty: muster, and its version.
+    service.name: ""
+    service.version: ""
+    # name=value between commas.
+    resource.attributes: ""
+    bsp:
+      # Spans that may wait, and that go in one request.
+      max.queue.size: 2048
+      max.export.batch.size: 512
+      # Milliseconds until a smaller batch goes, and until one is given up.
+      schedule.delay: 5000
+      export.timeout: 30000
+
   auth:
     password:
       # Characters that a new password has at least, and how many of these: lower

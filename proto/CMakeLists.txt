@@ -1,6 +1,7 @@
 # Generated code lives in the build tree only. `muster/x.pb.h` is the include.
 set(out "${CMAKE_CURRENT_BINARY_DIR}")
-add_library(muster_proto STATIC muster/record.proto muster/command.proto
+add_library(muster_proto STATIC muster/otlp.proto
+  muster/record.proto muster/command.proto
   muster/query.proto muster/raft.proto muster/peer.proto muster/journal.proto
   muster/audit.proto muster/catalog.proto)
 protobuf_generate(TARGET muster_proto LANGUAGE cpp

@@ -10,10 +10,10 @@ add_library(muster_application STATIC accounts.cpp address_server.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp
-  own_data.cpp reload.cpp run.cpp)
+  own_data.cpp reload.cpp run.cpp tracing.cpp)
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
-  PRIVATE muster_audit muster_ldap muster_runtime muster_http_client
+  PRIVATE muster_audit muster_ldap muster_otlp muster_runtime muster_http_client
     muster_protocols_common
     muster_protocols_http muster_protocols_grpc muster_protocols_nacos
     muster_protocols_nacos_grpc muster_protocols_nacos_dns

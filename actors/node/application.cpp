@@ -28,6 +28,7 @@
 #include "actors/node/oidc.hpp"
 #include "actors/node/own_data.hpp"
 #include "actors/node/settings/logging.hpp"
+#include "actors/node/tracing.hpp"
 #include "actors/node/version/version.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/access/oidc_log_in.hpp"
@@ -204,6 +205,7 @@ struct application::parts {
     metrics->add(process_figures);
     access_log = open_access_log(chosen);
     metrics->add(access_log);
+    metrics->add(tracing);
     limit_clients();
     keep_audit_log();
     front_ends = make_front_ends({chosen,
@@ -230,6 +232,7 @@ struct application::parts {
   }
 
   settings chosen;
+  std::shared_ptr<prometheus::Collectable> tracing; ///< null: off
   std::atomic<bool> stores_lost{false};
   std::unique_ptr<storage::engine> engine;
   std::unique_ptr<storage::generations> journal;
@@ -266,6 +269,7 @@ application::start(const settings& wanted,
     return std::unexpected(plan.error());
   if (!plan->remark.empty())
     spdlog::info("{}", plan->remark);
+  p->tracing = start_tracing(s, plan->self ? plan->self->at.host : s.server.ip);
   auto stores = engine_of(s, *plan, std::move(environment));
   stores.open_files_max = *table_files;
   if (auto done = p->read_certificates(); !done)

@@ -25,6 +25,7 @@
 #include "actors/node/reload.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "actors/node/tracing.hpp"
 
 namespace muster {
 
@@ -139,6 +140,8 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
 
 int check(const loaded_settings& loaded) {
   for (const auto& w : loaded.warnings)
+    std::printf("%s\n", w.c_str());
+  for (const auto& w : tracing_warnings(loaded.values))
     std::printf("%s\n", w.c_str());
   if (const auto fine = check_on_host(loaded.values); !fine) {
     std::fprintf(stderr, "%s\n", fine.error().message.c_str());

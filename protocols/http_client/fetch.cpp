@@ -89,7 +89,8 @@ public:
 
   answer take() {
     auto got = parser_.release();
-    return {got.result_int(), std::move(got.body())};
+    return {got.result_int(), std::move(got.body()),
+            std::string(got[beast::http::field::retry_after])};
   }
 
 private:

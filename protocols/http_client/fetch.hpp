@@ -37,6 +37,7 @@ struct bounds {
 struct answer {
   unsigned status = 0;
   std::string body;
+  std::string retry_after = {}; ///< that header
 };
 
 /// Sends a request and waits for the answer, whatever its status: redirects are

@@ -67,6 +67,8 @@ DIRECTIONS = {
     "protocols/http_client/": (("actors/core/base/", "actors/resolver/",
                                 "protocols/http_client/"),
                                CAF + GRPC + DISK + UI),
+    "protocols/otlp/": (("actors/core/base/", "actors/tls/", "protocols/common/text/",
+                         "protocols/http_client/", "protocols/otlp/", "muster/"), CAF + DISK),
     "protocols/grpc/": (("actors/core/base/", "protocols/common/", "protocols/net/",
                          "protocols/http2/", "protocols/grpc/"),
                         GRPC + DISK + UI + ("boost/beast",)),

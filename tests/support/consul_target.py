@@ -8,6 +8,7 @@ class _Handler(http.server.BaseHTTPRequestHandler):
     server: "Target"
 
     def do_GET(self) -> None:
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
         self.server.calls.append((self.command, self.path, dict(self.headers)))
         self.send_response(self.server.status)
         self.send_header("Content-Length", str(len(self.server.body)))

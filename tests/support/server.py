@@ -137,7 +137,7 @@ class Server:
         command = [*self.wrap, self.binary, "--bind", self.host, "--port",
                    str(self.port), "--data", str(self.data), *self.args]
         environment = {key: value for key, value in os.environ.items()
-                       if not key.startswith(("MUSTER_", "BATATA_", "NACOS_"))}
+                       if not key.startswith(("MUSTER_", "BATATA_", "NACOS_", "OTEL_"))}
         environment.update(self.env)
         with open(self.log_path, "ab") as log:
             # In the data directory there is no conf/ that could be picked up.

@@ -175,14 +175,16 @@ public:
     std::string message;
     request.SerializeToString(&message);
     unsent_ = prefix_of(message.size()) + message;
-    const std::array headers{
-        header(":method", "POST"),
-        header(":scheme", probe.uses_tls() ? "https" : "http"),
-        header(":authority", authority),
-        header(":path", "/grpc.health.v1.Health/Check"),
-        header("content-type", "application/grpc"),
-        header("te", "trailers"),
-        header("user-agent", user_agent)};
+    std::vector headers{header(":method", "POST"),
+                        header(":scheme", probe.uses_tls() ? "https" : "http"),
+                        header(":authority", authority),
+                        header(":path", "/grpc.health.v1.Health/Check"),
+                        header("content-type", "application/grpc"),
+                        header("te", "trailers"),
+                        header("user-agent", user_agent)};
+    for (const auto& each : probe.headers())
+      if (each.name() == "traceparent")
+        headers.push_back(header(each.name(), each.value()));
     const nghttp2_data_provider body{{.ptr = &unsent_}, give};
     nghttp2_submit_request(session_, nullptr, headers.data(), headers.size(),
                            &body, nullptr);

@@ -12,6 +12,8 @@
 #include <boost/asio/steady_timer.hpp>
 
 #include "actors/core/cluster/members.hpp"
+#include "actors/trace/propagation.hpp"
+#include "actors/trace/span.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/checks/dialogue.hpp"
 #include "protocols/consul/checks/name_cache.hpp"
@@ -315,13 +317,39 @@ private:
   std::size_t heard_ = 0;
 };
 
+/// A listener that also ends the check's span.
+prober::listener ending(trace::span traced, const pb::CheckRecord& check,
+                        prober::listener tell) {
+  traced.name("check " + check.type())
+      .set("muster.door", "consul")
+      .set_sensitive("muster.resource", check.id());
+  return [open = std::make_shared<trace::span>(std::move(traced)),
+          tell = std::move(tell)](std::optional<finding> found) {
+    if (!found || found->status == critical)
+      open->fail(found ? "critical" : "not_run");
+    open->end();
+    tell(std::move(found));
+  };
+}
+
+pb::CheckRecord with_context(pb::CheckRecord check, const trace_context& own) {
+  auto& header = *check.mutable_probe()->add_headers();
+  header.set_name("traceparent");
+  header.set_value(trace::format_traceparent(own));
+  return check;
+}
+
 class asio_prober final : public prober {
 public:
   explicit asio_prober(settings with) : shared_(std::move(with)) {}
 
   void begin(const pb::CheckRecord& check, const std::string& host_address,
              listener tell) override {
-    auto what = plan_of(check);
+    trace_context context;
+    if (auto traced = trace::span::enter(context, trace::kind::client))
+      tell = ending(std::move(traced), check, std::move(tell));
+    auto what = context.is_sampled() ? plan_of(with_context(check, context))
+                                     : plan_of(check);
     if (!what)
       return tell(finding{critical, what.error().message});
     std::make_shared<probe>(shared_, std::move(*what), check.probe(),

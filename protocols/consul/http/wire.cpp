@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "actors/core/base/percent.hpp"
+#include "protocols/common/text/gzip.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/consul/v1/base/gzip.hpp"
 #include "protocols/dns/address.hpp"
 
 namespace muster::consul {
@@ -149,7 +149,7 @@ http::response to_response(v1::reply said, const http::request& request,
   out.headers.emplace_back("Vary", "Accept-Encoding");
   if (may_shrink && out.body_view().size() >= gzip_bytes_min
       && takes_gzip(request)) {
-    out.body = v1::gzip(out.body_view());
+    out.body = common::gzip(out.body_view());
     out.headers.emplace_back("Content-Encoding", "gzip");
   }
   return out;

@@ -5,6 +5,8 @@ import statistics
 from contextlib import ExitStack
 from dataclasses import dataclass, field
 
+from support.consul_target import Target
+
 from . import loadgen
 from .clusters import GROUPS, NODES, EtcdCluster, MusterCluster, RnacosCluster
 from .peers import Etcd, Muster, Nginx, Rnacos
@@ -20,6 +22,7 @@ BEAT = ("PUT", "/nacos/v1/ns/instance/beat?serviceName=DEFAULT_GROUP%40%40svc-0&
 PLAIN = "as it comes"
 ACCOUNTS = {"core.auth.enabled": "true"}
 AUDIT = {"audit.enabled": "true"}
+TRACES = {"otel.traces.sampler.arg": "0.01"}
 
 
 @dataclass
@@ -54,6 +57,8 @@ RATES = [
     Rate("log-in", "log-in", {}, settings=ACCOUNTS),
     Rate("audit-publish", "http-publish", {PLAIN: 0.8}, settings=AUDIT),
     Rate("audit-register", "http-register", {PLAIN: 0.8}, settings=AUDIT),
+    Rate("traces-get", "http-get", {PLAIN: 0.97}, fill="fill-configs", settings=TRACES),
+    Rate("traces-publish", "http-publish", {PLAIN: 0.9}, settings=TRACES),
     Rate("cluster-publish", "http-publish", {"etcd": 1.5, "r-nacos": 1.5}, nodes=NODES,
          groups=GROUPS),
     Rate("cluster-publish-256", "http-publish", {"etcd": 1.5, "r-nacos": 1.5}, conns=256,
@@ -81,10 +86,14 @@ def _start(stack, rate):
     kinds = ((Muster, "muster"), (Rnacos, "r-nacos"), (Etcd, "etcd"))
     if rate.nodes > 1:
         kinds = ((MusterCluster, "muster"), (RnacosCluster, "r-nacos"), (EtcdCluster, "etcd"))
+    settings = rate.settings
+    if settings is TRACES:
+        receiver = stack.enter_context(Target(body=b""))
+        settings = settings | {"otel.endpoint": f"http://{receiver.address}/v1/traces"}
     peers = []
     for kind, name in kinds:
         if name == "muster" or (name in rate.targets and kind.available()):
-            peer = kind(**{"settings": rate.settings} if rate.settings else {})
+            peer = kind(**{"settings": settings} if settings else {})
             stack.callback(peer.close)
             peers.append(peer.start())
     if PLAIN in rate.targets:

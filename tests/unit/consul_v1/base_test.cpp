@@ -2,8 +2,8 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/catalog/stamps.hpp"
+#include "protocols/common/text/gzip.hpp"
 #include "protocols/consul/v1/base/blocking.hpp"
-#include "protocols/consul/v1/base/gzip.hpp"
 #include "protocols/consul/v1/base/json.hpp"
 #include "protocols/consul/v1/cluster/archive.hpp"
 
@@ -45,10 +45,12 @@ TEST_CASE("no archive that is cut or changed is taken") {
   CHECK(unpack_snapshot(file).value() == "the state");
   for (std::size_t size = 0; size < file.size(); ++size)
     CHECK_FALSE(unpack_snapshot(file.substr(0, size)));
-  auto tar = gunzip(file, 1U << 20U).value();
+  auto tar = common::gunzip(file, 1U << 20U).value();
   tar[tar.find("the state")] = 'T';
-  CHECK(unpack_snapshot(gzip(tar)).error().message.contains("hash check"));
-  CHECK_FALSE(gunzip(gzip(std::string(100'000, 'x')), 99'999));
+  CHECK(unpack_snapshot(common::gzip(tar))
+            .error()
+            .message.contains("hash check"));
+  CHECK_FALSE(common::gunzip(common::gzip(std::string(100'000, 'x')), 99'999));
 }
 
 TEST_CASE("a client that changes nodes neither spins nor misses a change") {

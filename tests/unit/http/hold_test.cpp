@@ -1,5 +1,6 @@
 #include <doctest/doctest.h>
 
+#include "protocols/net/listener.hpp"
 #include "tests/unit/http/fixture.hpp"
 
 using namespace muster;
@@ -119,4 +120,16 @@ TEST_CASE("a port that is taken is an error, not shared") {
   const auto ok = second.start();
   REQUIRE_FALSE(ok);
   CHECK(ok.error().code == errc::failed_precondition);
+}
+
+TEST_CASE("a free port is had, however the pool's threads wake meanwhile") {
+  running_server s;
+  const auto guests = std::make_shared<net::admission>(1, 0);
+  // Each address once: a listener lets go of its port a moment after its end.
+  for (int n = 0; n < 2000; ++n) {
+    const auto address =
+        "127.1." + std::to_string(n / 250) + "." + std::to_string(n % 250 + 1);
+    REQUIRE(net::listener::open(s.pool, address, s.port(), guests));
+    REQUIRE(s.client().get("/fixed").status == 200);
+  }
 }

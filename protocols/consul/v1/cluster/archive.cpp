@@ -4,7 +4,7 @@
 #include <map>
 #include <numeric>
 
-#include "protocols/consul/v1/base/gzip.hpp"
+#include "protocols/common/text/gzip.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 
 namespace muster::consul::v1 {
@@ -87,11 +87,11 @@ result<std::string> pack_snapshot(std::string_view meta,
     return fail(
         errc::resource_exhausted,
         "there are more than 64 MiB of data, which no snapshot can restore");
-  return gzip(tar);
+  return common::gzip(tar);
 }
 
 result<std::string> unpack_snapshot(std::string_view file) {
-  const auto tar = gunzip(file, archive_bytes_max);
+  const auto tar = common::gunzip(file, archive_bytes_max);
   if (!tar)
     return fail(errc::data_loss,
                 "failed to decompress snapshot: " + tar.error().message);

@@ -1,4 +1,4 @@
-#include "protocols/consul/v1/base/gzip.hpp"
+#include "protocols/common/text/gzip.hpp"
 
 #include <array>
 
@@ -6,7 +6,7 @@
 
 #include "actors/core/base/invariant.hpp"
 
-namespace muster::consul::v1 {
+namespace muster::common {
 
 namespace {
 
@@ -73,4 +73,4 @@ result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max) {
   return out;
 }
 
-} // namespace muster::consul::v1
+} // namespace muster::common

@@ -6,7 +6,7 @@
 
 #include "actors/core/base/result.hpp"
 
-namespace muster::consul::v1 {
+namespace muster::common {
 
 /// Quickly rather than well. Any thread.
 std::string gzip(std::string_view bytes);
@@ -14,4 +14,4 @@ std::string gzip(std::string_view bytes);
 /// `data_loss` if that is no whole gzip, or holds more than `bytes_max`.
 result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max);
 
-} // namespace muster::consul::v1
+} // namespace muster::common

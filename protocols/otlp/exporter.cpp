@@ -1,0 +1,135 @@
+#include "protocols/otlp/exporter.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <random>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "muster/otlp.pb.h"
+
+namespace muster::otlp {
+
+namespace {
+
+constexpr milliseconds pause_max{5'000};
+constexpr milliseconds complain_every{60'000};
+constexpr std::size_t reason_bytes_max = 300;
+
+steady_time now() {
+  return system_clock().steady();
+}
+
+/// Nodes that failed together do not come back together.
+milliseconds jittered(milliseconds pause) {
+  std::random_device source;
+  return milliseconds(
+      std::uniform_int_distribution(pause.count() / 2, pause.count())(source));
+}
+
+} // namespace
+
+exporter::exporter(std::unique_ptr<transport> by, const batching& rules,
+                   texts resource)
+    : by_(std::move(by)), rules_(rules), resource_(std::move(resource)) {
+  queue_.reserve(rules_.queue_max); // so that `take` allocates nothing
+  thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
+}
+
+exporter::~exporter() {
+  std::unique_lock lock(mutex_);
+  is_closing_ = true;
+  changed_.notify_all();
+  changed_.wait_for(lock, rules_.stop_timeout, [this] { return has_ended_; });
+}
+
+void exporter::take(std::unique_ptr<trace::span_record> finished) noexcept {
+  const std::lock_guard lock(mutex_);
+  if (queue_.size() >= rules_.queue_max) {
+    ++counts_.queue_full;
+    return;
+  }
+  queue_.push_back(std::move(finished));
+  if (queue_.size() == rules_.batch_max)
+    changed_.notify_all();
+}
+
+void exporter::run(const std::stop_token& stop) {
+  for (auto spans = next(); !spans.empty() && !stop.stop_requested();
+       spans = next()) {
+    try {
+      account(deliver(encode(resource_, spans), stop), spans.size());
+    } catch (const std::exception& e) { // no memory, or no file descriptor
+      account({delivery::verdict::try_again, e.what()}, spans.size());
+    }
+  }
+  const std::lock_guard lock(mutex_);
+  has_ended_ = true;
+  changed_.notify_all();
+}
+
+batch exporter::next() {
+  std::unique_lock lock(mutex_);
+  do {
+    changed_.wait_for(lock, rules_.delay, [this] {
+      return is_closing_ || queue_.size() >= rules_.batch_max;
+    });
+  } while (queue_.empty() && !is_closing_);
+  const auto end = std::ranges::next(
+      queue_.begin(), static_cast<std::ptrdiff_t>(rules_.batch_max),
+      queue_.end());
+  batch out(std::make_move_iterator(queue_.begin()),
+            std::make_move_iterator(end));
+  queue_.erase(queue_.begin(), end);
+  return out;
+}
+
+delivery exporter::deliver(const std::string& request,
+                           const std::stop_token& stop) {
+  const auto until = now() + rules_.batch_timeout;
+  for (auto pause = rules_.first_pause;;
+       pause = std::min(2 * pause, pause_max)) {
+    auto done =
+        by_->send(request, std::min(rules_.try_timeout, until - now()), stop);
+    if (done.said != delivery::verdict::try_again)
+      return done;
+    complain(done.text);
+    // Also if this batch is given up then: the next one has to wait as well.
+    const auto wait =
+        std::min(std::max(done.wait, jittered(pause)), rules_.batch_timeout);
+    std::unique_lock lock(mutex_);
+    if (changed_.wait_for(lock, wait, [this] { return is_closing_; })
+        || now() >= until)
+      return done;
+  }
+}
+
+void exporter::account(const delivery& done, std::uint64_t spans) {
+  if (done.said != delivery::verdict::taken) {
+    complain(done.text);
+    (done.said == delivery::verdict::refused ? counts_.rejected
+                                             : counts_.undelivered) += spans;
+    return;
+  }
+  pb::otlp::ExportResponse answer;
+  if (!answer.ParseFromString(done.text))
+    answer.Clear();
+  const auto& partly = answer.partial_success();
+  const auto rejected =
+      std::min(static_cast<std::uint64_t>(partly.rejected_spans()), spans);
+  if (rejected != 0)
+    complain(partly.error_message());
+  counts_.rejected += rejected;
+  counts_.exported += spans - rejected;
+}
+
+void exporter::complain(const std::string& reason) {
+  if (quiet_until_ != steady_time{} && now() < quiet_until_)
+    return;
+  quiet_until_ = now() + complain_every;
+  spdlog::warn("the receiver of traces does not take them: {}",
+               reason.substr(0, reason_bytes_max));
+}
+
+} // namespace muster::otlp

@@ -1,0 +1,91 @@
+#include <ctime>
+#include <utility>
+
+#include <boost/asio/ssl/context.hpp>
+
+#include "actors/core/base/text.hpp"
+#include "actors/tls/pem.hpp"
+#include "protocols/common/text/gzip.hpp"
+#include "protocols/http_client/fetch.hpp"
+#include "protocols/otlp/transport.hpp"
+
+namespace muster::otlp {
+
+namespace {
+
+using enum delivery::verdict;
+
+/// Seconds, or a date (RFC 9110, 10.2.3).
+milliseconds wait_of(const std::string& retry_after) {
+  std::tm until{};
+  if (::strptime(retry_after.c_str(), "%a, %d %b %Y %T GMT", &until) != nullptr)
+    return std::chrono::seconds(::timegm(&until) - std::time(nullptr));
+  return std::chrono::seconds(
+      parse_number<std::uint32_t>(retry_after).value_or(0));
+}
+
+class http_transport final : public transport {
+public:
+  http_transport(const receiver& to, http_client::trust_store_ptr trusted)
+      : is_gzipped_(to.is_gzipped),
+        sent_{.host = to.host,
+              .port = to.port,
+              .method = "POST",
+              .target = to.target,
+              .headers = {to.headers.begin(), to.headers.end()},
+              .trusted = std::move(trusted)} {
+    sent_.headers.emplace_back("Content-Type", "application/x-protobuf");
+    if (is_gzipped_)
+      sent_.headers.emplace_back("Content-Encoding", "gzip");
+  }
+
+  delivery send(const std::string& request, milliseconds at_most,
+                const std::stop_token& stop) override {
+    sent_.body = is_gzipped_ ? common::gzip(request) : request;
+    auto got = http_client::fetch(sent_, {.at_most = at_most}, stop);
+    if (!got)
+      return {got.error().code == errc::data_loss ? refused : try_again,
+              got.error().message};
+    if (got->status / 100 == 2)
+      return {taken, std::move(got->body)};
+    const bool passes =
+        got->status == 429 || (got->status >= 502 && got->status <= 504);
+    return {passes ? try_again : refused,
+            "HTTP status " + std::to_string(got->status),
+            wait_of(got->retry_after)};
+  }
+
+private:
+  const bool is_gzipped_;
+  http_client::request sent_;
+};
+
+result<http_client::trust_store_ptr> read_papers(const receiver& of) {
+  constexpr tls::pem_names names{"otel.exporter.otlp.certificate",
+                                 "otel.exporter.otlp.client.certificate",
+                                 "otel.exporter.otlp.client.key"};
+  if (!of.uses_tls)
+    return nullptr;
+  auto out = http_client::trust_store::read(names.ca, of.ca);
+  if (!out || (of.certificate.empty() && of.key.empty()))
+    return out;
+  const auto read = tls::read_files((*out)->context().native_handle(),
+                                    {{}, of.certificate, of.key, {}}, names);
+  if (!read)
+    return std::unexpected(read.error());
+  return out;
+}
+
+} // namespace
+
+result<std::unique_ptr<transport>> open_transport(const receiver& to) {
+  // Also for gRPC, which would not say what is wrong with them.
+  auto papers = read_papers(to);
+  if (!papers)
+    return std::unexpected(papers.error());
+  if (to.is_grpc)
+    return grpc_transport(to);
+  return std::make_unique<http_transport>(to, std::move(*papers));
+}
+
+} // namespace muster::otlp

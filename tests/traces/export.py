@@ -1,0 +1,141 @@
+"""How spans get to a receiver, and what happens if they do not."""
+
+import contextlib
+import re
+import socket
+import subprocess
+import tempfile
+import urllib.request
+from functools import partial
+from pathlib import Path
+
+from traces import scripted
+from traces.callers import ON_DEMAND, PARENT, one_span
+from traces.receivers import collector, free_port, jaeger
+from traces.scripted import Step
+
+from support.consul_door import PATIENCE_S
+from support.consul_tally import becomes, same
+from support.server import Server, wait_until
+
+GRPC, HTTP = "grpc", "http/protobuf"
+
+
+def exporting(protocol: str, port: int, scheme: str = "http", **more: str) -> Server:
+    variables = {"ENDPOINT": f"{scheme}://127.0.0.1:{port}", "PROTOCOL": protocol, **more}
+    return Server(name="traces", settings=ON_DEMAND, ready_s=PATIENCE_S,
+                  env={f"OTEL_EXPORTER_OTLP_{name}": value for name, value in variables.items()})
+
+
+def counts(node: Server) -> dict[str, int]:
+    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=PATIENCE_S) as answer:
+        found = re.findall(r'^muster_otel_\w+(?:\{reason="(\w+)"\})? (\d+)',
+                           answer.read().decode(), re.M)
+    return {reason or "exported": int(count) for reason, count in found if count != "0"}
+
+
+def complains(node: Server) -> None:
+    wait_until(lambda: "does not take them" in node.log_text(), PATIENCE_S, node.log_tail)
+
+
+def a_collector_that_comes_late_gets_all() -> None:
+    with contextlib.ExitStack() as stack:
+        ports = {GRPC: free_port(stack), HTTP: free_port(stack)}
+        nodes = [stack.enter_context(exporting(*each, COMPRESSION="gzip"))
+                 for each in ports.items()]
+        traces = [one_span(node) for node in nodes]
+        for node in nodes:
+            complains(node)
+        log = stack.enter_context(collector(*ports.values()))
+        wait_until(lambda: all(each.id in log.read_text() for each in traces), PATIENCE_S,
+                   log.read_text)
+        for node in nodes:
+            becomes(partial(counts, node), {"exported": 1})
+
+
+def _follows(protocol: str, script: scripted.Script, passing: list[Step],
+             final: list[Step]) -> None:
+    with exporting(protocol, script.port, COMPRESSION="gzip",
+                   HEADERS="Authorization=Bearer%20s3cret, bad name=1") as node:
+        script.steps = list(passing)
+        trace = one_span(node)
+        becomes(partial(counts, node), {"exported": 1})
+        same([[(span.trace_id.hex(), span.parent_span_id.hex()) for span in call.spans]
+              for call in script.calls], [[(trace.id, PARENT)]] * (len(passing) + 1))
+        assert script.calls[1].at - script.calls[0].at >= passing[0].wait_s
+        same(script.calls[0].headers["authorization"], "Bearer s3cret")
+        for number, step in enumerate([*final, Step(rejected=1)], 1):
+            script.steps = [step]
+            one_span(node)
+            becomes(partial(counts, node), {"exported": 1, "rejected": number})
+        assert "a header is ignored" in node.log_text() and "s3cret" not in node.log_text()
+        same(node.stop(PATIENCE_S), 0)
+
+
+def http_is_repeated_by_the_rules() -> None:
+    with scripted.by_http() as script:
+        _follows(HTTP, script, [Step(429, wait_s=1), Step(503)], [Step(400), Step(500)])
+
+
+def grpc_is_repeated_by_the_rules() -> None:
+    invalid, exhausted, unavailable = 3, 8, 14
+    with scripted.by_grpc() as script:
+        _follows(GRPC, script, [Step(exhausted, wait_s=1), Step(unavailable)],
+                 [Step(invalid), Step(exhausted)])
+
+
+def a_silent_receiver_holds_nothing_up() -> None:
+    for protocol in (GRPC, HTTP):
+        with socket.create_server(("127.0.0.1", 0)) as silent:
+            node = exporting(protocol, silent.getsockname()[1], TIMEOUT="3600000")
+            node.env |= {"OTEL_BSP_MAX_QUEUE_SIZE": "10", "OTEL_BSP_EXPORT_TIMEOUT": "3600000"}
+            with node:
+                for _ in range(50):
+                    one_span(node)
+                assert 30 <= counts(node)["queue_full"] < 40
+                same(node.stop(PATIENCE_S), 0)
+
+
+def _papers(folder: Path, musterd: str) -> tuple[str, str, str]:
+    subprocess.run([Path(musterd).with_name("musterctl"), "tls", "init", "--dir", folder,
+                    "--node", "127.0.0.1"], check=True, capture_output=True)
+    return f"{folder}/ca.crt", f"{folder}/127.0.0.1.crt", f"{folder}/127.0.0.1.key"
+
+
+def both_sides_show_certificates() -> None:
+    with tempfile.TemporaryDirectory() as folder:
+        with exporting(GRPC, 1, "https", CERTIFICATE=f"{folder}/none") as node:
+            assert "cannot be read as certificates in PEM form; traces are off" in node.log_text()
+        ca, certificate, key = _papers(Path(folder) / "own", node.binary)
+        strange, *_ = _papers(Path(folder) / "other", node.binary)
+        own = {"CERTIFICATE": ca, "CLIENT_CERTIFICATE": certificate, "CLIENT_KEY": key}
+        tls = ("enabled", f"cert={certificate}", f"key={key}", f"client-ca={ca}")
+        with jaeger(*(f"--collector.otlp.{by}.tls.{each}" for by in ("grpc", "http")
+                      for each in tls)) as to:
+            for protocol, port in ((GRPC, to.grpc), (HTTP, to.http)):
+                with exporting(protocol, port, "https", **own) as node:
+                    wait_until(partial(to.find, f"/{one_span(node).id}"), PATIENCE_S, node.log_tail)
+                for wrong in ({"CERTIFICATE": ca}, own | {"CERTIFICATE": strange}):
+                    with exporting(protocol, port, "https", **wrong) as node:
+                        one_span(node)
+                        complains(node)
+                        same(counts(node), {})
+
+
+def batatas_settings_work_and_the_rest_goes_at_the_end() -> None:
+    with jaeger() as to:
+        settings = {"enabled": "true", "endpoint": f"http://127.0.0.1:{to.grpc}",
+                    "service_name": "registry", "sampling_ratio": "0", "export_timeout_secs": "9"}
+        with Server(name="traces",
+                    settings={f"batata.otel.{name}": value for name, value in settings.items()},
+                    env={"OTEL_BSP_SCHEDULE_DELAY": "3600000",
+                         "OTEL_RESOURCE_ATTRIBUTES": "deployment.environment.name=a%20b"}) as node:
+            one_span(node)
+            same(node.stop(PATIENCE_S), 0)
+        becomes(lambda: [span.tags["deployment.environment.name"]
+                         for span in to.find("?service=registry")], ["a b"])
+
+
+CHECKS = [a_collector_that_comes_late_gets_all, http_is_repeated_by_the_rules,
+          grpc_is_repeated_by_the_rules, a_silent_receiver_holds_nothing_up,
+          both_sides_show_certificates, batatas_settings_work_and_the_rest_goes_at_the_end]

@@ -1,0 +1,180 @@
+"""What Jaeger shows of requests to real nodes."""
+
+import contextlib
+import subprocess
+from collections.abc import Callable, Iterator
+from typing import Any
+
+import grpc
+from consul.trio import register, three_nodes
+from traces.callers import ON_DEMAND, PARENT, Trace, traced
+from traces.receivers import Jaeger, Span, jaeger
+
+from cluster.cluster import Cluster
+from cluster.network import Loopback
+from support.consul_door import PATIENCE_S, consul_node, receive
+from support.consul_tally import same
+from support.consul_target import Target
+from support.grpc_pushes import PushedConnection
+from support.nacos_payload import encode
+from support.server import Server, wait_until
+
+NAME = "private-name"
+CONFIG = {"dataId": NAME, "group": "private-group"}
+SERVICE = {"namespace": "public", "groupName": "DEFAULT_GROUP", "serviceName": NAME}
+
+
+def towards(to: Jaeger) -> dict[str, str]:
+    return ON_DEMAND | {"otel.endpoint": f"http://127.0.0.1:{to.grpc}"}
+
+
+def nodes_with(spans: list[Span], end: str) -> int:
+    return len({span.node for span in spans if span.path.endswith(end)})
+
+
+def tree(to: Jaeger, trace: Trace, wanted: dict[str, int]) -> list[Span]:
+    """Once it has one root, and each end of a path on so many nodes at least."""
+    spans: list[Span] = []
+
+    def is_whole() -> bool:
+        spans[:] = to.find(f"/{trace.id}")
+        return ([span.parent for span in spans if " > " not in span.path] == [PARENT]
+                and all(nodes_with(spans, end) >= count for end, count in wanted.items()))
+
+    wait_until(is_whole, PATIENCE_S,
+               lambda: f"{wanted} in {sorted((span.path, span.node) for span in spans)}", 0.05)
+    assert "private" not in repr(spans), spans
+    assert not any(span.tags.get("error") for span in spans), spans
+    return sorted(spans, key=lambda span: span.path)
+
+
+def in_time(attempt: Callable[[], object], what: str) -> None:
+    """For what depends on where leaders and replicas are just now."""
+    wait_until(attempt, 2 * PATIENCE_S, what)
+
+
+@contextlib.contextmanager
+def listening(nodes: list[Server]) -> Iterator[list[PushedConnection]]:
+    with contextlib.ExitStack() as stack:
+        clients = [stack.enter_context(contextlib.closing(
+            PushedConnection(node.host, node.sdk_port, PATIENCE_S, "naming")))
+            for node in nodes]
+        for client in clients:
+            call(client, "ConfigBatchListenRequest", listen=True,
+                 configListenContexts=[CONFIG | {"md5": ""}])
+            call(client, "SubscribeServiceRequest", **SERVICE, subscribe=True)
+        yield clients
+
+
+def call(client: PushedConnection, kind: str, **body: Any) -> Trace:
+    trace = Trace()
+    client.shown = trace.headers
+    _, answer = client.call(kind, body)
+    assert answer["resultCode"] == 200, answer
+    return trace
+
+
+def publish(node: Server) -> Trace:
+    return traced(node.url("/v1/cs/configs"), "POST", **CONFIG, content=f"private {Trace().id}")
+
+
+REPLICATED = {"raft commit > log sync": 3, "raft commit > apply": 3}
+
+
+def a_write_over_three_nodes_is_one_tree() -> None:
+    with (jaeger() as to, three_nodes("traces", towards(to)) as trio,
+          listening(trio.nodes) as clients):
+        pushed = REPLICATED | {"apply > push config": 3}
+        trees = [tree(to, publish(node), pushed) for node in trio.nodes]
+        hop = "POST /nacos/v1/cs/configs > ask propose > forward to leader > raft commit"
+        assert any(span.path == hop and span.node != spans[0].node and span.tags["raft.index"]
+                   for spans in trees for span in spans), trees
+        wanted = {"span.kind": "server", "http.request.method": "POST", "url.scheme": "http",
+                  "http.route": "/nacos/v1/cs/configs", "http.response.status_code": 200,
+                  "client.address": "127.0.0.1", "server.port": trio.nodes[0].port,
+                  "service.instance.id": trio.nodes[0].address}
+        same({name: trees[0][0].tags.get(name) for name in wanted}, wanted)
+
+        by_sdk = call(clients[0], "ConfigPublishRequest", **CONFIG, content="private")
+        same(tree(to, by_sdk, pushed)[0].path, "Request/request ConfigPublishRequest")
+
+        spread = {"update instances > distro apply": 2, "push service": 3}
+        tree(to, call(clients[0], "InstanceRequest", **SERVICE, type="registerInstance",
+                      instance={"ip": "127.0.0.9", "port": 1}), spread)
+        for weight, node in enumerate(trio.nodes, 1):  # one of them keeps this client
+            tree(to, traced(node.url("/v1/ns/instance"), "POST", serviceName=NAME, ip="127.0.0.8",
+                            port=1, weight=weight), spread)
+        tree(to, traced(trio.nodes[0].url("/v1/ns/instance"), "POST", serviceName="private",
+                        ip="127.0.0.8", port=1, ephemeral="false"), REPLICATED)
+
+        def wakes_a_query() -> bool:
+            key = f"/v1/kv/{NAME}"
+            waiting = trio.apis[1].send("GET", f"{key}?index={trio.apis[1].call('GET', key).index}")
+            trace = traced(f"http://{trio.apis[0].address}{key}", "PUT",
+                           flags=int(Trace().id[:8], 16))
+            receive(waiting)
+            return nodes_with(tree(to, trace, REPLICATED), "apply > push catalog") == 1
+
+        in_time(wakes_a_query, "a blocking query is woken within the trace")
+
+
+def nodes_without_a_replica_are_in_it() -> None:
+    with (jaeger() as to, contextlib.closing(Loopback(4)) as network,
+          contextlib.closing(Cluster(network, "traces")) as cluster):
+        for node in cluster.nodes:
+            node.args += [f"--{name}={value}" for name, value in towards(to).items()]
+            node.args.append("--storage.partitions=1")
+        cluster.start()
+        tree(to, publish(cluster.nodes[0]), REPLICATED)
+        in_time(lambda: any(
+            nodes_with(tree(to, traced(node.url("/v1/cs/configs"), "GET", **CONFIG), {}),
+                       "read at replica > read tables") for node in cluster.nodes), "a hop")
+        with listening(cluster.nodes):
+            for node in cluster.nodes:
+                tree(to, publish(node), REPLICATED | {"apply > push config": 4})
+
+
+def a_restart_adds_nothing_to_old_traces() -> None:
+    with jaeger() as to, Server(name="traces", settings=towards(to)) as node:
+        old = publish(node)
+        before = tree(to, old, {"log sync": 1, "apply": 1})
+        node.kill9()
+        tree(to, publish(node.start()), {"apply": 1})
+        same(len(to.find(f"/{old.id}")), len(before))
+
+
+def grpc_metadata_goes_in_and_out() -> None:
+    with (jaeger() as to, Server(name="traces", settings=towards(to)) as node,
+          grpc.insecure_channel(f"{node.host}:{node.sdk_port}") as channel):
+        trace = Trace()
+        _, ended = channel.unary_unary("/Request/request").with_call(
+            encode("ServerCheckRequest", {}, "127.0.0.1", b"{}"),
+            metadata=list(trace.headers.items()), timeout=PATIENCE_S)
+        assert trace.id in dict(ended.initial_metadata())["traceparent"]
+        same(tree(to, trace, {})[0].tags["rpc.system"], "grpc")
+
+
+def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
+    everything = {"otel.traces.sampler": "always_on", "otel.record-names": "true"}
+    with (jaeger() as to, Target() as target,
+          consul_node("traces", towards(to) | everything) as (node, door)):
+        def root(query: str) -> Span:
+            wait_until(lambda: any(span.parent in ("", PARENT) for span in to.find(query)),
+                       PATIENCE_S, query)
+            return next(span for span in to.find(query) if span.parent in ("", PARENT))
+
+        target.status = 500
+        register(door.api, "web", Check={"HTTP": f"http://{target.address}/", "Interval": "1s"})
+        wait_until(lambda: target.calls, PATIENCE_S, "the check runs")
+        check = root("/" + target.calls[0][2]["traceparent"].split("-")[1])
+        same((check.path, check.tags["error"], check.tags["muster.resource"]),
+             ("check http", True, "service:web"))
+        subprocess.run(["dig", "@127.0.0.1", "-p", str(door.dns_port), "web.service.consul", "SRV"],
+                       check=True, capture_output=True)
+        assert "web.service" in root("?service=muster&operation=DNS+SRV").tags["dns.question.name"]
+        assert NAME in root(f"/{publish(node).id}").tags["muster.resource"]
+
+
+CHECKS = [a_write_over_three_nodes_is_one_tree, nodes_without_a_replica_are_in_it,
+          a_restart_adds_nothing_to_old_traces, grpc_metadata_goes_in_and_out,
+          checks_and_dns_begin_traces_with_names_if_wanted]

@@ -1,0 +1,1 @@
+muster_test(trace_test DEPS muster_otlp)
