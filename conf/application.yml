@@ -174,6 +174,8 @@ muster:
     check-networks: ""
     # false: clients of Consul and of Nacos do not see each other's services.
     share-services: true
+    # Ids of Nacos' namespaces whose services ?ns= reads, between commas; "*" or true: all.
+    namespaces: ""
     # Tags that all of Nacos' instances get, between commas: traefik.enable=false.
     nacos-tags: ""
     # Keys below it are Nacos' configs. Empty: none are.

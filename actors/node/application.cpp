@@ -15,6 +15,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/core/catalog/names.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/audit.hpp"
@@ -101,6 +102,7 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.naming.services_show_catalog = s.consul.share_services;
   o.naming.catalog_shows_services = s.consul.enabled && s.consul.share_services;
   o.naming.catalog_tags = s.consul.nacos_tags;
+  o.naming.catalog_spaces = catalog::read_tags(s.consul.namespaces);
   o.naming.service.expire_instances = s.naming.expire_instances;
   o.naming.service.empty_kept = s.naming.empty_service_expire;
   o.naming.service.forget_empty = s.naming.empty_service_auto_clean;

@@ -121,6 +121,18 @@ constexpr row host(std::string_view names) {
           .shape = "a host name or an IP address"};
 }
 
+/// Names between commas; true is kept as `*`, and false as none. Other words
+/// for a flag, such as 1, may be names.
+template <auto Group, auto Member>
+constexpr row some_or_all(std::string_view names) {
+  constexpr auto set = [](s& into, std::string_view text, const row&) {
+    const auto word = values::lower(text);
+    into.*Group.*Member = word == "true" ? "*" : word == "false" ? "" : text;
+    return true;
+  };
+  return {.names = names, .does = effect::effective, .set = set};
+}
+
 template <auto Group, auto Member>
 constexpr row prefix(std::string_view names) {
   constexpr auto set = [](s& into, std::string_view text, const row&) {
@@ -447,6 +459,8 @@ constexpr std::array rows{
     "consul.check-networks", "networks such as 10.0.0.0/8 between commas"),
   flag<&s::consul, &s::consul_group::share_services>(
     "consul.share-services"),
+  some_or_all<&s::consul, &s::consul_group::namespaces>(
+    "consul.namespaces"),
   text<&s::consul, &s::consul_group::nacos_tags>(
     "consul.nacos-tags"),
   text<&s::consul, &s::consul_group::config_prefix>(

@@ -12,6 +12,7 @@
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "protocols/consul/v1/base/blocking.hpp"
 #include "protocols/consul/v1/endpoints.hpp"
+#include "protocols/consul/v1/services/namespaces.hpp"
 
 namespace muster::consul {
 
@@ -120,6 +121,8 @@ std::optional<reply> exchange::read() {
     return refused;
   if (const auto fine = query_.parse(request.query); !fine)
     return v1::text_reply(fine.error().message, 400);
+  if (call_.at.has_namespaces) // behind the parameter, which counts first
+    query_.add_view("ns", request.header("X-Consul-Namespace"));
   if (!request.path_values.empty())
     call_.name = request.path_values.front().second;
   call_.body = request.body;
@@ -161,6 +164,8 @@ bool exchange::needs_leader() const {
 
 reply exchange::decide() {
   refresh(call_, from_.node);
+  if (const auto space = v1::other_namespace(call_); !space.empty())
+    call_.of_namespace = from_.node.catalog_of(space);
   return v1::dispatch(to_, call_);
 }
 
@@ -267,7 +272,7 @@ awaitable<void> exchange::hold(reply& said) {
     auto latest = std::min(until, query.news_at(said).value_or(until));
     // Who waits holds neither an answer nor the books that it came from.
     auto names = std::exchange(said, {}).watches;
-    call_.stored = call_.merged = nullptr;
+    call_.stored = call_.merged = call_.of_namespace = nullptr;
     if (!is_watching) { // register first, compare second
       is_watching = co_await watch(*news, std::move(names));
       latest = is_watching ? now() : std::min(latest, now() + watch_pause);

@@ -4,18 +4,17 @@
 
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/services/namespaces.hpp"
 
 namespace muster::consul::v1 {
 
 namespace {
 
-void refuse_enterprise(const call& c) {
-  for (const auto& [name, feature] :
-       {std::pair("ns", "Namespaces"), std::pair("partition", "Partitions")})
-    if (const auto value = c.get(name);
-        !value.empty() && value != "default" && value != "*")
-      refuse(400, "Invalid query parameter: " + quote(name) + " - " + feature
-                      + " are a Consul Enterprise feature");
+void refuse_enterprise(const call& c, const char* name, const char* feature) {
+  if (const auto value = c.get(name);
+      !value.empty() && value != "default" && value != "*")
+    refuse(400, "Invalid query parameter: " + quote(name) + " - " + feature
+                    + " are a Consul Enterprise feature");
 }
 
 void admit(const endpoint& to, call& c) {
@@ -67,11 +66,14 @@ endpoint_list endpoints() {
 reply dispatch(const endpoint& to, call& c) {
   c.is_filtered = false;
   auto out = run([&] {
+    if (to.is(scoped) && !c.at.has_namespaces)
+      refuse_enterprise(c, "ns", "Namespaces");
     if (to.is(scoped))
-      refuse_enterprise(c);
+      refuse_enterprise(c, "partition", "Partitions");
     if (!to.pattern.starts_with("/v1/agent/"))
       c.require_datacenter(c.get("dc"));
     admit(to, c);
+    enter_namespace(to, c);
     return to.handle(c);
   });
   if (to.is(index_on_errors) && (out.status == 403 || out.status == 500))

@@ -4,6 +4,7 @@
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/services/namespaces.hpp"
 
 namespace muster::consul::v1 {
 
@@ -18,6 +19,7 @@ constexpr field check_fields[] = {{"ID"}, {"*"}};
 constexpr field session_fields[] = {
     {"Name"},
     {"Node"},
+    {"Namespace"},
     {"LockDelay", as::duration},
     {"Behavior"},
     {"TTL"},
@@ -61,6 +63,7 @@ std::uint64_t read_ttl_ms(const call& c, const std::string& text) {
 }
 
 pb::SessionRecord read_session(const call& c, const json::object& given) {
+  require_default_namespace(c, text_of(given, "Namespace"));
   pb::SessionRecord out;
   out.set_name(text_of(given, "Name"));
   nanoseconds delay = 15s;

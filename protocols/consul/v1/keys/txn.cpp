@@ -5,6 +5,7 @@
 #include "actors/core/catalog/reads.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
+#include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/consul/v1/services/records.hpp"
 #include "protocols/consul/v1/services/views.hpp"
 
@@ -58,6 +59,7 @@ struct txn_reader {
   void kv(const json::object& given, pb::KvOp& op) {
     op.set_verb(verb_of<pb::KvOp::Verb>(given, kv_verbs, "KV"));
     writes |= op.verb() < pb::KvOp::GET;
+    require_default_namespace(c, text_of(given, "Namespace"));
     op.set_key(text_of(given, "Key"));
     op.set_value(text_of(given, "Value"));
     op.set_flags(index_of(given, "Flags"));
@@ -83,6 +85,7 @@ struct txn_reader {
   template <class Op>
   bool row(const json::object& given, Op& op, const std::string& of) {
     writes |= text_of(given, "Verb") != "get";
+    require_default_namespace(c, text_of(object_of(given, of), "Namespace"));
     op.set_verb(verb_of<pb::RowVerb>(given, row_verbs, groups::lower(of)));
     op.mutable_record()->set_modify_index(
         index_of(object_of(given, of), "ModifyIndex"));

@@ -6,6 +6,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/services/filters.hpp"
+#include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/consul/v1/services/records.hpp"
 #include "protocols/consul/v1/services/selection.hpp"
 #include "protocols/consul/v1/services/views.hpp"
@@ -55,8 +56,9 @@ reply put(call& c) {
   if (host.address().empty() && !what.keeps_host())
     refuse(500, "Must provide address if SkipNodeUpdate is not set");
   if (given.contains("Service")) {
-    auto& service = *what.add_services() =
-        read_service(object_of(given, "Service"), 500);
+    const auto& described = object_of(given, "Service");
+    require_default_namespace(c, text_of(described, "Namespace"));
+    auto& service = *what.add_services() = read_service(described, 500);
     service.set_host(host.name());
     vet_service(c, service);
     // Tags that are overridden leave it its agent's.
@@ -68,6 +70,7 @@ reply put(call& c) {
   if (given.contains("Check"))
     checks.push_back(object_of(given, "Check"));
   for (const auto& each : checks) {
+    require_default_namespace(c, text_of(each, "Namespace"));
     auto& check = *what.add_checks() = read_check(each);
     if (!check.host().empty()
         && !common::same_letters(check.host(), host.name()))

@@ -72,8 +72,8 @@ inline constexpr field service_fields[] = {
     {"Connect", as::object, connect_fields},
     {"Locality", as::object, locality_fields},
     {"ModifyIndex", as::index},
-    {"CreateIndex|ContentHash|PeerName|Datacenter|Namespace|Partition",
-     as::anything}};
+    {"Namespace"},
+    {"CreateIndex|ContentHash|PeerName|Datacenter|Partition", as::anything}};
 inline constexpr field definition_fields[] = {
     {"HTTP"},
     {"Header", as::anything},
@@ -113,7 +113,8 @@ inline constexpr field check_fields[] = {
     {"Timeout"},
     {"Definition", as::object, definition_fields},
     {"ModifyIndex", as::index},
-    {"CreateIndex|ExposedPort|PeerName|Namespace|Partition", as::anything}};
+    {"Namespace"},
+    {"CreateIndex|ExposedPort|PeerName|Partition", as::anything}};
 
 inline constexpr std::string_view proxy_kind = "connect-proxy";
 
