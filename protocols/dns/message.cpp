@@ -1,6 +1,7 @@
 #include "protocols/dns/message.hpp"
 
 #include <algorithm>
+#include <cstring>
 #include <new>
 #include <utility>
 
@@ -12,7 +13,9 @@ namespace {
 
 constexpr std::size_t head_bytes = 12;
 constexpr std::uint8_t bad_version_high = 1; ///< BADVERS is 16, in two parts
-constexpr std::size_t scope_at = 3;          ///< in the option (RFC 7871, 6)
+/// In the option for the client's subnet (RFC 7871, 6).
+constexpr std::size_t source_at = 2, scope_at = 3, address_at = 4;
+constexpr std::string_view family_v4{"\0\1", 2}, family_v6{"\0\2", 2};
 
 struct packet_freed {
   void operator()(ldns_pkt* what) const { ldns_pkt_free(what); }
@@ -25,32 +28,38 @@ void push(ldns_pkt& onto, ldns_pkt_section section, record one) {
   static_cast<void>(one.release());
 }
 
-/// The client's subnet as it was sent, "for everybody": answers do not depend
-/// on it.
-void copy_subnet(ldns_pkt& from, ldns_pkt& to) {
-  const auto* sent = ldns_pkt_edns_get_option_list(&from);
+/// Empty if there is none. ldns reads the options once, and keeps them.
+std::string_view subnet_option(ldns_pkt& of) {
+  const auto* sent = ldns_pkt_edns_get_option_list(&of);
   if (sent == nullptr)
-    return;
+    return {};
   for (std::size_t i = 0; i < ldns_edns_option_list_get_count(sent); ++i) {
     const auto* option = ldns_edns_option_list_get_option(sent, i);
-    if (ldns_edns_get_code(option) != LDNS_EDNS_CLIENT_SUBNET
-        || ldns_edns_get_size(option) <= scope_at)
-      continue;
-    std::string data(reinterpret_cast<const char*>(ldns_edns_get_data(option)),
-                     ldns_edns_get_size(option));
-    data[scope_at] = 0;
-    auto* list = ldns_edns_option_list_new();
-    auto* copy = ldns_edns_new_from_data(LDNS_EDNS_CLIENT_SUBNET, data.size(),
-                                         data.data());
-    if (list == nullptr || copy == nullptr
-        || !ldns_edns_option_list_push(list, copy)) {
-      ldns_edns_deep_free(copy);
-      ldns_edns_option_list_deep_free(list);
-      throw std::bad_alloc();
-    }
-    ldns_pkt_set_edns_option_list(&to, list);
-    return;
+    if (ldns_edns_get_code(option) == LDNS_EDNS_CLIENT_SUBNET
+        && ldns_edns_get_size(option) >= address_at)
+      return {reinterpret_cast<const char*>(ldns_edns_get_data(option)),
+              ldns_edns_get_size(option)};
   }
+  return {};
+}
+
+/// The client's subnet as it was sent, with whom the answer is for: that
+/// subnet, or everybody.
+void copy_subnet(ldns_pkt& from, ldns_pkt& to, bool is_for_asker) {
+  std::string data(subnet_option(from));
+  if (data.empty())
+    return;
+  data[scope_at] = is_for_asker ? data[source_at] : '\0';
+  auto* list = ldns_edns_option_list_new();
+  auto* copy = ldns_edns_new_from_data(LDNS_EDNS_CLIENT_SUBNET, data.size(),
+                                       data.data());
+  if (list == nullptr || copy == nullptr
+      || !ldns_edns_option_list_push(list, copy)) {
+    ldns_edns_deep_free(copy);
+    ldns_edns_option_list_deep_free(list);
+    throw std::bad_alloc();
+  }
+  ldns_pkt_set_edns_option_list(&to, list);
 }
 
 /// Shows the beginning of a message's sections only, for as long as it lives.
@@ -144,6 +153,19 @@ std::size_t request::datagram_bytes() const noexcept {
                     : small_bytes;
 }
 
+std::optional<ip_address> request::subnet() const {
+  const auto option = has_edns() ? subnet_option(*packet_) : std::string_view{};
+  // No bits: the client does not want to be told apart.
+  if (option.empty() || option[source_at] == 0)
+    return std::nullopt;
+  ip_address out{.v6 = option.starts_with(family_v6)};
+  const auto bytes = option.substr(address_at);
+  if ((!out.v6 && !option.starts_with(family_v4)) || bytes.size() > out.size())
+    return std::nullopt;
+  std::memcpy(out.bytes.data(), bytes.data(), bytes.size());
+  return out;
+}
+
 // -- answers ------------------------------------------------------------------
 
 struct answer_writer::buffer {
@@ -230,7 +252,7 @@ std::string_view answer_writer::write(const request& to, reply what,
   if (to.has_edns() && (what.code != outcome::refused || to.bad_version_)) {
     ldns_pkt_set_edns_udp_size(&packet,
                                static_cast<std::uint16_t>(to.datagram_bytes()));
-    copy_subnet(*to.packet_, packet);
+    copy_subnet(*to.packet_, packet, what.is_for_asker);
   }
   if (to.bad_version_) {
     ldns_pkt_set_rcode(&packet, 0);

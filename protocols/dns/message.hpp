@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -36,6 +37,8 @@ public:
   bool has_edns() const noexcept;
   /// Longest datagram that the client takes.
   std::size_t datagram_bytes() const noexcept;
+  /// The address of the network for which a resolver asks, if it names one.
+  std::optional<ip_address> subnet() const;
 
 private:
   friend class answer_writer;

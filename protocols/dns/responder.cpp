@@ -26,7 +26,8 @@ std::size_t answers_max(const request& of, std::size_t bytes) {
 } // namespace
 
 response responder::respond(std::string_view message, transport by,
-                            std::uint32_t now, bool closed) {
+                            std::uint32_t now, bool closed,
+                            const std::optional<ip_address>& sender) {
   auto asked = request::read(message);
   if (!asked)
     return {};
@@ -34,18 +35,21 @@ response responder::respond(std::string_view message, transport by,
                                                                : asked->fault();
   if (fault != outcome::done)
     return {.bytes = writer_.write(*asked, fault), .code = fault};
-  return decide(std::move(asked), by, now);
+  return decide(std::move(asked), by, now, sender);
 }
 
 response responder::decide(std::unique_ptr<request> asked, transport by,
-                           std::uint32_t now) {
+                           std::uint32_t now,
+                           const std::optional<ip_address>& sender) {
   const auto bytes = room(*asked, by);
+  const auto subnet = asked->subnet();
   const question what{.asked = asked->asked(),
                       .type = asked->type(),
                       .is_small = bytes <= small_bytes,
                       .answers_max = answers_max(*asked, bytes),
                       .now = now,
-                      .order = order_};
+                      .order = order_,
+                      .from = subnet ? subnet : sender};
   const bool asks_others = recursion_ && asked->wants_recursion();
   const zone* first = nullptr;
   for (const auto& each : zones_) {

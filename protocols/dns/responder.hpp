@@ -45,7 +45,8 @@ public:
 
   /// `now`: Unix time in seconds. `closed`: the node answers nobody.
   response respond(std::string_view message, transport by, std::uint32_t now,
-                   bool closed = false);
+                   bool closed = false,
+                   const std::optional<ip_address>& sender = {});
   /// The end of an open question: the answers that others gave, if any.
   std::string_view finish(open_question from, std::vector<record> found);
   std::string_view fail(const open_question& from) {
@@ -54,7 +55,7 @@ public:
 
 private:
   response decide(std::unique_ptr<request> asked, transport by,
-                  std::uint32_t now);
+                  std::uint32_t now, const std::optional<ip_address>& sender);
   std::string_view write(const request& to, transport by, reply what);
 
   const zone_list zones_;

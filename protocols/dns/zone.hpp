@@ -64,6 +64,9 @@ struct reply {
   /// Whether clients are told that answers are missing (TC), so that they ask
   /// again by TCP.
   bool tells = true;
+  /// It may depend on `question::from`: resolvers keep it for that network
+  /// only.
+  bool is_for_asker = false;
   /// Longest datagram, whatever the client takes.
   std::size_t datagram_max = 65'535;
   /// The last answer is an alias that leads out of all zones: what it stands

@@ -61,6 +61,5 @@ WANTED = [
           "an answer that is cut keeps its OPT record (RFC 6891, 7)"),
     Wanted("dns:many-srv-1232", [1], "answer additional",
            "names are compressed less, so fewer fit", "16: "),
-    Wanted("dns:query-ecs", [1], "edns_answer", "no answer depends on the client's subnet"),
     Wanted("dns:opcode-status", [1], "question_echo", "a refusal repeats its question"),
 ]

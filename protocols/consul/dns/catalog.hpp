@@ -74,7 +74,8 @@ public:
     return {};
   }
   virtual std::shared_ptr<const instance_list>
-  query(std::string_view /*name*/) const {
+  query(std::string_view /*name*/,
+        const std::optional<dns::ip_address>& /*asker*/) const {
     return {};
   }
   virtual std::optional<dns::ip_address>

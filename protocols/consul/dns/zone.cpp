@@ -95,9 +95,10 @@ private:
   reply of_service(const question& what, const name& domain,
                    const meaning& asked, int depth) const;
 
-  found_service find(const meaning& asked) const;
+  found_service find(const question& what, const meaning& asked) const;
   found_service find(const std::string& service, std::string_view tag,
-                     name_kind kind = name_kind::service) const;
+                     name_kind kind = name_kind::service,
+                     const std::optional<dns::ip_address>& asker = {}) const;
   reply addresses_of(const question& what, const found_service& of,
                      int depth) const;
   reply servers_of(const question& what, const found_service& of,
@@ -239,13 +240,14 @@ std::optional<reply> consul_zone::backwards(const question& what) const {
 
 // -- services -----------------------------------------------------------------
 
-consul_zone::found_service consul_zone::find(const std::string& service,
-                                             std::string_view tag,
-                                             name_kind kind) const {
+consul_zone::found_service
+consul_zone::find(const std::string& service, std::string_view tag,
+                  name_kind kind,
+                  const std::optional<dns::ip_address>& asker) const {
   found_service out;
   out.ttl = settings_.services.of(service);
   for (const auto& each : catalogs_)
-    if (auto list = kind == name_kind::query     ? each->query(service)
+    if (auto list = kind == name_kind::query     ? each->query(service, asker)
                     : kind == name_kind::connect ? each->in_mesh(service)
                                                  : each->service(service)) {
       if (kind == name_kind::query)
@@ -262,11 +264,12 @@ consul_zone::found_service consul_zone::find(const std::string& service,
 
 /// Consul takes all but the last label for one tag. Other clients name their
 /// services with dots: the shortest name that there is counts.
-consul_zone::found_service consul_zone::find(const meaning& asked) const {
+consul_zone::found_service consul_zone::find(const question& what,
+                                             const meaning& asked) const {
   if (asked.kind != name_kind::service)
     return find(asked.is_rfc2782 ? std::string(asked.labels[0].substr(1))
                                  : dns::join(asked.labels),
-                {}, asked.kind);
+                {}, asked.kind, what.from);
   if (asked.is_rfc2782) {
     const auto tag = asked.labels[1].substr(1);
     return find(std::string(asked.labels[0].substr(1)),
@@ -283,7 +286,7 @@ consul_zone::found_service consul_zone::find(const meaning& asked) const {
 
 reply consul_zone::of_service(const question& what, const name& domain,
                               const meaning& asked, int depth) const {
-  auto found = find(asked);
+  auto found = find(what, asked);
   if (found.shown.empty())
     return head(domain).nothing(what, outcome::no_such_name);
   if (!found.lists.front()->is_sorted())
@@ -305,6 +308,7 @@ reply consul_zone::of_service(const question& what, const name& domain,
   if (out.answers.empty())
     return head(domain).nothing(what, outcome::done);
   out.tells = settings_.tell_cut;
+  out.is_for_asker = asked.kind == name_kind::query;
   return out;
 }
 

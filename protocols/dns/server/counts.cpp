@@ -9,10 +9,6 @@ namespace muster::dns {
 
 namespace {
 
-/// By their numbers, as `dig` shows them.
-constexpr std::array<std::string_view, 6> code_words{
-    "NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
-constexpr std::array<std::string_view, 2> transport_words{"udp", "tcp"};
 constexpr std::array<std::string_view, drops> drop_words{
     "no_request", "too_many", "not_sent"};
 

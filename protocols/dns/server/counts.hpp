@@ -15,6 +15,11 @@
 
 namespace muster::dns {
 
+/// By their numbers, as `dig` shows them.
+inline constexpr std::array<std::string_view, 6> code_words{
+    "NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
+inline constexpr std::array<std::string_view, 2> transport_words{"udp", "tcp"};
+
 /// What never gets an answer.
 enum class dropped : std::uint8_t {
   no_request, ///< no message, or an answer

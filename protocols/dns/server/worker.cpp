@@ -1,6 +1,7 @@
 #include "protocols/dns/server/worker.hpp"
 
 #include <chrono>
+#include <cstring>
 #include <exception>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "actors/core/base/network.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/dns/server/framing.hpp"
+#include "protocols/dns/server/spans.hpp"
 
 namespace muster::dns {
 
@@ -29,14 +31,33 @@ auto use(error_code& ec) {
   return asio::redirect_error(asio::use_awaitable, ec);
 }
 
+/// A socket for both families shows IPv4 clients as IPv6 ones.
+ip_address address_of(const asio::ip::address& sender) {
+  ip_address out{.v6 = sender.is_v6() && !sender.to_v6().is_v4_mapped()};
+  const auto bytes =
+      (sender.is_v6()
+           ? sender.to_v6()
+           : asio::ip::make_address_v6(asio::ip::v4_mapped, sender.to_v4()))
+          .to_bytes();
+  std::memcpy(out.bytes.data(), &bytes[bytes.size() - out.size()], out.size());
+  return out;
+}
+
+ip_address address_of(const envelope& about) {
+  asio::ip::udp::endpoint sender;
+  std::memcpy(sender.data(), &about.from, sender.capacity());
+  return address_of(sender.address());
+}
+
 } // namespace
 
-response worker::respond(std::string_view message, transport by) {
+response worker::respond(std::string_view message, transport by,
+                         const ip_address& sender) {
   const auto now = std::chrono::duration_cast<std::chrono::seconds>(
       core_->node.time().wall().time_since_epoch());
   auto out =
       responder_.respond(message, by, static_cast<std::uint32_t>(now.count()),
-                         api::is_closed(core_->node));
+                         api::is_closed(core_->node), sender);
   if (out.open)
     return out;
   if (out.bytes.empty())
@@ -77,16 +98,23 @@ bool worker::answer_one() {
   }
   const std::string_view message(received_.data(),
                                  static_cast<std::size_t>(size));
-  auto answer = respond(message, transport::datagram);
-  if (answer.open)
+  const auto sender = address_of(from);
+  auto traced = begin_span(message, transport::datagram, sender);
+  auto answer = respond(message, transport::datagram, sender);
+  if (answer.open) {
     common::io_pool::spawn_here(
         [me = shared_from_this(), message = std::string(message), from,
+         span = std::make_shared<trace::span>(std::move(traced)),
          open = std::make_shared<std::unique_ptr<open_question>>(
              std::move(answer.open))]() mutable -> awaitable<void> {
-          return me->complete(std::move(message), from, std::move(*open));
+          return me->complete(std::move(message), from, std::move(*open),
+                              std::move(*span));
         });
-  else if (!answer.bytes.empty())
+    return true;
+  }
+  if (!answer.bytes.empty())
     send(answer.bytes, from);
+  end_span(traced, answer.bytes);
   return true;
 }
 
@@ -96,10 +124,12 @@ void worker::send(std::string_view what, const envelope& to) {
 }
 
 awaitable<void> worker::complete(std::string message, envelope from,
-                                 std::unique_ptr<open_question> open) {
+                                 std::unique_ptr<open_question> open,
+                                 trace::span traced) {
   const auto answer = co_await ask_others(std::move(message), std::move(open));
   if (!closed_)
     send(answer, from);
+  end_span(traced, answer);
 }
 
 awaitable<std::string> worker::ask_others(std::string message,
@@ -150,11 +180,15 @@ void worker::close_after(const std::shared_ptr<session>& what,
   });
 }
 
-awaitable<std::string> worker::answer_stream(std::string message) {
-  auto answer = respond(message, transport::stream);
-  if (!answer.open)
-    co_return std::string(answer.bytes);
-  co_return co_await ask_others(std::move(message), std::move(answer.open));
+awaitable<std::string> worker::answer_stream(std::string message,
+                                             ip_address sender) {
+  auto traced = begin_span(message, transport::stream, sender);
+  auto answer = respond(message, transport::stream, sender);
+  std::string out(answer.bytes);
+  if (answer.open)
+    out = co_await ask_others(std::move(message), std::move(answer.open));
+  end_span(traced, out);
+  co_return out;
 }
 
 awaitable<void> worker::serve(net::tcp_socket socket,
@@ -163,6 +197,7 @@ awaitable<void> worker::serve(net::tcp_socket socket,
   const auto with = std::make_shared<session>(std::move(socket));
   const entered list(*this, *with);
   error_code ec;
+  const auto sender = address_of(with->socket.remote_endpoint(ec).address());
   while (!ec && !closed_) {
     close_after(with, core_->idle);
     length_bytes length{};
@@ -172,7 +207,7 @@ awaitable<void> worker::serve(net::tcp_socket socket,
       co_await asio::async_read(with->socket, asio::buffer(message), use(ec));
     if (ec)
       break;
-    const auto answer = co_await answer_stream(std::move(message));
+    const auto answer = co_await answer_stream(std::move(message), sender);
     if (answer.empty())
       break; // it speaks something else
     const auto framed = with_length(answer);

@@ -10,6 +10,7 @@
 #include <boost/asio/awaitable.hpp>
 
 #include "actors/api/node.hpp"
+#include "actors/trace/span.hpp"
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/dns/responder.hpp"
 #include "protocols/dns/server/counts.hpp"
@@ -65,13 +66,16 @@ private:
 
   /// False: there is none.
   bool answer_one();
-  response respond(std::string_view message, transport by);
+  response respond(std::string_view message, transport by,
+                   const ip_address& sender);
   boost::asio::awaitable<void> complete(std::string message, envelope from,
-                                        std::unique_ptr<open_question> open);
+                                        std::unique_ptr<open_question> open,
+                                        trace::span traced);
   /// What others say.
   boost::asio::awaitable<std::string>
   ask_others(std::string message, std::unique_ptr<open_question> open);
-  boost::asio::awaitable<std::string> answer_stream(std::string message);
+  boost::asio::awaitable<std::string> answer_stream(std::string message,
+                                                    ip_address sender);
   void send(std::string_view what, const envelope& to);
 
   const std::shared_ptr<server_core> core_;

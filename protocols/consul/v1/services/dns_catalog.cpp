@@ -145,9 +145,14 @@ public:
     });
   }
 
-  list_ptr query(std::string_view name) const override {
+  list_ptr query(std::string_view name,
+                 const std::optional<dns::ip_address>& asker) const override {
+    const auto address = asker ? asker->text() : std::string{};
     return asking([&](call& c) {
       const auto found = find_query(c, name);
+      if (found && asker
+          && text_of(object_of(*found, "Service"), "Near") == "_ip")
+        c.from = address;
       return found ? std::make_shared<query_list>(c, *found) : nullptr;
     });
   }

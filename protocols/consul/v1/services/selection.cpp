@@ -21,13 +21,21 @@ std::string spelled(const catalog::book& in, std::string_view service) {
              : std::string(service);
 }
 
+std::string origin_of(const call& c, std::string_view node) {
+  return groups::lower(node == "_agent" || node == "_ip" ? agent_host(c).name()
+                                                         : node);
+}
+
+const std::string& node_of(const catalog::instance* one) {
+  return one->on->name;
+}
+
 template <class Thing, class HostOf>
 void sort_by_distance(const call& c, std::string_view node,
                       std::vector<Thing>& all, HostOf host_of) {
   if (node.empty())
     return;
-  const auto origin = groups::lower(
-      node == "_agent" || node == "_ip" ? agent_host(c).name() : node);
+  const auto origin = origin_of(c, node);
   std::vector<std::pair<double, Thing>> ranked;
   ranked.reserve(all.size());
   for (const auto each : all)
@@ -108,7 +116,7 @@ instances select_instances(call& c, bool in_mesh) {
            || !std::ranges::all_of(
                tags, [&](auto tag) { return has_tag(*one->what, tag); });
   });
-  sort_near(c, c.get("near"), out);
+  sort_by_distance(c, c.get("near"), out, node_of);
   return out;
 }
 
@@ -125,7 +133,12 @@ std::vector<const catalog::host*> select_hosts(call& c) {
 }
 
 void sort_near(const call& c, std::string_view node, instances& all) {
-  sort_by_distance(c, node, all, [](const auto* one) { return one->on->name; });
+  if (node.empty())
+    return;
+  const auto origin = origin_of(c, node);
+  sort_by_distance(c, origin, all, node_of);
+  std::ranges::stable_partition(
+      all, [&](const auto* one) { return node_of(one) == origin; });
 }
 
 reply of_service(const call& c, reply said, bool in_mesh) {

@@ -27,7 +27,8 @@ instances select_instances(call& c, bool in_mesh);
 /// That the token may see, by `node-meta` and `near`.
 std::vector<const catalog::host*> select_hosts(call& c);
 
-/// The nearest to that node first; `_agent` and `_ip` are the caller's.
+/// Those on that node first, even if it has no coordinates, then the nearest.
+/// `_agent` and `_ip` are the caller's.
 void sort_near(const call& c, std::string_view node, instances& all);
 
 /// The index of a query for the service that the path names.
