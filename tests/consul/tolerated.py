@@ -80,7 +80,6 @@ BY_CHANCE = [
               "(critical|maintenance)$", "(critical|maintenance)$"),
 ]
 ON_PURPOSE = [
-    Tolerated("catalog/|health/|txn", "**Meta", STORED_ALIKE, r"\{\}$", "null$"),
     Tolerated("agent/health/", "**/ServiceTags", STORED_ALIKE, r"\[\]$", "null$"),
     Tolerated("txn", "**Tags", STORED_ALIKE, "null$", r"\[\]$"),
 ]

@@ -133,6 +133,9 @@ pb::HostRecord read_host(const json::object& given) {
   fill(*out.mutable_tagged_addresses(), given, "TaggedAddresses");
   fill(*out.mutable_meta(), given, "Meta");
   fill(*out.mutable_meta(), given, "NodeMeta");
+  out.set_is_meta_empty(
+      out.meta().empty()
+      && (given.contains("Meta") || given.contains("NodeMeta")));
   out.set_locality(text_if_any(object_of(given, "Locality")));
   return out;
 }
@@ -158,6 +161,7 @@ pb::HostedServiceRecord read_service(const json::object& given,
     one.set_port(port_of(each.value().get_object(), status));
   }
   fill(*out.mutable_meta(), given, "Meta");
+  out.set_is_meta_empty(out.meta().empty() && given.contains("Meta"));
   read_weights(object_of(given, "Weights"), status, out);
   out.set_enable_tag_override(flag_of(given, "EnableTagOverride"));
   out.set_kind(text_of(given, "Kind"));

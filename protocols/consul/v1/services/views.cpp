@@ -34,6 +34,11 @@ void write_map(json_out& out, std::string_view name, const text_map& all,
   out.end();
 }
 
+template <class Record>
+void write_meta(json_out& out, std::string_view name, const Record& of) {
+  write_map(out, name, of.meta(), of.is_meta_empty() ? "{}" : "null");
+}
+
 void write_texts(json_out& out, std::string_view name,
                  const google::protobuf::RepeatedPtrField<std::string>& all) {
   out.key(name).array();
@@ -136,7 +141,7 @@ bool shows_check(call& c, const pb::CheckRecord& one) {
 void write_node(json_out& out, const pb::HostRecord& one,
                 std::string_view datacenter) {
   begin_node(out, one, datacenter);
-  write_map(out, "Meta", one.meta());
+  write_meta(out, "Meta", one);
   if (!one.locality().empty())
     out.member_raw("Locality", one.locality());
   end_with_indexes(out, one);
@@ -145,7 +150,7 @@ void write_node(json_out& out, const pb::HostRecord& one,
 void write_service(json_out& out, const pb::HostedServiceRecord& one) {
   begin_service(out, one);
   write_addresses(out, "TaggedAddresses", one);
-  write_map(out, "Meta", one.meta());
+  write_meta(out, "Meta", one);
   if (one.port() != 0)
     out.member("Port", one.port());
   write_proxy(out, "Proxy", one);
@@ -188,7 +193,7 @@ void write_flat(json_out& out, const catalog::instance& one,
                 std::string_view datacenter) {
   const auto& what = *one.what;
   begin_node(out, *one.on->record, datacenter);
-  write_map(out, "NodeMeta", one.on->record->meta());
+  write_meta(out, "NodeMeta", *one.on->record);
   out.member("ServiceKind", what.kind())
       .member("ServiceID", what.id())
       .member("ServiceName", what.name());
