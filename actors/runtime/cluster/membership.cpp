@@ -89,6 +89,7 @@ public:
   void heard(const peer_heard& m) {
     core_->heard(m.from, m.facts, now());
     tell();
+    note_applied(m.from, m.facts.applied);
     if (!m.clustered) {
       beginning_->heard_of_none(m.from);
       let_groups_begin();
@@ -120,6 +121,7 @@ private:
   void follow(const pb::MembershipRecord& record);
   bool write_founders(const raft::configuration& members);
   void locate(const pb::PeerHello& hello);
+  void note_applied(node_id by, log_index applied);
   void let_groups_begin();
   bool may_enter(const pb::MembershipRecord* record) const;
   void enter();
@@ -168,6 +170,20 @@ void membership_state::read_record() {
               enter();
           },
           [](const caf::error&) {});
+}
+
+/// Kept beside the list of members: it moves with every write, and a new list
+/// is news for many.
+void membership_state::note_applied(node_id by, log_index applied) {
+  auto& context = parts_->context;
+  auto all = std::make_shared<std::map<node_id, log_index>>();
+  if (const auto before = context.applied_by.load())
+    *all = *before;
+  (*all)[by] = applied;
+  const auto members = context.members.load();
+  std::erase_if(*all,
+                [&](const auto& each) { return !members->find(each.first); });
+  context.applied_by = std::move(all);
 }
 
 /// The groups of this node may begin, with whom is known now.

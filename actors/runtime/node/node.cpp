@@ -123,7 +123,8 @@ struct node::impl {
             .shows = handles.stores_work ? handles.shown_partitions()
                                          : std::vector<std::uint64_t>{},
             .compares = true,
-            .command_set = model::newest_commands};
+            .command_set = model::newest_commands,
+            .applied = log_index{handles.figures.partitions[0].applied.get()}};
   }
 
   /// A node that is no member of its cluster serves nobody, nor one that does not

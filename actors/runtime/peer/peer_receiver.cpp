@@ -342,7 +342,8 @@ cluster::member_facts facts_of(const pb::PeerHello& hello) {
           .draining = hello.draining(),
           .shows = {hello.shows().begin(), hello.shows().end()},
           .compares = hello.compares(),
-          .command_set = hello.command_set()};
+          .command_set = hello.command_set(),
+          .applied = log_index{hello.applied()}};
 }
 
 result<void> check_hello(const pb::PeerHello& theirs, const pb::PeerHello& own,
@@ -427,6 +428,7 @@ peer_parts peers_of(const supervisor_parts& parts) {
     *out.mutable_address() = address;
     out.set_compares(now.compares);
     out.set_command_set(now.command_set);
+    out.set_applied(now.applied.value);
     return out;
   };
   const auto peers = [&context = parts.context, self = parts.self] {

@@ -34,6 +34,9 @@ void refresh(v1::call& c, const api::node& node) {
     } else if (group.voters) {
       out.voters = *group.voters;
     }
+    for (const auto& each : out.members->all)
+      if (each.id != out.members->self)
+        out.applied_by[each.id] = node.applied_by(each.id).value;
     return out;
   };
 }

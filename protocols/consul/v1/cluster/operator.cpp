@@ -33,12 +33,21 @@ reply peers(call& c) {
   return answer(out);
 }
 
-/// How far others are, this node does not know.
-/// How far the others are is not known here, and clients subtract the indexes.
+/// Clients subtract from the leader's index, without a sign. What the leader
+/// told may be old, but its log has all that anybody has applied.
+std::uint64_t last_index(const cluster_view& now, node_id of) {
+  const bool leads = of == now.leader;
+  auto out = leads || of == now.members->self ? now.applied : 0;
+  for (const auto& [id, applied] : now.applied_by)
+    if (leads || id == of)
+      out = std::max(out, applied);
+  return out;
+}
+
 json::object describe(const cluster_view& now, const cluster::member& one) {
   return {{"ID", server_id(one)},
           {"Address", server_address(one)},
-          {"LastIndex", now.members->all.size() == 1 ? now.applied : 0}};
+          {"LastIndex", last_index(now, one.id)}};
 }
 
 reply configuration(call& c) {
@@ -240,7 +249,7 @@ constexpr endpoint table[] = {
     {"GET", "/v1/status/leader", leader, {}, local | tokenless},
     {"GET", "/v1/status/peers", peers, {}, local | tokenless},
     {"GET", "/v1/operator/raft/configuration", configuration, read, 0,
-     "`LastIndex` is 0 in a cluster"},
+     "`LastIndex` of other servers is what they tell every 2 s"},
     {"DELETE", "/v1/operator/raft/peer", remove_peer, write, of_cluster},
     {"POST", "/v1/operator/raft/transfer-leader", transfer, write, of_cluster},
     {"GET", "/v1/operator/autopilot/configuration", get_autopilot, read},
