@@ -2,57 +2,39 @@
 
 #include <algorithm>
 
-#include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json_filters.hpp"
+#include "protocols/consul/v1/mesh/entry_reader.hpp"
+#include "protocols/consul/v1/services/namespaces.hpp"
 
 namespace muster::consul::v1 {
 
 namespace {
 
-constexpr std::string_view failed = "Request decoding failed: ";
-
 struct entry_kind {
   std::string_view name;
   kind read_as, written_as;
-  std::string_view keys; ///< beside those of all kinds
 };
-constexpr std::string_view common_keys =
-    "Kind Name Meta Namespace Partition Hash CreateIndex ModifyIndex";
 constexpr entry_kind kinds[] = {
-    {"service-defaults", kind::service, kind::service,
-     "Protocol Mode TransparentProxy MutualTLSMode MeshGateway Expose "
-     "ExternalSNI UpstreamConfig Destination MaxInboundConnections "
-     "LocalConnectTimeoutMs LocalRequestTimeoutMs BalanceInboundConnections "
-     "RateLimits EnvoyExtensions"},
-    {"proxy-defaults", kind::mesh, kind::mesh,
-     "Config Mode TransparentProxy MutualTLSMode MeshGateway Expose AccessLogs "
-     "EnvoyExtensions FailoverPolicy PrioritizeByLocality"},
-    {"service-router", kind::service, kind::service, "Routes"},
-    {"service-splitter", kind::service, kind::service, "Splits"},
-    {"service-resolver", kind::service, kind::service,
-     "DefaultSubset Subsets Redirect Failover PrioritizeByLocality "
-     "ConnectTimeout RequestTimeout LoadBalancer"},
-    {"ingress-gateway", kind::service, kind::mesh, "TLS Listeners Defaults"},
-    {"terminating-gateway", kind::service, kind::mesh, "Services"},
-    {intentions_kind, kind::intention, kind::intention, "Sources JWT"},
-    {"mesh", kind::mesh, kind::mesh,
-     "TransparentProxy AllowEnablingPermissiveMutualTLS ValidateClusters TLS "
-     "HTTP Peering"},
-    {"exported-services", kind::mesh, kind::mesh, "Services"},
-    {"sameness-group", kind::mesh, kind::mesh,
-     "DefaultForFailover IncludeLocal Members"},
-    {"api-gateway", kind::service, kind::mesh, "Listeners Status"},
-    {"bound-api-gateway", kind::service, kind::mesh, "Listeners Services"},
-    {"inline-certificate", kind::mesh, kind::mesh, "Certificate PrivateKey"},
-    {"file-system-certificate", kind::mesh, kind::mesh,
-     "Certificate PrivateKey"},
-    {"http-route", kind::mesh, kind::mesh, "Parents Rules Hostnames Status"},
-    {"tcp-route", kind::mesh, kind::mesh, "Parents Services Status"},
-    {"jwt-provider", kind::mesh, kind::mesh,
-     "JSONWebKeySet Issuer Audiences Locations Forwarding ClockSkewSeconds "
-     "CacheConfig"},
+    {"service-defaults", kind::service, kind::service},
+    {"proxy-defaults", kind::mesh, kind::mesh},
+    {"service-router", kind::service, kind::service},
+    {"service-splitter", kind::service, kind::service},
+    {"service-resolver", kind::service, kind::service},
+    {"ingress-gateway", kind::service, kind::mesh},
+    {"terminating-gateway", kind::service, kind::mesh},
+    {intentions_kind, kind::intention, kind::intention},
+    {"mesh", kind::mesh, kind::mesh},
+    {"exported-services", kind::mesh, kind::mesh},
+    {"sameness-group", kind::mesh, kind::mesh},
+    {"api-gateway", kind::service, kind::mesh},
+    {"bound-api-gateway", kind::service, kind::mesh},
+    {"inline-certificate", kind::mesh, kind::mesh},
+    {"file-system-certificate", kind::mesh, kind::mesh},
+    {"http-route", kind::mesh, kind::mesh},
+    {"tcp-route", kind::mesh, kind::mesh},
+    {"jwt-provider", kind::mesh, kind::mesh},
 };
 
 const entry_kind& kind_named(std::string_view name, unsigned status,
@@ -68,76 +50,19 @@ std::string_view thing(kind of, std::string_view name) {
   return acl::has_names(of) ? name : std::string_view{};
 }
 
-/// `mesh_gateway` is `MeshGateway`.
-std::string camel_case(std::string_view key) {
-  std::string out;
-  bool begins_word = true;
-  for (const char c : key) {
-    if (c != '_')
-      out += begins_word && c >= 'a' && c <= 'z'
-                 ? static_cast<char>(c - 'a' + 'A')
-                 : c;
-    begins_word = c == '_';
-  }
-  return out;
-}
-
-/// The value of that key, with Go's names where they are not the user's own.
-json::value with_go_names(const json::value& given, std::string_view key) {
-  static constexpr std::string_view opaque[] = {
-      "Config", "Meta", "LegacyMeta", "Arguments", "Add", "Set"};
-  if (!given.is_structured() || std::ranges::count(opaque, key) != 0)
-    return given;
-  if (given.is_array()) {
-    json::array out;
-    for (const auto& each : given.get_array())
-      out.push_back(with_go_names(each, {}));
-    return out;
-  }
-  const bool is_map = key == "Subsets" || key == "Failover";
-  json::object out;
-  for (const auto& each : given.get_object()) {
-    const auto name = is_map ? std::string(each.key()) : camel_case(each.key());
-    out[name] = with_go_names(each.value(), is_map ? "" : name);
-  }
-  return out;
-}
-
-std::string known_key(const entry_kind& of, std::string_view key) {
-  const auto all =
-      ' ' + std::string(common_keys) + ' ' + std::string(of.keys) + ' ';
-  const auto wanted = groups::lower(camel_case(key));
-  const auto at = groups::lower(all).find(' ' + wanted + ' ');
-  if (at == all.npos || wanted.contains(' '))
-    refuse(400, std::string(failed)
-                    + "1 error occurred:\n\t* invalid config key " + quote(key)
-                    + "\n\n");
-  return all.substr(at + 1, wanted.size());
-}
-
 reply put(call& c) {
-  // A client that finds another type there cannot read the whole list.
-  static constexpr field head[] = {
-      {"Kind"},
-      {"Name"},
-      {"Meta", as::text_map},
-      {"Protocol"},
-      {"Mode"},
-      {"MaxInboundConnections|max_inbound_connections", as::integer},
-      {"LocalConnectTimeoutMs|local_connect_timeout_ms", as::integer},
-      {"LocalRequestTimeoutMs|local_request_timeout_ms", as::integer},
-      {"*"}};
-  const auto given = parse_body(c.body, failed);
-  auto entry = read_object(given, head, failed);
-  if (!entry.contains("Kind"))
+  static constexpr field head_fields[] = {{"Kind"}, {"*"}};
+  const auto given = parse_body(c.body, entry_failed);
+  const auto head = read_object(given, head_fields, entry_failed);
+  if (!head.contains("Kind"))
     refuse(400,
-           std::string(failed)
+           std::string(entry_failed)
                + "Payload does not contain a kind/Kind key at the top level");
-  const auto& of = kind_named(text_of(entry, "Kind"), 400, failed);
-  for (const auto& each : given.get_object()) {
-    const auto key = known_key(of, each.key());
-    entry.emplace(key, with_go_names(each.value(), key));
-  }
+  const auto& of = kind_named(text_of(head, "Kind"), 400, entry_failed);
+  json::object entry = read_entry(given, of.name).get_object();
+  require_default_namespace(c, text_of(entry, "Namespace"));
+  entry["Kind"] = of.name; // whatever a second spelling of the key says
+  entry["Protocol"] = groups::lower(text_of(entry, "Protocol"));
   entry.stable_erase("Hash");
   entry = without_empty(std::move(entry));
   const auto name = of.name == "mesh" ? "mesh" : text_of(entry, "Name");
@@ -216,7 +141,7 @@ reply erase(call& c) {
 
 constexpr endpoint table[] = {
     {"PUT", "/v1/config", put, writes(kind::service), scoped,
-     "stored; only the outermost keys are checked"},
+     "stored; keys and types are checked, but not what the values mean"},
     {"GET", "/v1/config/{entry...}", get, reads(kind::service), blocks | scoped,
      "filters see `Name`, `Meta`, `Protocol` and the modes"},
     {"DELETE", "/v1/config/{entry...}", erase, writes(kind::service), scoped},

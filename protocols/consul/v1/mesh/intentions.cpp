@@ -7,6 +7,7 @@
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json_filters.hpp"
 #include "protocols/consul/v1/mesh/entries.hpp"
+#include "protocols/consul/v1/mesh/entry_reader.hpp"
 
 namespace muster::consul::v1 {
 
@@ -144,8 +145,9 @@ json::object source_of(const json::object& given, std::string_view name,
       {{"Name", name},
        {"Action", text_of(given, "Action")},
        {"Description", text_of(given, "Description")},
-       {"Permissions",
-        given.contains("Permissions") ? given.at("Permissions") : nullptr},
+       {"Permissions", given.contains("Permissions")
+                           ? read_entry(given.at("Permissions"), "[]permission")
+                           : nullptr},
        {"LegacyID", id},
        {"LegacyMeta", object_of(given, "Meta")}});
 }
@@ -211,6 +213,12 @@ reply erase(call& c) {
                  {}, flag_reply(true));
 }
 
+void require_action(const json::object& of, const std::string& place) {
+  if (const auto word = text_of(of, "Action");
+      word != "allow" && word != "deny")
+    refuse(500, place + ".Action must be set to 'allow' or 'deny'");
+}
+
 constexpr auto read = reads(kind::intention);
 constexpr auto write = writes(kind::intention);
 constexpr endpoint table[] = {
@@ -240,14 +248,19 @@ void settle_intentions(json::object& entry) {
   for (auto& one : sources) {
     const auto place = "Sources[" + std::to_string(names.size()) + ']';
     const auto name = text_of(one, "Name");
-    const auto word = text_of(one, "Action");
     if (name.empty())
       refuse(500, place + ".Name is required");
     if (!names.insert(name).second)
       refuse(500, place + " defines " + quote(name) + " more than once");
-    if (word != "allow" && word != "deny"
-        && (!word.empty() || objects_of(one, "Permissions").empty()))
-      refuse(500, place + ".Action must be set to 'allow' or 'deny'");
+    const auto permissions = objects_of(one, "Permissions");
+    if (permissions.empty())
+      require_action(one, place);
+    else if (!text_of(one, "Action").empty())
+      refuse(500,
+             place + ".Action must be omitted if Permissions are specified");
+    for (std::size_t at = 0; at < permissions.size(); ++at)
+      require_action(permissions[at],
+                     place + ".Permissions[" + std::to_string(at) + ']');
     one["Type"] = "consul";
     // Consul's numbers: an exact destination counts more than an exact source.
     one["Precedence"] =

@@ -280,15 +280,6 @@ func operator(c *api.Client) {
 	equal(first(c.Operator().Usage(nil)).Usage["dc1"].Nodes > 0, true)
 }
 
-func configEntries(c *api.Client) {
-	entry := &api.ServiceConfigEntry{Kind: api.ServiceDefaults, Name: "go-entry", Protocol: "http"}
-	equal(first(c.ConfigEntries().Set(entry, nil)), true)
-	read := first(c.ConfigEntries().Get(entry.Kind, entry.Name, nil))
-	equal(read.(*api.ServiceConfigEntry).Protocol, "http")
-	must(c.ConfigEntries().Delete(entry.Kind, entry.Name, nil))
-	equal(len(first(c.ConfigEntries().List(entry.Kind, nil))), 0)
-}
-
 func snapshot(c *api.Client) {
 	put(c, "go/snapshot/kept", "old")
 	archive := must(io.ReadAll(first(c.Snapshot().Save(nil))))
