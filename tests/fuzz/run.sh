@@ -15,11 +15,16 @@ mkdir -p "$findings" "$logs"
 build fuzz fuzz_targets 2>&1
 
 run_target() {
-  local program=$1 name
+  local program=$1 name options=()
   name=$(basename "$program")
   mkdir -p "$ROOT/build/fuzz-corpus/$name" "$ROOT/tests/fuzz/corpus/$name"
+  # Two habits of libFuzzer would take nine tenths of this target's time. It
+  # searches the heap for leaks whenever an input leaves memory behind, as each
+  # does in the cache of tokens; leaks are still reported at the end. And its
+  # entropic schedule is slow with 10,000 features in an input.
+  [ "$name" != fuzz_consul_api ] || options=(-detect_leaks=0 -entropic=0)
   if "$program" -max_total_time="$seconds" -max_len=65536 -timeout=10 \
-    -rss_limit_mb=2048 -print_final_stats=1 \
+    -rss_limit_mb=2048 -print_final_stats=1 "${options[@]}" \
     -artifact_prefix="$findings/$name-" \
     "$ROOT/build/fuzz-corpus/$name" "$ROOT/tests/fuzz/corpus/$name" \
     >"$logs/fuzz-$name.log" 2>&1; then
