@@ -4,8 +4,10 @@ Nacos' Java SDK is at the first node; consul/api writes at the second and reads 
 """
 
 import base64
+import contextlib
 import itertools
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import partial
 from typing import Any
@@ -13,7 +15,7 @@ from typing import Any
 from consul.trio import Trio, addresses, passing
 
 from clients.consul.programs import adapter
-from clients.harness.accounts import ask
+from clients.harness.accounts import User, ask
 from clients.harness.adapter import Adapter
 from support.consul_door import PATIENCE_S, Answer, Api, receive
 from support.consul_tally import at_once, becomes, same
@@ -21,6 +23,7 @@ from support.consul_waiting import after, hold
 
 GROUP = "DEFAULT_GROUP"
 CONFIGS = f"nacos/public/{GROUP}"
+NOBODY = User("", "")
 
 
 def instance(ip: str, **more: object) -> dict[str, object]:
@@ -34,12 +37,15 @@ class Ends:
     sdk: Adapter
     go: Adapter
 
-    def connect(self) -> None:
+    def add_client(self, name: str, node: int, namespace: str = "", user: User = NOBODY) -> None:
         """The SDK gives up early on a call that comes while it still connects."""
-        self.nacos("account", client="second", server=self.trio.nodes[1].address, namespace="",
-                   username="", password="")
-        for client in ("main", "second"):
-            becomes(partial(self.nacos, "list", client=client, service="none"), [])
+        self.nacos("account", client=name, server=self.trio.nodes[node].address,
+                   namespace=namespace, username=user.name, password=user.password)
+        becomes(partial(self.nacos, "list", client=name, service="none"), [])
+
+    def connect(self, user: User = NOBODY) -> None:
+        for node, name in enumerate(("main", "second")):
+            self.add_client(name, node, user=user)
         becomes(lambda: self.nacos("publish", dataId="first", content="x"), True)
 
     def nacos(self, op: str, group: str = GROUP, **members: Any) -> Any:
@@ -65,6 +71,15 @@ class Ends:
     def both_list(self, service: str, *ips: str) -> None:
         becomes(lambda: self.in_nacos(service), list(ips))
         becomes(lambda: addresses(self.in_consul(service)), list(ips))
+
+
+@contextlib.contextmanager
+def both_ends(trio: Trio, user: User = NOBODY) -> Iterator[Ends]:
+    with (adapter("java3", trio.nodes[0].address) as sdk,
+          adapter("consul/api", trio.apis[1].address) as go):
+        ends = Ends(trio, sdk, go)
+        ends.connect(user)
+        yield ends
 
 
 def news(api: Api, target: str, known: Answer) -> Answer:

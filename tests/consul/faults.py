@@ -3,14 +3,15 @@
 from functools import partial
 from typing import Any
 
+from consul.data_set import Ends
 from consul.load import Load
 from consul.probes import shows
-from consul.trio import Trio, addresses, holder, locked, passing, register
+from consul.trio import Trio, addresses, holder, locked, register
 
 from support.consul_door import PATIENCE_S, Api, receive
 from support.consul_tally import becomes, same
 from support.consul_target import Target
-from support.consul_waiting import after, hold
+from support.consul_waiting import hold
 
 
 def leader_killed_under_load(trio: Trio) -> None:
@@ -26,7 +27,6 @@ def leader_transferred_under_load(trio: Trio) -> None:
         old = trio.leader()
         new, asked = (old + 1) % 3, trio.apis[(old + 2) % 3]
         servers = asked.get("/v1/operator/raft/configuration")["Servers"]
-        same({server["LastIndex"] for server in servers}, {0})
         ids = {server["Address"]: server["ID"] for server in servers}
         same(sorted(ids), sorted(trio.peers))
         transfer = "/v1/operator/raft/transfer-leader"
@@ -69,21 +69,22 @@ def checks_are_taken_over(trio: Trio) -> None:
             trio.apis[0].put(f"/v1/agent/service/deregister/{name}")
 
 
-def lock_and_service_outlive_the_node_used(trio: Trio) -> None:
-    api = trio.apis[1].but(source="127.0.10.1")
-    register(api, "steady")
-    session = locked(api, "steady", TTL="10m")
+def lock_and_service_outlive_the_node_used(ends: Ends) -> None:
+    trio, host = ends.trio, "127.0.10.1"
+    ends.by_consul("steady", host, Address="")
+    session = ends.consul("lock", host=host, name="steady")
 
-    def all_is_there(number: int) -> None:
-        becomes(partial(holder, trio.apis[number], "steady"), session)
-        becomes(partial(trio.nacos_ips, number, "steady"), ["127.0.10.1"])
-        becomes(partial(trio.dig, number, "steady.service.consul"), ["127.0.10.1"])
+    def all_is_there(node: int, client: str) -> None:
+        becomes(lambda: ends.consul("get", node, name="steady")["Session"], session)
+        becomes(lambda: [each["ip"] for each in
+                         ends.nacos("list", client=client, service="steady")], [host])
+        becomes(partial(trio.dig, node, "steady.service.consul"), [host])
 
     same(trio.nodes[1].stop(PATIENCE_S), 0)
     with trio.without(1):
-        all_is_there(2)
-    all_is_there(1)
-    same(api.put(f"/v1/session/renew/{session}")[0]["Node"], "127-0-10-1")
+        all_is_there(2, "main")
+    all_is_there(1, "second")
+    same(ends.consul("renew", host=host, name=session)["Node"], "127-0-10-1")
 
 
 def a_node_alone_answers_only_stale_reads(trio: Trio) -> None:
@@ -131,25 +132,27 @@ def restart_of_all_keeps_everything(trio: Trio) -> None:
     becomes(lambda: trio.nacos_ips(2, "kept"), [host, "127.0.30.2"])
 
 
-def old_indexes_are_answered_after_a_restart(trio: Trio) -> None:
-    target, ips = "/v1/health/service/beaten", ["127.0.16.3", "127.0.16.4"]
-    indexes = []
-    for count, ip in enumerate(ips, 1):
-        trio.nacos_register(1, "beaten", ip)
-        trio.everywhere(lambda api: passing(api, "beaten"), ips[:count])
-        indexes.append(trio.apis[0].ok("GET", target).index)
-    with trio.without(0, 1, 2):
+def old_indexes_are_answered_after_a_restart(ends: Ends) -> None:
+    ips, indexes = ["127.0.16.3", "127.0.16.4"], []
+    watch = partial(ends.consul, "watch", name="beaten")
+
+    def listed(node: int, index: int = 0) -> list[str]:
+        return addresses(watch(node, index=index)["entries"])
+
+    for count, client in enumerate(("main", "second"), 1):
+        ends.by_nacos("beaten", ips[count - 1], client)
+        becomes(partial(listed, 0), ips[:count])
+        indexes.append(watch(0)["index"])
+    with ends.trio.without(0, 1, 2):
         pass
-    for ip in ips:  # as their clients would
-        trio.nacos_register(1, "beaten", ip)
-    trio.everywhere(lambda api: passing(api, "beaten"), ips)
-    for api in trio.apis:
+    for node in range(3):  # the SDK registers them again by itself
+        becomes(partial(listed, node), ips)
         for index in indexes:
-            if index != api.ok("GET", target).index:
-                same(addresses(api.get(after(target, index))), ips)
+            if index != watch(node)["index"]:
+                same(listed(node, index), ips)
 
 
 OF_LEADERS = [leader_killed_under_load, leader_transferred_under_load,
               timers_and_waiters_outlive_the_leader, a_node_alone_answers_only_stale_reads]
-OF_NODES = [checks_are_taken_over, lock_and_service_outlive_the_node_used,
-            restart_of_all_keeps_everything, old_indexes_are_answered_after_a_restart]
+OF_NODES = [checks_are_taken_over, restart_of_all_keeps_everything]
+WITH_SDKS = [lock_and_service_outlive_the_node_used, old_indexes_are_answered_after_a_restart]

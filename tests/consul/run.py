@@ -7,25 +7,35 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from consul import crowds, data_set, faults, matrix, probes, rights, snapshots
+from consul import (
+    copies,
+    crowds,
+    data_set,
+    details,
+    faults,
+    matrix,
+    namespaces,
+    probes,
+    rights,
+    snapshots,
+)
 from consul.trio import three_nodes
 
-from clients.consul.programs import adapter, go_adapter
+from clients.consul.programs import go_adapter
 from clients.harness.accounts import Admin
 from clients.harness.install import INSTALLERS
 from support.consul_tally import Tally, at_once
 
 
 def calm(tally: Tally) -> None:
-    if not tally.chosen([*data_set.CHECKS, *data_set.ALONE, *probes.CHECKS, *crowds.ALONE]):
+    with_sdks = [*data_set.CHECKS, *copies.CHECKS, *namespaces.CHECKS]
+    plain = [*probes.CHECKS, *details.CHECKS]
+    if not tally.chosen([*with_sdks, *plain, *data_set.ALONE, *crowds.ALONE]):
         return
-    with three_nodes("calm", {}) as trio:
-        with (adapter("java3", trio.nodes[0].address) as sdk,
-              adapter("consul/api", trio.apis[1].address) as go):
-            ends = data_set.Ends(trio, sdk, go)
-            ends.connect()
-            at_once([partial(tally.together, data_set.CHECKS, ends),
-                     partial(tally.together, probes.CHECKS, trio)])
+    with three_nodes("calm", namespaces.SETTINGS) as trio:
+        with data_set.both_ends(trio) as ends:
+            at_once([partial(tally.together, with_sdks, ends),
+                     partial(tally.together, plain, trio)])
             tally.in_turn(data_set.ALONE, ends)
         tally.in_turn(crowds.ALONE, trio)
 
@@ -37,9 +47,11 @@ def dying_leaders(tally: Tally) -> None:
 
 
 def dying_nodes(tally: Tally) -> None:
-    if tally.chosen(faults.OF_NODES):
+    if tally.chosen([*faults.OF_NODES, *faults.WITH_SDKS]):
         with three_nodes("nodes", {}) as trio:
             tally.in_turn(faults.OF_NODES, trio)
+            with data_set.both_ends(trio) as ends:
+                tally.in_turn(faults.WITH_SDKS, ends)
 
 
 def guarded(tally: Tally) -> None:
@@ -47,7 +59,8 @@ def guarded(tally: Tally) -> None:
         with three_nodes("accounts", snapshots.SETTINGS) as trio:
             admin = Admin(trio.nodes[0])
             admin.create()
-            tally.in_turn(snapshots.CHECKS, trio, admin)
+            with data_set.both_ends(trio, admin.me) as ends:
+                tally.in_turn(snapshots.CHECKS, ends, admin)
     if tally.chosen(rights.CHECKS + matrix.ALONE):
         with three_nodes("acl", rights.SETTINGS, rights.MANAGEMENT) as trio:
             tally.in_turn(rights.CHECKS + matrix.ALONE, trio)

@@ -8,20 +8,15 @@ import socket
 import tarfile
 from typing import Any
 
+from consul.data_set import CONFIGS, Ends
 from consul.faults import contents, fill
-from consul.trio import Trio, passing
 
-from clients.harness.accounts import Admin, User, ask, log_in
+from clients.harness.accounts import READING, Admin, User
 from support.consul_door import PATIENCE_S, receive
 from support.consul_tally import becomes, same
 from support.consul_waiting import hold
 
 SETTINGS = {"core.auth.enabled": "true"}
-
-
-def _config(admin: Admin, method: str, name: str, **more: str) -> str:
-    return ask(admin.server, method, "/v1/cs/configs", admin.token(), dataId=name, group="G",
-               **more)
 
 
 def _without_indexes(value: Any) -> Any:
@@ -31,47 +26,48 @@ def _without_indexes(value: Any) -> Any:
     return list(map(_without_indexes, value)) if isinstance(value, list) else value
 
 
-def accounts_hide_configs_but_not_services(trio: Trio, admin: Admin) -> None:
-    _config(admin, "POST", "closed", content="secret")
-    trio.nacos_register(0, "web", "127.0.21.1", admin.token())
-    trio.everywhere(lambda api: passing(api, "web"), ["127.0.21.1"])
-    key = "/v1/kv/nacos/public/G/closed"
-    for api in trio.apis:
-        for target in (key, "/v1/kv/nacos/public/G/?recurse", "/v1/kv/nacos/?keys&separator=/"):
+def accounts_hide_configs_but_not_services(ends: Ends, _: Admin) -> None:
+    same(ends.nacos("publish", dataId="closed", content="secret"), True)
+    ends.by_nacos("web", "127.0.21.1")
+    ends.both_list("web", "127.0.21.1")
+    key = f"{CONFIGS}/closed"
+    for node, api in enumerate(ends.trio.apis):
+        same(ends.consul("get", node, name=key), None)
+        for target in (f"/v1/kv/{CONFIGS}/?recurse", "/v1/kv/nacos/?keys&separator=/"):
             same((target, api.call("GET", target).status), (target, 404))
     for method in ("PUT", "DELETE"):
-        trio.apis[0].call(method, key, "changed")
-        same(_config(admin, "GET", "closed"), "secret")
+        ends.trio.apis[0].call(method, f"/v1/kv/{key}", "changed")
+        same(ends.nacos("get", dataId="closed"), "secret")
 
 
-def restore_brings_back_consuls_data_only(trio: Trio, admin: Admin) -> None:
-    api = trio.apis[0]
+def restore_brings_back_consuls_data_only(ends: Ends, admin: Admin) -> None:
+    trio, api = ends.trio, ends.trio.apis[0]
     fill(api, "saved")
     # More than one request, or one entry of the log, usually holds.
     bulk = {f"/v1/kv/bulk/{number}": random.randbytes(500_000) for number in range(8)}
     for key, value in bulk.items():
         api.put(key, value)
     saved = _without_indexes(contents(api, "saved"))
-    archive = trio.apis[1].ok("GET", "/v1/snapshot").body
+    archive = ends.consul("save")
     fill(api, "saved-later")
     api.ok("DELETE", "/v1/kv/bulk?recurse")
     api.put("/v1/agent/service/deregister/saved")
     api.put("/v1/kv/saved/bytes", "later")
-    user = admin.add(User("later"))
-    _config(admin, "POST", "later", content="stays")
-    trio.nacos_register(0, "later", "127.0.24.1", admin.token())
+    user = admin.add(User("later"), READING)
+    same(ends.nacos("publish", dataId="later", content="stays"), True)
+    ends.by_nacos("later", "127.0.24.1")
     index, waiting = api.ok("GET", "/v1/kv/saved?keys").index, hold(api, "/v1/kv/saved/bytes?raw")
 
-    trio.apis[trio.leader() - 1].put("/v1/snapshot", archive)
+    ends.consul("restore", trio.leader() - 1, archive=archive)
     same(receive(waiting).body, bytes(range(256)))
     trio.everywhere(lambda each: _without_indexes(contents(each, "saved")), saved)
     assert api.ok("GET", "/v1/kv/saved?keys").index > index, "the index has not grown"
     assert all(api.ok("GET", f"{key}?raw").body == value for key, value in bulk.items())
-    assert log_in(trio.nodes[2], user)["accessToken"]
-    same(_config(admin, "GET", "later"), "stays")
-    becomes(lambda: [trio.nacos_ips(2, name, admin.token())
-                     for name in ("later", "saved-later", "saved")],
-            [["127.0.24.1"], [], ["127.0.0.1", "127.0.30.2"]])
+    ends.add_client("later", 0, user=user)
+    becomes(lambda: ends.nacos("get", client="later", dataId="later"), "stays")
+    ends.both_list("later", "127.0.24.1")
+    becomes(lambda: [ends.in_nacos(name) for name in ("saved-later", "saved")],
+            [[], ["127.0.0.1", "127.0.30.2"]])
 
 
 def _with_a_wrong_byte(archive: bytes) -> bytes:
@@ -90,8 +86,8 @@ def _with_a_wrong_byte(archive: bytes) -> bytes:
     return changed.getvalue()
 
 
-def broken_restore_changes_nothing(trio: Trio, _: Admin) -> None:
-    api = trio.apis[1]
+def broken_restore_changes_nothing(ends: Ends, _: Admin) -> None:
+    api = ends.trio.apis[1]
     api.put("/v1/kv/padding", random.randbytes(100_000))
     archive = api.ok("GET", "/v1/snapshot").body
     half = archive[:len(archive) // 2]
@@ -105,7 +101,7 @@ def broken_restore_changes_nothing(trio: Trio, _: Admin) -> None:
             assert not link.recv(100).startswith(b"HTTP/1.1 200")
     for broken in (half, archive[:-4], _with_a_wrong_byte(archive)):
         same(api.call("PUT", "/v1/snapshot", broken).status, 500)
-    for each in trio.apis:
+    for each in ends.trio.apis:
         same(contents(each, "newer"), before)
 
 

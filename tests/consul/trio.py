@@ -59,22 +59,26 @@ class Trio:
         finally:
             self.revive()
 
-    def dig(self, number: int, name: str, kind: str = "A") -> list[str]:
+    def dig_as(self, number: int, *words: str) -> str:
+        """What dig prints with these arguments."""
         done = subprocess.run(
-            ["dig", "@127.0.0.1", "-p", str(self.doors[number].dns_port), "+short", "+time=15",
-             name, kind], capture_output=True, text=True, timeout=PATIENCE_S, check=False)
+            ["dig", "@127.0.0.1", "-p", str(self.doors[number].dns_port), "+time=15", *words],
+            capture_output=True, text=True, timeout=PATIENCE_S, check=False)
         same(done.returncode, 0)
-        return sorted(done.stdout.splitlines())
+        return done.stdout
 
-    def nacos_ips(self, number: int, service: str, token: str = "") -> list[str]:
-        told = ask(self.nodes[number], "GET", "/v1/ns/instance/list", token, serviceName=service)
+    def dig(self, number: int, name: str, kind: str = "A") -> list[str]:
+        return sorted(self.dig_as(number, "+short", name, kind).splitlines())
+
+    def nacos_ips(self, number: int, service: str) -> list[str]:
+        told = ask(self.nodes[number], "GET", "/v1/ns/instance/list", serviceName=service)
         return sorted(host["ip"] for host in json.loads(told)["hosts"])
 
-    def nacos_register(self, number: int, service: str, ip: str, token: str = "") -> None:
+    def nacos_register(self, number: int, service: str, ip: str) -> None:
         """An instance that needs no beats while the tests run."""
         lasting = {"preserved.heart.beat.timeout": "900000",
                    "preserved.ip.delete.timeout": "900000"}
-        becomes(lambda: ask(self.nodes[number], "POST", "/v1/ns/instance", token, ip=ip, port="80",
+        becomes(lambda: ask(self.nodes[number], "POST", "/v1/ns/instance", ip=ip, port="80",
                             serviceName=service, metadata=json.dumps(lasting)), "ok")
 
 

@@ -3,8 +3,10 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"sync"
@@ -13,20 +15,23 @@ import (
 )
 
 type command struct {
-	ID      int
-	Op      string
-	Server  string
-	Host    string // of the caller, as a proxy names it
-	Token   string
-	Name    string
-	Value   string
-	Index   uint64
-	On      bool
-	Service *api.AgentServiceRegistration
+	ID        int
+	Op        string
+	Server    string
+	Host      string // of the caller, as a proxy names it
+	Token     string
+	Namespace string
+	Archive   []byte
+	Name      string
+	Value     string
+	Index     uint64
+	On        bool
+	Service   *api.AgentServiceRegistration
 }
 
 func run(c command) (any, error) {
-	config := &api.Config{Address: c.Server, Token: c.Token, Transport: &http.Transport{}}
+	config := &api.Config{Address: c.Server, Token: c.Token, Namespace: c.Namespace,
+		Transport: &http.Transport{}}
 	defer config.Transport.CloseIdleConnections()
 	client := must(api.NewClient(config))
 	if c.Host != "" {
@@ -52,6 +57,20 @@ func run(c command) (any, error) {
 		return true, client.Agent().UpdateTTL(c.Name, "", c.Value)
 	case "health":
 		return first(client.Health().Service(c.Name, "", c.On, nil)), nil
+	case "watch":
+		entries, meta, err := client.Health().Service(c.Name, "", true, &api.QueryOptions{WaitIndex: c.Index})
+		ok(err)
+		return map[string]any{"entries": entries, "index": meta.LastIndex}, nil
+	case "lock":
+		session := first(client.Session().Create(&api.SessionEntry{TTL: "10m"}, nil))
+		equal(first(client.KV().Acquire(&api.KVPair{Key: c.Name, Session: session}, nil)), true)
+		return session, nil
+	case "renew":
+		return first(client.Session().Renew(c.Name, nil)), nil
+	case "save":
+		return io.ReadAll(first(client.Snapshot().Save(nil)))
+	case "restore":
+		return true, client.Snapshot().Restore(nil, bytes.NewReader(c.Archive))
 	case "get":
 		return first(client.KV().Get(c.Name, &api.QueryOptions{WaitIndex: c.Index})), nil
 	case "cas":
