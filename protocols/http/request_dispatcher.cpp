@@ -34,9 +34,11 @@ std::optional<refusal> as_refusal(const common::route& row,
 
 std::optional<refusal>
 request_dispatcher::find_obstacle(const common::route& row) const {
-  // Login, state, health and figures are there always.
-  const bool waits = row.needs.where != common::scope::always
-                     && row.needs.where != common::scope::metrics;
+  // Login, state, health and figures are there always. Not so the making of the
+  // first administrator: a take-over may be about to bring the real ones.
+  const bool waits = (row.needs.where != common::scope::always
+                      && row.needs.where != common::scope::metrics)
+                     || row.needs.recorded == common::audited::change;
   if (waits && api::is_closed(node_))
     return refusal{refusal_kind::busy,
                    node_.state() == api::node_state::impaired
