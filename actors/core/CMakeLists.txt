@@ -1,6 +1,6 @@
 # Pure: std and protobuf messages only. No CAF, no I/O, no clock.
 muster_check_closely()
-foreach(part base access accounts audit raft model naming catalog config watch cluster distro compare)
+foreach(part base access accounts audit raft model naming catalog config watch cluster distro compare mirror)
   file(GLOB_RECURSE part_sources CONFIGURE_DEPENDS "${part}/*.cpp")
   list(APPEND core_sources ${part_sources})
 endforeach()

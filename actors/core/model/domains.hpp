@@ -5,6 +5,7 @@
 #include "actors/core/model/cluster/domain.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/values.hpp"
+#include "actors/core/model/import/domain.hpp"
 #include "actors/core/model/naming/domain.hpp"
 
 namespace muster::model {
@@ -12,6 +13,6 @@ namespace muster::model {
 /// All durable records there are. The most frequent commands come first.
 using domains =
     domain_list<config_domain, naming_domain, catalog_domain, cluster_domain,
-                account_domain, config_value_domain>;
+                account_domain, config_value_domain, import_domain>;
 
 } // namespace muster::model

@@ -96,6 +96,7 @@ oracle::result oracle::carry_out(const pb::Command& c) {
   // So have the catalog and configs as values.
   case pb::Command::kCatalog:
   case pb::Command::kConfigValue:
+  case pb::Command::kImported:
   case pb::Command::BODY_NOT_SET:
     break;
   }

@@ -1,0 +1,119 @@
+#include "actors/core/base/database_url.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <utility>
+
+namespace muster {
+
+namespace {
+
+/// Takes what stands before `separator` off the front, and the separator.
+std::string_view take_until(std::string_view& text,
+                            std::string_view separator) {
+  const auto head = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(text.size(), head.size() + separator.size()));
+  return head;
+}
+
+std::string decoded(std::string_view text) {
+  std::string out;
+  while (!text.empty()) {
+    unsigned char byte = 0;
+    const bool is_escape =
+        text.size() >= 3 && text[0] == '%'
+        && std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr
+               == text.data() + 3;
+    out += is_escape ? static_cast<char>(byte) : text[0];
+    text.remove_prefix(is_escape ? 3 : 1);
+  }
+  return out;
+}
+
+std::string tls_mode_of(const std::string& word) {
+  static constexpr std::pair<std::string_view, const char*> of_mysql[] = {
+      {"DISABLED", "disable"},
+      {"PREFERRED", "prefer"},
+      {"REQUIRED", "require"},
+      {"VERIFY_CA", "verify-ca"},
+      {"VERIFY_IDENTITY", "verify-full"}};
+  for (const auto& [theirs, ours] : of_mysql)
+    if (word == theirs)
+      return ours;
+  return word;
+}
+
+void take_parameter(std::string_view name, const std::string& value,
+                    database_url& url) {
+  const std::pair<std::string_view, std::string*> plain[] = {
+      {"user", &url.user},
+      {"password", &url.password.text},
+      {"currentSchema", &url.schema},
+      {"serverTimezone", &url.time_zone},
+      {"sslrootcert", &url.tls_ca},
+      {"sslcert", &url.tls_certificate},
+      {"sslkey", &url.tls_key}};
+  for (const auto& [known, into] : plain)
+    if (name == known)
+      *into = value;
+  if (name == "sslmode" || name == "sslMode" || name == "ssl-mode")
+    url.tls_mode = tls_mode_of(value);
+  else if ((name == "ssl" || name == "useSSL") && value != "false"
+           && url.tls_mode.empty())
+    url.tls_mode = name == "ssl" ? "verify-full" : "require";
+}
+
+} // namespace
+
+result<database_url> parse_database_url(std::string_view text) {
+  database_url url;
+  if (text.starts_with("jdbc:"))
+    take_until(text, ":");
+  const auto scheme = take_until(text, "://");
+  std::uint16_t usual_port = 5432;
+  if (scheme == "mysql" || scheme == "mariadb") {
+    url.kind = database_url::product::mysql;
+    usual_port = 3306;
+  } else if (scheme != "postgres" && scheme != "postgresql") {
+    return fail(errc::invalid_argument,
+                "the URL begins with neither postgresql:// nor mysql://");
+  }
+  auto path = take_until(text, "?");
+  if (const auto at = path.rfind('@'); at != path.npos) {
+    auto who = path.substr(0, at);
+    url.user = decoded(take_until(who, ":"));
+    url.password.text = decoded(who);
+    path.remove_prefix(at + 1);
+  }
+  auto hosts = take_until(path, "/");
+  do {
+    auto host = parse_host_port(take_until(hosts, ","), usual_port);
+    if (!host)
+      return fail(errc::invalid_argument, "the URL has no host or host:port");
+    url.hosts.push_back(std::move(*host));
+  } while (!hosts.empty());
+  url.name = decoded(path);
+  if (url.name.empty())
+    return fail(errc::invalid_argument, "the URL names no database");
+  while (!text.empty()) {
+    auto value = take_until(text, "&");
+    const auto name = take_until(value, "=");
+    take_parameter(name, decoded(value), url);
+  }
+  return url;
+}
+
+std::string posix_time_zone(std::string_view zone) {
+  auto offset = zone;
+  if (offset.starts_with("GMT") || offset.starts_with("UTC"))
+    offset.remove_prefix(3);
+  if (!offset.starts_with('+') && !offset.starts_with('-'))
+    return std::string(zone);
+  std::string out = offset[0] == '+' ? "UTC-" : "UTC+";
+  offset.remove_prefix(1);
+  if (offset.size() == 4 && !offset.contains(':'))
+    return out.append(offset.substr(0, 2)).append(":").append(offset.substr(2));
+  return out.append(offset);
+}
+
+} // namespace muster

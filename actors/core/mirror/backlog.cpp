@@ -1,0 +1,224 @@
+#include "actors/core/mirror/backlog.hpp"
+
+#include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/apply.hpp"
+#include "actors/core/model/config/tables.hpp"
+
+namespace muster::mirror {
+
+namespace {
+
+using imports::record;
+using imports::record_kind;
+using imports::table_of;
+
+/// Fills `out` from a row of the tables. -> the index of its last change
+std::uint64_t read_row(record_kind kind, std::string_view key,
+                       std::string_view value, record& out) {
+  const auto take = [&key](auto*... parts) {
+    if (!(key_codec::take(key, *parts) && ...))
+      corrupt("key of a mirrored row");
+  };
+  const auto parse = [value](auto* into) {
+    if (!into->ParseFromArray(value.data(), static_cast<int>(value.size())))
+      corrupt("record does not parse");
+    return into;
+  };
+  const auto named = [&](auto* into) {
+    take(out.mutable_name());
+    return parse(into)->revision();
+  };
+  const auto take_config = [&] {
+    auto& config = *out.mutable_key();
+    take(config.mutable_namespace_id(), config.mutable_group(),
+         config.mutable_data_id());
+  };
+  switch (kind) {
+  case record::kConfig:
+    take_config();
+    return parse(out.mutable_config())->revision();
+  case record::kGray:
+    take_config();
+    return named(out.mutable_gray());
+  case record::kHistory:
+    take_config();
+    parse(out.mutable_history());
+    break;
+  case record::kSpace:
+    return named(out.mutable_space());
+  case record::kUser:
+    return named(out.mutable_user());
+  case record::kGroupCapacity:
+    return named(out.mutable_group_capacity());
+  case record::kSpaceCapacity:
+    return named(out.mutable_space_capacity());
+  case record::kRole:
+    take(out.mutable_role()->mutable_role(),
+         out.mutable_role()->mutable_user());
+    return model::role_binding_table::parse(value).revision();
+  case record::kPermission: {
+    auto& to = *out.mutable_permission();
+    take(to.mutable_role(), to.mutable_resource(), to.mutable_action());
+    return model::permission_table::parse(value).revision();
+  }
+  case record::WHAT_NOT_SET:
+    break;
+  }
+  return 0;
+}
+
+record record_of(record_kind kind, std::string_view key,
+                 std::string_view value) {
+  record out;
+  read_row(kind, key, value, out);
+  return out;
+}
+
+/// Of a key of the index of history.
+std::pair<std::uint64_t, std::uint64_t> time_and_nid(std::string_view key) {
+  std::pair<std::uint64_t, std::uint64_t> out;
+  if (!key_codec::decode(key, out.first, out.second))
+    corrupt("history time does not parse");
+  return out;
+}
+
+} // namespace
+
+bool backlog::note(const pb::Command& command, log_index index) {
+  using pb::Command;
+  switch (command.body_case()) {
+  case Command::kConfigPublish:
+    return touch(command.config_publish().key(), {}, index);
+  case Command::kConfigRemove:
+    return touch(command.config_remove().key(), {}, index);
+  case Command::kConfigValue:
+    return touch(command.config_value().key(), {}, index);
+  case Command::kGrayPublish:
+    return touch(command.gray_publish().key(), command.gray_publish().name(),
+                 index);
+  case Command::kGrayRemove:
+    return touch(command.gray_remove().key(), command.gray_remove().name(),
+                 index);
+  case Command::kHistoryTrim:
+    trims_ = true;
+    return true;
+  case Command::kImported:
+    if (record one;
+        partition_.value != 0 && one.ParseFromString(command.imported()))
+      return touch(one.key(), one.has_gray() ? one.name() : "", index);
+    [[fallthrough]];
+  // Such rows are few and change rarely, and one command may remove many.
+  case Command::kNamespacePut:
+  case Command::kNamespaceRemove:
+  case Command::kUserPut:
+  case Command::kUserRemove:
+  case Command::kUserAdopt:
+  case Command::kRoleBind:
+  case Command::kRoleUnbind:
+  case Command::kPermissionPut:
+  case Command::kPermissionRemove:
+    widen();
+    return true;
+  default:
+    return false;
+  }
+}
+
+bool backlog::touch(const pb::ConfigKey& key, const std::string& gray,
+                    log_index index) {
+  if (history_.size() >= keys_max_)
+    widen();
+  if (is_whole_)
+    return true;
+  const auto config = model::key_of(key);
+  if (gray.empty())
+    touched_.emplace(record::kConfig, config);
+  else
+    touched_.emplace(record::kGray, model::gray_key(config, gray));
+  const auto nid = model::make_id(partition_, index);
+  history_.emplace(nid, model::history_key(config, nid));
+  return true;
+}
+
+void backlog::widen() {
+  is_whole_ = true;
+  touched_.clear();
+  history_.clear();
+}
+
+std::vector<record_kind> backlog::kinds_to_sweep() const {
+  if (!is_whole_)
+    return {};
+  if (partition_.value != 0)
+    return {record::kConfig, record::kGray};
+  return {record::kSpace,      record::kUser,          record::kRole,
+          record::kPermission, record::kGroupCapacity, record::kSpaceCapacity};
+}
+
+/// No table is in the order of nids, so each portion costs a pass of the index.
+backlog::history_keys backlog::history_behind(const state_reader& state,
+                                              std::uint64_t nid) const {
+  history_keys lowest;
+  state.scan(table_id::history_by_time, {},
+             [&](std::string_view key, std::string_view config) {
+               if (const auto found = time_and_nid(key).second; found > nid)
+                 lowest.emplace(found, model::history_key(config, found));
+               if (lowest.size() > keys_max_)
+                 lowest.erase(std::prev(lowest.end()));
+               return true;
+             });
+  return lowest;
+}
+
+void backlog::visit_written(const state_reader& state,
+                            const visitor& visit) const {
+  const auto if_newer = [&](record_kind kind, std::string_view key,
+                            std::string_view value) {
+    if (record one; read_row(kind, key, value, one) > after_.value)
+      visit(one);
+    return true;
+  };
+  const auto visit_history = [&](const history_keys& keys) {
+    for (const auto& [_, key] : keys)
+      if (const auto value = state.get(table_id::history, key))
+        visit(record_of(record::kHistory, key, *value));
+  };
+  if (!is_whole_) {
+    for (const auto& [kind, key] : touched_)
+      if (const auto value = state.get(table_of(kind), key))
+        if_newer(kind, key, *value);
+    return visit_history(history_);
+  }
+  for (const auto kind : kinds_to_sweep())
+    state.scan(table_of(kind), {}, std::bind_front(if_newer, kind));
+  for (auto keys = history_behind(state, model::make_id(partition_, after_));
+       !keys.empty(); keys = history_behind(state, keys.rbegin()->first))
+    visit_history(keys);
+}
+
+void backlog::visit_removed(const state_reader& state,
+                            const visitor& visit) const {
+  for (const auto& [kind, key] : touched_)
+    if (!state.get(table_of(kind), key))
+      visit(record_of(kind, key, ""));
+}
+
+bool backlog::is_gone(const state_reader& state, const record& mirrored,
+                      std::uint64_t partitions) const {
+  return imports::partition_of(mirrored, partitions) == partition_
+         && imports::check_key(mirrored)
+         && !state.get(table_of(mirrored.what_case()),
+                       imports::key_of(mirrored));
+}
+
+std::uint64_t history_begin_ms(const state_reader& state,
+                               std::uint64_t at_most_ms) {
+  state.scan(table_id::history_by_time, {},
+             [&](std::string_view key, std::string_view) {
+               at_most_ms = std::min(at_most_ms, time_and_nid(key).first);
+               return false;
+             });
+  return at_most_ms;
+}
+
+} // namespace muster::mirror

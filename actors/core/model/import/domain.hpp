@@ -1,0 +1,30 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <string>
+
+#include "actors/core/model/domain_list.hpp"
+#include "muster/query.pb.h"
+
+namespace muster::model {
+
+/// Records of another system, with their times and password hashes. Command and
+/// query are an `ImportedRecord` (import.proto); the outcome's data and the
+/// answer are an `ImportVerdict`. A repeated import changes nothing.
+struct import_domain {
+  static constexpr std::uint32_t command_set = 4;
+  /// The tables are other domains', which tell what a snapshot changed in them.
+  static constexpr std::array<table_id, 0> told_tables{};
+  using commands =
+      kinds<command_kind<pb::Command::kImported, &pb::Command::imported>>;
+  using queries = kinds<query_kind<pb::Query::kImported, &pb::Query::imported,
+                                   &pb::Answer::mutable_imported>>;
+
+  static result<void> check(const std::string& bytes);
+  static applied apply(const apply_step& step, const std::string& bytes);
+  static void query(const state_reader& state, const std::string& bytes,
+                    std::string& answer);
+};
+
+} // namespace muster::model

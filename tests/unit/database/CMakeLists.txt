@@ -1,0 +1,1 @@
+muster_test(database_test DEPS muster_core)
