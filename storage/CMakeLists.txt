@@ -1,5 +1,5 @@
 muster_check_closely()
-foreach(part descriptors rocksdb memory fault journal)
+foreach(part descriptors rocksdb memory fault journal sql postgres mysql)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

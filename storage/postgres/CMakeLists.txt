@@ -1,0 +1,3 @@
+pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx)
+muster_library(muster_storage_postgres DEPS muster_storage_sql Threads::Threads)
+target_link_libraries(muster_storage_postgres PRIVATE PkgConfig::PQXX)

@@ -1,0 +1,221 @@
+#include "storage/postgres/mirror_database.hpp"
+
+#include <algorithm>
+
+#include "actors/core/base/text.hpp"
+#include "storage/sql/source.hpp"
+
+namespace muster::storage::postgres {
+
+namespace {
+
+using imports::record;
+
+/// Of the advisory lock of whoever is about to claim a schema.
+constexpr const char* claim_key =
+    "(hashtext(concat('muster_mirror ', current_schema())))";
+constexpr std::size_t keys_at_once = 2'000;
+
+[[noreturn]] void foreign(const std::string& why) {
+  throw state_error{
+      {errc::permission_denied, "the database is not written: " + why}};
+}
+
+log_index cursor_in(const sql::row& from) {
+  return log_index{
+      parse_number<std::uint64_t>(from.at("applied_index")).value_or(0)};
+}
+
+} // namespace
+
+mirror_database::mirror_database(database_url url, std::uint64_t partitions,
+                                 std::stop_token stop)
+    : url_(std::move(url)), partitions_(partitions), stop_(std::move(stop)) {}
+
+template <class Work>
+auto mirror_database::connected(const Work& work) -> result<decltype(work())> {
+  auto done = sql::guarded([&] {
+    if (!link_)
+      link_ =
+          std::make_unique<connection>(url_, connection::purpose::write, stop_);
+    return work();
+  });
+  if (!done)
+    disconnect();
+  return done;
+}
+
+/// None: it is nobody's mirror.
+mirror_database::cursors
+mirror_database::read_cursors(const std::string& cluster) {
+  tables_ = read_schema(*link_);
+  if (!tables_.empty() && !tables_.contains("config_info"))
+    foreign("it has a table " + tables_.begin()->first
+            + " but no config_info, so it is not one of Nacos. Name an empty "
+              "database in db.url");
+  cursors out;
+  if (!tables_.contains("muster_mirror"))
+    return out;
+  for (const auto& each :
+       link_->run("SELECT * FROM muster_mirror ORDER BY partition_id")) {
+    if (each.at("cluster_id") != cluster)
+      foreign("it is the mirror of another cluster, or of this one before a "
+              "restore. Name an empty database in db.url; or, for an empty "
+              "cluster to take it over, DROP TABLE muster_mirror");
+    public_tenant_ = each.at("public_tenant");
+    out.push_back(cursor_in(each));
+  }
+  if (!out.empty() && out.size() != partitions_ + 1)
+    foreign("rows of muster_mirror were added or removed. Name an empty "
+            "database in db.url");
+  return out;
+}
+
+bool mirror_database::has_rows() {
+  return std::ranges::any_of(tables_, [this](const auto& table) {
+    return !link_->run("SELECT 1 FROM " + table.first + " LIMIT 1").empty();
+  });
+}
+
+void mirror_database::claim(const std::string& cluster, const cursors& at) {
+  complete_schema(*link_);
+  // Those who read by SQL look for the spelling that they are used to.
+  const auto spelling =
+      link_->run("SELECT coalesce(max(tenant_id), 'public') AS name FROM "
+                 "config_info WHERE tenant_id IN ('', 'public')");
+  for (std::size_t p = 0; p < at.size(); ++p)
+    link_->run("INSERT INTO muster_mirror VALUES (" + std::to_string(p) + ", "
+               + link_->quote(cluster) + ", " + std::to_string(at[p].value)
+               + ", " + link_->quote(spelling.at(0).at("name")) + ")");
+  read_cursors(cluster);
+}
+
+result<bool> mirror_database::can_be_taken_over() {
+  return connected([&] { return read_cursors({}).empty() && has_rows(); });
+}
+
+result<bool>
+mirror_database::take_over(const std::string& cluster,
+                           const imports::record_sink& take,
+                           const std::function<result<cursors>()>& finish) {
+  auto done = connected([&] {
+    if (link_
+            ->run(std::string("SELECT 1 WHERE pg_try_advisory_lock")
+                  + claim_key)
+            .empty())
+      return false;
+    link_->run("BEGIN ISOLATION LEVEL REPEATABLE READ");
+    if (read_cursors(cluster).empty()) {
+      cursors at(partitions_ + 1);
+      if (has_rows()) {
+        sql::must(sql::read_all(*link_, take));
+        at = sql::must(finish());
+      }
+      claim(cluster, at);
+      row_writer rows(*link_, tables_, public_tenant_);
+      sql::must(sql::read_old_grays(*link_, [&rows](const record& gray) {
+        rows.put(gray);
+        return result<void>{};
+      }));
+      rows.flush();
+    }
+    link_->run("COMMIT");
+    return true;
+  });
+  if (done.value_or(false))
+    disconnect(); // gives the lock back
+  return done;
+}
+
+result<mirror_database::cursors>
+mirror_database::attach(const std::string& cluster) {
+  return connected([&] {
+    auto found = read_cursors(cluster);
+    if (!found.empty())
+      return found;
+    // A transaction that began before the wait might not see the new tables.
+    link_->run(std::string("SELECT pg_advisory_lock") + claim_key);
+    link_->run("BEGIN");
+    found = read_cursors(cluster);
+    if (found.empty()) {
+      if (has_rows())
+        foreign("it has rows that are not this cluster's. Bring them in with "
+                "musterctl migrate, and name an empty database in db.url");
+      found.resize(partitions_ + 1);
+      claim(cluster, found);
+    }
+    link_->run(std::string("COMMIT; SELECT pg_advisory_unlock") + claim_key);
+    return found;
+  });
+}
+
+result<log_index> mirror_database::lock(const std::string& cluster,
+                                        partition_id partition) {
+  return connected([&] {
+    const auto found = link_->run(
+        "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT applied_index FROM "
+        "muster_mirror WHERE cluster_id = "
+        + link_->quote(cluster) + " AND partition_id = "
+        + std::to_string(partition.value) + " FOR UPDATE");
+    if (found.empty())
+      foreign("it is no longer this cluster's mirror");
+    return cursor_in(found.front());
+  });
+}
+
+void mirror_database::sweep(const mirror::backlog& work,
+                            const state_reader& state, row_writer& rows) {
+  auto kinds = work.kinds_to_sweep();
+  std::ranges::reverse(kinds); // roles go before their users
+  for (const auto kind : kinds) {
+    std::string keys;
+    for (const auto& each : sql::to_cells(sql::to_record(kind, {}), 0))
+      if (each.is_key())
+        keys.append(keys.empty() ? "" : ", ").append(each.column);
+    link_->stream("SELECT " + keys + " FROM " + sql::table_name(kind),
+                  keys_at_once, [&](const sql::row& each) {
+                    const auto one = sql::to_record(kind, each);
+                    if (work.is_gone(state, one, partitions_))
+                      rows.remove(one);
+                  });
+  }
+}
+
+/// Group by group, since SQL does not know the partition of a row.
+void mirror_database::trim_history(partition_id partition,
+                                   std::uint64_t before_ms) {
+  const auto old = " FROM his_config_info WHERE gmt_modified < "
+                   + timestamp_of(std::to_string(before_ms));
+  link_->stream("SELECT DISTINCT tenant_id, group_id" + old, keys_at_once,
+                [&](const sql::row& each) {
+                  const auto one = sql::to_record(record::kHistory, each);
+                  if (imports::partition_of(one, partitions_) == partition)
+                    link_->run("DELETE" + old + " AND group_id = "
+                               + link_->quote(each.at("group_id"))
+                               + " AND coalesce(tenant_id, '') = "
+                               + link_->quote(each.at("tenant_id")));
+                });
+}
+
+result<left_out> mirror_database::commit(const mirror::backlog& work,
+                                         const state_reader& state,
+                                         log_index position,
+                                         std::uint64_t kept_since_ms) {
+  return connected([&] {
+    row_writer rows(*link_, tables_, public_tenant_);
+    // Removals last: the history of a deletion names the id of the config.
+    work.visit_written(state, [&](const record& one) { rows.put(one); });
+    work.visit_removed(state, [&](const record& one) { rows.remove(one); });
+    sweep(work, state, rows);
+    rows.flush();
+    if (work.trims() && work.partition().value != 0)
+      trim_history(work.partition(),
+                   mirror::history_begin_ms(state, kept_since_ms));
+    link_->run("UPDATE muster_mirror SET written_at = now(), applied_index = "
+               + std::to_string(position.value) + " WHERE partition_id = "
+               + std::to_string(work.partition().value) + "; COMMIT");
+    return rows.skipped();
+  });
+}
+
+} // namespace muster::storage::postgres

@@ -1,0 +1,62 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "storage/postgres/schema.hpp"
+#include "storage/sql/rows.hpp"
+
+namespace muster::storage::postgres {
+
+/// Records that the database could not hold.
+struct left_out {
+  std::uint64_t count = 0;
+  std::string first; ///< its name, and why
+};
+
+/// Writes records within the caller's transaction, in the order of the calls
+/// and by `flush` at the latest. Rows are found by their natural keys. Throws
+/// as `connection`, but not for a record that does not fit: that one is left
+/// out, and its older row goes, lest it be taken for the current one.
+class row_writer {
+public:
+  /// `public_tenant`: how new rows spell the public namespace.
+  row_writer(connection& to, const schema& tables, std::string public_tenant);
+
+  void put(const imports::record& one);
+  void remove(const imports::record& one);
+  void flush();
+  const left_out& skipped() const { return skipped_; }
+
+private:
+  using cells = std::vector<sql::cell>;
+  struct change {
+    std::string name;
+    std::string statements;
+    std::string otherwise;
+  };
+
+  const column_widths& columns_of(const std::string& table) const;
+  std::string value_of(const sql::cell& one, int width);
+  std::string where(const cells& all);
+  std::string writing(const imports::record& one, const cells& all);
+  std::string tagging(const imports::record& one, const std::string& found);
+  std::string removal(const imports::record& one, const cells& all);
+  void add(change one);
+  result<void> attempt(const std::string& statements);
+  void skip(const std::string& name, const error& why);
+
+  connection& to_;
+  const schema& tables_;
+  std::string public_tenant_;
+  std::uint64_t now_ms_;
+  std::vector<change> waiting_;
+  std::size_t waiting_bytes_ = 0;
+  left_out skipped_;
+};
+
+/// The expression for a time given in milliseconds since the epoch.
+std::string timestamp_of(const std::string& unix_ms);
+
+} // namespace muster::storage::postgres

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/core/model/import/records.hpp"
+#include "storage/sql/session.hpp"
+
+/// Rows of Nacos' tables as records, and back. Pure.
+namespace muster::storage::sql {
+
+std::string table_name(imports::record_kind kind);
+
+/// Columns that the row lacks are empty; a config's tags are the column
+/// `config_tags`. A gray may be a row of the old tables of betas and tags.
+imports::record to_record(imports::record_kind kind, const row& from);
+
+struct cell {
+  enum class role : std::uint8_t {
+    key,
+    tenant, ///< a key in which the public namespace has several spellings
+    exact,
+    remark, ///< may be cut to fit
+    time,   ///< milliseconds, for a column of timestamps
+  };
+  std::string_view column;
+  std::string value;
+  role is = role::exact;
+
+  bool is_key() const { return is == role::key || is == role::tenant; }
+};
+
+/// All columns but the ids. `now_ms` stands in for a time that is not kept.
+std::vector<cell> to_cells(const imports::record& from, std::uint64_t now_ms);
+
+} // namespace muster::storage::sql

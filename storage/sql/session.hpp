@@ -1,0 +1,56 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <type_traits>
+#include <utility>
+
+#include "actors/core/model/state_view.hpp"
+
+namespace muster::storage::sql {
+
+/// Values as text, by column; NULL is an empty text.
+using row = std::map<std::string, std::string, std::less<>>;
+using row_visitor = std::function<void(const row&)>;
+
+/// A connection within a transaction, with its dialect. Blocks; one thread.
+/// Like `state_reader` it throws `state_error`, which `guarded` makes a value.
+class session {
+public:
+  virtual ~session() = default;
+
+  virtual bool has_table(const std::string& name) = 0;
+  /// Holds few rows in memory at a time.
+  virtual void select(const std::string& query, const row_visitor& visit) = 0;
+  /// What to select to get a timestamp as milliseconds since the epoch.
+  virtual std::string as_unix_ms(const std::string& column) const = 0;
+  /// The aggregate that joins values by commas.
+  virtual std::string joined(const std::string& column,
+                             const std::string& order) const = 0;
+};
+
+template <class Work>
+auto guarded(const Work& work) -> result<decltype(work())> {
+  try {
+    if constexpr (std::is_void_v<decltype(work())>) {
+      work();
+      return {};
+    } else {
+      return work();
+    }
+  } catch (const state_error& problem) {
+    return std::unexpected(problem.reason);
+  }
+}
+
+/// The reverse, for use below `guarded`.
+template <class T>
+T must(result<T> done) {
+  if (!done)
+    throw state_error{done.error()};
+  if constexpr (!std::is_void_v<T>)
+    return std::move(*done);
+}
+
+} // namespace muster::storage::sql
