@@ -296,6 +296,17 @@ muster:
     # Data directory. It belongs to one node.
     dir: ./data
 
+  # A PostgreSQL that mirrors configs and accounts in Nacos' tables, and that an
+  # empty cluster takes over: jdbc:postgresql://HOST:5432/DATABASE. Empty: none.
+  db.url: ""
+  # Further hosts, of which the one that takes writes is used.
+  db.url.1: ""
+  db.url.2: ""
+  db.user: ""
+  db.password: ""
+  # Of the times in its tables, as Asia/Shanghai or +08:00. Empty: this host's.
+  db.time-zone: ""
+
   storage:
     # Parts into which configs are divided. Fixed with the first start on a data
     # directory.

@@ -1,5 +1,6 @@
 add_subdirectory(version)
 add_subdirectory(settings)
+add_subdirectory(database)
 
 # Everything but main() is a library, so that a test can run a whole server on
 # a faulty file system.
@@ -18,7 +19,7 @@ target_link_libraries(muster_application
     muster_protocols_http muster_protocols_grpc muster_protocols_nacos
     muster_protocols_nacos_grpc muster_protocols_nacos_dns
     muster_protocols_consul_dns muster_protocols_consul_http
-    muster_protocols_dns_server
+    muster_protocols_dns_server muster_node_database
     muster_protocols_muster muster_options)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.

@@ -20,6 +20,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/audit.hpp"
 #include "actors/node/certificates.hpp"
+#include "actors/node/database/database_mirror.hpp"
 #include "actors/node/descriptors.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/limits.hpp"
@@ -198,6 +199,19 @@ struct application::parts {
     metrics->add(audit_figures);
   }
 
+  result<void> start_node() {
+    mirror =
+        make_database_mirror(chosen, *node, engine->logs(), engine->tables());
+    return node->start();
+  }
+
+  void keep_mirror() {
+    if (!mirror)
+      return;
+    metrics->add(mirror);
+    mirror->start(*pool);
+  }
+
   /// They are closed yet.
   void make_doors() {
     metrics = std::make_shared<common::metrics_registry>();
@@ -210,6 +224,7 @@ struct application::parts {
     metrics->add(tracing);
     limit_clients();
     keep_audit_log();
+    keep_mirror();
     front_ends = make_front_ends({chosen,
                                   *node,
                                   *pool,
@@ -247,6 +262,7 @@ struct application::parts {
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
   std::shared_ptr<prometheus::Collectable> process_figures, access_log;
   std::unique_ptr<common::io_pool> pool;
+  std::shared_ptr<database_mirror> mirror; ///< null: there is none
   std::shared_ptr<common::traffic_control> traffic;
   std::optional<limit_files> limit_rules;
   std::shared_ptr<common::metrics_registry> metrics;
@@ -296,7 +312,7 @@ application::start(const settings& wanted,
   p->node = std::make_unique<runtime::node>(
     std::move(options), p->engine->logs(),
     p->engine->tables(), system_clock());
-  if (auto started = p->node->start(); !started)
+  if (auto started = p->start_node(); !started)
     return std::unexpected(started.error());
   // A client that read too early would take "not there" for an answer. A node
   // alone opens its doors once everything stored is applied; one in a cluster
@@ -381,6 +397,8 @@ void application::stop() {
     p.who_is->stop();
   if (p.audit)
     p.audit->stop();
+  if (p.mirror)
+    p.mirror->stop();
   if (p.pool)
     p.pool->stop();
   p.node->stop();

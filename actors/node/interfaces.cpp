@@ -6,6 +6,7 @@
 #include "actors/node/settings/settings.hpp"
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/muster/health.hpp"
+#include "protocols/muster/import.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
@@ -28,6 +29,7 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
           nacos::topology_product(std::move(topology), nacos_path),
           nacos::audit_product(std::move(audit), nacos_path),
           nacos::oauth_product(std::move(oauth), nacos_path),
+          admin::import_product(),
           admin::http_product()};
 }
 

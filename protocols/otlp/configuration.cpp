@@ -151,7 +151,8 @@ std::optional<receiver> receiver_of(const reader& in) {
   const auto url = boost::urls::parse_absolute_uri(text);
   out.uses_tls = url && url->scheme_id() == scheme::https;
   if (!url || (!out.uses_tls && url->scheme_id() != scheme::http)
-      || url->has_userinfo() || url->encoded_host().empty()
+      || url->has_userinfo()
+      || url->encoded_host().empty()
       // port_number() lets 99999 wrap around.
       || (url->has_port() && !parse_number<std::uint16_t>(url->port()))) {
     in.warn(setting, "traces are off; wanted is http://host:port or "

@@ -73,7 +73,7 @@ struct flags {
     {"-f,--function-mode,--function_mode", "functionMode",
      "config, naming, microservice, ai, all"},
     {"-d,--deployment", "deployment.type", "merged, server, console"},
-    {"--db-url", "db.url", "External database"},
+    {"--db-url", "db.url", "PostgreSQL that mirrors the data"},
     {"-p", "embeddedStorage", "embedded: no external database"},
   }};
 };

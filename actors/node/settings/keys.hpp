@@ -42,7 +42,7 @@ struct row {
   /// `later`: a value that needs no warning, since Muster does just that.
   std::string_view inert{};
   bool hidden = false; ///< the value is a secret: never shown
-  /// `later`: says what is missing, once for all rows with the same text.
+  /// Says what is missing, once for all rows with the same text.
   std::string_view missing{};
   /// A wrong value is only a warning: a released version started with it.
   bool is_lenient = false;
@@ -74,5 +74,10 @@ std::string listing();
 /// text names what would be right, never the value itself.
 std::optional<std::string> assign(const row& key, std::string_view value,
                                   settings& into);
+
+/// `row::missing` of all settings of a database.
+inline constexpr std::string_view no_database =
+    "no SQL database is read or written unless db.url is like "
+    "postgresql://HOST/DATABASE: all data are in data.dir";
 
 } // namespace muster::keys

@@ -6,6 +6,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/core/base/database_url.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
 #include "actors/node/settings/keys.hpp"
@@ -96,7 +97,7 @@ private:
   }
 
   void take_problem(const entry& each, const keys::row& key) {
-    if (key.set != nullptr)
+    if (key.set != nullptr && key.missing.empty())
       refuse(each, key, each.problem);
     else if (key.missing.empty())
       warn_once(each, each.problem);
@@ -176,6 +177,14 @@ void check_client_tls(const settings& values, assigner& to) {
                 "is missing: the SDK port was told to use TLS");
 }
 
+void check_database(loaded_settings& out) {
+  if (const auto url = parse_database_url(out.values.database.url.text);
+      url && url->kind == database_url::product::postgres)
+    std::erase_if(out.warnings, [](const std::string& each) {
+      return each.ends_with(keys::no_database);
+    });
+}
+
 /// What no single row can see.
 void check_together(loaded_settings& out, assigner& to) {
   const auto& values = out.values;
@@ -186,6 +195,7 @@ void check_together(loaded_settings& out, assigner& to) {
                   + std::to_string(values.grpc.port_offset)
                   + " is not a port");
   check_members(out, to);
+  check_database(out);
   check_tls(values, to);
   check_client_tls(values, to);
 }

@@ -267,8 +267,7 @@ constexpr row later_secret(std::string_view names) {
 }
 
 constexpr row database(row key) {
-  key.missing = "no SQL database is read or written by this version: all data "
-                "are in data.dir";
+  key.missing = no_database;
   return key;
 }
 
@@ -737,6 +736,16 @@ constexpr std::array rows{
   later("dns.*|lock.*"),
   later("locality-weight|replication-factor|cross-dc-replication"
         "|cross-dc-sync-delay-secs"),
+
+  // -- the mirror: obeyed if db.url names a PostgreSQL ----------------------
+  database(hidden_text<&s::database, &s::database_group::url>(
+    "db.url|db.url.0")),
+  database(hidden_text<&s::database, &s::database_group::url_1>("db.url.1")),
+  database(hidden_text<&s::database, &s::database_group::url_2>("db.url.2")),
+  database(text<&s::database, &s::database_group::user>("db.user|db.user.0")),
+  database(hidden_text<&s::database, &s::database_group::password>(
+    "db.password|db.password.0")),
+  database(text<&s::database, &s::database_group::time_zone>("db.time-zone")),
 
   // -- read, no counterpart -------------------------------------------------
   accepted("server.grpc.*"), accepted("server.http.max-json-size"),

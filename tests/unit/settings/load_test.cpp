@@ -181,6 +181,8 @@ TEST_CASE("later and refused settings are never silent") {
       {"--nacos.core.auth.enable.userAgentAuthWhite=true", true},
       {"--nacos.core.auth.enable.userAgentAuthWhite=false", false},
       {"--db.url.0=jdbc:mysql://x", true},
+      {"--db.url.0=jdbc:postgresql://x", true},
+      {"--db.url.0=jdbc:postgresql://x/nacos", false},
       {"--nacos.cmdb.dumpTaskInterval=3600", false},
       {"--spring.jmx.enabled=false", false},
       {"--nacos.standalone=false", true},

@@ -1,0 +1,2 @@
+muster_library(muster_node_database DEPS muster_storage_postgres muster_runtime
+  muster_protocols_muster muster_settings PCH net)

@@ -1,0 +1,192 @@
+#include "actors/node/database/database_mirror.hpp"
+
+#include <condition_variable>
+#include <thread>
+
+#include <prometheus/metric_family.h>
+#include <spdlog/spdlog.h>
+
+#include "actors/node/database/mirror_rounds.hpp"
+#include "actors/node/database/take_over.hpp"
+#include "actors/node/settings/settings.hpp"
+#include "actors/runtime/node/node.hpp"
+
+namespace muster {
+
+namespace {
+
+using prometheus::MetricFamily;
+using prometheus::MetricType;
+
+/// Changes that come within one pause share a transaction.
+constexpr milliseconds round_pause{100};
+constexpr milliseconds retry_pause_max{2'000};
+constexpr milliseconds repeat_warning_after{60'000};
+
+enum class standing : std::uint8_t { starting, mirroring, failing, foreign };
+constexpr std::pair<standing, const char*> standing_names[] = {
+    {standing::starting, "starting"},
+    {standing::mirroring, "mirroring"},
+    {standing::failing, "failing"},
+    {standing::foreign, "foreign"}};
+
+std::optional<database_url> url_of(const settings& s) {
+  auto url = parse_database_url(s.database.url.text);
+  if (!url || url->kind != database_url::product::postgres)
+    return std::nullopt;
+  for (const auto* further : {&s.database.url_1, &s.database.url_2})
+    if (const auto other = parse_database_url(further->text);
+        other && other->kind == url->kind)
+      std::ranges::copy(other->hosts, std::back_inserter(url->hosts));
+    else if (!further->text.empty())
+      spdlog::warn("db.url.1 or db.url.2 is no URL of PostgreSQL: ignored");
+  if (url->user.empty())
+    url->user = s.database.user;
+  if (url->password.text.empty())
+    url->password = s.database.password;
+  if (!s.database.time_zone.empty())
+    url->time_zone = s.database.time_zone;
+  return std::move(*url);
+}
+
+bool is_first_start(raft::log_store& logs, raft::state_store& tables) {
+  const auto log = logs.load(partition_id{0});
+  const auto applied = tables.applied(partition_id{0});
+  return log && applied && log->last.value == 0 && applied->index.value == 0;
+}
+
+MetricFamily single(const char* name, const char* help, MetricType type,
+                    auto value) {
+  prometheus::ClientMetric one;
+  one.counter.value = one.gauge.value = static_cast<double>(value);
+  return {name, help, type, {one}};
+}
+
+class mirror_thread final : public database_mirror {
+public:
+  mirror_thread(database_url url, std::chrono::days history_kept,
+                runtime::node& node, raft::log_store& logs,
+                raft::state_store& tables)
+      : node_(node), is_first_start_(is_first_start(logs, tables)),
+        database_(std::move(url), node.facts().partitions, stop_.get_token()),
+        rounds_({node.figures(), node.time(), logs, tables, database_,
+                 history_kept, stop_.get_token()}) {}
+  ~mirror_thread() override { stop_.request_stop(); }
+
+  void start(common::io_pool& pool) override {
+    thread_ = std::jthread([this, &pool] { run(pool); });
+  }
+
+  void stop() override {
+    stop_.request_stop();
+    if (thread_.joinable())
+      thread_.join();
+  }
+
+  std::vector<MetricFamily> Collect() const override {
+    MetricFamily states{"muster_db_state",
+                        "1 for how this node stands with the database; "
+                        "foreign: it is not this cluster's mirror",
+                        MetricType::Gauge,
+                        {}};
+    for (const auto now = standing_.load();
+         const auto& [state, name] : standing_names) {
+      auto& one = states.metric.emplace_back();
+      one.label = {{"state", name}};
+      one.gauge.value = state == now ? 1 : 0;
+    }
+    const auto& counts = rounds_.counts();
+    return {std::move(states),
+            single("muster_db_lag_seconds",
+                   "How far the database is behind the partitions led here",
+                   MetricType::Gauge,
+                   std::chrono::duration<double>(rounds_.lag()).count()),
+            single("muster_db_errors_total", "Attempts that failed",
+                   MetricType::Counter, errors_.get()),
+            single("muster_db_transactions_total", "Transactions committed",
+                   MetricType::Counter, counts.transactions.get()),
+            single("muster_db_reconciliations_total",
+                   "Partitions compared as a whole, since the log was cut",
+                   MetricType::Counter, counts.reconciliations.get()),
+            single("muster_db_rows_skipped_total",
+                   "Rows that the database could not hold", MetricType::Counter,
+                   counts.skipped.get())};
+  }
+
+private:
+  void run(common::io_pool& pool) {
+    std::mutex mutex;
+    std::condition_variable_any sleeper;
+    std::unique_lock lock(mutex);
+    auto pause = round_pause;
+    while (!stop_.stop_requested()) {
+      const auto done = step(pool);
+      if (!done && !stop_.stop_requested())
+        note_failure(done.error());
+      pause = done ? round_pause : std::min(2 * pause, retry_pause_max);
+      sleeper.wait_for(lock, stop_.get_token(), pause, [] { return false; });
+    }
+    database_.disconnect();
+  }
+
+  result<void> step(common::io_pool& pool) {
+    if (cluster_.empty()) {
+      auto id = settle_take_over(
+          {node_, pool, database_, is_first_start_, stop_.get_token()});
+      if (!id)
+        return std::unexpected(id.error());
+      cluster_ = std::move(*id);
+      return {};
+    }
+    auto done = rounds_.run(cluster_);
+    if (done
+        && standing_.exchange(standing::mirroring) != standing::mirroring) {
+      spdlog::info("database: is this cluster's mirror, and is written");
+      last_warning_.clear();
+    }
+    return done;
+  }
+
+  void note_failure(const error& why) {
+    errors_.add();
+    if (const auto now = node_.time().steady();
+        why.message != last_warning_
+        || now - warned_at_ >= repeat_warning_after) {
+      spdlog::warn("database: {}{}",
+                   cluster_.empty() ? "the take-over waits: " : "",
+                   why.message);
+      last_warning_ = why.message;
+      warned_at_ = now;
+    }
+    standing_ = why.code == errc::permission_denied ? standing::foreign
+                                                    : standing::failing;
+  }
+
+  runtime::node& node_;
+  const bool is_first_start_;
+  std::stop_source stop_;
+  storage::postgres::mirror_database database_;
+  mirror_rounds rounds_;
+  std::string cluster_; ///< empty until the take-over is settled
+  std::atomic<standing> standing_{standing::starting};
+  runtime::figure errors_;
+  std::string last_warning_;
+  steady_time warned_at_;
+  std::jthread thread_;
+};
+
+} // namespace
+
+std::shared_ptr<database_mirror>
+make_database_mirror(const settings& chosen, runtime::node& node,
+                     raft::log_store& logs, raft::state_store& tables) {
+  auto url = url_of(chosen);
+  if (!url)
+    return nullptr;
+  node.keep_closed(true);
+  return std::make_shared<mirror_thread>(
+      std::move(*url), std::chrono::days(chosen.config.retention_days), node,
+      logs, tables);
+}
+
+} // namespace muster

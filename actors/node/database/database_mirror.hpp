@@ -1,0 +1,34 @@
+#pragma once
+
+#include <memory>
+
+#include <prometheus/collectable.h>
+
+#include "actors/core/raft/ports.hpp"
+
+namespace muster {
+
+struct settings;
+namespace common {
+class io_pool;
+} // namespace common
+namespace runtime {
+class node;
+} // namespace runtime
+
+/// Keeps the PostgreSQL of `db.url` up to date, on a thread of its own, and
+/// shows the metrics `muster_db_*`. Started and stopped by main's thread.
+class database_mirror : public prometheus::Collectable {
+public:
+  virtual void start(common::io_pool& pool) = 0;
+  /// Before the pool and the node stop. Does not wait for the database.
+  virtual void stop() = 0;
+};
+
+/// Before the node starts, which stays closed until it is known that nothing is
+/// left to take over. Null if no PostgreSQL is named.
+std::shared_ptr<database_mirror>
+make_database_mirror(const settings& chosen, runtime::node& node,
+                     raft::log_store& logs, raft::state_store& tables);
+
+} // namespace muster

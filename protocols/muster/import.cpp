@@ -1,0 +1,148 @@
+#include "protocols/muster/import.hpp"
+
+#include "actors/core/model/import/records.hpp"
+#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/common/requests/error_status.hpp"
+#include "protocols/muster/members.hpp"
+#include "protocols/muster/routes.hpp"
+
+// A parameter in there has the name of route.hpp's `handler`.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wshadow"
+#include "protocols/common/calls/ask_each.hpp"
+#pragma GCC diagnostic pop
+
+namespace muster::admin {
+
+namespace {
+
+/// A record that passed the check.
+struct parcel {
+  partition_id partition;
+  std::string bytes;
+  imports::verdict* verdict = nullptr;
+};
+using parcels = std::vector<parcel>;
+
+constexpr const char* unreadable = "a partition gave no verdict";
+
+awaitable<result<void>> propose_all(common::asker by, const parcels& all) {
+  std::vector<api::replica_actor> replicas;
+  replicas.reserve(all.size());
+  for (const auto& each : all)
+    replicas.push_back(by.node.replica(each.partition));
+  const auto make = [&](std::size_t i) {
+    auto command = std::make_shared<pb::Command>();
+    command->set_time_ms(to_unix_ms(by.node.time().wall()));
+    command->set_imported(all[i].bytes);
+    return api::propose{by.meta, std::move(command)};
+  };
+  const auto outcomes = co_await common::ask_each(std::move(replicas), make);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (!outcomes[i])
+      co_return std::unexpected(outcomes[i].error());
+    if (outcomes[i]->code != errc::ok)
+      co_return fail(outcomes[i]->code, outcomes[i]->message);
+    if (!all[i].verdict->ParseFromString(outcomes[i]->data))
+      co_return fail(errc::internal, unreadable);
+  }
+  co_return result<void>{};
+}
+
+awaitable<result<void>> compare_all(common::asker by, const parcels& all) {
+  std::vector<api::state_actor> tables;
+  tables.reserve(all.size());
+  for (const auto& each : all)
+    tables.push_back(by.node.tables(each.partition));
+  const auto make = [&](std::size_t i) {
+    api::query question{by.meta, all[i].partition, {}};
+    question.what.set_imported(all[i].bytes);
+    return question;
+  };
+  const auto answers = co_await common::ask_each(std::move(tables), make);
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (!answers[i])
+      co_return std::unexpected(answers[i].error());
+    if (!all[i].verdict->ParseFromString(answers[i]->what->imported()))
+      co_return fail(errc::internal, unreadable);
+  }
+  co_return result<void>{};
+}
+
+response failure(const error& why) {
+  return error_answer(common::http_status_of(why.code), to_string(why.code),
+                      why.message);
+}
+
+awaitable<response> import_posted(context& c) {
+  pb::ImportBatch batch;
+  const auto body = c.request.body;
+  if (body.empty()
+      || !batch.ParseFromArray(body.data(), static_cast<int>(body.size()))
+      || batch.records_size() > imports::batch_records_max)
+    co_return failure({errc::invalid_argument,
+                       "the body is no batch of at most "
+                           + std::to_string(imports::batch_records_max)
+                           + " records: use musterctl migrate"});
+  auto answer = co_await import_batch(c.node, c.request.meta, batch);
+  if (!answer)
+    co_return failure(answer.error());
+  if (!batch.list_namespace().empty()) {
+    const common::asker by{c.node, c.request.meta};
+    pb::Query question;
+    question.set_config_names_in(batch.list_namespace());
+    const auto parts = co_await common::ask_partitions(by, question);
+    if (!parts)
+      co_return failure(parts.error());
+    for (const auto& part : *parts)
+      for (const auto& name : part.what->config_names().names()) {
+        auto& key = *answer->add_listed();
+        key.set_namespace_id(name.space());
+        key.set_group(name.group());
+        key.set_data_id(name.data_id());
+      }
+  }
+  co_return http::reply(200, "application/x-protobuf", to_bytes(*answer));
+}
+
+/// No permission can be granted on what begins with `console/`.
+constexpr common::route routes[] = {
+    {.verb = http::method::post,
+     .pattern = "/v1/import",
+     .needs = {common::scope::accounts, common::action::write,
+               common::resource::fixed, "console/import"},
+     .call = &import_posted,
+     .body_bytes_max = 32U << 20U}};
+
+} // namespace
+
+awaitable<result<pb::ImportAnswer>> import_batch(api::node& node,
+                                                 api::request_meta meta,
+                                                 const pb::ImportBatch& batch) {
+  pb::ImportAnswer answer;
+  parcels all;
+  for (const auto& each : batch.records()) {
+    auto* verdict = answer.add_verdicts();
+    if (const auto fine = imports::check(each))
+      all.push_back({imports::partition_of(each, node.facts().partitions),
+                     to_bytes(each), verdict});
+    else
+      *verdict = imports::make_verdict(imports::verdict::REFUSED,
+                                       fine.error().message);
+  }
+  const common::asker by{node, meta};
+  auto* const send = batch.dry_run() ? &compare_all : &propose_all;
+  const auto done = co_await send(by, all);
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return answer;
+}
+
+common::product import_product() {
+  auto out = http_product();
+  out.routes = routes;
+  out.audit = {};
+  return out;
+}
+
+} // namespace muster::admin
