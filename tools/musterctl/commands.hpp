@@ -19,6 +19,7 @@ using action = std::function<result<std::string>()>;
 /// set. Both references outlive the parse.
 void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);
+void add_migrate(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
 void add_role(CLI::App& app, action& chosen);

@@ -203,6 +203,9 @@ result<std::string> node_client::ask(const node_request& what) const {
     sent.headers.emplace_back("Content-Type",
                               "application/x-www-form-urlencoded");
     sent.body = encoded(what.form);
+  } else if (!what.bytes.empty()) {
+    sent.headers.emplace_back("Content-Type", "application/octet-stream");
+    sent.body = what.bytes;
   }
   if (!login_.token.empty())
     sent.headers.emplace_back("Authorization", "Bearer " + login_.token);

@@ -32,8 +32,9 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 struct node_request {
   std::string method{"GET"};
   std::string path;
-  parameters query = {}; ///< no secrets: servers write it into logs
-  parameters form = {};  ///< the body
+  std::string bytes = {}; ///< the body, if that is no form
+  parameters query = {};  ///< no secrets: servers write it into logs
+  parameters form = {};   ///< the body
 };
 
 /// Who asks. Without a token that is nobody, which is enough while the node has

@@ -24,6 +24,7 @@ int run(int argc, const char* const* argv) {
   action chosen;
   add_tls(app, chosen);
   add_member(app, chosen);
+  add_migrate(app, chosen);
   add_login(app, chosen);
   add_user(app, chosen);
   add_role(app, chosen);

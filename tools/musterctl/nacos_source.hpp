@@ -1,0 +1,15 @@
+#pragma once
+
+#include "actors/core/base/secret.hpp"
+#include "actors/core/model/import/records.hpp"
+#include "tools/musterctl/migration.hpp"
+
+namespace muster::ctl {
+
+/// Reads a running Nacos by its v3 API, or by v1 if it has none: namespaces,
+/// accounts, and each config with its beta and its history. Changes nothing
+/// there. Blocks.
+result<void> read_nacos(const migration_options& wanted, const secret& password,
+                        const imports::record_sink& take);
+
+} // namespace muster::ctl
