@@ -1,0 +1,12 @@
+"""run.py [CHECK…]: the checks with real databases, which tests/suites.d unpacks."""
+
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from database import migrate, mirror
+from support.checks import run_checks
+
+if __name__ == "__main__":
+    sys.exit(run_checks([*mirror.CHECKS, *migrate.CHECKS]))
