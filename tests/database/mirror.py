@@ -9,6 +9,7 @@ import urllib.parse
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
 from clients.harness.accounts import ask
 from cluster.cluster import Cluster
@@ -209,6 +210,29 @@ def nobody_waits_for_a_frozen_database() -> None:
         assert metric(node, "db_reconciliations_total") > 0
 
 
+def a_sampled_write_has_a_span() -> None:
+    exported = bytearray()
+
+    class Receiver(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            exported.extend(self.rfile.read(int(self.headers["Content-Length"])))
+            self.send_response_only(200)
+            self.send_header("Content-Length", "0")
+            self.end_headers()
+
+    with HTTPServer(("127.0.0.1", 0), Receiver) as receiver:
+        receiver.timeout = 0.1
+        with node_with({**Database(postgres()).settings, "otel.bsp.schedule.delay": "50",
+                        "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{receiver.server_port}",
+                        "otel.exporter.otlp.protocol": "http/protobuf"}) as node:
+            publish(node, "a", "one")
+
+            def has_span() -> bool:
+                receiver.handle_request()
+                return b"sql write" in exported and b"postgresql" in exported
+            becomes(has_span, True)
+
+
 class Load:
     """Writers, each in a group of its own, that go round the nodes."""
 
@@ -280,4 +304,4 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
 CHECKS = [a_fresh_database_shows_every_change, a_database_of_nacos_is_taken_over,
           rows_that_do_not_fit_hold_up_nothing, a_take_over_outlives_its_node,
           a_database_of_others_is_never_written, nobody_waits_for_a_frozen_database,
-          the_mirror_is_exact_after_kills_under_load]
+          a_sampled_write_has_a_span, the_mirror_is_exact_after_kills_under_load]
