@@ -22,6 +22,7 @@ namespace asio = boost::asio;
 namespace beast = boost::beast;
 using asio::ip::tcp;
 
+constexpr std::size_t read_bytes = 64U << 10;
 constexpr std::size_t head_bytes_max = 16U << 10;
 constexpr unsigned http_1_1 = 11;
 
@@ -64,6 +65,8 @@ public:
       : stream_(io_, how...) {
     parser_.body_limit(within.body_bytes_max);
     parser_.header_limit(head_bytes_max);
+    // Beast reads as much as the buffer has room for, else 512 bytes at a time.
+    buffer_.reserve(read_bytes);
     sent_.version(http_1_1);
     sent_.method_string(what.method);
     sent_.target(what.target);
