@@ -24,20 +24,23 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
               std::shared_ptr<const nacos::topology_parts> topology,
               std::shared_ptr<const nacos::audit_parts> audit,
               std::shared_ptr<const nacos::oauth_parts> oauth,
+              std::shared_ptr<const admin::backup_parts> backup,
               const std::string& nacos_path) {
   return {nacos::http_product(std::move(nacos), nacos_path),
           nacos::topology_product(std::move(topology), nacos_path),
           nacos::audit_product(std::move(audit), nacos_path),
           nacos::oauth_product(std::move(oauth), nacos_path),
           admin::import_product(),
-          admin::http_product()};
+          admin::http_product(),
+          admin::backup_product(std::move(backup))};
 }
 
 std::string list_requests() {
   std::string out;
   const settings defaults;
   const auto& path = defaults.server.context_path;
-  auto products = http_products(nullptr, nullptr, nullptr, nullptr, path);
+  auto products =
+      http_products(nullptr, nullptr, nullptr, nullptr, nullptr, path);
   products.push_back(nacos::prometheus_product(path, true));
   admin::add_health(products, {}, path);
   for (const auto& product : products)

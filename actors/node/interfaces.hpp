@@ -6,6 +6,10 @@
 
 #include "protocols/common/requests/route.hpp"
 
+namespace muster::admin {
+struct backup_parts;
+} // namespace muster::admin
+
 namespace muster::nacos {
 struct audit_parts;
 struct http_parts;
@@ -24,6 +28,7 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
               std::shared_ptr<const nacos::topology_parts> topology,
               std::shared_ptr<const nacos::audit_parts> audit,
               std::shared_ptr<const nacos::oauth_parts> oauth,
+              std::shared_ptr<const admin::backup_parts> backup,
               const std::string& nacos_path);
 
 /// `http METHOD PATH` for each route and `grpc TYPE` for each message, one a

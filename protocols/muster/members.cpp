@@ -16,10 +16,6 @@ namespace {
 using common::json_out;
 using what = api::change_member::what;
 
-response answer_of(const error& why) {
-  return error_answer(common::http_status_of(why.code), to_string(why.code), why.message);
-}
-
 response json(std::string body) {
   response out;
   out.content_type = "application/json;charset=UTF-8";
@@ -90,6 +86,11 @@ response error_answer(unsigned status, std::string_view code,
   auto out = json(std::move(body));
   out.status = status;
   return out;
+}
+
+response answer_of(const error& why) {
+  return error_answer(common::http_status_of(why.code), to_string(why.code),
+                      why.message);
 }
 
 result<api::member> member_at(std::string_view address,

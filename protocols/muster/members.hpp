@@ -26,5 +26,7 @@ result<api::member> member_at(std::string_view address,
 /// `{"error":"<code>","message":"…"}`
 response error_answer(unsigned status, std::string_view code,
                       std::string_view message);
+/// The same, with the status that goes with the code.
+response answer_of(const error& why);
 
 } // namespace muster::admin

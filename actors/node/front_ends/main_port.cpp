@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "actors/node/accounts.hpp"
+#include "actors/node/front_ends/backup_parts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
@@ -31,8 +32,9 @@ topology_of(const runtime::node& node) {
   return parts;
 }
 
-std::vector<common::product> products_of(const front_end_parts& from,
-                                         nacos::udp::pusher& pushes) {
+std::vector<common::product>
+products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
+            std::shared_ptr<const admin::backup_parts> backup) {
   const auto& s = from.chosen;
   auto parts = std::make_shared<nacos::http_parts>();
   parts->pushes = &pushes;
@@ -47,7 +49,7 @@ std::vector<common::product> products_of(const front_end_parts& from,
   oauth->oidc = from.oidc;
   oauth->who_is = from.who_is;
   return http_products(std::move(parts), topology_of(from.node),
-                       std::move(audit), std::move(oauth),
+                       std::move(audit), std::move(oauth), std::move(backup),
                        s.server.context_path);
 }
 
@@ -74,7 +76,7 @@ public:
       return std::unexpected(pushes.error());
     pushes_ = std::move(*pushes);
     parts_.metrics->add(pushes_->metrics());
-    products_ = products_of(parts_, *pushes_);
+    products_ = products_of(parts_, *pushes_, backup_);
     add_monitoring(products_, parts_);
     http_ = std::make_unique<http::server>(
         http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
@@ -93,12 +95,15 @@ public:
   void stop(milliseconds grace) override {
     if (http_)
       http_->stop(grace);
+    backup_->worker.stop();
     if (pushes_)
       pushes_->stop();
   }
 
 private:
   const front_end_parts parts_;
+  const std::shared_ptr<const admin::backup_parts> backup_ =
+      backup_parts_of(parts_);
   std::unique_ptr<nacos::udp::pusher> pushes_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;

@@ -44,8 +44,8 @@ public:
     auto log = std::make_shared<nacos::audit_parts>();
     log->log = audit;
     products_ = {nacos::http_product(parts), nacos::topology_product(nobody),
-                 nacos::audit_product(log), nacos::oauth_product({}),
-                 admin::http_product()};
+                 nacos::audit_product(log),  nacos::oauth_product({}),
+                 admin::http_product(),      admin::backup_product({})};
     http::server_settings settings;
     settings.port = 0;
     settings.auth = {true, true, true, true};

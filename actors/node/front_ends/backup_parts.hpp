@@ -1,0 +1,14 @@
+#pragma once
+
+#include <memory>
+
+#include "actors/node/front_ends/front_end.hpp"
+#include "protocols/muster/backup.hpp"
+
+namespace muster {
+
+/// For the routes of back-ups on the main port.
+std::shared_ptr<const admin::backup_parts>
+backup_parts_of(const front_end_parts& from);
+
+} // namespace muster
