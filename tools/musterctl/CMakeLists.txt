@@ -4,6 +4,8 @@ muster_library(muster_ctl DEPS muster_core muster_accounts muster_http_client
   muster_version CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres
   muster_storage_mysql)
+add_subdirectory(archive)
+target_link_libraries(muster_ctl PRIVATE muster_ctl_archive)
 add_executable(musterctl tool/main.cpp)
 target_link_libraries(musterctl PRIVATE muster_ctl muster_options)
 set_target_properties(musterctl PROPERTIES

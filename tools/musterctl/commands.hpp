@@ -20,6 +20,7 @@ using action = std::function<result<std::string>()>;
 void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);
 void add_migrate(CLI::App& app, action& chosen);
+void add_backup(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
 void add_role(CLI::App& app, action& chosen);

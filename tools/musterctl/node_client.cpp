@@ -23,9 +23,6 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr milliseconds answer_timeout{30'000};
-/// A page of a list with the longest names there can be.
-constexpr std::size_t answer_bytes_max = 16U << 20;
 constexpr const char* token_variable = "MUSTER_TOKEN";
 
 constexpr std::string_view with_tls = "https://";
@@ -196,6 +193,7 @@ result<std::string> node_client::ask(const node_request& what) const {
                             .port = where_.port,
                             .method = what.method,
                             .target = what.path,
+                            .headers = what.headers,
                             .trusted = trusted_};
   if (!what.query.empty())
     sent.target += '?' + encoded(what.query);
@@ -210,7 +208,7 @@ result<std::string> node_client::ask(const node_request& what) const {
   if (!login_.token.empty())
     sent.headers.emplace_back("Authorization", "Bearer " + login_.token);
   auto answer = http_client::fetch(
-      sent, {.at_most = answer_timeout, .body_bytes_max = answer_bytes_max});
+      sent, {.at_most = what.at_most, .body_bytes_max = what.answer_bytes_max});
   if (!answer)
     return std::unexpected(answer.error());
   if (answer->status == 200)

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/clock.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/result.hpp"
 
@@ -32,9 +33,13 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 struct node_request {
   std::string method{"GET"};
   std::string path;
-  std::string bytes = {}; ///< the body, if that is no form
-  parameters query = {};  ///< no secrets: servers write it into logs
-  parameters form = {};   ///< the body
+  std::string bytes = {};  ///< the body, if that is no form
+  parameters query = {};   ///< no secrets: servers write it into logs
+  parameters form = {};    ///< the body
+  parameters headers = {}; ///< sent as they are
+  milliseconds at_most{30'000};
+  /// Enough for a page of a list with the longest names there can be.
+  std::size_t answer_bytes_max = 16U << 20;
 };
 
 /// Who asks. Without a token that is nobody, which is enough while the node has

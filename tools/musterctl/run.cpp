@@ -25,6 +25,7 @@ int run(int argc, const char* const* argv) {
   add_tls(app, chosen);
   add_member(app, chosen);
   add_migrate(app, chosen);
+  add_backup(app, chosen);
   add_login(app, chosen);
   add_user(app, chosen);
   add_role(app, chosen);

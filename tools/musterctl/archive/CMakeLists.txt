@@ -1,0 +1,2 @@
+muster_library(muster_ctl_archive DEPS muster_core)
+target_link_libraries(muster_ctl_archive PRIVATE muster_storage_rocksdb)
