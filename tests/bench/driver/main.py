@@ -49,7 +49,8 @@ def parse(arguments):
     of_many = [rate.name for rate in RATES if rate.nodes > 1] + list(CLUSTERS)
     names = of_one + of_many
     parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__,
-                                     epilog="Beside Consul: tools/bench --consul --help")
+                                     epilog="Beside Consul: tools/bench --consul --help. "
+                                            "Back-ups: tools/bench --backup --help")
     parser.add_argument("--only", action="append", metavar="WORK", default=[],
                         help="may be repeated or a comma list; there are: " + ", ".join(of_one))
     parser.add_argument("--cluster", action="store_true",
