@@ -1,16 +1,11 @@
 #include "protocols/muster/import.hpp"
 
 #include "actors/core/model/import/records.hpp"
+#include "protocols/common/calls/ask_each.hpp"
 #include "protocols/common/calls/node_calls.hpp"
 #include "protocols/common/requests/error_status.hpp"
 #include "protocols/muster/members.hpp"
 #include "protocols/muster/routes.hpp"
-
-// A parameter in there has the name of route.hpp's `handler`.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wshadow"
-#include "protocols/common/calls/ask_each.hpp"
-#pragma GCC diagnostic pop
 
 namespace muster::admin {
 

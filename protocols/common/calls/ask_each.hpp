@@ -27,8 +27,8 @@ auto ask_each(std::vector<Handle> targets, Make make)
           [](auto done, std::vector<Handle> whom, Make what) {
             // All of it happens on this thread.
             struct gathering {
-              gathering(decltype(done) handler, std::size_t count)
-                  : then(std::move(handler)), all(count), left(count) {}
+              gathering(decltype(done) at_end, std::size_t count)
+                  : then(std::move(at_end)), all(count), left(count) {}
               decltype(done) then;
               answers all;
               std::size_t left;
