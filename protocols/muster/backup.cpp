@@ -1,6 +1,3 @@
-// First: one of its parameters has the name of a type in route.hpp.
-#include "protocols/common/calls/ask_each.hpp"
-
 #include "protocols/muster/backup.hpp"
 
 #include <algorithm>
@@ -9,6 +6,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/check.hpp"
+#include "protocols/common/calls/ask_each.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/muster/members.hpp"

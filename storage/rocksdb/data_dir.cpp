@@ -244,14 +244,14 @@ result<identity> read_identity(const fs::path& path) {
 }
 
 /// Whether there is anything but what `open` itself may have left, and rules of
-/// limits and logs, which may be there before a node is.
+/// limits, logs and a file system's own, which may be there before a node is.
 result<bool> holds_data(const fs::path& directory) {
   std::error_code ec;
   for (fs::directory_iterator it{directory, ec}, end; !ec && it != end;
        it.increment(ec)) {
     const auto name = it->path().filename();
     if (name != "LOCK" && name != "IDENTITY.tmp" && name != "connection"
-        && name != "tps" && name != "logs")
+        && name != "tps" && name != "logs" && name != "lost+found")
       return true;
   }
   if (ec)

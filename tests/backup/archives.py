@@ -94,7 +94,9 @@ def bad_archives_change_nothing() -> None:
         (shell.folder / "a").write_bytes(whole)
         shell.fails("restore", "a", "--data", "a", says="Not a directory")
         shell.fails("restore", "a", "--data", "", says="cannot make")
-        (shell.folder / "empty").mkdir()
+        for name in ("empty", "unused"):  # as a new file system is
+            (shell.folder / name / "lost+found").mkdir(parents=True)
+        shell.node(data="unused").start()
         shell.does("restore", "a", "--data", "empty")
         shell.fails("restore", "a", "--data", "empty", says="is not empty")
 

@@ -65,7 +65,8 @@ result<void> check_empty(const fs::path& directory, std::string_view own = {}) {
   std::error_code problem;
   for (fs::directory_iterator at(directory, problem), end;
        !problem && at != end; at.increment(problem))
-    if (const auto name = at->path().filename().string(); name != own)
+    if (const auto name = at->path().filename().string();
+        name != own && name != "lost+found")
       return fail(errc::failed_precondition,
                   directory.string() + " is not empty (it has " + name
                       + "): a restore needs a new or empty directory");
