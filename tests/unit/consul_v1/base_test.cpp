@@ -45,12 +45,13 @@ TEST_CASE("no archive that is cut or changed is taken") {
   CHECK(unpack_snapshot(file).value() == "the state");
   for (std::size_t size = 0; size < file.size(); ++size)
     CHECK_FALSE(unpack_snapshot(file.substr(0, size)));
-  auto tar = common::gunzip(file, 1U << 20U).value();
+  auto tar = muster::common::gunzip(file, 1U << 20U).value();
   tar[tar.find("the state")] = 'T';
-  CHECK(unpack_snapshot(common::gzip(tar))
+  CHECK(unpack_snapshot(muster::common::gzip(tar))
             .error()
             .message.contains("hash check"));
-  CHECK_FALSE(common::gunzip(common::gzip(std::string(100'000, 'x')), 99'999));
+  CHECK_FALSE(muster::common::gunzip(
+      muster::common::gzip(std::string(100'000, 'x')), 99'999));
 }
 
 TEST_CASE("a client that changes nodes neither spins nor misses a change") {
