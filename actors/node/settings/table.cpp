@@ -130,7 +130,8 @@ constexpr row some_or_all(std::string_view names) {
     into.*Group.*Member = word == "true" ? "*" : word == "false" ? "" : text;
     return true;
   };
-  return {.names = names, .does = effect::effective, .set = set};
+  return {.names = names, .does = effect::effective, .set = set,
+          .shape = "names between commas, true or false"};
 }
 
 template <auto Group, auto Member>
