@@ -6,18 +6,16 @@
 
 #include <unistd.h>
 
-#include <prometheus/metric_family.h>
 #include <spdlog/spdlog.h>
 
 #include "actors/core/cluster/members.hpp"
 #include "actors/node/version/version.hpp"
+#include "protocols/common/metric_list.hpp"
 #include "protocols/otlp/exporter.hpp"
 
 namespace muster {
 
 namespace {
-
-using prometheus::ClientMetric;
 
 class tracing final : public prometheus::Collectable {
 public:
@@ -29,28 +27,19 @@ public:
 
   std::vector<prometheus::MetricFamily> Collect() const override {
     const auto& now = exporter_.figures();
-    return {{"muster_otel_exported_total",
-             "Spans that the receiver took",
-             prometheus::MetricType::Counter,
-             {counter(now.exported)}},
-            {"muster_otel_dropped_total",
-             "Spans that were lost",
-             prometheus::MetricType::Counter,
-             {counter(now.queue_full, "queue_full"),
-              counter(now.undelivered, "undelivered"),
-              counter(now.rejected, "rejected")}}};
+    common::metric_list out;
+    out.counter("muster_otel_exported_total", "Spans that the receiver took",
+                static_cast<double>(now.exported));
+    for (const auto& [reason, count] :
+         {std::pair{"queue_full", &now.queue_full},
+          {"undelivered", &now.undelivered},
+          {"rejected", &now.rejected}})
+      out.counter("muster_otel_dropped_total", "Spans that were lost",
+                  static_cast<double>(*count), {{"reason", reason}});
+    return out.take();
   }
 
 private:
-  static ClientMetric counter(std::uint64_t value,
-                              const char* reason = nullptr) {
-    ClientMetric out;
-    out.counter.value = static_cast<double>(value);
-    if (reason != nullptr)
-      out.label.push_back({"reason", reason});
-    return out;
-  }
-
   otlp::exporter exporter_;
 };
 

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <iterator>
-#include <sstream>
 #include <unordered_map>
 #include <utility>
 
 #include <prometheus/metric_family.h>
-#include <prometheus/text_serializer.h>
+
+#include "protocols/common/metric_list.hpp"
 
 namespace muster::common {
 
@@ -108,9 +108,7 @@ std::vector<MetricFamily> metrics_registry::collect() const {
 }
 
 std::string metrics_registry::text() const {
-  std::ostringstream out;
-  prometheus::TextSerializer{}.Serialize(out, collect());
-  return std::move(out).str();
+  return metric_list(collect()).text();
 }
 
 // -- request_metrics

@@ -10,13 +10,13 @@
 #include "actors/node/database/take_over.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
+#include "protocols/common/metric_list.hpp"
 
 namespace muster {
 
 namespace {
 
 using prometheus::MetricFamily;
-using prometheus::MetricType;
 
 /// Changes that come within one pause share a transaction.
 constexpr milliseconds round_pause{100};
@@ -55,13 +55,6 @@ bool is_first_start(raft::log_store& logs, raft::state_store& tables) {
   return log && applied && log->last.value == 0 && applied->index.value == 0;
 }
 
-MetricFamily single(const char* name, const char* help, MetricType type,
-                    auto value) {
-  prometheus::ClientMetric one;
-  one.counter.value = one.gauge.value = static_cast<double>(value);
-  return {name, help, type, {one}};
-}
-
 class mirror_thread final : public database_mirror {
 public:
   mirror_thread(database_url url, std::chrono::days history_kept,
@@ -84,33 +77,30 @@ public:
   }
 
   std::vector<MetricFamily> Collect() const override {
-    MetricFamily states{"muster_db_state",
-                        "1 for how this node stands with the database; "
-                        "foreign: it is not this cluster's mirror",
-                        MetricType::Gauge,
-                        {}};
+    common::metric_list out;
     for (const auto now = standing_.load();
-         const auto& [state, name] : standing_names) {
-      auto& one = states.metric.emplace_back();
-      one.label = {{"state", name}};
-      one.gauge.value = state == now ? 1 : 0;
-    }
+         const auto& [state, name] : standing_names)
+      out.gauge("muster_db_state",
+                "1 for how this node stands with the database; "
+                "foreign: it is not this cluster's mirror",
+                state == now ? 1 : 0, {{"state", name}});
+    out.gauge("muster_db_lag_seconds",
+              "How far the database is behind the partitions led here",
+              std::chrono::duration<double>(rounds_.lag()).count());
+    const auto count = [&out](const char* name, const char* help,
+                              const runtime::figure& of) {
+      out.counter(name, help, static_cast<double>(of.get()));
+    };
     const auto& counts = rounds_.counts();
-    return {std::move(states),
-            single("muster_db_lag_seconds",
-                   "How far the database is behind the partitions led here",
-                   MetricType::Gauge,
-                   std::chrono::duration<double>(rounds_.lag()).count()),
-            single("muster_db_errors_total", "Attempts that failed",
-                   MetricType::Counter, errors_.get()),
-            single("muster_db_transactions_total", "Transactions committed",
-                   MetricType::Counter, counts.transactions.get()),
-            single("muster_db_reconciliations_total",
-                   "Partitions compared as a whole, since the log was cut",
-                   MetricType::Counter, counts.reconciliations.get()),
-            single("muster_db_rows_skipped_total",
-                   "Rows that the database could not hold", MetricType::Counter,
-                   counts.skipped.get())};
+    count("muster_db_errors_total", "Attempts that failed", errors_);
+    count("muster_db_transactions_total", "Transactions committed",
+          counts.transactions);
+    count("muster_db_reconciliations_total",
+          "Partitions compared as a whole, since the log was cut",
+          counts.reconciliations);
+    count("muster_db_rows_skipped_total",
+          "Rows that the database could not hold", counts.skipped);
+    return out.take();
   }
 
 private:
