@@ -7,6 +7,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/model/config/records.hpp"
 #include "actors/core/model/keys.hpp"
 
 namespace muster::storage::sql {
@@ -173,12 +174,7 @@ cells history_cells(const pb::HistoryRecord& of) {
 }
 
 cells gray_cells(const std::string& name, const pb::GrayRecord& of) {
-  json::object rule;
-  rule["type"] = of.rule_type();
-  rule["version"] = of.rule_version();
-  rule["expr"] = of.expression();
-  rule["priority"] = of.priority();
-  return {{"gray_name", name, role::key}, {"gray_rule", json::serialize(rule)}};
+  return {{"gray_name", name, role::key}, {"gray_rule", model::rule_json(of)}};
 }
 
 cells capacity_cells(std::string_view column, const std::string& name,

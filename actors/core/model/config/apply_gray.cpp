@@ -8,16 +8,6 @@ namespace {
 
 constexpr std::uint32_t default_versions_max = 10;
 
-std::uint32_t count_grays(const state_reader& state, std::string_view config) {
-  std::uint32_t count = 0;
-  scan_prefix(state, table_id::gray, config,
-              [&](std::string_view, std::string_view) {
-                ++count;
-                return true;
-              });
-  return count;
-}
-
 pb::GrayRecord to_record(const apply_step& step, const pb::GrayPublish& command,
                          const pb::GrayRecord* stored) {
   pb::GrayRecord record;
@@ -66,6 +56,16 @@ void tell_change(const apply_step& step, const pb::ConfigKey& key,
 }
 
 } // namespace
+
+std::uint32_t count_grays(const state_reader& state, std::string_view config) {
+  std::uint32_t count = 0;
+  scan_prefix(state, table_id::gray, config,
+              [&](std::string_view, std::string_view) {
+                ++count;
+                return true;
+              });
+  return count;
+}
 
 bool same_delivery(const pb::GrayRecord& a, const pb::GrayRecord& b) {
   return a.content() == b.content() && a.rule_type() == b.rule_type()

@@ -29,18 +29,6 @@ void append_json(std::string& out, std::string_view text) {
   out.push_back('"');
 }
 
-/// A gray's rule in the form Nacos shows it: type, version, expr, priority.
-std::string rule_json(const pb::GrayRecord& record) {
-  std::string out = "{\"type\":";
-  append_json(out, record.rule_type());
-  out += ",\"version\":";
-  append_json(out, record.rule_version());
-  out += ",\"expr\":";
-  append_json(out, record.expression());
-  out += ",\"priority\":" + std::to_string(record.priority()) + "}";
-  return out;
-}
-
 /// Contents were once stored with whatever bytes came. Clients read UTF-8 and
 /// compare the digest of what they read: both have to fit.
 void mend_content(config_version& version) {
@@ -83,6 +71,17 @@ pb::HistoryRecord common_history(Record& record) {
 }
 
 } // namespace
+
+std::string rule_json(const pb::GrayRecord& record) {
+  std::string out = "{\"type\":";
+  append_json(out, record.rule_type());
+  out += ",\"version\":";
+  append_json(out, record.rule_version());
+  out += ",\"expr\":";
+  append_json(out, record.expression());
+  out += ",\"priority\":" + std::to_string(record.priority()) + "}";
+  return out;
+}
 
 loaded_grays load_grays(const state_reader& state, std::string_view config) {
   loaded_grays grays;

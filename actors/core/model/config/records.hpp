@@ -25,6 +25,11 @@ loaded_grays load_grays(const state_reader& state, std::string_view config);
 /// revision rises though the version that went left no record.
 void touch_a_gray(const apply_step& step, std::string_view config);
 
+std::uint32_t count_grays(const state_reader& state, std::string_view config);
+
+/// A gray's rule in the form Nacos shows it: type, version, expr, priority.
+std::string rule_json(const pb::GrayRecord& record);
+
 /// Whether both are given to the same clients with the same content.
 bool same_delivery(const pb::GrayRecord& a, const pb::GrayRecord& b);
 

@@ -149,11 +149,6 @@ verdict judge(const state_reader& state, const record& one) {
 
 // -- writing ------------------------------------------------------------------
 
-std::uint32_t count_grays(const state_reader& state, std::string_view config) {
-  return static_cast<std::uint32_t>(
-      keys_below(state, table_id::gray, config).size());
-}
-
 /// The source's history knows nothing of a version that was published here.
 void keep_own_version(const apply_step& step, const record& one,
                       pb::HistoryRecord replaced) {
