@@ -98,6 +98,9 @@ def a_write_over_three_nodes_is_one_tree() -> None:
         by_sdk = call(clients[0], "ConfigPublishRequest", **CONFIG, content="private")
         same(tree(to, by_sdk, pushed)[0].path, "Request/request ConfigPublishRequest")
 
+        # Until then each node takes itself for the one that keeps a client.
+        in_time(lambda: all(f"member {other.address} is UP" in node.log_text()
+                            for node in trio.nodes for other in trio.nodes), "all members are up")
         spread = {"update instances > distro apply": 2, "push service": 3}
         tree(to, call(clients[0], "InstanceRequest", **SERVICE, type="registerInstance",
                       instance={"ip": "127.0.0.9", "port": 1}), spread)

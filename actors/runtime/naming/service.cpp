@@ -126,6 +126,9 @@ private:
     handle(m, std::move(to));
     if (traced && core_.dirty())
       view_cause_ = traced.context();
+    // A trace that came from other nodes would go round among them.
+    if (traced && core_.dirty() && !std::is_same_v<M, distro_orders>)
+      own_cause_ = traced.context();
   }
   void handle(const api::publish_instances& m, reply to);
   void handle(const api::retract_instances& m, reply to);
@@ -196,6 +199,7 @@ private:
   fan_out<api::service_fired> telling_;
   /// The last sampled request behind the next view, and behind the next push.
   trace_context view_cause_, push_cause_;
+  trace_context own_cause_; ///< behind what other nodes are told next
 
   /// Answers that go out with the next view.
   std::vector<owed_answer> owed_;
@@ -380,7 +384,7 @@ void service::flush() {
     if (!hub_.empty() && view_cause_.is_sampled())
       push_cause_ = view_cause_;
   }
-  view_cause_ = {};
+  view_cause_ = own_cause_ = {};
   for (auto& o : std::exchange(owed_, {}))
     std::visit([&](auto& value) { o.to.deliver(std::move(value)); }, o.value);
   tell_presence();
@@ -496,7 +500,7 @@ void service::tell_others() {
   auto changes = core_.take_changes();
   const auto distro = share_->actor();
   if (!changes.empty() && distro)
-    self_->send(distro, publications_changed{std::move(changes), view_cause_});
+    self_->send(distro, publications_changed{std::move(changes), own_cause_});
 }
 
 // -- what is stored -----------------------------------------------------------
