@@ -30,7 +30,7 @@ BUILT = ("actors/core/base", "actors/core/cluster", "actors/core/model",
          "actors/core/raft", "tests/sim/groups", "tests/sim/model", "tests/sim/raft",
          "tests/sim/tool")
 COPIED = (*BUILT, "tests/sim/board.hpp", "tests/support/map_state.hpp")
-PROTOS = ("catalog", "command", "peer", "query", "raft", "record")
+PROTOS = sorted(path.stem for path in (ROOT / "proto/muster").glob("*.proto"))
 # What would be undefined behaviour in a container ends the program instead.
 FLAGS = ("-std=c++23", "-O1", "-D_GLIBCXX_ASSERTIONS", "-w")
 PROCESSES = 2

@@ -280,7 +280,8 @@ constexpr row refused(std::string_view names, std::string_view inert) {
 
 constexpr std::uint64_t bytes_max = 1ULL << 40;
 
-constexpr std::array rows{
+// Clang deduces the type of no more than 256 elements.
+constexpr auto rows = std::to_array<row>({
   // -- server ---------------------------------------------------------------
   // 64534 + 1001 is the last port there is.
   number<&s::server, &s::server_group::port>(
@@ -771,7 +772,7 @@ constexpr std::array rows{
   accepted("management.*|cmdb.*|server.error.*|server.servlet.*"
            "|server.tomcat.*|spring.*|logging.*|sys.*|remote.*"),
   accepted("home"), accepted("version"), accepted("debug"), accepted("ext.plugin.dirs"),
-};
+});
 
 } // namespace
 
