@@ -14,6 +14,7 @@ if(MUSTER_CCACHE)
     ${CMAKE_COMMAND} -E env
     CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
     CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1
+    CCACHE_PCH_EXTSUM=1
     ${MUSTER_CCACHE})
 endif()
 
@@ -32,6 +33,8 @@ else()
   add_compile_options(-U__cpp_concepts -D__cpp_concepts=202002L
     -Wno-macro-redefined -Wno-builtin-macro-redefined
     "SHELL:-Xclang -fno-pch-timestamp")
+  # CMake also names the header's source, by a path that ccache leaves absolute.
+  set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
 
 set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")

@@ -64,6 +64,10 @@ function(muster_add_pch kind)
   target_link_libraries(muster_pch_${kind} PUBLIC ${ARG_DEPS}
     PRIVATE muster_options)
   target_precompile_headers(muster_pch_${kind} PRIVATE ${ARG_HEADERS})
+  if(MUSTER_CCACHE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+    set_property(TARGET muster_pch_${kind} PROPERTY CXX_COMPILER_LAUNCHER
+      "${CMAKE_SOURCE_DIR}/tools/lib/pch_sum.sh")
+  endif()
 endfunction()
 
 # muster_test(name DEPS … [PCH kind] [LABELS …]): a doctest program of all .cpp
