@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <span>
 #include <string>
@@ -25,6 +26,7 @@ struct client_row {
   std::uint16_t local_port = 0;
   wall_time since{};
   wall_time active{};
+  connection_actor actor = {};
 };
 
 struct client_counts {
@@ -73,14 +75,32 @@ struct clients_balanced {
   std::size_t asked = 0;
 };
 
+/// -> front_end_answers: what those of the other members say, in words of their
+/// own, about clients that only they know.
+struct ask_front_ends {
+  request_meta meta;
+  std::string question;
+};
+struct front_end_answers {
+  std::vector<std::string> answers;
+  /// Addresses of members that gave none, though they are not down.
+  std::vector<std::string> silent;
+};
+/// Answers such a question once, now or later. Any thread; never blocks.
+using question_handler = std::function<void(
+    std::string question, std::function<void(result<std::string>)> answer)>;
+
 /// Spreads clients over the nodes. One per node.
 using balancer_actor =
     caf::typed_actor<caf::replies_to<survey_loads>::with<load_survey>,
+                     caf::replies_to<ask_front_ends>::with<front_end_answers>,
                      caf::replies_to<balance_clients>::with<clients_balanced>>;
 
 } // namespace muster::api
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::survey_loads)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::load_survey)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::ask_front_ends)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::front_end_answers)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::balance_clients)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::clients_balanced)

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -115,6 +116,19 @@ struct client_listen {
   request_meta meta;
   std::vector<config_key> add;
   std::vector<config_key> remove;
+  /// What the client has of each in `add`; only shown to operators.
+  std::vector<std::string> md5s = {};
+};
+/// -> client_watches: those that fit. An empty key stands for all of its kind,
+/// and none for none.
+struct list_watches {
+  request_meta meta;
+  std::optional<config_key> config;
+  std::optional<service_key> service;
+};
+struct client_watches {
+  std::vector<std::pair<config_key, std::string>> md5s;
+  std::vector<std::pair<service_key, std::string>> clusters;
 };
 /// Starts a fuzzy watch, or renews it (same kind and pattern: replaced, nothing
 /// else changes). -> done, once the actor is registered for the names of `space`
@@ -165,6 +179,7 @@ using connection_actor
                      caf::replies_to<client_subscribe>::with<naming::service_view_ptr>,
                      caf::replies_to<client_unsubscribe>::with<done>,
                      caf::replies_to<client_listen>::with<done>,
+                     caf::replies_to<list_watches>::with<client_watches>,
                      caf::replies_to<client_watch_names>::with<done>,
                      caf::replies_to<client_unwatch_names>::with<done>,
                      caf::reacts_to<client_sync_names>,
@@ -181,6 +196,8 @@ MUSTER_LOCAL(api::client_retract)
 MUSTER_LOCAL(api::client_subscribe)
 MUSTER_LOCAL(api::client_unsubscribe)
 MUSTER_LOCAL(api::client_listen)
+MUSTER_LOCAL(api::list_watches)
+MUSTER_LOCAL(api::client_watches)
 MUSTER_LOCAL(api::client_watch_names)
 MUSTER_LOCAL(api::client_unwatch_names)
 MUSTER_LOCAL(api::client_sync_names)

@@ -112,6 +112,7 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.naming.unused_before_probe = 3 * s.grpc.connection_stale;
   o.naming.config_push_tries_max = s.config.push_retries_max;
   o.housekeeping.history_kept = std::chrono::days(s.config.retention_days);
+  o.housekeeping.history_rows_max = s.config.retention_count;
   o.housekeeping.compact_after_entries = s.storage.snapshot_threshold;
   o.config_cache_bytes = s.storage.config_cache_bytes;
   o.state_workers = s.storage.state_workers;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "actors/core/model/apply_step.hpp"
+#include "actors/core/model/packed.hpp"
 #include "actors/core/model/row_differences.hpp"
 #include "actors/core/model/told_rows.hpp"
 
@@ -51,6 +52,14 @@ struct command_kind {};
 /// The same of a query; `Into` makes the field in which its answer stands.
 template <auto Case, auto Body, auto Into>
 struct query_kind {};
+
+/// The one kind of command or query of a domain with a proto file of its own,
+/// which travels in a `Packed` (packed.hpp). Such a domain changes no header
+/// that all others are built with.
+template <std::uint32_t Number, class Body>
+struct packed_command {};
+template <std::uint32_t Number, class Body, class Into>
+struct packed_query {};
 
 /// Takes what has changed.
 using change_sink = std::function<void(any_change)>;
@@ -163,6 +172,29 @@ private:
     return ((query.what_case() == Case
              && (One::query(state, (query.*Body)(), *(answer.*Into)()), true))
             || ...);
+  }
+
+  template <std::uint32_t Number, class Body, class Command, class F>
+  static bool on_command(packed_command<Number, Body> /*kind*/,
+                         const Command& command, const F& f) {
+    const auto body = unpack<Body>(Number, command);
+    if (body)
+      f(*body);
+    return body.has_value();
+  }
+
+  template <class One, std::uint32_t Number, class Body, class Into,
+            class Query, class Answer>
+  static bool on_query(packed_query<Number, Body, Into> /*kind*/,
+                       const state_reader& state, const Query& query,
+                       Answer& answer) {
+    const auto body = unpack<Body>(Number, query);
+    if (!body)
+      return false;
+    Into found;
+    One::query(state, *body, found);
+    pack(Number, found, answer);
+    return true;
   }
 };
 

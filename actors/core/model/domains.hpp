@@ -11,6 +11,9 @@
 namespace muster::model {
 
 /// All durable records there are. The most frequent commands come first.
+///
+/// Tables that `table_id` does not name: 70 to 85 are the catalog's, 90 and 91
+/// capacities. The domain of `Packed` number N has the ten from 90 + 10 N on.
 using domains =
     domain_list<config_domain, naming_domain, catalog_domain, cluster_domain,
                 account_domain, config_value_domain, import_domain>;

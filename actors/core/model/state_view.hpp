@@ -38,7 +38,7 @@ enum class table_id : std::uint8_t {
   role_by_user = 42,
   permission = 43,
   secret = 44,
-  // 70 to 85: hosts, sessions and keys (model/catalog/tables.hpp).
+  // From 70 on, domains number their tables themselves (domains.hpp).
 };
 
 /// Read access to one partition's tables at one moment.

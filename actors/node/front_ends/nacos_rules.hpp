@@ -12,6 +12,8 @@ inline nacos::request_rules rules_of(const settings& s) {
   o.metadata_length_max = s.naming.metadata_chars_max;
   o.content_length_max = s.config.content_bytes_max;
   o.grays_max = s.config.gray_versions_max;
+  o.capacity = s.capacity;
+  o.check_formats = s.config.check_formats;
   return o;
 }
 

@@ -13,6 +13,7 @@
 #include "actors/accounts/oidc/settings.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/secret.hpp"
+#include "actors/core/config/capacity.hpp"
 
 /// What the operator can set, and where the values come from.
 ///
@@ -149,6 +150,12 @@ struct settings {
     /// A node that was away for no longer shows the ephemeral instances it knew
     /// until their clients are back or their time is over; 0 = never.
     seconds restore_within{3600};
+    /// Whether persistent instances are probed, and in which networks, between
+    /// commas; empty = in all.
+    bool checks_enabled = true;
+    std::string check_networks;
+    /// What an operator set for an instance outlives it for so long.
+    milliseconds metadata_expire{60000};
     std::uint32_t metadata_chars_max = 1024;
     std::uint32_t fuzzy_patterns_max = 20;
     std::uint32_t fuzzy_matches_max = 500;
@@ -157,6 +164,8 @@ struct settings {
   struct config_group {
     std::uint64_t content_bytes_max = 10485760;
     std::uint32_t retention_days = 30;  ///< of the history
+    std::uint32_t retention_count = 0;  ///< its rows of a config; 0 = all
+    bool check_formats = false;
     std::uint32_t gray_versions_max = 10;
     /// Pushes of a change that a client leaves unanswered before it is cut off;
     /// 0 = any number.
@@ -164,6 +173,14 @@ struct settings {
     std::uint32_t fuzzy_patterns_max = 20;
     std::uint32_t fuzzy_matches_max = 500;
   } config;
+
+  capacity_rules capacity;
+
+  struct console_group {
+    /// 0 = none. Not set: 8081, if the main port is 8848.
+    std::optional<std::uint16_t> port;
+    std::string context_path;
+  } console;
 
   struct storage_group {
     std::string data_dir = "./data";

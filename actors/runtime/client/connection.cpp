@@ -288,10 +288,10 @@ caf::result<api::done> connection::listen(const api::client_listen& m) {
   listened_at_ = now();
   for (const auto& key : m.add)
     spdlog::debug("client {} listens to {}", id_, key);
-  std::map<config_key, std::pair<std::vector<std::string>,
-                                 std::vector<std::string>>> by_group;
-  for (const auto& key : m.add)
-    by_group[group_of(key)].first.push_back(key.data_id);
+  std::map<config_key, std::pair<listened, std::vector<std::string>>> by_group;
+  for (std::size_t i = 0; i < m.add.size(); ++i)
+    by_group[group_of(m.add[i])].first[m.add[i].data_id] =
+        i < m.md5s.size() ? m.md5s[i] : "";
   for (const auto& key : m.remove)
     if (groups_.contains(group_of(key)))
       by_group[group_of(key)].second.push_back(key.data_id);
@@ -309,13 +309,34 @@ caf::result<api::done> connection::listen(const api::client_listen& m) {
   return caf::delegated<api::done>{};
 }
 
-void connection::add_listens(const config_key& group,
-                             std::vector<std::string> ids,
+api::client_watches connection::watches(const api::list_watches& m) const {
+  api::client_watches out;
+  if (m.config && *m.config == config_key{}) {
+    for (const auto& [group, use] : groups_)
+      for (const auto& [id, md5] : use.data_ids)
+        out.md5s.emplace_back(config_key{group.space, group.group, id}, md5);
+  } else if (m.config && groups_.contains(group_of(*m.config))) {
+    const auto& ids = groups_.at(group_of(*m.config)).data_ids;
+    if (const auto found = ids.find(m.config->data_id); found != ids.end())
+      out.md5s.emplace_back(*m.config, found->second);
+  }
+  if (m.service)
+    for (const auto& [key, use] : services_)
+      if (use.subscribed && (*m.service == service_key{} || *m.service == key))
+        out.clusters.emplace_back(key, use.clusters);
+  return out;
+}
+
+void connection::add_listens(const config_key& group, listened ids,
                              const std::shared_ptr<joint>& job) {
-  ask_group(group, job, api::watch_configs{me(), ids},
-            [this, ids](group_use& use) {
-              for (const auto& id : ids)
-                listens_ += use.data_ids.insert(id).second ? 1 : 0;
+  api::watch_configs watch{me(), {}};
+  for (const auto& each : ids)
+    watch.data_ids.push_back(each.first);
+  ask_group(group, job, std::move(watch),
+            [this, added = std::move(ids)](group_use& use) {
+              for (const auto& [id, md5] : added)
+                if (use.data_ids.insert_or_assign(id, md5).second)
+                  ++listens_;
               count_listens();
             });
 }
@@ -644,6 +665,7 @@ run_connection(connection_impl::stateful_pointer<holder<connection>> self,
     [&c](const api::client_subscribe& m) { return c.subscribe(m); },
     [&c](const api::client_unsubscribe& m) { return c.unsubscribe(m); },
     [&c](const api::client_listen& m) { return c.listen(m); },
+    [&c](const api::list_watches& m) { return c.watches(m); },
     [&c](const api::client_watch_names& m) { return c.watch_names(m); },
     [&c](const api::client_unwatch_names& m) { return c.unwatch_names(m); },
     [&c](const api::client_sync_names& m) { c.sync_names(m); },

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -67,6 +68,7 @@ public:
   subscribe(const api::client_subscribe& m);
   caf::result<api::done> unsubscribe(const api::client_unsubscribe& m);
   caf::result<api::done> listen(const api::client_listen& m);
+  api::client_watches watches(const api::list_watches& m) const;
   caf::result<api::done> watch_names(const api::client_watch_names& m);
   caf::result<api::done> unwatch_names(const api::client_unwatch_names& m);
   void sync_names(const api::client_sync_names& m);
@@ -105,8 +107,10 @@ private:
       return !instances.empty() || subscribed || in_progress > 0;
     }
   };
+  /// Data ids, each with the md5 that the client has.
+  using listened = std::map<std::string, std::string>;
   struct group_use {
-    std::set<std::string> data_ids;
+    listened data_ids;
     std::size_t in_progress = 0;
     bool needed() const { return !data_ids.empty() || in_progress > 0; }
   };
@@ -158,7 +162,7 @@ private:
   void redo_group(const config_key& group,
                   const api::config_group_actor& actor);
   void redo_space(const std::string& space, const caf::actor& actor);
-  void add_listens(const config_key& group, std::vector<std::string> ids,
+  void add_listens(const config_key& group, listened ids,
                    const std::shared_ptr<joint>& job);
   void drop_listens(const config_key& group, std::vector<std::string> ids,
                     const std::shared_ptr<joint>& job);

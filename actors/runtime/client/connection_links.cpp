@@ -125,15 +125,17 @@ connection::group_links::hooks connection::group_hooks() {
 /// client compares.
 void connection::redo_group(const config_key& group,
                             const api::config_group_actor& actor) {
-  const auto& ids = groups_[group].data_ids;
+  std::vector<std::string> ids;
+  for (const auto& each : groups_[group].data_ids)
+    ids.push_back(each.first);
   if (ids.empty())
     return;
   self_
     ->request(actor, rules_.request_timeout,
-              api::watch_configs{me(), {ids.begin(), ids.end()}})
+              api::watch_configs{me(), std::move(ids)})
     .then(
       [this, group](const api::done&) {
-        for (const auto& id : groups_[group].data_ids)
+        for (const auto& [id, md5] : groups_[group].data_ids)
           push_config({group.space, group.group, id});
       },
       [this, group](const caf::error&) { group_links_.redo_failed(group); });

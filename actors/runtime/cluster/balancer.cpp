@@ -37,6 +37,7 @@ constexpr milliseconds look_every{500};
 /// What Nacos waits for members.
 constexpr milliseconds survey_timeout{1'000};
 constexpr milliseconds move_timeout{2'000};
+constexpr milliseconds question_timeout{3'000};
 /// A node that drains sends so many away at once, or a tenth.
 constexpr std::uint64_t drained_at_once_min = 100;
 
@@ -60,6 +61,7 @@ public:
   }
 
   caf::result<api::load_survey> survey();
+  caf::result<api::front_end_answers> ask_others(const std::string& question);
   caf::result<api::clients_balanced> balance(double factor);
   void look();
 
@@ -132,6 +134,40 @@ caf::result<api::load_survey> balancer_state::survey() {
   auto to = share(reply{self_});
   gather([to](api::load_survey found) { to->deliver(std::move(found)); });
   return caf::delegated<api::load_survey>{};
+}
+
+caf::result<api::front_end_answers>
+balancer_state::ask_others(const std::string& question) {
+  struct asking {
+    reply to;
+    api::front_end_answers found = {};
+    std::size_t missing = 1;
+    void one_less() {
+      if (--missing == 0)
+        to.deliver(std::move(found));
+    }
+  };
+  const auto job = std::make_shared<asking>(asking{reply{self_}});
+  pb::ClientsCall what;
+  what.set_question(question);
+  const auto members = parts_.context.members.load();
+  for (const auto& each : members->all) {
+    if (each.id == members->self || each.state == cluster::member_state::down)
+      continue;
+    ++job->missing;
+    const auto take = [job, from = each.address()](
+                          const pb::ClientsReport& report) {
+      if (report.has_answer())
+        job->found.answers.push_back(report.answer());
+      else
+        job->found.silent.push_back(from);
+      job->one_less();
+    };
+    call(each.id, what, question_timeout, take,
+         [take](const error&) { take({}); });
+  }
+  job->one_less();
+  return caf::delegated<api::front_end_answers>{};
 }
 
 caf::result<api::clients_balanced> balancer_state::balance(double factor) {
@@ -209,6 +245,7 @@ balancer_impl::behavior_type balancer(pointer self,
   drop_unexpected(self);
   return {
       [&s](const api::survey_loads&) { return s.survey(); },
+      [&s](const api::ask_front_ends& m) { return s.ask_others(m.question); },
       [&s](const api::balance_clients& m) { return s.balance(m.factor); },
       [&s](look_at_drain) { s.look(); },
   };

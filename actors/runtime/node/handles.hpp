@@ -59,6 +59,7 @@ struct node_handles {
   /// The clients with streams to this node; null while it takes none. Written
   /// by the wiring.
   std::atomic<std::shared_ptr<api::client_streams>> clients{};
+  std::atomic<std::shared_ptr<const api::question_handler>> questions{};
   /// False from the moment a store stops until replicas may write again.
   std::atomic<bool> stores_work{true};
   /// Says meanwhile why there are no writes (store_keeper.hpp).

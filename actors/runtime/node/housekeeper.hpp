@@ -24,6 +24,8 @@ struct housekeeper_settings {
   milliseconds look_every{1'000};
   /// History rows older than this are removed.
   std::chrono::days history_kept{30};
+  /// So are all but a config's newest so many; 0 = any number.
+  std::uint32_t history_rows_max = 0;
   milliseconds trim_every{600'000};
 };
 

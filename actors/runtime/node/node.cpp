@@ -409,6 +409,11 @@ void node::serve_clients(std::shared_ptr<api::client_streams> streams) {
   impl_->handles.clients = std::move(streams);
 }
 
+void node::serve_questions(
+    std::shared_ptr<const api::question_handler> handler) {
+  impl_->handles.questions = std::move(handler);
+}
+
 result<api::connection_actor>
 node::connect(api::client_info info, std::shared_ptr<api::push_sink> sink) {
   auto& i = *impl_;

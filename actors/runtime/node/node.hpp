@@ -107,6 +107,8 @@ public:
   std::shared_ptr<api::client_streams> clients() const;
   /// Says whose clients these are from now on; null: nobody's.
   void serve_clients(std::shared_ptr<api::client_streams> streams);
+  /// Says who answers other members' front-ends from now on; null: nobody.
+  void serve_questions(std::shared_ptr<const api::question_handler> handler);
 
   const node_figures& figures() const;
 

@@ -310,6 +310,18 @@ peer_receiver_state::ask_clients(const peer_clients& m) {
   if (!call.ParseFromString(m.call))
     return api::to_caf(
         {errc::invalid_argument, "a call about clients does not parse"});
+  if (const auto handler = parts_->handles.questions.load();
+      handler && call.has_question()) {
+    (*handler)(call.question(),
+               [to = share(reply{self_})](result<std::string> answer) {
+                 if (!answer)
+                   return to->fail(answer.error());
+                 pb::ClientsReport report;
+                 report.set_answer(std::move(*answer));
+                 to->deliver(report.SerializeAsString());
+               });
+    return caf::delegated<std::string>{};
+  }
   const auto streams = parts_->handles.clients.load();
   return serve_clients_call(call, streams.get()).SerializeAsString();
 }

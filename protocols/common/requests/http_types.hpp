@@ -140,7 +140,7 @@ struct response {
   /// The body; shared when it comes from a snapshot's render cache.
   std::variant<std::string, std::shared_ptr<const std::string>> body;
   /// If set: status line, headers and body already rendered, sent as it is
-  /// (must be made by `render()`); the other members are ignored.
+  /// (must be made by `render()`); of the other members only `headers` count.
   std::shared_ptr<const std::string> rendered;
   /// If set, this makes the body: for server-sent events, exports, WebSocket.
   /// A route whose answers last is a `long_poll` one.

@@ -3,6 +3,8 @@
 #include <cstddef>
 #include <cstdint>
 
+#include "actors/core/config/capacity.hpp"
+
 namespace muster::nacos {
 
 /// What an operator may set about what clients send. The same for both doors,
@@ -18,6 +20,9 @@ struct request_rules {
   std::size_t content_length_max = 10'485'760;
   /// Gray versions that one config has (`config.gray.version.max.count`).
   std::uint32_t grays_max = 10;
+  capacity_rules capacity = {};
+  /// A content must be what its type says, though no request asks for that.
+  bool check_formats = false;
 };
 
 } // namespace muster::nacos

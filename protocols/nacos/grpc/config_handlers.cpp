@@ -285,6 +285,7 @@ awaitable<result<void>> register_watches(request& r,
   auto& keys = listen ? message.add : message.remove;
   for (const auto& one : all) {
     keys.push_back(one.key);
+    message.md5s.push_back(one.md5.value_or(""));
     if (listen)
       r.from.note_tenant(one.key, one.tenant_blank);
     else

@@ -33,7 +33,8 @@ std::vector<api::client_row> streams::rows() const {
                    .remote_port = parse_peer(one->peer()).port,
                    .local_port = port_,
                    .since = one->since(),
-                   .active = time_.wall() - one->silent_for(now)});
+                   .active = time_.wall() - one->silent_for(now),
+                   .actor = one->actor()});
   return out;
 }
 

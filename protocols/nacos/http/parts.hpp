@@ -15,6 +15,8 @@ namespace muster::nacos {
 namespace udp {
 class pusher;
 }
+class naming_switches;
+class watchers;
 
 /// What the handlers of Nacos' HTTP APIs use beside the node. Made by the
 /// wiring, immutable then; what it points to outlives the listener.
@@ -30,6 +32,10 @@ struct http_parts final : common::product_parts {
   bool asks_who = false;
   /// By what users log in: `nacos`, `ldap` or `oidc`; only told.
   std::string log_in_by = "nacos";
+  /// Who listens and subscribes; null: that is not kept.
+  std::shared_ptr<watchers> watching;
+  /// Null: they are as by default, and cannot be changed.
+  std::shared_ptr<naming_switches> switches;
 };
 
 /// Those of the request's product.

@@ -97,6 +97,7 @@ oracle::result oracle::carry_out(const pb::Command& c) {
   case pb::Command::kCatalog:
   case pb::Command::kConfigValue:
   case pb::Command::kImported:
+  case pb::Command::kPacked:
   case pb::Command::BODY_NOT_SET:
     break;
   }

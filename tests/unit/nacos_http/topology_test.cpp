@@ -59,6 +59,7 @@ api::balancer_actor::behavior_type run_balancer(api::balancer_actor::pointer,
                     {node_id{2}, "10.0.0.2:8848", 10, 10, 1.5, 1}};
         return out;
       },
+      [](const api::ask_front_ends&) { return api::front_end_answers{}; },
       [facts](
           const api::balance_clients& m) -> caf::result<api::clients_balanced> {
         facts->factor = m.factor;

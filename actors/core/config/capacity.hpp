@@ -1,0 +1,22 @@
+#pragma once
+
+#include <cstdint>
+
+namespace muster {
+
+/// How many configs there may be, and how large, where a namespace or group has
+/// no limits of its own. Defaults are Nacos'.
+struct capacity_rules {
+  /// Publishes are refused only if both are true.
+  bool is_managed = true;
+  bool is_checked = false;
+  std::uint32_t cluster_quota = 100'000;
+  std::uint32_t group_quota = 200;
+  std::uint32_t namespace_quota = 200;
+  std::uint32_t bytes_max = 102'400;
+  /// Of the parts of an aggregated config.
+  std::uint32_t parts_max = 10'000;
+  std::uint32_t part_bytes_max = 1'024;
+};
+
+} // namespace muster

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+/// A domain's own messages inside a `Command`, a `Query` or an `Answer`.
+namespace muster::model {
+
+template <class Body, class Envelope>
+void pack(std::uint32_t domain, const Body& body, Envelope& into) {
+  into.mutable_packed()->set_domain(domain);
+  into.mutable_packed()->set_body(body.SerializeAsString());
+}
+
+/// None: it is another domain's, or does not parse.
+template <class Body, class Envelope>
+std::optional<Body> unpack(std::uint32_t domain, const Envelope& from) {
+  if (!from.has_packed() || from.packed().domain() != domain)
+    return std::nullopt;
+  Body body;
+  if (!body.ParseFromString(from.packed().body()))
+    return std::nullopt;
+  return body;
+}
+
+} // namespace muster::model
