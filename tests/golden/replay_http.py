@@ -168,18 +168,17 @@ def parse(text):
 
 
 class Scope:
-    def __init__(self, path):
-        self.rules = json.loads(path.read_text())["paths"]
+    def __init__(self, paths):
+        self.rules = [rule for path in paths for rule in json.loads(path.read_text())["paths"]]
 
     def covers(self, line):
         path = below_context(line["path"])
         for rule in self.rules:
-            if path == rule["path"]:
-                return (line["method"] not in rule.get("unless_method", [])
-                        and not any(
-                            name in line["query"]
-                            and (values is None or line["query"][name] in values)
-                            for name, values in rule.get("unless_query", {}).items()))
+            if (path == rule["path"] and line["method"] not in rule.get("unless_method", [])
+                    and not any(name in line["query"]
+                                and (values is None or line["query"][name] in values)
+                                for name, values in rule.get("unless_query", {}).items())):
+                return True
         return False
 
 
@@ -225,10 +224,10 @@ class Expected:
 
 
 class Differences:
-    def __init__(self, path):
-        data = json.loads(path.read_text())
-        self.rules = data["rules"]
-        self.steps = {(d["id"], d["step"]): d for d in data["differences"]}
+    def __init__(self, paths):
+        files = [json.loads(path.read_text()) for path in paths]
+        self.rules = [rule for data in files for rule in data["rules"]]
+        self.steps = {(d["id"], d["step"]): d for data in files for d in data["differences"]}
         self.used = set()
         for change in [*self.rules, *self.steps.values()]:
             if not change.get("reason"):
@@ -424,9 +423,9 @@ def main():
         line = json.loads(text)
         if not options.only or line["id"] in options.only:
             sequences.setdefault(line["id"], []).append(line)
-    differences = Differences(HERE / "http_differences.json")
+    differences = Differences(sorted(HERE.glob("http_differences*.json")))
     server = functools.partial(over_http2 if options.http2 else over_http1, options.port)
-    replay = Replay(server, Scope(HERE / "http_scope.json"), differences, options.verbose)
+    replay = Replay(server, Scope(HERE.glob("http_scope*.json")), differences, options.verbose)
     for name, lines in sequences.items():
         replay.sequence(name, lines)
     for step in differences.unused(sequences):

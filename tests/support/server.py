@@ -138,6 +138,8 @@ class Server:
                    str(self.port), "--data", str(self.data), *self.args]
         environment = {key: value for key, value in os.environ.items()
                        if not key.startswith(("MUSTER_", "BATATA_", "NACOS_", "OTEL_"))}
+        # Tests register instances at addresses that are not theirs to probe.
+        environment["MUSTER_NAMING_HEALTHCHECK_NETWORKS"] = "127.0.0.0/8,::1"
         environment.update(self.env)
         with open(self.log_path, "ab") as log:
             # In the data directory there is no conf/ that could be picked up.

@@ -9,6 +9,9 @@
 #
 # MUSTERD = the program (default build/release/musterd).
 
+# Tests register instances at addresses that are not theirs to probe.
+export MUSTER_NAMING_HEALTHCHECK_NETWORKS=127.0.0.0/8,::1
+
 server_free_port() { python3 "$ROOT/tests/support/server.py" ports; }
 
 server_start() {
