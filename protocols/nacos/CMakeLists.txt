@@ -1,4 +1,5 @@
 add_subdirectory(codec)
+add_subdirectory(configs)
 foreach(part udp http grpc dns)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})

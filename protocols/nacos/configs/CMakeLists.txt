@@ -1,0 +1,2 @@
+muster_library(muster_protocols_nacos_configs
+  DEPS muster_protocols_nacos_codec muster_protocols_common PCH net)
