@@ -51,6 +51,7 @@ DIRECTIONS = {
     "actors/node/settings/": (("actors/core/base/", "actors/resolver/", "actors/node/settings/",
                                "actors/accounts/ldap/settings.hpp",
                                "actors/accounts/oidc/settings.hpp",
+                               "actors/core/config/capacity.hpp",
                                "actors/node/version/"), CAF + GRPC + DISK + ("boost/",)),
     "storage/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET + DISK),
     "storage/rocksdb/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET),

@@ -12,6 +12,7 @@
 #include "actors/core/cluster/directory_age.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/raft/wire.hpp"
+#include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/cluster/balancer.hpp"
 #include "actors/runtime/node/supervisor.hpp"
 #include "actors/runtime/peer/peer.hpp"
