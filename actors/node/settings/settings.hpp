@@ -182,6 +182,15 @@ struct settings {
     std::string context_path;
   } console;
 
+  struct mcp_registry_group {
+    bool enabled = false;
+    std::uint16_t port = 9080;
+  } mcp_registry;
+
+  struct encryption_group {
+    std::string key_file; ///< empty: what is stored is not encrypted
+  } encryption;
+
   struct storage_group {
     std::string data_dir = "./data";
     /// Config partitions, fixed when the data directory is first used.

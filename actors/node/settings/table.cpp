@@ -1,4 +1,3 @@
-#include <array>
 #include <limits>
 
 #include "actors/node/settings/row_kinds.hpp"
@@ -13,8 +12,8 @@ using namespace kinds;
 constexpr std::uint64_t bytes_max = 1ULL << 40;
 constexpr std::uint64_t int_max = std::numeric_limits<std::int32_t>::max();
 
-// Clang deduces the type of no more than 256 elements.
-constexpr auto rows = std::to_array<row>({
+// Not a std::array, whose size clang deduces only up to 256.
+constexpr row rows[] = {
   // -- server ---------------------------------------------------------------
   // 64534 + 1001 is the last port there is.
   number<&s::server, &s::server_group::port>(
@@ -527,7 +526,7 @@ constexpr auto rows = std::to_array<row>({
   accepted("management.*|cmdb.*|server.error.*|server.servlet.*"
            "|server.tomcat.*|spring.*|logging.*|sys.*|remote.*"),
   accepted("home"), accepted("version"), accepted("debug"), accepted("ext.plugin.dirs"),
-});
+};
 
 } // namespace
 
