@@ -7,6 +7,7 @@ add_subdirectory(database)
 add_library(muster_application STATIC accounts.cpp address_server.cpp
   application.cpp audit.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
+  front_ends/console_port.cpp
   front_ends/backup_parts.cpp front_ends/consul_port.cpp front_ends/sdk_port.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
@@ -15,7 +16,7 @@ add_library(muster_application STATIC accounts.cpp address_server.cpp
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
   PRIVATE muster_audit muster_ldap muster_otlp muster_runtime muster_http_client
-    muster_protocols_common
+    muster_protocols_common muster_protocols_nacos_clients
     muster_protocols_http muster_protocols_grpc muster_protocols_nacos
     muster_protocols_nacos_grpc muster_protocols_nacos_dns
     muster_protocols_consul_dns muster_protocols_consul_http

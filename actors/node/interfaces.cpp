@@ -8,6 +8,7 @@
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/import.hpp"
 #include "protocols/muster/routes.hpp"
+#include "protocols/nacos/clients/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
 #include "protocols/nacos/http/audit.hpp"
@@ -26,7 +27,9 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
               std::shared_ptr<const nacos::oauth_parts> oauth,
               std::shared_ptr<const admin::backup_parts> backup,
               const std::string& nacos_path) {
-  return {nacos::http_product(std::move(nacos), nacos_path),
+  return {nacos::http_product(nacos, nacos_path),
+          nacos::clients::listeners_product(nacos, nacos_path),
+          nacos::clients::naming_product(nacos, nacos_path),
           nacos::topology_product(std::move(topology), nacos_path),
           nacos::audit_product(std::move(audit), nacos_path),
           nacos::oauth_product(std::move(oauth), nacos_path),

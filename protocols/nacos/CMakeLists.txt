@@ -1,3 +1,4 @@
+add_subdirectory(clients)
 add_subdirectory(codec)
 add_subdirectory(configs)
 foreach(part udp http grpc dns)

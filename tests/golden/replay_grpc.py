@@ -407,14 +407,21 @@ class Replay:
         for recorded, here in self.connection_ids.items():
             path = path.replace(recorded, here)
         request = urllib.request.Request(f"http://{self.http}{path}", method=method)
-        try:
-            with urllib.request.urlopen(request, timeout=CALL_DEADLINE_S) as answer:
-                self.http_answer = answer.status, answer.read().decode()
-        except urllib.error.HTTPError as error:
-            self.http_answer = error.code, error.read().decode()
+
+        def call():
+            try:
+                with urllib.request.urlopen(request, timeout=CALL_DEADLINE_S) as answer:
+                    return answer.status, answer.read().decode()
+            except urllib.error.HTTPError as error:
+                return error.code, error.read().decode()
+
+        # The answer may wait for what a stream says in the next steps.
+        pool = concurrent.futures.ThreadPoolExecutor(1)
+        self.http_answer = pool.submit(call)
+        pool.shutdown(wait=False)
 
     def on_http_answer(self, step, instead):
-        status, text = self.http_answer
+        status, text = self.http_answer.result()
         wanted = (instead or {}).get("status", step["status"])
         if str(status) != wanted:
             self.checked += 1

@@ -5,6 +5,7 @@
 
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/backup_parts.hpp"
+#include "actors/node/front_ends/console_port.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
@@ -13,11 +14,13 @@
 #include "protocols/http/server.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/routes.hpp"
+#include "protocols/nacos/clients/survey.hpp"
 #include "protocols/nacos/http/audit.hpp"
 #include "protocols/nacos/http/oauth.hpp"
 #include "protocols/nacos/http/prometheus.hpp"
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
+#include "protocols/nacos/http/watchers.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
 
 namespace muster {
@@ -38,6 +41,7 @@ products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
   const auto& s = from.chosen;
   auto parts = std::make_shared<nacos::http_parts>();
   parts->pushes = &pushes;
+  parts->watching = std::make_shared<nacos::watchers>(topology_of(from.node));
   parts->rules = rules_of(s);
   parts->retention_days = s.config.retention_days;
   parts->who_is = from.who_is;
@@ -48,6 +52,8 @@ products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
   auto oauth = std::make_shared<nacos::oauth_parts>();
   oauth->oidc = from.oidc;
   oauth->who_is = from.who_is;
+  from.node.serve_questions(std::make_shared<api::question_handler>(
+      nacos::clients::surveyed(from.node, from.pool, parts)));
   return http_products(std::move(parts), topology_of(from.node),
                        std::move(audit), std::move(oauth), std::move(backup),
                        s.server.context_path);
@@ -80,7 +86,10 @@ public:
     add_monitoring(products_, parts_);
     http_ = std::make_unique<http::server>(
         http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
-    return http_->start();
+    if (auto started = http_->start(); !started)
+      return started;
+    console_.open(parts_, products_);
+    return {};
   }
 
   std::string where() const override {
@@ -89,10 +98,13 @@ public:
                       : s.tls.plain_too ? "HTTP and HTTPS"
                                         : "HTTPS";
     return std::string(how) + " on " + s.server.address + ":"
-           + std::to_string(s.server.port) + s.server.context_path;
+           + std::to_string(s.server.port) + s.server.context_path
+           + console_.where();
   }
 
   void stop(milliseconds grace) override {
+    parts_.node.serve_questions(nullptr);
+    console_.stop(grace / 4);
     if (http_)
       http_->stop(grace);
     backup_->worker.stop();
@@ -107,6 +119,7 @@ private:
   std::unique_ptr<nacos::udp::pusher> pushes_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;
+  console_port console_;
 };
 
 } // namespace

@@ -10,6 +10,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/distro/distro_core.hpp"
+#include "actors/core/distro/ring_of.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/naming/distro_traces.hpp"
 #include "actors/runtime/node/handles.hpp"
@@ -42,16 +43,6 @@ using distro_impl = distro_actor::extend<caf::reacts_to<carry_out>,
 
 /// Deadlines are looked at, and members, this often.
 constexpr milliseconds tick_every{100};
-
-distro::ring_ptr ring_of(const api::member_list& members) {
-  std::vector<distro::peer> all;
-  for (const auto& m : members.all) {
-    using state = api::member_state;
-    const bool takes = m.state == state::up || m.state == state::suspicious;
-    all.push_back({m.id, m.address(), m.boot, m.state == state::down, takes});
-  }
-  return std::make_shared<const distro::ring>(members.self, std::move(all));
-}
 
 class distro_state {
 public:
@@ -130,7 +121,7 @@ void distro_state::follow_members() {
   if (!members || members == members_)
     return;
   members_ = std::move(members);
-  auto ring = ring_of(*members_);
+  auto ring = distro::ring_of(*members_);
   parts_.share.ring.store(ring);
   core_.set_members(std::move(ring), now());
 }

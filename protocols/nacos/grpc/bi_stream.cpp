@@ -38,6 +38,14 @@ api::client_info read_info(json_fields& in, const envelope& wire) {
   return info;
 }
 
+cache_report read_cache(json_fields& in) {
+  cache_report out;
+  if (const auto* metrics = in.object("metrics"))
+    for (const auto& [name, value] : metrics->members())
+      out.emplace(name, value.text());
+  return out;
+}
+
 } // namespace
 
 void bi_stream::on_message(std::string_view message) {
@@ -117,7 +125,10 @@ void bi_stream::answered(const envelope& wire) {
   const auto ok = in.number("resultCode", 200) == 200;
   api::push_answered answer{0, ok && in.good()};
   std::from_chars(id.data(), id.data() + id.size(), answer.request_id);
-  common::tell(client_->actor(), answer);
+  if (const auto reader = client_->take_reader(answer.request_id))
+    reader(read_cache(in));
+  else
+    common::tell(client_->actor(), answer);
 }
 
 void bi_stream::on_end() {

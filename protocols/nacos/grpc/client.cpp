@@ -120,6 +120,23 @@ void client::close(std::string_view reason) {
   on_close_(*this);
 }
 
+void client::ask_cache(const key_view& config, cache_reader then) {
+  constexpr std::size_t unanswered_max = 16;
+  std::unique_lock lock(mutex_);
+  if (readers_.size() == unanswered_max)
+    readers_.erase(readers_.begin());
+  const auto id = ++last_question_;
+  readers_.emplace(id, std::move(then));
+  lock.unlock();
+  stream_->write(cache_question(group_key(config), id, server_ip_));
+}
+
+cache_reader client::take_reader(std::uint64_t request_id) {
+  const std::lock_guard lock(mutex_);
+  auto found = readers_.extract(request_id);
+  return found ? std::move(found.mapped()) : nullptr;
+}
+
 void client::note_tenant(const config_key& key, bool blank) {
   if (key.space != public_namespace)
     return;

@@ -12,6 +12,7 @@
 #include "actors/core/base/clock.hpp"
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/grpc/call.hpp"
+#include "protocols/nacos/codec/client_caches.hpp"
 
 namespace muster::nacos::remote {
 
@@ -66,6 +67,11 @@ public:
   bool push(const api::push_item& item, std::uint64_t request_id) override;
   void close(std::string_view reason) override;
 
+  /// Asks what it has of a config, beside the actor's pushes and only once.
+  void ask_cache(const key_view& config, cache_reader then);
+  /// Who waits for that answer; empty: it is one to a push.
+  cache_reader take_reader(std::uint64_t request_id);
+
   // -- how this client spells the public namespace ----------------------------
 
   /// It listens to this config and left the namespace blank, or did not.
@@ -96,6 +102,9 @@ private:
   bool usually_blank_ = true;
   /// Hashes of the keys that are spelled unlike the first one was.
   std::unordered_set<std::size_t> unusual_;
+  std::map<std::uint64_t, cache_reader> readers_;
+  /// Beyond the ids that the actor will ever give.
+  std::uint64_t last_question_ = 1ULL << 52U;
 };
 
 } // namespace muster::nacos::remote

@@ -146,6 +146,18 @@ rpc::message reset(std::string_view target, std::uint64_t id,
 
 } // namespace
 
+rpc::message cache_question(std::string_view config, std::uint64_t request_id,
+                            std::string_view server_ip) {
+  return push_of(
+      "ClientConfigMetricRequest", "config", request_id, {server_ip, {}},
+      [&](common::json_out& json) {
+        json.key("metricsKeys").array();
+        for (const auto* type : {"cacheData", "snapshotData"})
+          json.object().member("type", type).member("key", config).end();
+        json.end();
+      });
+}
+
 rpc::message render_push(const api::push_item& item, std::uint64_t request_id,
                          const push_context& context) {
   using what = api::push_item::what;

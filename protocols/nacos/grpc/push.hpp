@@ -19,6 +19,9 @@ struct push_context {
 rpc::message render_push(const api::push_item& item, std::uint64_t request_id,
                          const push_context& context);
 
+rpc::message cache_question(std::string_view config, std::uint64_t request_id,
+                            std::string_view server_ip);
+
 /// `SetupAckRequest` with what this server can do.
 rpc::message setup_ack(std::string_view server_ip);
 

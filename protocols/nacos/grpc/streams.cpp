@@ -45,6 +45,12 @@ bool streams::reset(std::string_view connection_id, std::string_view target) {
   return one != nullptr;
 }
 
+void streams::ask_cache(std::string_view connection_id, const key_view& config,
+                        cache_reader then) {
+  if (const auto one = clients_->find_id(connection_id))
+    one->ask_cache(config, std::move(then));
+}
+
 std::size_t streams::shed(std::size_t keep,
                           std::span<const std::string> targets) {
   auto all = clients_->all();

@@ -10,7 +10,7 @@ namespace muster::nacos::remote {
 
 /// The clients of a server, for those who move clients to other nodes. Keeps
 /// the registry, so it may outlive the server. Any thread.
-class streams final : public api::client_streams {
+class streams final : public api::client_streams, public client_caches {
 public:
   /// Who was asked this long ago and is still here does not move.
   static constexpr milliseconds moves_within{5'000};
@@ -25,6 +25,8 @@ public:
   bool reset(std::string_view connection_id, std::string_view target) override;
   std::size_t shed(std::size_t keep,
                    std::span<const std::string> targets) override;
+  void ask_cache(std::string_view connection_id, const key_view& config,
+                 cache_reader then) override;
 
 private:
   const std::shared_ptr<registry> clients_;

@@ -11,6 +11,7 @@
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
+#include "protocols/nacos/http/watchers.hpp"
 
 /// Long polling for config changes.
 namespace muster::nacos {
@@ -123,6 +124,8 @@ awaitable<response> config_listen_v1(context& c) {
                   space_or_public(item.tenant), item.group, item.data_id);
   const api::tally_share poll(api::tallies().long_polls);
   const api::tally_share configs(api::tallies().polled_configs, items->size());
+  const watchers::entry shown(parts_of(c).watching.get(),
+                              {request.source_ip(), *items});
   changed = co_await wait.hold(c.node.time().steady() + asked);
   if (!changed)
     co_return poll_error(request, changed.error());

@@ -145,6 +145,13 @@ void push_book::settle(subscription& one) {
   one.awaited = 0;
 }
 
+std::vector<subscriber> push_book::subscribers() const {
+  std::vector<subscriber> out;
+  for (const auto& one : subscriptions_)
+    out.push_back({one.in->of->key, one.in->clusters, one.client});
+  return out;
+}
+
 bool push_book::awaits_any(const endpoint& client) const {
   const auto first = awaited_.lower_bound({client, 0});
   return first != awaited_.end() && first->first.first == client;

@@ -50,6 +50,13 @@ struct push_of {
   push what;
 };
 
+/// A subscription, as operators are shown it.
+struct subscriber {
+  service_key service;
+  std::string clusters;
+  endpoint client;
+};
+
 /// What time has brought.
 struct due {
   /// Not acknowledged, to be sent once more.
@@ -111,6 +118,7 @@ public:
   std::optional<steady_time> next_due() const;
 
   std::size_t size() const noexcept { return subscriptions_.size(); }
+  std::vector<subscriber> subscribers() const;
 
 private:
   struct audience_entry;

@@ -340,6 +340,13 @@ void pusher::subscribe(service_key key, std::string clusters,
              });
 }
 
+void pusher::list(std::function<void(std::vector<subscriber>)> then) {
+  asio::post(core_->pool.io(core::io_index),
+             [c = core_, tell = std::move(then)] {
+               tell(c->book.subscribers());
+             });
+}
+
 std::uint16_t pusher::port() const noexcept {
   return core_->port;
 }

@@ -45,6 +45,9 @@ public:
   void subscribe(service_key key, std::string clusters, const endpoint& client,
                  std::uint64_t told, reading_right may_read = {});
 
+  /// `then` is called on the pool's first thread.
+  void list(std::function<void(std::vector<subscriber>)> then);
+
   /// The port that pushes come from and acknowledgements go to.
   std::uint16_t port() const noexcept;
   /// Any thread; for the metrics registry and tests.

@@ -1,0 +1,2 @@
+muster_library(muster_protocols_nacos_clients
+  DEPS muster_protocols_nacos PCH net)

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+#include "actors/core/model/keys.hpp"
+
+namespace muster::nacos {
+
+/// `dataId+group+namespace`, with the signs that would blur that escaped.
+inline std::string group_key(const key_view& key) {
+  std::string out;
+  for (const auto part : {key.name, key.group, key.space}) {
+    for (const char sign : part)
+      out += sign == '+' ? "%2B" : sign == '%' ? "%25" : std::string(1, sign);
+    out += '+';
+  }
+  out.pop_back();
+  return out;
+}
+
+using cache_report = std::map<std::string, std::string>;
+using cache_reader = std::function<void(cache_report)>;
+
+/// Streams whose clients can be asked what they have of a config. Any thread.
+class client_caches {
+public:
+  virtual ~client_caches() = default;
+
+  /// `then` is called on another thread, if the client answers.
+  virtual void ask_cache(std::string_view connection_id, const key_view& config,
+                         cache_reader then) = 0;
+};
+
+} // namespace muster::nacos

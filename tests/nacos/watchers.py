@@ -1,0 +1,185 @@
+"""Listeners, subscribers and clients as operators see them; the console's port."""
+
+import contextlib
+import hashlib
+import json
+import socket
+import sys
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from clients.harness.accounts import Admin, User, ask, log_in
+from support.checks import run_checks
+from support.connection import Connection
+from support.grpc_pushes import PushedConnection
+from support.server import PortFamily, Server, wait_until
+
+PATIENCE_S = 30
+MD5 = hashlib.md5(b"one").hexdigest()
+
+
+def get(node: Server, path: str, **parameters: str) -> Any:
+    answer = json.loads(ask(node, "GET", path, **parameters))
+    return answer if path.startswith("/v1") else answer["data"]
+
+
+def status(address: str, path: str, **parameters: str) -> int:
+    with contextlib.closing(Connection(address)) as link:
+        return int(link.call("GET", path, **parameters)[0])
+
+
+@contextlib.contextmanager
+def three_nodes() -> Iterator[list[Server]]:
+    with contextlib.ExitStack() as stack:
+        nodes = [stack.enter_context(contextlib.closing(Server(ready_s=PATIENCE_S)))
+                 for _ in range(3)]
+        for node in nodes:
+            node.args += ["--members", ",".join(each.address for each in nodes),
+                          "--storage.partitions=2"]
+            node.start(wait=False)
+        for node in nodes:
+            node.wait_ready()
+        wait_until(lambda: all(member["state"] == "UP" for node in nodes
+                               for member in get(node, "/v2/core/cluster/node/list")),
+                   PATIENCE_S, "all see each other up")
+        yield nodes
+
+
+def listen(sdk: PushedConnection, space: str, md5: str, on: bool = True) -> None:
+    config = {"dataId": "a", "group": "G", "tenant": space, "md5": md5}
+    answer = sdk.call("ConfigBatchListenRequest", {"listen": on, "configListenContexts": [config]})
+    assert answer[1]["resultCode"] == 200, answer
+
+
+def check_listeners(asked: Server, streamed: Server, polled: Server) -> None:
+    def of_config(**more: str) -> Any:
+        return get(asked, "/v3/admin/cs/config/listener", dataId="a", groupName="G",
+                   **more)["listenersStatus"]
+
+    def of_client(**more: str) -> Any:
+        return get(asked, "/v1/cs/listener", ip="127.0.0.1", **more)["lisentersGroupkeyStatus"]
+
+    ask(polled, "POST", "/v1/cs/configs", dataId="a", group="G", content="one")
+    sdk = PushedConnection(streamed.host, streamed.sdk_port)
+    listen(sdk, "", "old")
+    listen(sdk, "dev", "other")
+    assert of_config() == {"127.0.0.1": "old"}
+    assert of_config(aggregation="false") == ({"127.0.0.1": "old"} if asked is streamed else {})
+    listen(sdk, "", MD5)
+    assert of_client() == {"a+G+public": MD5}
+    assert of_client(tenant="dev") == {"a+G+dev": "other"}
+    assert of_client(all="true") == {"a+G+public": MD5, "a+G+dev": "other"}
+    with ThreadPoolExecutor() as pool, contextlib.closing(Connection(polled.address, 60)) as link:
+        held = pool.submit(link.call, "POST", "/nacos/v1/cs/configs/listener",
+                           {"Long-Pulling-Timeout": "40000", "X-Real-IP": "127.0.0.9"},
+                           **{"Listening-Configs": f"a\2G\2{MD5}\1"})
+        wait_until(lambda: of_config() == {"127.0.0.1": MD5, "127.0.0.9": MD5}, PATIENCE_S,
+                   "the poll is shown")
+        listen(sdk, "", "", on=False)
+        assert of_config() == {"127.0.0.9": MD5}
+        ask(polled, "POST", "/v1/cs/configs", dataId="a", group="G", content="two")
+        held.result()
+    assert of_config() == {}
+    # Nobody reads this client's stream now.
+    assert status(asked.address, "/v3/admin/cs/metrics/cluster", ip="127.0.0.1", dataId="a",
+                  groupName="G") == 503
+    sdk.close()
+    wait_until(lambda: not of_client(all="true"), PATIENCE_S, "the client has gone")
+
+
+def check_subscribers(asked: Server, streamed: Server, polled: Server) -> None:
+    sdk = PushedConnection(streamed.host, streamed.sdk_port, module="naming")
+    names = {"namespace": "public", "groupName": "G"}
+    sdk.call("SubscribeServiceRequest",
+             {**names, "serviceName": "db", "subscribe": True, "clusters": "east"})
+    sdk.call("InstanceRequest", {**names, "serviceName": "web", "type": "registerInstance",
+                                 "instance": {"ip": "127.0.0.5", "port": 80}})
+    (client,) = get(asked, "/v3/admin/ns/client/list")
+    detail = get(asked, "/v3/admin/ns/client", clientId=client)
+    assert (detail["clientType"], detail["version"]) == ("connection", "Nacos-Java-Client:v3.1.0")
+    assert [each["serviceName"] for each in
+            get(asked, "/v2/ns/client/subscribe/list", clientId=client)] == ["db"]
+    wait_until(lambda: [(each["serviceName"], each["publisherInfo"]["ip"]) for each in
+                        get(asked, "/v3/admin/ns/client/publish/list", clientId=client)]
+               == [("web", "127.0.0.5")], PATIENCE_S, "its instance is shown")
+    db = {"serviceName": "db", "groupName": "G"}
+    with (socket.socket(type=socket.SOCK_DGRAM) as pushes,
+          contextlib.closing(Connection(polled.address)) as link):
+        pushes.bind(("127.0.0.1", 0))
+        port = pushes.getsockname()[1]
+        link.call("GET", "/v1/ns/instance/list", {"User-Agent": "Nacos-Java-Client:v1.4.1"},
+                  udpPort=port, **db)
+        rows = get(asked, "/v1/ns/service/subscribers", **db)["subscribers"]
+        assert [(each["port"], each["cluster"]) for each in rows] == [(port, ""), (0, "east")]
+        page = get(asked, "/v3/console/ns/service/subscribers", pageNo="2", pageSize="1", **db)
+        assert (page["totalCount"], [each["port"] for each in page["pageItems"]]) == (2, [0])
+        assert [each["clientId"] for each in get(
+            asked, "/v3/admin/ns/client/service/subscriber/list", port=str(port), **db)
+                ] == [f"127.0.0.1:{port}#true"]
+    assert get(asked, "/v1/ns/service/subscribers", serviceName="G@@web")["count"] == 0
+    sdk.close()
+
+
+def one_node_shows_its_watchers() -> None:
+    with Server() as node:
+        check_listeners(node, node, node)
+        check_subscribers(node, node, node)
+
+
+def a_member_shows_those_of_the_others() -> None:
+    with three_nodes() as nodes:
+        check_listeners(*nodes)
+        check_subscribers(*nodes)
+        said = [[get(node, "/v3/admin/ns/client/distro", ip="127.0.0.5",
+                     port=str(port))["responsibleServer"] for port in range(1, 60)]
+                for node in nodes]
+        assert said[0] == said[1] == said[2]
+        assert set(said[0]) == {node.address for node in nodes}
+        nodes[2].kill9()
+        wait_until(lambda: status(nodes[0].address, "/v3/admin/ns/client/list") == 200,
+                   PATIENCE_S, "a member that is down is not waited for")
+
+
+def users_see_listeners_of_what_they_may_read() -> None:
+    with Server(settings={"core.auth.enabled": "true"}) as node:
+        admin = Admin(node)
+        admin.create()
+        token = str(log_in(node, admin.add(User("ann"), ("dev:*:*", "r")))["accessToken"])
+        sdk = PushedConnection(node.host, node.sdk_port)
+        sdk.shown = {"accessToken": admin.token()}
+        listen(sdk, "", "secret")
+        listen(sdk, "dev", "hers")
+        assert get(node, "/v3/admin/cs/listener", token=token, ip="127.0.0.1",
+                   all="true")["listenersStatus"] == {"a+G+dev": "hers"}
+        assert status(node.address, "/v3/admin/cs/listener", ip="127.0.0.1") == 403
+        for path in ("cs/config/listener", "cs/metrics/ip", "ns/service/subscribers",
+                     "ns/client/list"):
+            assert status(node.address, f"/v3/admin/{path}", accessToken=token, tenant="dev",
+                          ip="127.0.0.1", dataId="a", groupName="G", serviceName="s") == 403, path
+        sdk.close()
+
+
+def the_consoles_port_serves_only_the_console() -> None:
+    free = PortFamily()
+    console = f"127.0.0.1:{free.port}"
+    settings = {"nacos.console.port": free.port, "nacos.console.contextPath": "/ui"}
+    with Server(settings=settings) as node:
+        assert status(console, "/ui/v3/console/server/state") == 200
+        assert status(console, "/v3/console/cs/config/listener/ip", ip="127.0.0.1") == 200
+        for path in ("/v3/admin/ns/client/list", "/v2/ns/service/list", "/actuator/prometheus"):
+            assert (status(node.address, path), status(console, path)) == (200, 404), path
+        with Server(settings=settings) as second:
+            wait_until(lambda: f"console.port {free.port} stays closed" in second.log_text(),
+                       PATIENCE_S, "the log tells of the port that is taken")
+        assert node.stop() == 0
+    free.release()
+
+
+if __name__ == "__main__":
+    sys.exit(run_checks([one_node_shows_its_watchers, a_member_shows_those_of_the_others,
+                         users_see_listeners_of_what_they_may_read,
+                         the_consoles_port_serves_only_the_console]))
