@@ -1,6 +1,7 @@
 """What Jaeger shows of requests to real nodes."""
 
 import contextlib
+import itertools
 import subprocess
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -121,6 +122,25 @@ def a_write_over_three_nodes_is_one_tree() -> None:
         in_time(wakes_a_query, "a blocking query is woken within the trace")
 
 
+def a_change_is_followed_to_the_other_door() -> None:
+    with (jaeger() as to, three_nodes("traces", towards(to)) as trio, listening(trio.nodes)):
+        trace = Trace()
+        trio.apis[0].call("PUT", "/v1/agent/service/register",
+                          {"Name": NAME, "Address": "127.0.0.7", "Port": 1}, trace.headers)
+        tree(to, trace, {"apply > push service": 3})
+        api, ports = trio.apis[0], itertools.count(2)
+
+        def wakes_a_query() -> bool:
+            path = f"/v1/catalog/service/{NAME}"
+            waiting = api.send("GET", f"{path}?index={api.call('GET', path).index}")
+            by_nacos = traced(trio.nodes[0].url("/v1/ns/instance"), "POST", serviceName=NAME,
+                              ip="127.0.0.8", port=next(ports))
+            receive(waiting)
+            return nodes_with(tree(to, by_nacos, {"push service": 1}), "push catalog") == 1
+
+        in_time(wakes_a_query, "a blocking query is woken within the trace")
+
+
 def nodes_without_a_replica_are_in_it() -> None:
     with (jaeger() as to, contextlib.closing(Loopback(4)) as network,
           contextlib.closing(Cluster(network, "traces")) as cluster):
@@ -178,6 +198,7 @@ def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
         assert NAME in root(f"/{publish(node).id}").tags["muster.resource"]
 
 
-CHECKS = [a_write_over_three_nodes_is_one_tree, nodes_without_a_replica_are_in_it,
+CHECKS = [a_write_over_three_nodes_is_one_tree, a_change_is_followed_to_the_other_door,
+          nodes_without_a_replica_are_in_it,
           a_restart_adds_nothing_to_old_traces, grpc_metadata_goes_in_and_out,
           checks_and_dns_begin_traces_with_names_if_wanted]

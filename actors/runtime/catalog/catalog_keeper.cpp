@@ -37,6 +37,7 @@ struct exchange_instances {};
 struct service_news {
   service_key key;
   bool has_view = false;
+  trace_context cause = {};
 };
 
 } // namespace
@@ -76,6 +77,12 @@ bool has_catalog(const naming_settings& rules, std::string_view space) {
                 }));
 }
 
+/// Changes that are merged go on in the trace of the last one that was sampled.
+void note_cause(trace_context& of_all, const trace_context& one) {
+  if (one.is_sampled())
+    of_all = one;
+}
+
 struct kept_catalog {
   using domain = model::catalog_domain;
   using book = catalog::book;
@@ -105,8 +112,7 @@ public:
 
   auto& rows() noexcept { return rows_; }
   void on_event(const model::event& e) {
-    if (e.trace.is_sampled())
-      cause_ = e.trace;
+    note_cause(cause_, e.trace);
     rows_.on_event(e);
   }
 
@@ -132,7 +138,7 @@ public:
     rows_.on_down(m);
   }
   void on_news(const service_news& m) {
-    (m.has_view ? unseen_ : untold_).insert(m.key);
+    note_cause((m.has_view ? unseen_ : untold_)[m.key], m.cause);
     exchange();
   }
   void end_pause() {
@@ -149,7 +155,7 @@ private:
   void wake(const pb::Rows* changed);
   void note_services(const catalog::book& of, const pb::Rows* changed);
   void exchange();
-  void tell_service(const service_key& key);
+  void tell_service(const service_key& key, const trace_context& cause);
   void tell_if_ready() const;
   void end_sessions();
 
@@ -160,7 +166,7 @@ private:
   std::map<std::string, catalog::merger> of_spaces_;
   trace_context cause_; ///< of changes that nobody was told of yet
   /// Services whose view is news, and those for which the catalog has some.
-  std::set<service_key> unseen_, untold_;
+  std::map<service_key, trace_context> unseen_, untold_;
   std::size_t telling_ = 0;
   bool told_all_ = true; ///< in this round, so far
   bool pauses_ = false;
@@ -260,8 +266,9 @@ void catalog_keeper::note_services(const catalog::book& of,
       if (each.what->name() != noted && catalog::is_for_services(*each.what)) {
         noted = each.what->name();
         const auto key = catalog::meant_service(noted);
-        untold_.insert({std::string(key.space), std::string(key.group),
-                        std::string(key.name)});
+        note_cause(untold_[{std::string(key.space), std::string(key.group),
+                            std::string(key.name)}],
+                   cause_);
       }
     return true;
   };
@@ -285,21 +292,25 @@ void catalog_keeper::exchange() {
   pauses_ = true;
   told_all_ = true;
   self_->delayed_send(self_, exchange_pause, exchange_instances{});
-  for (const auto& key : std::exchange(unseen_, {})) {
+  const auto of_unread_rows = std::exchange(cause_, {});
+  for (const auto& [key, cause] : std::exchange(unseen_, {})) {
+    note_cause(cause_, cause);
     const auto slot = node_.services.find(key.view());
     merger_of(key.space).see(key, slot ? slot->view() : nullptr);
   }
   merge({});
   merge_spaces();
-  for (const auto& key : std::exchange(untold_, {}))
-    tell_service(key);
+  cause_ = of_unread_rows;
+  for (const auto& [key, cause] : std::exchange(untold_, {}))
+    tell_service(key, cause);
 }
 
 /// One that is started for it, or anew, reads the catalog by itself.
-void catalog_keeper::tell_service(const service_key& key) {
+void catalog_keeper::tell_service(const service_key& key,
+                                  const trace_context& cause) {
   const auto spaces = node_.namespaces();
   if (!spaces) {
-    untold_.insert(key);
+    untold_.emplace(key, cause);
     told_all_ = false;
     return;
   }
@@ -308,10 +319,11 @@ void catalog_keeper::tell_service(const service_key& key) {
       ->request(spaces, node_.naming.request_timeout,
                 api::open_service{{}, key})
       .then(
-          [this](const api::service_opened& opened) {
+          [this, cause](const api::service_opened& opened) {
             if (const auto to = opened.slot->actor())
               caf::anon_send(
-                  to, model::event{meta_partition, {}, model::row_changed{}});
+                  to, model::event{
+                          meta_partition, {}, model::row_changed{}, cause});
             --telling_;
             tell_if_ready();
           },
@@ -411,9 +423,10 @@ api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
   return no_rows();
 }
 
-void tell_catalog(const node_context& node, const service_key& key) {
+void tell_catalog(const node_context& node, const service_key& key,
+                  const trace_context& cause) {
   if (has_catalog(node.naming, key.space))
-    send(node, {key, true});
+    send(node, {key, true, cause});
 }
 
 void tell_catalog_anew(const node_context& node, const service_key& key) {

@@ -16,7 +16,8 @@ api::catalog_keeper_actor spawn_catalog_keeper(caf::actor_system& system,
                                                node_context& node);
 
 /// By a service: it has published a view.
-void tell_catalog(const node_context& node, const service_key& key);
+void tell_catalog(const node_context& node, const service_key& key,
+                  const trace_context& cause = {});
 /// By a service that has retired: its successor has to read the catalog.
 void tell_catalog_anew(const node_context& node, const service_key& key);
 

@@ -376,7 +376,7 @@ void service::flush() {
     parts_.slot->publish(core_.publish_view(parts_.node.time.wall()));
     if (parts_.node.shown)
       parts_.node.shown->changed(parts_.slot);
-    tell_catalog(parts_.node, core_.key());
+    tell_catalog(parts_.node, core_.key(), view_cause_);
     tell_others();
     untold_ = true;
     if (!hub_.empty())
@@ -519,6 +519,8 @@ void service::on_event(const model::event& e) {
       tell_catalog_anew(parts_.node, core_.key());
     } else if (loaded_) {
       read_catalog();
+      if (e.trace.is_sampled() && core_.dirty())
+        view_cause_ = e.trace;
       changed();
     }
     return;
