@@ -6,6 +6,7 @@
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/values.hpp"
 #include "actors/core/model/import/domain.hpp"
+#include "actors/core/model/lock/domain.hpp"
 #include "actors/core/model/naming/domain.hpp"
 
 namespace muster::model {
@@ -14,8 +15,8 @@ namespace muster::model {
 ///
 /// Tables that `table_id` does not name: 70 to 85 are the catalog's, 90 and 91
 /// capacities. The domain of `Packed` number N has the ten from 90 + 10 N on.
-using domains =
-    domain_list<config_domain, naming_domain, catalog_domain, cluster_domain,
-                account_domain, config_value_domain, import_domain>;
+using domains = domain_list<config_domain, naming_domain, catalog_domain,
+                            cluster_domain, account_domain, config_value_domain,
+                            import_domain, lock_domain>;
 
 } // namespace muster::model

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+
+#include "muster/lock.pb.h"
+#include "protocols/common/calls/node_calls.hpp"
+
+/// Locks, for all doors that offer them. Coroutines are as in node_calls.hpp.
+namespace muster::common {
+
+class io_pool;
+class metrics_registry;
+
+struct lock_outcome {
+  bool is_done = false;
+  std::optional<pb::LockRecord> holder; ///< afterwards
+};
+
+/// The time that is given to who asks for that much; below 0: the default.
+std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept;
+
+awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change);
+/// As this node has them applied.
+awaitable<result<pb::Locks>> read_locks(asker by, pb::LocksRead what);
+
+/// Ends the locks whose time is over while this node leads partition 0, and
+/// enters the metrics of locks. Runs until what it returns is dropped, which
+/// is to be done before the pool stops.
+std::shared_ptr<const void> keep_locks(api::node& node, io_pool& pool,
+                                       metrics_registry& metrics);
+
+} // namespace muster::common

@@ -1,0 +1,1 @@
+muster_test(lock_test DEPS muster_core LABELS fast)
