@@ -9,6 +9,7 @@
 #include "protocols/muster/import.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/nacos/clients/routes.hpp"
+#include "protocols/nacos/core/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
 #include "protocols/nacos/http/audit.hpp"
@@ -45,6 +46,7 @@ std::string list_requests() {
   auto products =
       http_products(nullptr, nullptr, nullptr, nullptr, nullptr, path);
   products.push_back(nacos::prometheus_product(path, true));
+  nacos::add_core(products, nullptr, path);
   admin::add_health(products, {}, path);
   for (const auto& product : products)
     for (const auto& row : product.routes) {

@@ -143,8 +143,8 @@ constexpr common::route probe(std::string_view path, common::handler call) {
 constexpr common::route own_rows[] = {probe("/health", &by_component),
                                       probe("/health/live", &live),
                                       probe("/health/ready", &ready)};
-constexpr common::route batata_rows[] = {
-    probe("/v3/console/health", &as_batata),
+constexpr common::route foreign_rows[] = {
+    probe("/actuator/health", &ready), probe("/v3/console/health", &as_batata),
     probe("/v3/console/health/detailed", &as_batata)};
 
 } // namespace
@@ -161,7 +161,7 @@ void add_health(std::vector<common::product>& to, health_sources from,
                 .parts = parts});
   to.push_back({.name = "muster",
                 .context_path = std::move(console_path),
-                .routes = batata_rows,
+                .routes = foreign_rows,
                 .parts = parts});
 }
 

@@ -1,7 +1,7 @@
 add_subdirectory(clients)
 add_subdirectory(codec)
 add_subdirectory(configs)
-foreach(part udp http grpc dns)
+foreach(part udp http grpc dns core)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

@@ -235,6 +235,12 @@ class Replay:
     def on_call(self, step, _):
         connection = self.connection(step["connection"])
         connection.call(self.payload(step))
+        end = time.monotonic() + CALL_DEADLINE_S
+        while ("until" in step and time.monotonic() < end
+               and (connection.answers[-1][1] or {}).get(step["until"]) is False):
+            connection.answers.pop()
+            time.sleep(0.05)
+            connection.call(self.payload(step))
         if connection.answers[-1][0].startswith("UNAVAILABLE"):
             raise ServerGone(connection.answers[-1][0])
 
@@ -321,7 +327,7 @@ class Replay:
             found = look(got, rule["path"])
             if found is ABSENT and look(body, rule["path"]) is ABSENT:
                 continue
-            if found != rule["instead"]:
+            if found != rule.get("instead", found):
                 raise Mismatch(f"{rule['path']} should be {rule['instead']}: {brief(got)}")
             drop(got, rule["path"])
             drop(body, rule["path"])

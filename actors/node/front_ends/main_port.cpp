@@ -11,10 +11,12 @@
 #include "actors/node/front_ends/nacos_rules.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/node_metrics.hpp"
+#include "protocols/common/calls/lock_calls.hpp"
 #include "protocols/http/server.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/nacos/clients/survey.hpp"
+#include "protocols/nacos/core/routes.hpp"
 #include "protocols/nacos/http/audit.hpp"
 #include "protocols/nacos/http/oauth.hpp"
 #include "protocols/nacos/http/prometheus.hpp"
@@ -28,10 +30,12 @@ namespace muster {
 namespace {
 
 std::shared_ptr<const nacos::topology_parts>
-topology_of(const runtime::node& node) {
+topology_of(const front_end_parts& from) {
+  const auto& node = from.node;
   auto parts = std::make_shared<nacos::topology_parts>();
   parts->balancer = [&node] { return node.balancer(); };
   parts->clients = [&node] { return node.clients(); };
+  parts->lookup = from.chosen.cluster.lookup;
   return parts;
 }
 
@@ -41,7 +45,7 @@ products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
   const auto& s = from.chosen;
   auto parts = std::make_shared<nacos::http_parts>();
   parts->pushes = &pushes;
-  parts->watching = std::make_shared<nacos::watchers>(topology_of(from.node));
+  parts->watching = std::make_shared<nacos::watchers>(topology_of(from));
   parts->rules = rules_of(s);
   parts->retention_days = s.config.retention_days;
   parts->who_is = from.who_is;
@@ -54,9 +58,11 @@ products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
   oauth->who_is = from.who_is;
   from.node.serve_questions(std::make_shared<api::question_handler>(
       nacos::clients::surveyed(from.node, from.pool, parts)));
-  return http_products(std::move(parts), topology_of(from.node),
-                       std::move(audit), std::move(oauth), std::move(backup),
-                       s.server.context_path);
+  auto all =
+      http_products(parts, topology_of(from), std::move(audit),
+                    std::move(oauth), std::move(backup), s.server.context_path);
+  nacos::add_core(all, std::move(parts), s.server.context_path);
+  return all;
 }
 
 void add_monitoring(std::vector<common::product>& to,
@@ -81,6 +87,7 @@ public:
     if (!pushes)
       return std::unexpected(pushes.error());
     pushes_ = std::move(*pushes);
+    locks_ = common::keep_locks(parts_.node, parts_.pool, *parts_.metrics);
     parts_.metrics->add(pushes_->metrics());
     products_ = products_of(parts_, *pushes_, backup_);
     add_monitoring(products_, parts_);
@@ -108,6 +115,7 @@ public:
     if (http_)
       http_->stop(grace);
     backup_->worker.stop();
+    locks_.reset();
     if (pushes_)
       pushes_->stop();
   }
@@ -116,6 +124,7 @@ private:
   const front_end_parts parts_;
   const std::shared_ptr<const admin::backup_parts> backup_ =
       backup_parts_of(parts_);
+  std::shared_ptr<const void> locks_;
   std::unique_ptr<nacos::udp::pusher> pushes_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;

@@ -9,6 +9,7 @@ namespace muster::nacos::remote {
 using boost::asio::awaitable;
 
 std::optional<reply> check_health(request& r);
+awaitable<reply> operate_lock(request& r);
 
 // -- config -------------------------------------------------------------------
 /// From memory, if this node has the config there.

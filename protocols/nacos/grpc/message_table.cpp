@@ -16,6 +16,8 @@ using common::resource;
 using common::scope;
 
 constexpr permission free_for_all{};
+constexpr permission use_locks{scope::open, action::write, resource::fixed,
+                               "grpc/lock", common::audited::nothing};
 constexpr permission read_config{scope::open, action::read, resource::config};
 constexpr permission write_config{scope::open, action::write, resource::config};
 constexpr permission read_configs{scope::open, action::read,
@@ -74,6 +76,8 @@ constexpr std::array table{
   message_type{"InstanceRequest", "InstanceResponse", source::any, write_naming,
                nullptr, change_instance, {},
                points::remote_instance},
+  message_type{"LockOperationRequest", "LockOperationResponse", source::any,
+               use_locks, nullptr, operate_lock, R"("result":false)"},
   between_servers("MemberReportRequest", "MemberReportResponse"),
   message_type{"NamingFuzzyWatchRequest", "NamingFuzzyWatchResponse",
                source::any, match_services, nullptr, watch_service_names},

@@ -28,6 +28,8 @@ std::size_t column_of(const reply& r) noexcept {
 const char* module_of(const message_type* type) noexcept {
   if (type == nullptr || type->needs.of == common::resource::none)
     return "internal";
+  if (type->name.starts_with("Lock"))
+    return "lock";
   return type->name.starts_with("Config") ? "config" : "naming";
 }
 

@@ -174,12 +174,12 @@ rpc::message render_push(const api::push_item& item, std::uint64_t request_id,
 }
 
 rpc::message setup_ack(std::string_view server_ip) {
-  // Locks and AI are not served yet, so they are not announced: clients then
+  // AI is not served yet, so it is not announced: clients then
   // say so themselves instead of running into errors.
   return make_payload("SetupAckRequest",
                       R"({"headers":{},"module":"internal","abilityTable":{)"
                       R"("supportPersistentInstanceByGrpc":true,)"
-                      R"("fuzzyWatch":true,"lock":false,"mcp":false,)"
+                      R"("fuzzyWatch":true,"lock":true,"mcp":false,)"
                       R"("agent":false}})",
                       server_ip);
 }

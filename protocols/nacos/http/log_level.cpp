@@ -3,7 +3,7 @@
 #include <cctype>
 
 #include "protocols/nacos/codec/json_fields.hpp"
-#include "protocols/nacos/http/handlers.hpp"
+#include "protocols/nacos/http/core_handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
 
 /// The log's level while running.
@@ -11,27 +11,25 @@ namespace muster::nacos {
 
 namespace {
 
-/// Nacos has a log per module; here is one.
-constexpr std::array<std::string_view, 2> log_names{"muster", "root"};
+/// Nacos has a log per module, such as `core-auth`; here is one, which has the
+/// lines of them all.
+bool is_log(std::string_view name) {
+  constexpr std::array<std::string_view, 5> modules{"muster", "root", "core",
+                                                    "config", "naming"};
+  return std::ranges::find(modules, name.substr(0, name.find('-')))
+         != modules.end();
+}
 
 struct wanted_level {
   std::string log;
   std::string level;
 };
 
-/// `logName` and `logLevel`, from a JSON body (as Nacos' own client sends them)
-/// or from parameters.
 or_error<wanted_level> read_level(const http::request& request) {
-  wanted_level wanted{std::string{request.params().get("logName")},
-                      std::string{request.params().get("logLevel")}};
-  if (!request.has_form() && !request.body.empty()) {
-    const auto json = common::parse_json(request.body, client_json);
-    if (!json || !(*json)->is(common::json_kind::object))
-      return refuse(invalid("the body is no JSON object"));
-    json_fields in(**json);
-    wanted = {std::string{in.text_or("logName", wanted.log)},
-              std::string{in.text_or("logLevel", wanted.level)}};
-  }
+  const auto sent = read_operands(request, {"logName", "logLevel"});
+  if (!sent)
+    return refuse(sent.error());
+  wanted_level wanted{sent->at(0), sent->at(1)};
   if (wanted.log.empty())
     return refuse(missing_argument("logName"));
   if (wanted.level.empty())
@@ -41,6 +39,29 @@ or_error<wanted_level> read_level(const http::request& request) {
 
 } // namespace
 
+or_error<std::vector<std::string>>
+read_operands(const http::request& request,
+              std::initializer_list<std::string_view> names) {
+  std::vector<std::string> out;
+  for (const auto name : names)
+    out.emplace_back(request.params().get(name));
+  if (request.has_form() || request.body.empty())
+    return out;
+  const auto json = common::parse_json(request.body, client_json);
+  if (!json || !(*json)->is(common::json_kind::object))
+    return refuse(invalid("the body is no JSON object"));
+  json_fields in(**json);
+  auto value = out.begin();
+  for (const auto name : names) {
+    if (const auto text = in.text(name))
+      *value = *text;
+    if (!in.good())
+      return refuse(invalid(std::string{name} + " is no text or number"));
+    ++value;
+  }
+  return out;
+}
+
 awaitable<response> log_level_admin(context& c) {
   const auto answer = [&](const api_error& e) {
     return error_reply(family::envelope, c.request, e);
@@ -48,7 +69,7 @@ awaitable<response> log_level_admin(context& c) {
   auto wanted = read_level(c.request);
   if (!wanted)
     co_return answer(wanted.error());
-  if (std::ranges::find(log_names, wanted->log) == log_names.end())
+  if (!is_log(wanted->log))
     co_return answer(
         invalid("logName '" + wanted->log + "': this server has one log, muster"));
   std::ranges::transform(wanted->level, wanted->level.begin(), [](char each) {

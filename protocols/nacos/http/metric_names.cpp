@@ -137,6 +137,18 @@ void add_naming(metric_list& all) {
              kept_by("connection"));
 }
 
+void add_locks(metric_list& all) {
+  monitor(all, "lock",
+          {{"aliveLockCount", all.sum("muster_locks")},
+           {"grpcLockTotal", all.sum("muster_lock_acquires_total")},
+           {"grpcLockSuccess", all.sum("muster_lock_acquired_total")},
+           {"grpcUnLockTotal", all.sum("muster_lock_releases_total")},
+           {"grpcUnLockSuccess", all.sum("muster_lock_released_total")}});
+  all.timer("nacos_timer_seconds", help,
+            requests(all, "", {}, "LockOperationRequest"),
+            in_module("lock", "lockHandlerRt"));
+}
+
 void add_exceptions(metric_list& all) {
   const auto& counted = api::tallies();
   const auto add = [&all](const char* module_name, named_values values) {
@@ -275,6 +287,7 @@ constexpr other_name batata_gauges[] = {
 void add_nacos_names(metric_list& all) {
   add_config(all);
   add_naming(all);
+  add_locks(all);
   monitor(all, "core", {{"longConnection", all.sum("muster_grpc_clients")}});
   add_exceptions(all);
   add_executor(all);

@@ -7,10 +7,10 @@
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/calls.hpp"
-#include "protocols/nacos/http/handlers.hpp"
+#include "protocols/nacos/http/core_handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
 
-/// Namespaces over v1 and v2.
+/// Namespaces in all versions.
 namespace muster::nacos {
 
 namespace {
@@ -191,17 +191,73 @@ response v2_error(context& c, const api_error& error) {
   return error_reply(family::envelope, c.request, error);
 }
 
-awaitable<response> namespace_exists_v1(context& c) {
-  const auto id = need(c.request.params(), "customNamespaceId",
-                       &missing_console, blanks::count);
+awaitable<or_error<bool>> has_space(context& c, std::string_view parameter,
+                                    api_error (*missing)(std::string_view)) {
+  const auto id = need(c.request.params(), parameter, missing, blanks::count);
   if (!id)
-    co_return console_error(c, id.error());
+    co_return refuse(id.error());
   if (blank(*id))
-    co_return json_reply("false");
+    co_return false;
   const auto row = co_await one_json(c, *id, 404);
   if (!row && row.error().code != wire_code::namespace_not_exist)
-    co_return console_error(c, row.error());
-  co_return json_reply(row ? "true" : "false");
+    co_return refuse(row.error());
+  co_return row.has_value();
+}
+
+awaitable<response> namespace_exists_v1(context& c) {
+  const auto is = co_await has_space(c, create_v1.id, &missing_console);
+  co_return is ? json_reply(*is ? "true" : "false")
+               : console_error(c, is.error());
+}
+
+awaitable<response> exists_v3(context& c, std::string_view parameter,
+                              std::string_view yes, std::string_view no) {
+  const auto is = co_await has_space(c, parameter, &missing_v2);
+  co_return is ? envelope(*is ? yes : no) : v2_error(c, is.error());
+}
+
+api_error taken_v2(const std::string& id) {
+  return {400, wire_code::illegal_namespace,
+          "the namespaceId is existed, namespaceId: " + id};
+}
+
+api_error taken_v3(const std::string& id) {
+  return {400, wire_code::namespace_already_exists,
+          "namespaceId [" + id + "] already exist."};
+}
+
+/// v2 and v3, once the names are checked.
+awaitable<response> create_space(context& c, const space_names& names,
+                                 api_error (*taken)(const std::string&)) {
+  const auto& params = c.request.params();
+  if (const auto name = need(params, names.name, &missing_v2_form); !name)
+    co_return v2_error(c, name.error());
+  const std::string id{trim(params.get(names.id))};
+  if (id == public_namespace)
+    co_return v2_error(c, {400, wire_code::namespace_already_exists,
+                           "namespaceId [public] is default namespace id and "
+                           "already exist."});
+  const auto done = co_await put_space(c, names, pb::NamespacePut::CREATE);
+  if (done)
+    co_return envelope("true");
+  co_return v2_error(c, done.error().code == errc::already_exists
+                            ? taken(id)
+                            : to_api_error(done.error()));
+}
+
+/// The administration API checks by itself, whatever the settings say.
+std::optional<std::string> fault_of_names(const common::params& params) {
+  checked_names names;
+  names.space = trim(params.get(names_v2.id));
+  if (check_names(names, request_rules{}))
+    return "namespaceId [" + std::string{names.space}
+           + "] mismatch the pattern";
+  names.space_name = params.get(names_v2.name);
+  auto fault = check_names(names, request_rules{});
+  if (fault && fault->contains("characters"))
+    return "namespaceName [" + std::string{names.space_name}
+           + "] contains illegal char";
+  return fault;
 }
 
 } // namespace
@@ -285,23 +341,7 @@ awaitable<response> namespace_create_v2(context& c) {
   const auto id = need(params, names_v2.id, &missing_v2_form, blanks::count);
   if (!id)
     co_return v2_error(c, id.error());
-  const auto name = need(params, names_v2.name, &missing_v2_form);
-  if (!name)
-    co_return v2_error(c, name.error());
-  const std::string shown{trim(*id)};
-  if (shown == public_namespace)
-    co_return v2_error(c, {400, wire_code::namespace_already_exists,
-                           "namespaceId [public] is default namespace id and "
-                           "already exist."});
-  const auto done = co_await put_space(c, names_v2, pb::NamespacePut::CREATE);
-  if (done)
-    co_return envelope("true");
-  auto error = to_api_error(done.error());
-  if (done.error().code == errc::already_exists) {
-    error.code = wire_code::illegal_namespace;
-    error.text = "the namespaceId is existed, namespaceId: " + shown;
-  }
-  co_return v2_error(c, error);
+  co_return co_await create_space(c, names_v2, &taken_v2);
 }
 
 awaitable<response> namespace_update_v2(context& c) {
@@ -326,6 +366,30 @@ awaitable<response> namespace_remove_v2(context& c) {
   if (!done_or_absent(done))
     co_return v2_error(c, to_api_error(done.error()));
   co_return envelope("true");
+}
+
+awaitable<response> namespace_create_admin(context& c) {
+  if (const auto fault = fault_of_names(c.request.params()))
+    co_return v2_error(c, {400, wire_code::illegal_namespace, *fault});
+  co_return co_await create_space(c, names_v2, &taken_v3);
+}
+
+awaitable<response> namespace_create_console(context& c) {
+  if (auto fine = check_space(c, create_v1); !fine)
+    co_return v2_error(c, fine.error());
+  co_return co_await create_space(c, create_v1, &taken_v3);
+}
+
+awaitable<response> namespace_count_admin(context& c) {
+  return exists_v3(c, names_v2.id, "1", "0");
+}
+
+awaitable<response> namespace_exists_admin(context& c) {
+  return exists_v3(c, names_v2.id, "true", "false");
+}
+
+awaitable<response> namespace_exists_console(context& c) {
+  return exists_v3(c, create_v1.id, "true", "false");
 }
 
 } // namespace muster::nacos

@@ -273,6 +273,32 @@ awaitable<response> balance_cluster(context& c) {
   co_return done ? envelope("null") : refused(c, to_api_error(done.error()));
 }
 
+/// Only the way that is in force can be asked for.
+or_error<void> check_lookup(const context& c) {
+  const std::string type{c.request.params().get("type")};
+  if (blank(type))
+    return refuse({400, wire_code::parameter_missing,
+                   "required parameter 'type' is missing"});
+  if (type != "file" && type != "address-server")
+    return refuse(invalid("The addressing mode exists : " + type
+                          + ", just support : [[file, address-server]]"));
+  if (type != topology_of(c).lookup)
+    return refuse(invalid("the look-up does not change while the node runs: "
+                          "set core.member.lookup.type and restart"));
+  return {};
+}
+
+awaitable<response> switch_lookup_v1(context& c) {
+  const auto fine = check_lookup(c);
+  co_return fine ? rest_result(200, {}, "null")
+                 : rest_result(500, fine.error().text, "null");
+}
+
+awaitable<response> switch_lookup(context& c) {
+  const auto fine = check_lookup(c);
+  co_return fine ? envelope("true") : refused(c, fine.error());
+}
+
 using common::action;
 using common::compat_switch;
 using common::permission;
@@ -306,6 +332,12 @@ constexpr common::route table[] = {
      compat_switch::none, &reload_client},
     {method::post, "/v3/admin/core/loader/smartReloadCluster", streams_write,
      compat_switch::none, &balance_cluster},
+    {method::post, "/v1/core/cluster/switch/lookup", streams_write,
+     compat_switch::admin, &switch_lookup_v1},
+    {method::put, "/v2/core/cluster/lookup", streams_write,
+     compat_switch::admin, &switch_lookup},
+    {method::put, "/v3/admin/core/cluster/lookup", streams_write,
+     compat_switch::none, &switch_lookup},
 };
 
 } // namespace

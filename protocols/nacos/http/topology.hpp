@@ -7,8 +7,8 @@
 #include "actors/api/clients.hpp"
 #include "protocols/common/requests/route.hpp"
 
-/// Nacos' operations on clients' streams (`core/loader`): a product of its own
-/// on the listener, since it works with other parts.
+/// Nacos' operations on clients' streams (`core/loader`) and on how members are
+/// found: a product of its own, since it works with other parts.
 namespace muster::nacos {
 
 /// What its handlers use beside the node. Made by the wiring, immutable then.
@@ -17,6 +17,8 @@ struct topology_parts final : common::product_parts {
   std::function<api::balancer_actor()> balancer;
   /// The clients with streams to this node; null while it takes none.
   std::function<std::shared_ptr<api::client_streams>()> clients;
+  /// How members are found (`core.member.lookup.type`).
+  std::string lookup = "file";
 };
 
 /// Refusals as of `http_product`, which has the same context path, comes first

@@ -101,7 +101,8 @@ TEST_CASE("access: messages name resources as requests over HTTP do") {
   CHECK(named(resource::naming_pattern, R"({"groupKeyPattern":">>g>>a*"})")
         == names{"public:*:naming/*"});
   for (const auto& row : message_types())
-    if (row.needs.what != common::action::none)
+    if (row.needs.what != common::action::none
+        && row.needs.of != resource::fixed)
       CHECK_FALSE(named(row.needs.of, "{}").empty());
 }
 

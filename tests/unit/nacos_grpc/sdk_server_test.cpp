@@ -94,7 +94,7 @@ struct sdk_client {
       REQUIRE(ack);
       CHECK(ack->type == "SetupAckRequest");
       CHECK(ack->body.at("abilityTable").at("fuzzyWatch").as_bool());
-      CHECK_FALSE(ack->body.at("abilityTable").at("lock").as_bool());
+      CHECK(ack->body.at("abilityTable").at("lock").as_bool());
     } else {
       // Nothing is answered to it: registered is who may make calls.
       wait([&] {

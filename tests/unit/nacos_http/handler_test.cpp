@@ -356,7 +356,7 @@ TEST_CASE("the log's level changes while running; what is no level is refused") 
     return std::string{json_of(answer).at("data").as_string()};
   };
   CHECK(refused("?logName=muster&logLevel=loud").contains("loud"));
-  CHECK(refused("?logName=naming-main&logLevel=info").contains("logName"));
+  CHECK(refused("?logName=other&logLevel=info").contains("logName"));
   CHECK(refused("?logName=muster").contains("logLevel"));
   CHECK(refused("?logLevel=info").contains("logName"));
 }

@@ -1,0 +1,1 @@
+muster_library(muster_protocols_nacos_core DEPS muster_protocols_nacos PCH net)

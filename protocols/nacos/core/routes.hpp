@@ -1,0 +1,17 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "protocols/nacos/http/parts.hpp"
+
+namespace muster::nacos {
+
+/// Adds v3 namespaces, operations on the cluster, plug-ins and locks, behind
+/// `http_product`.
+void add_core(std::vector<common::product>& to,
+              std::shared_ptr<const http_parts> parts,
+              const std::string& context_path);
+
+} // namespace muster::nacos
