@@ -37,7 +37,7 @@ def once(name, inputs, install):
 
 
 def _java_home(folder):
-    sources = SOURCES / "java"
+    sources = SOURCES / folder
 
     def install(to):
         build = ["mvn", "-q", "-B", f"-Dmuster.build={to}", "process-classes"]

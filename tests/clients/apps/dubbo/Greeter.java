@@ -1,0 +1,5 @@
+package dubbo;
+
+public interface Greeter {
+  String greet(String name);
+}

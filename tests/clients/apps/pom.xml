@@ -1,0 +1,31 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>muster.clients</groupId>
+    <artifactId>parent</artifactId>
+    <version>1</version>
+    <relativePath>../java</relativePath>
+  </parent>
+  <artifactId>apps</artifactId>
+  <packaging>pom</packaging>
+  <modules>
+    <module>sdk</module>
+    <module>dubbo</module>
+    <module>spring</module>
+  </modules>
+  <build>
+    <sourceDirectory>${project.basedir}/..</sourceDirectory>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <includes>
+            <include>shared/*.java</include>
+            <include>${project.artifactId}/*.java</include>
+          </includes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,201 @@
+#!/usr/bin/env python3
+"""Applications on Nacos' frameworks against one node with accounts. Checks build on each other."""
+
+import contextlib
+import json
+import os
+import shutil
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
+
+from clients.harness.accounts import EVERYTHING, Admin, RefusedError, User, ask
+from clients.harness.adapter import Adapter, SdkError
+from clients.harness.install import BUILD, _java_home
+from cluster.network import enter_own_network, missing_for_namespaces
+from support.checks import run_checks
+from support.server import Server, wait_until
+
+WORK = BUILD / "apps-run"
+WAIT_S = 60
+LONG_MS = 600_000
+USER, RIVAL = User("main"), User("rival")
+LOCKING = ("grpc/lock", "w")
+GROUP = "DEFAULT_GROUP"
+# Dubbo takes an address in 127/8 for none, and would listen on all. A name it accepts.
+DUBBO_HOST = "provider.test"
+ROUTES = "dubbo.Greeter::.condition-router"
+
+
+def outcome(app: Adapter, op: str, client: str = "main", **members: object) -> str:
+    try:
+        return str(app.call(op, client, **members))
+    except SdkError as problem:
+        return str(problem)
+
+
+def eventually(wanted: str, look: Callable[[], str]) -> None:
+    wait_until(lambda: wanted in look(), WAIT_S, lambda: f"{wanted!r} in {look()!r}", pause_s=0.2)
+
+
+class Apps:
+    """The node and its users. Each JVM is started once."""
+
+    def __init__(self, home: Path, stack: contextlib.ExitStack) -> None:
+        self._home, self._stack = home, stack
+        # What is registered after a restart, the applications have registered again.
+        self.node = stack.enter_context(Server(name="apps", settings={
+            "core.auth.enabled": "true", "naming.restore-within": 0}))
+        self.admin = Admin(self.node)
+        self.admin.create()
+        self.admin.add(USER, EVERYTHING, LOCKING)
+        self.admin.add(RIVAL, EVERYTHING)
+        self.url = f"nacos://{self.node.address}?username={USER.name}&password={USER.password}"
+        self.sdk = self._java("sdk", "sdk", {})
+        self.provider, self.consumer = (self._java("dubbo", name, {
+            "dubbo.application.name": name, "dubbo.application.qos-enable": "false",
+            "dubbo.protocol.name": "tri", "dubbo.protocol.host": DUBBO_HOST,
+            "dubbo.config-center.address": self.url}) for name in ("provider", "consumer"))
+        self.spring = self._java("spring", "shop", {
+            "spring.application.name": "shop", "spring.config.import": "nacos:shop.yml",
+            "server.address": "127.0.0.1", "spring.cloud.loadbalancer.cache.enabled": "false",
+            "spring.cloud.nacos.server-addr": self.node.address,
+            "spring.cloud.nacos.username": USER.name, "spring.cloud.nacos.password": USER.password,
+            "spring.cloud.nacos.discovery.ip": "127.0.0.1",
+            "spring.cloud.nacos.discovery.graceful-shutdown-wait-time": "0"})
+
+    def _java(self, module: str, name: str, properties: dict[str, str]) -> Adapter:
+        home, work = self._home / module, WORK / name
+        places = {"user.home": work, "java.io.tmpdir": work, "jdk.net.hosts.file": WORK / "hosts"}
+        command = ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                   *(f"-D{key}={value}" for key, value in (properties | places).items()),
+                   "-cp", f"{home}/classes:{home}/lib/*", f"{module}.App"]
+        return self._stack.enter_context(
+            contextlib.closing(Adapter(name, lambda _: command, self.node.address, work)))
+
+    def _ask(self, method: str, path: str, **parameters: str) -> str:
+        return ask(self.node, method, path, self.admin.token(), **parameters)
+
+    def _publish(self, name: str, content: str, group: str = GROUP) -> None:
+        self._ask("POST", "/v1/cs/configs", dataId=name, group=group, content=content)
+
+    def _config(self, name: str, group: str) -> str:
+        try:
+            return self._ask("GET", "/v1/cs/configs", dataId=name, group=group)
+        except RefusedError as problem:
+            return str(problem)
+
+    def _await_hosts(self, service: str, *wanted: str) -> None:
+        def hosts() -> str:
+            told = json.loads(self._ask("GET", "/v1/ns/instance/list", serviceName=service))
+            return str([each["ip"] for each in told["hosts"]])
+        eventually(str(list(wanted)), hosts)
+
+    def _add_names(self, prefix: str) -> None:
+        self._publish(f"{prefix}.yml", "a: 1")
+        self._ask("POST", "/v1/ns/instance", serviceName=prefix, ip="127.0.0.1",
+                  port=str(self.node.port), ephemeral="false")
+
+    def _await_names(self, prefix: str) -> None:
+        eventually("ADD_CONFIG", lambda: str(self.sdk.events(f"{prefix}.yml")))
+        eventually("ADD_SERVICE", lambda: str(self.sdk.events(prefix)))
+
+    def _refresh_spring(self, text: str) -> None:
+        self._publish("shop.yml", f"greeting: {text}")
+        eventually(text, lambda: outcome(self.spring, "call"))
+
+    def _greet(self) -> str:
+        return outcome(self.consumer, "call", name="Ada")
+
+    def spring_calls_and_refreshes(self) -> None:
+        self._publish("shop.yml", "greeting: good morning")
+        self.spring.call("start")
+        eventually("good morning", lambda: outcome(self.spring, "call"))
+        assert self.spring.call("services") == ["shop"]
+        self._refresh_spring("good evening")
+
+    def dubbo_finds_its_provider(self) -> None:
+        # The consumer needs the mapping of names and the metadata: interfaces are not registered.
+        self._publish("dubbo.properties", "\n".join([
+            f"dubbo.registry.address={self.url}", f"dubbo.metadata-report.address={self.url}",
+            "dubbo.application.metadata-type=remote", "dubbo.application.register-mode=instance",
+            "dubbo.application.service-discovery.migration=FORCE_APPLICATION"]), "dubbo")
+        assert self.provider.call("provide")
+        self.consumer.call("consume")
+        eventually("hello Ada", self._greet)
+        assert self._config("dubbo.Greeter", "mapping") == "provider"
+        eventually('"greet"', lambda: self._config("dubbo.Greeter:::provider:provider", "dubbo"))
+
+    def dubbo_obeys_a_new_route(self) -> None:
+        self._publish(ROUTES, json.dumps({
+            "configVersion": "v3.0", "scope": "service", "key": "dubbo.Greeter", "force": True,
+            "enabled": True, "runtime": True, "conditions": ["method=greet => zone=none"]}),
+            "dubbo")
+        eventually("No provider available", self._greet)
+
+    def sdk_locks(self) -> None:
+        for user in (USER, RIVAL):
+            self.sdk.call("start", user.name, password=user.password)
+        assert "authorization failed" in outcome(self.sdk, "lock", RIVAL.name, key="job")
+        self.admin.grant(RIVAL, LOCKING)
+        assert self.sdk.call("lock", key="job") is True
+        assert self.sdk.call("remoteTryLock", RIVAL.name, key="job") is False
+        assert self.sdk.call("unLock", key="job") is True
+        assert self.sdk.call("remoteReleaseLock", key="job") is False
+        assert self.sdk.call("remoteTryLock", RIVAL.name, key="job", ttl=300) is True
+        eventually("True", lambda: outcome(self.sdk, "lock", key="job", ttl=LONG_MS))
+
+    def sdk_watches_names(self) -> None:
+        self._add_names("seen-1")
+        assert self.sdk.call("configs", key="seen-*") == [f"seen-1.yml+{GROUP}+public"]
+        assert self.sdk.call("services", key="seen-*") == [f"public@@{GROUP}@@seen-1"]
+        assert self.sdk.call("configs", key="unseen-*") == []
+        assert self.sdk.call("services", key="unseen-*") == []
+        self.sdk.call("cancel", key="unseen-*")
+        self._add_names("unseen-1")
+        self._add_names("seen-2")
+        self._await_names("seen-2")
+        self._ask("DELETE", "/v1/cs/configs", dataId="seen-1.yml", group=GROUP)
+        eventually("DELETE_CONFIG", lambda: str(self.sdk.events("seen-1.yml")))
+        assert self.sdk.events("unseen-1.yml") + self.sdk.events("unseen-1") == []
+
+    def all_go_on_after_a_restart(self) -> None:
+        self.node.kill9()
+        self.node.start()
+        self._await_hosts("shop", "127.0.0.1")
+        self._await_hosts("provider", DUBBO_HOST)
+        self._refresh_spring("good night")
+        self._ask("DELETE", "/v1/cs/configs", dataId=ROUTES, group="dubbo")
+        eventually("hello Ada", self._greet)
+        eventually("False", lambda: outcome(self.sdk, "lock", RIVAL.name, key="job", ttl=0))
+        self._add_names("seen-3")
+        self._await_names("seen-3")
+
+    def who_stops_is_not_listed(self) -> None:
+        assert self.spring.call("stop") == 0
+        self.provider.close()
+        self._await_hosts("shop")
+        self._await_hosts("provider")
+
+
+def main() -> int:
+    if missing := missing_for_namespaces():
+        print(f"SKIP: apps: {missing}\n0 passed, 0 failed, 1 skipped")
+        return 0
+    home = _java_home("apps")
+    # Frameworks have fixed ports, and look around on all interfaces.
+    enter_own_network()
+    shutil.rmtree(WORK, ignore_errors=True)
+    WORK.mkdir()
+    (WORK / "hosts").write_text(f"127.0.0.1 localhost {DUBBO_HOST} {os.uname().nodename}\n")
+    with contextlib.ExitStack() as stack:
+        apps = Apps(home, stack)
+        return run_checks([apps.spring_calls_and_refreshes, apps.dubbo_finds_its_provider,
+                           apps.dubbo_obeys_a_new_route, apps.sdk_locks, apps.sdk_watches_names,
+                           apps.all_go_on_after_a_restart, apps.who_stops_is_not_listed])
+
+
+if __name__ == "__main__":
+    sys.exit(main())
