@@ -206,6 +206,7 @@ result<left_out> mirror_database::commit(const mirror::backlog& work,
     // Removals last: the history of a deletion names the id of the config.
     work.visit_written(state, [&](const record& one) { rows.put(one); });
     work.visit_removed(state, [&](const record& one) { rows.remove(one); });
+    work.visit_pruned(std::bind_front(&row_writer::prune, &rows));
     sweep(work, state, rows);
     rows.flush();
     if (work.trims() && work.partition().value != 0)

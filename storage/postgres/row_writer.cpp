@@ -155,6 +155,17 @@ void row_writer::remove(const record& one) {
   add({full_name(one), removal(one, sql::to_cells(one, now_ms_)), {}});
 }
 
+void row_writer::prune(const record& of, std::uint32_t kept) {
+  if (const auto found =
+          if_it_fits([&] { return where(sql::to_cells(of, now_ms_)); }))
+    add({full_name(of),
+         "DELETE FROM his_config_info WHERE nid IN (SELECT nid FROM "
+         "his_config_info"
+             + *found + " ORDER BY nid DESC OFFSET " + std::to_string(kept)
+             + ");",
+         {}});
+}
+
 void row_writer::add(change one) {
   if (one.statements.empty())
     return;

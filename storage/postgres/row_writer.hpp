@@ -26,6 +26,8 @@ public:
 
   void put(const imports::record& one);
   void remove(const imports::record& one);
+  /// Removes all but the newest rows of a config's history.
+  void prune(const imports::record& of, std::uint32_t kept);
   void flush();
   const left_out& skipped() const { return skipped_; }
 

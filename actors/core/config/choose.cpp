@@ -1,31 +1,71 @@
 #include "actors/core/config/choose.hpp"
 
+#include "actors/core/config/lists.hpp"
+
 namespace muster::config {
 
 namespace {
 
 /// Whether `word` is exactly an element of a comma list: no trimming, no CIDR.
 bool lists(std::string_view list, std::string_view word) noexcept {
-  for (;;) {
-    const auto comma = list.find(',');
-    if (list.substr(0, comma) == word)
-      return true;
-    if (comma == std::string_view::npos)
-      return false;
-    list.remove_prefix(comma + 1);
-  }
+  return any_element(list, ",",
+                     [word](std::string_view one) { return one == word; });
 }
 
-bool matches(const gray_version& gray, std::string_view client_ip,
+/// `name=value,value`
+struct condition {
+  explicit condition(std::string_view text) noexcept {
+    if (const auto sign = text.find('='); sign != std::string_view::npos) {
+      name = without_spaces(text.substr(0, sign));
+      values = text.substr(sign + 1);
+    }
+  }
+  std::string_view name, values;
+};
+
+bool is_word(std::string_view text) noexcept {
+  text = without_spaces(text);
+  return !text.empty()
+         && text.find_first_of("=&|,!<>()* \t\r\n") == std::string_view::npos;
+}
+
+bool meets(const labels& reader, const condition& wanted) noexcept {
+  const auto value = reader.value_of(wanted.name);
+  return !value.empty()
+         && any_element(wanted.values, ",", [value](std::string_view one) {
+              return without_spaces(one) == value;
+            });
+}
+
+bool fits(const labels& reader, std::string_view expression) noexcept {
+  return any_element(expression, "||", [&reader](std::string_view all) {
+    return all_elements(all, "&&", [&reader](std::string_view one) {
+      return meets(reader, condition(one));
+    });
+  });
+}
+
+bool matches(const gray_version& gray, const labels& reader,
              std::string_view tag) noexcept {
   if (gray.rule_type == address_rule)
-    return !client_ip.empty() && lists(gray.expression, client_ip);
+    return !reader.client_ip.empty()
+           && lists(gray.expression, reader.client_ip);
   if (gray.rule_type == tag_rule)
     return !tag.empty() && gray.expression == tag;
-  return false;
+  return gray.rule_type == label_rule && reader.asked_tag.empty()
+         && reader.value_of && fits(reader, gray.expression);
 }
 
 } // namespace
+
+bool is_label_expression(std::string_view text) noexcept {
+  return all_elements(text, "||", [](std::string_view all) {
+    return all_elements(all, "&&", [](std::string_view one) {
+      const condition parsed(one);
+      return is_word(parsed.name) && all_elements(parsed.values, ",", is_word);
+    });
+  });
+}
 
 choice choose(const config_snapshot* snapshot, const labels& reader) noexcept {
   if (!snapshot)
@@ -33,7 +73,7 @@ choice choose(const config_snapshot* snapshot, const labels& reader) noexcept {
   const bool asked = !reader.asked_tag.empty();
   const auto tag = asked ? reader.asked_tag : reader.own_tag;
   for (const auto& gray : snapshot->grays)
-    if (matches(*gray, reader.client_ip, tag))
+    if (matches(*gray, reader, tag))
       return {&gray->body, gray.get()};
   if (asked)
     return {};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string_view>
 
 #include "actors/core/model/snapshot.hpp"
@@ -10,6 +11,10 @@ namespace muster::config {
 /// Rule types of grays that are understood; others match nobody.
 inline constexpr std::string_view address_rule = "beta"; ///< comma list of IPs
 inline constexpr std::string_view tag_rule = "tag";      ///< one tag
+/// `zone=a,b&&env=test||user=vip`: a comma binds most closely, `||` least.
+inline constexpr std::string_view label_rule = "tagv2";
+
+bool is_label_expression(std::string_view text) noexcept;
 
 /// What is known of a reader; empty = nothing.
 struct labels {
@@ -20,6 +25,8 @@ struct labels {
   /// The tag it carries along: what matches it, or else the formal version. Not
   /// looked at if a tag is asked for.
   std::string_view own_tag;
+  /// Its label of that name. Not looked at if a tag is asked for.
+  std::function<std::string_view(std::string_view)> value_of = {};
 };
 
 /// Pointers into the snapshot, valid while that lives.

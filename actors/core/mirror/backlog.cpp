@@ -2,6 +2,7 @@
 
 #include "actors/core/model/accounts/tables.hpp"
 #include "actors/core/model/apply.hpp"
+#include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/tables.hpp"
 
 namespace muster::mirror {
@@ -102,6 +103,8 @@ bool backlog::note(const pb::Command& command, log_index index) {
   case Command::kHistoryTrim:
     trims_ = true;
     return true;
+  case Command::kPacked:
+    return note_config_change(command, index);
   case Command::kImported:
     if (record one;
         partition_.value != 0 && one.ParseFromString(command.imported()))
@@ -122,6 +125,22 @@ bool backlog::note(const pb::Command& command, log_index index) {
   default:
     return false;
   }
+}
+
+bool backlog::note_config_change(const pb::Command& command, log_index index) {
+  const auto change = model::unpack<pb::ConfigChange>(
+      model::config_admin_domain::number, command);
+  if (!change)
+    return false;
+  if (change->has_key())
+    return touch(change->key(), {}, index);
+  if (change->has_capacity())
+    widen();
+  for (const auto& key : change->excess().keys())
+    if (pruned_.size() < keys_max_)
+      pruned_[std::string(model::config_of_history(key))] =
+          change->excess().kept();
+  return true;
 }
 
 bool backlog::touch(const pb::ConfigKey& key, const std::string& gray,
@@ -201,6 +220,12 @@ void backlog::visit_removed(const state_reader& state,
   for (const auto& [kind, key] : touched_)
     if (!state.get(table_of(kind), key))
       visit(record_of(kind, key, ""));
+}
+
+void backlog::visit_pruned(
+    const std::function<void(const record&, std::uint32_t)>& visit) const {
+  for (const auto& [key, kept] : pruned_)
+    visit(record_of(record::kHistory, key, ""), kept);
 }
 
 bool backlog::is_gone(const state_reader& state, const record& mirrored,

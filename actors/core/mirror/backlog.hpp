@@ -30,7 +30,9 @@ public:
   void widen();
 
   partition_id partition() const { return partition_; }
-  bool is_empty() const { return !trims() && history_.empty(); }
+  bool is_empty() const {
+    return !trims() && history_.empty() && pruned_.empty();
+  }
   /// Whether old history may have gone.
   bool trims() const { return trims_ || is_whole_; }
 
@@ -38,6 +40,9 @@ public:
   void visit_written(const state_reader& state, const visitor& visit) const;
   /// Keys of records that are known to have gone.
   void visit_removed(const state_reader& state, const visitor& visit) const;
+  /// Keys of configs whose history was cut, and how many rows each keeps.
+  void visit_pruned(const std::function<void(const imports::record&,
+                                             std::uint32_t)>& visit) const;
   /// Kinds of which any record may have gone: ask `is_gone` about each.
   std::vector<imports::record_kind> kinds_to_sweep() const;
   /// False for another partition's record, and for one that no table can hold.
@@ -45,6 +50,7 @@ public:
                std::uint64_t partitions) const;
 
 private:
+  bool note_config_change(const pb::Command& command, log_index index);
   bool touch(const pb::ConfigKey& key, const std::string& gray,
              log_index index);
   /// Keys of history by nid.
@@ -59,6 +65,7 @@ private:
   bool trims_ = false;
   std::set<std::pair<imports::record_kind, std::string>> touched_;
   history_keys history_;
+  std::map<std::string, std::uint32_t> pruned_;
 };
 
 /// The tables have no history from before this time, which is `at_most_ms` or

@@ -3,6 +3,7 @@
 #include "actors/core/model/accounts/domain.hpp"
 #include "actors/core/model/catalog/domain.hpp"
 #include "actors/core/model/cluster/domain.hpp"
+#include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/values.hpp"
 #include "actors/core/model/import/domain.hpp"
@@ -17,6 +18,6 @@ namespace muster::model {
 /// capacities. The domain of `Packed` number N has the ten from 90 + 10 N on.
 using domains = domain_list<config_domain, naming_domain, catalog_domain,
                             cluster_domain, account_domain, config_value_domain,
-                            import_domain, lock_domain>;
+                            import_domain, config_admin_domain, lock_domain>;
 
 } // namespace muster::model

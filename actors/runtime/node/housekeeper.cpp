@@ -10,6 +10,7 @@
 
 #include "actors/api/errors.hpp"
 #include "actors/core/cluster/leaderless.hpp"
+#include "actors/core/model/config/admin.hpp"
 
 namespace muster::runtime {
 
@@ -19,7 +20,18 @@ struct look {};
 struct trim {
   partition_id partition;
 };
+struct prune {
+  partition_id partition;
+};
 
+/// One pass over a partition's history for rows beyond the number that is kept.
+struct history_pass {
+  pb::ExcessCursor at;
+  /// How far the partition was applied when it began.
+  log_index began;
+};
+
+constexpr auto config_admin = model::config_admin_domain::number;
 constexpr std::uint32_t trim_rows = 1'000;
 constexpr auto ask_timeout = std::chrono::seconds(10);
 /// Longer than any election.
@@ -31,6 +43,7 @@ constexpr milliseconds leaderless_patience{5'000};
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::trim)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::prune)
 
 namespace muster::runtime {
 
@@ -45,8 +58,11 @@ public:
   void start(housekeeper_parts parts);
   void look_around();
   void trim_history(partition_id partition);
+  void prune_history(partition_id partition);
 
 private:
+  void remove_excess(partition_id partition, const pb::ConfigFindings& found);
+  void prune_later(partition_id partition, bool from_start);
   void watch_leaders();
   void seen(std::size_t p, raft::log_position at);
   void compact_if_due();
@@ -57,6 +73,7 @@ private:
   /// By partition; what the tables have, and had at the last compaction.
   std::vector<raft::log_position> applied_;
   std::vector<log_index> compacted_;
+  std::vector<history_pass> passes_;
   cluster::leader_watch leaders_{leaderless_patience};
   std::size_t answers_missing_ = 0;
   steady_time compacted_at_{};
@@ -71,6 +88,10 @@ void housekeeper_state::start(housekeeper_parts parts) {
   for (std::uint64_t p = 1; p <= parts_->partitions; ++p)
     self_->delayed_send(self_, parts_->settings.trim_every,
                         trim{partition_id{p}});
+  passes_.resize(parts_->partitions + 1);
+  if (parts_->settings.history_rows_max > 0)
+    for (std::uint64_t p = 1; p <= parts_->partitions; ++p)
+      prune_later(partition_id{p}, true);
 }
 
 void housekeeper_state::look_around() {
@@ -186,6 +207,65 @@ void housekeeper_state::trim_history(partition_id partition) {
       });
 }
 
+void housekeeper_state::prune_later(partition_id partition, bool from_start) {
+  if (from_start)
+    passes_[partition.value] = {};
+  self_->delayed_send(self_, parts_->settings.look_every, prune{partition});
+}
+
+/// One portion each time, on the leader, and no new pass until something
+/// changed.
+void housekeeper_state::prune_history(partition_id partition) {
+  auto& pass = passes_[partition.value];
+  const auto worker = parts_->handles.worker_of(partition);
+  if (!worker
+      || parts_->handles.figures.partitions[partition.value].leads.get() == 0)
+    return prune_later(partition, true);
+  const auto applied = applied_[partition.value].index;
+  if (pass.at.from().empty() && std::exchange(pass.began, applied) == applied)
+    return prune_later(partition, false);
+  pb::ConfigQuestion what;
+  what.set_kind(pb::ConfigQuestion::EXCESS);
+  *what.mutable_cursor() = pass.at;
+  what.mutable_cursor()->set_kept(parts_->settings.history_rows_max);
+  api::query asked{{}, partition, {}};
+  model::pack(config_admin, what, asked.what);
+  self_->request(worker, ask_timeout, std::move(asked))
+      .then(
+          [this, partition](const api::answer& answer) {
+            if (const auto found = model::unpack<pb::ConfigFindings>(
+                    config_admin, *answer.what))
+              remove_excess(partition, *found);
+            else
+              prune_later(partition, true);
+          },
+          [this, partition](const caf::error&) {
+            prune_later(partition, true);
+          });
+}
+
+void housekeeper_state::remove_excess(partition_id partition,
+                                      const pb::ConfigFindings& found) {
+  passes_[partition.value].at = found.cursor();
+  const auto replica = parts_->handles.replicas[partition.value].load();
+  if (!replica || found.excess().keys().empty())
+    return prune_later(partition, !replica);
+  pb::ConfigChange change;
+  *change.mutable_excess() = found.excess();
+  auto command = std::make_shared<pb::Command>();
+  command->set_time_ms(to_unix_ms(parts_->context.time.wall()));
+  model::pack(config_admin, change, *command);
+  // As any write, which waits until all members know its kind.
+  self_->request(replica, ask_timeout, api::propose{{}, std::move(command)})
+      .then([this, partition](
+                const model::outcome&) { prune_later(partition, false); },
+            [this, partition](const caf::error& e) {
+              spdlog::debug("history is not cut to its length now: {}",
+                            api::from_caf(e).message);
+              prune_later(partition, true);
+            });
+}
+
 using pointer = caf::stateful_actor<housekeeper_state>*;
 
 caf::behavior housekeeper(pointer self, const housekeeper_parts& parts) {
@@ -194,6 +274,7 @@ caf::behavior housekeeper(pointer self, const housekeeper_parts& parts) {
   return {
       [&s](const look&) { s.look_around(); },
       [&s](const trim& m) { s.trim_history(m.partition); },
+      [&s](const prune& m) { s.prune_history(m.partition); },
   };
 }
 

@@ -15,7 +15,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/burst.hpp"
-#include "actors/core/model/answer.hpp"
+#include "actors/core/config/finder.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/config/queries.hpp"
 #include "actors/core/model/difference.hpp"
@@ -138,6 +138,7 @@ private:
   std::optional<state_worker_parts> parts_;
   std::vector<queued_work> queued_;
   std::unordered_map<partition_id, raft::log_position> applied_;
+  std::unordered_map<partition_id, config::finder> finders_;
   /// Until their next replica begins, nothing is written to these.
   std::unordered_set<partition_id> dropped_;
 };
@@ -250,6 +251,7 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
   if (entries.empty())
     return {};
   auto& rows = to.batch->of(partition);
+  auto& finder = finders_[partition];
   auto next = waiting.begin();
   for (const auto& e : entries) {
     for (; next != waiting.end() && next->at.index <= e.index
@@ -264,7 +266,7 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
       return fail(errc::data_loss, "a committed command does not parse");
     const auto& command = awaited ? *next->command : parsed;
     trace::span traced(trace::context_of(command), "apply");
-    auto done = model::apply(command, partition, e.index, rows);
+    auto done = finder.apply(command, partition, e.index, rows);
     if (traced) {
       for (auto& each : done.events)
         each.trace = traced.context();
@@ -378,6 +380,7 @@ caf::result<api::done> state_worker_state::drop(const drop_group& m) {
     return w.work->partition == m.partition;
   });
   applied_.erase(m.partition);
+  finders_.erase(m.partition);
   if (const auto done = parts_->tables.drop_group(m.partition); !done)
     return api::to_caf(done.error());
   if (const auto done = parts_->tables.flush(); !done)
@@ -426,6 +429,7 @@ result<void> state_worker_state::replace(const install_tables& m) {
     return fail(errc::failed_precondition, "the tables are newer");
   // Nobody else puts anything there until this is done.
   applied_.erase(m.partition);
+  finders_.erase(m.partition);
   forget_configs(m.partition);
   if (auto done = m.rows->finish(m.meta); !done)
     return done;
@@ -484,7 +488,8 @@ state_worker_state::answer(partition_id partition, const pb::Query& what) {
     if (what.has_config())
       to_wire(known(model::from_wire(what.config()), partition),
               *out->mutable_config());
-    else if (!model::answer(*parts_->tables.reader(partition), what, *out))
+    else if (!finders_[partition].answer(*parts_->tables.reader(partition),
+                                         what, *out))
       return fail(errc::unimplemented, "a query of an unknown kind");
   } catch (const state_error& e) {
     stop(e.reason);

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <string_view>
+
+namespace muster::config {
+
+inline std::string_view without_spaces(std::string_view text) noexcept {
+  const auto first = text.find_first_not_of(' ');
+  if (first == std::string_view::npos)
+    return {};
+  return text.substr(first, text.find_last_not_of(' ') - first + 1);
+}
+
+/// Whether `holds` is true of one of the texts between separators, empty ones
+/// included.
+template <class Predicate>
+bool any_element(std::string_view list, std::string_view separator,
+                 const Predicate& holds) {
+  for (;;) {
+    const auto end = list.find(separator);
+    if (holds(list.substr(0, end)))
+      return true;
+    if (end == std::string_view::npos)
+      return false;
+    list.remove_prefix(end + separator.size());
+  }
+}
+
+template <class Predicate>
+bool all_elements(std::string_view list, std::string_view separator,
+                  const Predicate& holds) {
+  return !any_element(list, separator,
+                      [&holds](std::string_view one) { return !holds(one); });
+}
+
+} // namespace muster::config

@@ -1,0 +1,1 @@
+muster_test(config_admin_test DEPS muster_core)
