@@ -291,6 +291,20 @@ muster:
     retention:
       # Days that the history is kept.
       days: 30
+      # Rows of it that one config keeps; 0 = any number.
+      count: 0
+    capacity:
+      # Refuse configs beyond a capacity (deploy/docs/configs.md).
+      limit-check: false
+      # Configs in all, in a namespace, and in a group of the public namespace.
+      default-cluster-quota: 100000
+      default-tenant-quota: 200
+      default-group-quota: 200
+      # Bytes of a content.
+      default-max-size: 102400
+      # Parts of an aggregated config, and bytes of each.
+      default-max-aggr-count: 10000
+      default-max-aggr-size: 1024
 
   data:
     # Data directory. It belongs to one node.

@@ -13,6 +13,7 @@
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
 #include "protocols/nacos/http/audit.hpp"
+#include "protocols/nacos/http/configs/routes.hpp"
 #include "protocols/nacos/http/oauth.hpp"
 #include "protocols/nacos/http/parts.hpp"
 #include "protocols/nacos/http/prometheus.hpp"
@@ -32,6 +33,7 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
           nacos::clients::listeners_product(nacos, nacos_path),
           nacos::clients::naming_product(nacos, nacos_path),
           nacos::topology_product(std::move(topology), nacos_path),
+          nacos::configs::admin_product(nacos, nacos_path),
           nacos::audit_product(std::move(audit), nacos_path),
           nacos::oauth_product(std::move(oauth), nacos_path),
           admin::import_product(),

@@ -103,6 +103,21 @@ def a_fresh_database_shows_every_change() -> None:
         assert "s3cret" not in node.log_text() and "no SQL database" not in node.log_text()
 
 
+def what_operators_change_is_mirrored() -> None:
+    base = Database(postgres(), NACOS)
+    with node_with({**base.settings, "config.retention.count": "2"}) as node:
+        history = "SELECT content FROM his_config_info WHERE data_id = 'a' ORDER BY nid"
+        for part in "xy":
+            ask(node, "POST", "/v1/cs/datum", dataId="a", group="G", datumId=part, content=part)
+        shows(base, history, ("x",), ("x",))
+        ask(node, "PUT", "/v3/admin/cs/config/metadata", dataId="a", groupName="G", desc="new")
+        ask(node, "POST", "/v1/cs/capacity", tenant="small", quota="7")
+        shows(base, "SELECT content, c_desc FROM config_info WHERE data_id = 'a'",
+              ("x\r\ny", "new"))
+        shows(base, history, ("x",), ("x\r\ny",))
+        shows(base, "SELECT quota FROM tenant_capacity WHERE tenant_id = 'small'", (7,))
+
+
 def a_database_of_nacos_is_taken_over() -> None:
     base = Database(postgres(), NACOS)
     before = base.rows(VERSIONS)
@@ -302,6 +317,7 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
 
 
 CHECKS = [a_fresh_database_shows_every_change, a_database_of_nacos_is_taken_over,
+          what_operators_change_is_mirrored,
           rows_that_do_not_fit_hold_up_nothing, a_take_over_outlives_its_node,
           a_database_of_others_is_never_written, nobody_waits_for_a_frozen_database,
           a_sampled_write_has_a_span, the_mirror_is_exact_after_kills_under_load]

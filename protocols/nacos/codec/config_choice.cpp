@@ -1,8 +1,69 @@
 #include "protocols/nacos/codec/config_choice.hpp"
 
+#include "actors/api/connection.hpp"
 #include "actors/core/config/choose.hpp"
+#include "actors/core/config/lists.hpp"
+#include "protocols/common/requests/http_types.hpp"
 
 namespace muster::nacos {
+
+namespace {
+
+constexpr std::string_view tag_label = "Vipserver-Tag";
+/// SDKs put it before the labels that their application gives them.
+constexpr std::string_view own_prefix = "app_";
+
+std::string_view label_of(const http::request& request, std::string_view name) {
+  if (name == "ClientIp")
+    return request.source_ip();
+  if (name == "AppName")
+    return request.header("Client-AppName");
+  if (name == "ClientVersion")
+    return request.header("Client-Version");
+  if (name == tag_label)
+    return request.header(tag_label);
+  std::string_view value;
+  config::any_element(
+      request.header("Client-Labels"), ",", [&](std::string_view one) {
+        const auto sign = one.find('=');
+        if (sign != one.npos
+            && config::without_spaces(one.substr(0, sign)) == name)
+          value = config::without_spaces(one.substr(sign + 1));
+        return !value.empty();
+      });
+  return value;
+}
+
+std::string_view label_of(const api::client_info& client,
+                          std::string_view name) {
+  if (name == "ClientIp")
+    return client.client_ip;
+  if (name == "AppName")
+    return client.app;
+  if (name == "ClientVersion")
+    return client.version;
+  const auto prefix = name == tag_label ? std::string_view{} : own_prefix;
+  for (const auto& [given, value] : client.labels)
+    if (given.starts_with(prefix)
+        && std::string_view(given).substr(prefix.size()) == name)
+      return value;
+  return {};
+}
+
+} // namespace
+
+client_labels labels_of(const http::request& request,
+                        std::string_view asked_tag) {
+  return {
+      request.source_ip(), asked_tag, request.header(tag_label),
+      [&request](std::string_view name) { return label_of(request, name); }};
+}
+
+client_labels labels_of(const api::client_info& client,
+                        std::string_view asked_tag, std::string_view own_tag) {
+  return {client.client_ip, asked_tag, own_tag,
+          [&client](std::string_view name) { return label_of(client, name); }};
+}
 
 bool chosen_version::beta() const noexcept {
   return gray && gray->rule_type == config::address_rule;
@@ -14,8 +75,9 @@ bool chosen_version::tagged() const noexcept {
 
 chosen_version choose_version(const config_snapshot* snapshot,
                               const client_labels& labels) noexcept {
-  const auto [body, gray] = config::choose(
-      snapshot, {labels.source_ip, labels.asked_tag, labels.own_tag});
+  const auto [body, gray] =
+      config::choose(snapshot, {labels.source_ip, labels.asked_tag,
+                                labels.own_tag, labels.value_of});
   return {body, gray};
 }
 

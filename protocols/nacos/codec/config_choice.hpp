@@ -1,8 +1,16 @@
 #pragma once
 
+#include <functional>
 #include <string_view>
 
 #include "actors/core/model/snapshot.hpp"
+
+namespace muster::api {
+struct client_info;
+}
+namespace muster::http {
+class request;
+}
 
 /// Which version of a config a client is served: the core's choice with Nacos'
 /// names for it. Pure, any thread.
@@ -20,7 +28,15 @@ struct client_labels {
   std::string_view asked_tag;
   /// The tag it carries along (`Vipserver-Tag`): else the formal version.
   std::string_view own_tag;
+  /// Its label of that name, for rules over labels; empty if it has none.
+  std::function<std::string_view(std::string_view)> value_of = {};
 };
+
+/// Both refer to their first argument, which has to outlive them.
+client_labels labels_of(const http::request& request,
+                        std::string_view asked_tag = {});
+client_labels labels_of(const api::client_info& client,
+                        std::string_view asked_tag, std::string_view own_tag);
 
 /// Views into the snapshot, valid while that lives.
 struct chosen_version {

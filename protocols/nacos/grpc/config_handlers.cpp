@@ -4,6 +4,7 @@
 #include "protocols/nacos/codec/config_form.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/configs/store.hpp"
 #include "protocols/nacos/grpc/handlers.hpp"
 #include "protocols/nacos/grpc/node_calls.hpp"
 
@@ -114,8 +115,7 @@ reply answer_query(const request& r, const config_snapshot* s,
   if (keep)
     if (auto kept = s->rendered.find(common::config_slot::grpc_content))
       return {.type = r.type.answer, .encoded = std::move(kept)};
-  const auto chosen = choose_version(
-    s, {.source_ip = r.from.info().client_ip, .asked_tag = tag, .own_tag = {}});
+  const auto chosen = choose_version(s, labels_of(r.from.info(), tag, {}));
   if (!chosen.body)
     return not_there(r, tag);
   auto found = good(r, found_members(*s, chosen, tag));
@@ -149,6 +149,10 @@ awaitable<reply> query_config(request& r) {
 
 namespace {
 
+std::string_view caller_name(const request& r) {
+  return r.caller.who ? r.caller.who->name : std::string_view{};
+}
+
 config_form read_form(const request& r, json_fields& in, json_fields& extra,
                       const config_names& names) {
   config_form form;
@@ -164,6 +168,8 @@ config_form read_form(const request& r, json_fields& in, json_fields& extra,
   form.schema = extra.text_or("schema");
   form.encrypted_data_key = extra.text_or("encryptedDataKey");
   form.user = extra.text_or("src_user");
+  if (blank(form.user))
+    form.user = caller_name(r);
   form.tag = extra.text_or("tag");
   form.beta_ips = extra.text_or("betaIps");
   form.source_ip = r.from.info().client_ip;
@@ -197,9 +203,7 @@ awaitable<reply> publish_config(request& r) {
   if (const auto fine = check_form(form, r.rules); !fine)
     co_return bad(r, fine.error().late ? code::server : code::invalid,
                   fine.error().text);
-  auto command = publish_command(form, r.rules, r.node.time().wall());
-  const auto outcome =
-      co_await common::change_config(asker_of(r), form.key, std::move(command));
+  const auto outcome = co_await configs::publish(asker_of(r), form, r.rules);
   co_return published(r, outcome);
 }
 
@@ -219,8 +223,8 @@ awaitable<reply> remove_config(request& r) {
     co_return bad(r, code::server,
                   std::string{blank(key.name) ? "invalid dataId : "
                                               : "invalid group : "});
-  auto command = remove_command(key, gray, {}, r.from.info().client_ip,
-                                r.node.time().wall());
+  auto command = remove_command(key, gray, caller_name(r),
+                                r.from.info().client_ip, r.node.time().wall());
   const auto outcome =
       co_await common::change_config(asker_of(r), key, std::move(command));
   const auto missing = outcome ? !outcome->existed
@@ -317,9 +321,8 @@ awaitable<reply> listen_configs(request& r) {
   std::string changed;
   common::json_out json(changed);
   json.key("changedConfigs").array();
-  const client_labels labels{.source_ip = r.from.info().client_ip,
-                             .asked_tag = {},
-                             .own_tag = r.wire.header("Vipserver-Tag")};
+  const auto labels =
+      labels_of(r.from.info(), {}, r.wire.header("Vipserver-Tag"));
   for (const auto& one : all) {
     if (!listen)
       break;

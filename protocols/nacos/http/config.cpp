@@ -2,6 +2,7 @@
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/http/configs/handlers.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
 
@@ -14,9 +15,8 @@ namespace slot = common::config_slot;
 
 constexpr std::string_view absent_text = "config data not exist";
 
-client_labels labels_of(const http::request& request) {
-  return {request.source_ip(), trim(request.params().get("tag")),
-          request.header("Vipserver-Tag")};
+client_labels labels_with_tag(const http::request& request) {
+  return labels_of(request, trim(request.params().get("tag")));
 }
 
 std::string_view mime_of(std::string_view type) noexcept {
@@ -88,13 +88,10 @@ std::string beta_json(const config_snapshot* snapshot) {
   return "null";
 }
 
-/// Calls on the same path that later issues bring: search, export, …
+/// Calls on the same path that are not served.
 bool asks_for_more(const common::params& params) {
-  const auto word = params.get("search");
-  return params.get("show") == "all" || word == "accurate" || word == "blur"
-         || params.find("export") || params.find("exportV2")
-         || params.find("import") || params.find("clone")
-         || params.find("delType");
+  return params.find("export") || params.find("exportV2")
+         || params.find("import") || params.find("clone");
 }
 
 bool asks_for_beta(const common::params& params) {
@@ -114,7 +111,7 @@ awaitable<response> beta_get(context& c, key_view key) {
 awaitable<result<model::outcome>> remove(context& c, key_view key,
                                          std::string gray) {
   const auto& request = c.request;
-  auto command = remove_command(key, gray, request.params().get("username"),
+  auto command = remove_command(key, gray, configs::author_of(c),
                                 request.source_ip(), c.node.time().wall());
   co_return co_await common::change_config(asker_of(c), key,
                                            std::move(command));
@@ -146,17 +143,11 @@ awaitable<or_error<void>> publish(context& c, family of) {
   const auto form = read_publish(c, of);
   if (!form)
     co_return refuse(form.error());
-  auto command =
-      publish_command(*form, parts_of(c).rules, c.node.time().wall());
-  const auto done = co_await common::change_config(asker_of(c), form->key,
-                                                   std::move(command));
+  const auto done =
+      co_await configs::publish(asker_of(c), *form, parts_of(c).rules);
   if (done)
     co_return or_error<void>{};
-  auto error = to_api_error(done.error());
-  if (done.error().code == errc::aborted)
-    error.text = "Cas publish fail, server md5 may have changed.";
-  if (done.error().code == errc::out_of_range)
-    error.code = wire_code::config_gray_over_max_version_count;
+  auto error = configs::write_error(done.error());
   if (of == family::config_v1) {
     error.text = "false";
     error.as = api_error::form::fixed;
@@ -200,6 +191,11 @@ awaitable<response> config_get_v1(context& c) {
   const auto& request = c.request;
   if (asks_for_more(request.params()))
     co_return no_endpoint(request);
+  if (request.params().get("show") == "all")
+    co_return co_await configs::respond(c, configs::get_detail(c));
+  if (const auto word = request.params().get("search");
+      word == "accurate" || word == "blur")
+    co_return co_await configs::respond(c, configs::search_configs(c));
   const auto key = read_config_key(c, config_names_v1);
   if (!key)
     co_return error_reply(family::config_v1, request, key.error());
@@ -212,7 +208,7 @@ awaitable<response> config_get_v1(context& c) {
   const auto* found = snapshot->get();
   if (found && found->grays.empty() && blank(request.params().get("tag")))
     co_return cached_content(*found);
-  const auto chosen = choose_version(found, labels_of(request));
+  const auto chosen = choose_version(found, labels_with_tag(request));
   if (!chosen.body)
     co_return text_reply(404, std::string{absent_text} + '\n');
   co_return content_reply(*found, chosen);
@@ -230,6 +226,8 @@ awaitable<response> config_remove_v1(context& c) {
   const auto& request = c.request;
   if (asks_for_more(request.params()))
     co_return no_endpoint(request);
+  if (request.params().get("delType") == "ids")
+    co_return co_await configs::respond(c, configs::remove_by_ids(c));
   const auto key = read_config_key(c, config_names_v1);
   if (!key)
     co_return error_reply(family::config_v1, request, key.error());
@@ -249,7 +247,7 @@ awaitable<response> config_get_v2(context& c) {
   if (!snapshot)
     co_return error_reply(family::envelope, request,
                           to_api_error(snapshot.error()));
-  const auto chosen = choose_version(snapshot->get(), labels_of(request));
+  const auto chosen = choose_version(snapshot->get(), labels_with_tag(request));
   if (!chosen.body)
     co_return error_reply(
         family::envelope, request,
@@ -269,7 +267,7 @@ awaitable<response> config_publish_v2(context& c) {
 }
 
 awaitable<response> config_remove_v2(context& c) {
-  const auto key = read_config_key(c, config_names_v2);
+  const auto key = configs::read_key(c);
   if (!key)
     co_return error_reply(family::envelope, c.request, key.error());
   const auto done = co_await remove_by_form(c, *key);
@@ -287,9 +285,7 @@ awaitable<response> config_get_v3_client(context& c) {
     co_return error_reply(family::envelope, request,
                           to_api_error(snapshot.error()));
   // This API has no tag parameter.
-  const auto chosen = choose_version(
-      snapshot->get(),
-      {request.source_ip(), {}, request.header("Vipserver-Tag")});
+  const auto chosen = choose_version(snapshot->get(), labels_of(request));
   if (!chosen.body)
     co_return soft_error(wire_code::resource_not_found);
   co_return envelope(snapshot_json(**snapshot, chosen));

@@ -99,8 +99,7 @@ awaitable<response> config_listen_v1(context& c) {
   if (auto fault = check_items(*items, parts_of(c).rules))
     co_return error_reply(family::config_v1, request,
                           illegal_name(std::move(*fault)));
-  const client_labels labels{request.source_ip(), {},
-                             request.header("Vipserver-Tag")};
+  const auto labels = labels_of(request);
   common::config_wait wait(asker_of(c), c.client, keys_of(*items),
                            [&](std::size_t i, const config_snapshot* now) {
                              return md5_for(now, labels) != (*items)[i].md5;

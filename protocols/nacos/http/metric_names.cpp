@@ -5,6 +5,8 @@
 #include <string_view>
 #include <utility>
 
+#include "protocols/nacos/http/configs/routes.hpp"
+
 namespace muster::nacos {
 
 namespace {
@@ -85,7 +87,7 @@ void add_config(metric_list& all) {
            {"notifyClientTask", counted.config_pushes.pending.get()},
            {"dumpTask", behind > 0 ? behind : 0},
            {"notifyTask", no_such_thing},
-           {"fuzzySearch", no_such_thing}});
+           {"fuzzySearch", configs::blur_searches().get()}});
   for (const auto& [name, times] :
        {std::pair{"readConfigRt", reads},
         {"writeConfigRt", writes},

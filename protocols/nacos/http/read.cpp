@@ -6,6 +6,7 @@
 
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/http/configs/forms.hpp"
 
 namespace muster::nacos {
 
@@ -133,6 +134,12 @@ or_error<key_view> read_config_key(const common::context& c,
 or_error<config_form> read_publish(const common::context& c, family of) {
   const auto v1 = of == family::config_v1;
   auto names = v1 ? config_names_v1 : config_names_v2;
+  if (c.request.path_below_context().starts_with("/v3/")) {
+    names = config_names_v3_client;
+    // Here Nacos misses it before the dataId.
+    if (blank(c.request.params().get(names.group)))
+      return refuse(missing_form(names.group));
+  }
   if (!v1) {
     names.missing = &missing_form_text;
     names.when = blanks::missing;
@@ -156,7 +163,7 @@ or_error<config_form> read_publish(const common::context& c, family of) {
   form.effect = params.get("effect");
   form.schema = params.get("schema");
   form.encrypted_data_key = params.get("encryptedDataKey");
-  form.user = params.get(v1 ? "src_user" : "srcUser", params.get("username"));
+  form.user = configs::author_of(c);
   form.source_ip = request.source_ip();
   form.cas_md5 = trim(request.header("casMd5"));
   form.beta_ips = request.header("betaIps");

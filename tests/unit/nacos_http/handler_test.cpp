@@ -109,7 +109,7 @@ TEST_CASE("config: beta and tag versions go to those they are for") {
 TEST_CASE("config: calls of later issues on the same path are unknown") {
   memory_node node;
   caller run(node);
-  for (const auto* more : {"&show=all", "&search=blur", "&export=true"})
+  for (const auto* more : {"&export=true"})
     CHECK(run({method::get, get_a + more}).status == 404);
   CHECK(node.shared->proposed.empty());
 }

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "protocols/nacos/http/configs/forms.hpp"
+
+/// By file; routes.cpp says which path is whose.
+namespace muster::nacos::configs {
+
+// search.cpp
+handled get_detail(context& c);
+handled get_catalog(context& c);
+handled search_configs(context& c);
+handled list_namespace(context& c);
+
+// changes.cpp
+handled remove_by_ids(context& c);
+handled put_metadata(context& c);
+handled get_parts(context& c);
+handled change_part(context& c);
+
+// history.cpp
+handled list_history(context& c);
+handled get_history(context& c);
+handled get_previous(context& c);
+handled compare_history(context& c);
+handled roll_back(context& c);
+
+// grays.cpp
+handled put_gray(context& c);
+handled get_gray(context& c);
+handled list_grays(context& c);
+handled stop_gray(context& c);
+
+// operations.cpp
+handled get_capacity(context& c);
+handled put_capacity(context& c);
+handled get_health(context& c);
+handled catch_up(context& c);
+handled put_log_level(context& c);
+handled refuse_derby(context& c);
+
+} // namespace muster::nacos::configs

@@ -1,0 +1,202 @@
+#include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/http/configs/handlers.hpp"
+#include "protocols/nacos/http/configs/routes.hpp"
+
+/// Formal versions as operators see them: one, a page, or a namespace.
+namespace muster::nacos::configs {
+
+namespace {
+
+using common::json_out;
+
+/// Of a namespace that is listed without pages.
+constexpr std::uint64_t listed_rows_max = 100'000;
+constexpr std::size_t listed_at_once = 2'000;
+
+void write_remarks(json_out& json, const context& c,
+                   const pb::ConfigRecord& record) {
+  text_or_null(json, "createUser", record.user());
+  text_or_null(json, "createIp", record.source_ip());
+  text_or_null(json, "desc", record.description());
+  text_or_null(json, "configTags", record.tags());
+  if (is_v3(c))
+    return;
+  text_or_null(json, "use", record.usage());
+  text_or_null(json, "effect", record.effect());
+  text_or_null(json, "schema", record.schema());
+}
+
+/// Leaves the object open.
+void begin_row(json_out& json, const context& c, const stored_config& one,
+               bool is_blur) {
+  const auto& record = one.record;
+  write_names(json.object(), c, record.id(), one.key.view());
+  if (is_v3(c))
+    return write_basics(json, record);
+  json.member("md5", record.md5())
+      .member("type", record.type())
+      .member("appName", record.app_name());
+  text_or_null(json, "content", record.content());
+  if (is_blur)
+    json.member("encryptedDataKey", record.encrypted_data_key());
+  else
+    text_or_null(json, "encryptedDataKey", record.encrypted_data_key());
+}
+
+/// Before v3 a search has to name even what it leaves blank.
+or_error<void> check_presence(const context& c) {
+  if (is_v3(c))
+    return {};
+  for (const auto* name : {"dataId", "group", "pageNo", "pageSize"})
+    if (!c.request.params().find(name))
+      return refuse(missing_typed(c, name, "String"));
+  if (is_in(c, dialect::v2) && !c.request.params().find("config_detail"))
+    return refuse(missing_argument("config_detail"));
+  return {};
+}
+
+or_error<search_request> read_search(const context& c) {
+  if (const auto fine = check_presence(c); !fine)
+    return refuse(fine.error());
+  const auto names = names_of(c.request);
+  const auto given = [&c](std::string_view name) {
+    const auto text = c.request.params().get(name);
+    return blank(text) ? std::string_view{} : text;
+  };
+  search_request out;
+  out.space = space_or_public(given(names.space));
+  out.group = given(names.group);
+  out.data_id = given("dataId");
+  out.is_blur = given("search") != "accurate";
+  out.app_name = given("appName");
+  out.tags = read_list(c, is_v3(c) ? "configTags" : "config_tags");
+  out.types = read_list(c, is_v3(c) ? "type" : "types");
+  if (!is_in(c, dialect::v1))
+    out.content = given(is_v3(c) ? "configDetail" : "config_detail");
+  out.with_content = !is_v3(c);
+  const auto exact = out.is_blur ? key_view{out.space, {}, {}}
+                                 : key_view{out.space, out.group, out.data_id};
+  if (const auto fine = check_key(c, exact); !fine)
+    return refuse(fine.error());
+  return out;
+}
+
+awaitable<or_error<std::optional<stored_config>>> find_named(context& c) {
+  const auto key = read_key(c);
+  if (!key)
+    co_return refuse(key.error());
+  auto found = co_await find(asker_of(c), *key);
+  if (!found)
+    co_return refused(found.error());
+  co_return std::move(*found);
+}
+
+} // namespace
+
+api::tally& blur_searches() noexcept {
+  static api::tally count;
+  return count;
+}
+
+handled get_detail(context& c) {
+  const auto found = co_await find_named(c);
+  if (!found)
+    co_return refuse(found.error());
+  if (!*found && is_in(c, dialect::admin))
+    co_return refuse({404, wire_code::resource_not_found,
+                      "Config not exist, please publish Config first."});
+  if (!*found)
+    co_return data_answer(c, "null");
+  const auto& record = (*found)->record;
+  std::string out;
+  json_out json(out);
+  write_names(json.object(), c, record.id(), (*found)->key.view());
+  write_basics(json, record);
+  write_remarks(json, c, record);
+  json.member("content", record.content())
+      .member("encryptedDataKey", record.encrypted_data_key())
+      .end();
+  co_return data_answer(c, std::move(out));
+}
+
+handled get_catalog(context& c) {
+  const auto found = co_await find_named(c);
+  if (!found)
+    co_return refuse(found.error());
+  if (!*found)
+    co_return wrapped_answer(c, "null");
+  const auto& record = (*found)->record;
+  std::string out;
+  json_out json(out);
+  write_remarks(json.object(), c, record);
+  json.member("createTime", record.create_time_ms())
+      .member("modifyTime", record.modify_time_ms())
+      .member("type", record.type())
+      .end();
+  co_return wrapped_answer(c, out);
+}
+
+handled search_configs(context& c) {
+  auto wanted = read_search(c);
+  if (!wanted)
+    co_return refuse(wanted.error());
+  const auto which = read_page(c);
+  if (!which)
+    co_return refuse(which.error());
+  if (wanted->is_blur)
+    blur_searches().add();
+  // Scripts ask for a huge page to get all: that is fine while all are few.
+  wanted->offset = (which->number - 1) * which->size;
+  wanted->limit = std::min(which->size, rows_max);
+  const auto found = co_await search(asker_of(c), *wanted);
+  if (!found)
+    co_return refused(found.error());
+  if (which->size > rows_max && found->total > wanted->offset + rows_max)
+    co_return refuse(invalid("pageSize is over " + std::to_string(rows_max)));
+  std::string out;
+  json_out json(out);
+  begin_page(json, *which, found->total);
+  for (const auto& one : found->rows) {
+    begin_row(json, c, one, wanted->is_blur);
+    json.end();
+  }
+  json.end().end();
+  if (is_in(c, dialect::v2))
+    co_return json_reply(std::move(out));
+  co_return data_answer(c, std::move(out));
+}
+
+handled list_namespace(context& c) {
+  const auto name = names_of(c.request).space;
+  const auto space = c.request.params().find(name);
+  if (!space)
+    co_return refuse(missing_typed(c, name, "String"));
+  if (const auto fine = check_key(c, {*space, {}, {}}); !fine)
+    co_return refuse(fine.error());
+  search_request all;
+  all.space = space_or_public(*space);
+  all.limit = listed_at_once;
+  std::string out;
+  json_out json(out);
+  json.array();
+  for (std::uint64_t total = 1; all.offset < total; all.offset += all.limit) {
+    const auto found = co_await search(asker_of(c), all);
+    if (!found)
+      co_return refused(found.error());
+    total = found->total;
+    if (total > listed_rows_max)
+      co_return refuse(invalid("the namespace has over "
+                               + std::to_string(listed_rows_max)
+                               + " configs: search it by pages"));
+    for (const auto& one : found->rows) {
+      begin_row(json, c, one, false);
+      if (!is_v3(c))
+        json.member("lastModified", one.record.modify_time_ms());
+      json.end();
+    }
+  }
+  json.end();
+  co_return data_answer(c, std::move(out));
+}
+
+} // namespace muster::nacos::configs
