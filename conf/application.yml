@@ -294,7 +294,8 @@ muster:
       # Rows of it that one config keeps; 0 = any number.
       count: 0
     capacity:
-      # Refuse configs beyond a capacity (deploy/docs/configs.md).
+      # Refuse configs beyond a capacity, if both are true (deploy/docs/configs.md).
+      manage-enabled: true
       limit-check: false
       # Configs in all, in a namespace, and in a group of the public namespace.
       default-cluster-quota: 100000
