@@ -32,7 +32,7 @@ result<std::string> resolve(const std::string& name) {
     if (name.ends_with(ending) || name.ends_with(std::string(ending) + '.'))
       return out;
   for (const auto& each : look_up(name, look_up_wait).value_or(ip_addresses{}))
-    if (!consul::checks::is_loopback(each) && (!out || out->contains(':')))
+    if (!probing::is_loopback(each) && (!out || out->contains(':')))
       out = each;
   return out;
 }
@@ -78,7 +78,7 @@ public:
   result<void> open() override {
     const auto& s = parts_.chosen;
     warn_of_open_doors(s);
-    auto proxies = consul::checks::networks::parse(s.consul.trusted_proxies);
+    auto proxies = probing::networks::parse(s.consul.trusted_proxies);
     if (!proxies)
       return std::unexpected(proxies.error());
     parts_.consul->fetch = [stop = stop_.get_token()](const std::string& url) {

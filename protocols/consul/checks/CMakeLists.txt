@@ -1,3 +1,3 @@
 muster_library(muster_protocols_consul_checks
   DEPS muster_core muster_protocols_common muster_http_client muster_resolver
-  PkgConfig::NGHTTP2)
+  muster_protocols_probing PkgConfig::NGHTTP2)

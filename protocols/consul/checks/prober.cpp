@@ -16,8 +16,8 @@
 #include "actors/trace/span.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/checks/dialogue.hpp"
-#include "protocols/consul/checks/name_cache.hpp"
 #include "protocols/http_client/trust_store.hpp"
+#include "protocols/probing/name_cache.hpp"
 
 namespace muster::consul::checks {
 
@@ -27,6 +27,8 @@ namespace asio = boost::asio;
 using asio::ip::tcp;
 using asio::ip::udp;
 using boost::system::error_code;
+using probing::is_loopback;
+using probing::name_cache;
 
 constexpr std::size_t heard_bytes_max = 256U << 10;
 constexpr milliseconds usual_timeout{10'000};

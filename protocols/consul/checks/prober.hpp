@@ -7,9 +7,11 @@
 
 #include "actors/resolver/look_up.hpp"
 #include "protocols/consul/checks/finding.hpp"
-#include "protocols/consul/checks/networks.hpp"
+#include "protocols/probing/networks.hpp"
 
 namespace muster::consul::checks {
+
+using probing::networks;
 
 /// Carries out probes, all at once, on the thread that calls `run_for`. Those
 /// that are on their way when it is destroyed tell nothing.

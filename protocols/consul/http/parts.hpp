@@ -9,8 +9,8 @@
 
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/common/requests/route.hpp"
-#include "protocols/consul/checks/networks.hpp"
 #include "protocols/consul/v1/base/door.hpp"
+#include "protocols/probing/networks.hpp"
 
 namespace muster::consul {
 
@@ -21,7 +21,7 @@ using log_listener =
 struct http_parts : common::product_parts {
   std::shared_ptr<const v1::door> door;
   /// Whose `X-Forwarded-For` names the caller.
-  checks::networks proxies;
+  probing::networks proxies;
   /// Gives the lines of the node's log to a listener, for as long as that
   /// lives.
   std::function<void(std::weak_ptr<const log_listener>)> listen_to_log;

@@ -102,7 +102,7 @@ std::string_view secret_of(const http::request& request,
 
 /// From the end: a client may have written anything before what proxies added.
 std::string_view caller_of(const http::request& request,
-                           const checks::networks& proxies) {
+                           const probing::networks& proxies) {
   auto from = request.peer_ip;
   if (constexpr std::string_view mapped = "::ffff:";
       from.starts_with(mapped) && from.contains('.'))

@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "protocols/common/requests/route.hpp"
-#include "protocols/consul/checks/networks.hpp"
 #include "protocols/consul/v1/base/call.hpp"
+#include "protocols/probing/networks.hpp"
 
 /// What Consul's HTTP server does before and behind its handlers.
 namespace muster::consul {
@@ -16,7 +16,7 @@ std::string_view secret_of(const http::request& request,
 
 /// The connection's other end, or whom proxies that are trusted name.
 std::string_view caller_of(const http::request& request,
-                           const checks::networks& proxies);
+                           const probing::networks& proxies);
 
 /// Of a target that no handler is to see.
 std::optional<v1::reply> refuse_target(const http::request& request);

@@ -3,9 +3,9 @@
 
 #include <string>
 
-#include "protocols/consul/checks/networks.hpp"
+#include "protocols/probing/networks.hpp"
 
-using namespace muster::consul::checks;
+using namespace muster::probing;
 
 TEST_CASE("the network rule") {
   const struct {

@@ -5,9 +5,9 @@
 #include <latch>
 
 #include "protocols/consul/checks/dialogue.hpp"
-#include "protocols/consul/checks/name_cache.hpp"
 #include "protocols/consul/checks/prober.hpp"
 #include "protocols/consul/checks/runner.hpp"
+#include "protocols/probing/name_cache.hpp"
 #include "tests/support/poll.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/consul_checks/books.hpp"
@@ -16,6 +16,7 @@
 using namespace muster;
 using namespace muster::consul::checks;
 using namespace std::literals;
+using probing::name_cache;
 using test::check_of;
 using test::target;
 

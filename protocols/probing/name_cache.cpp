@@ -1,6 +1,6 @@
-#include "protocols/consul/checks/name_cache.hpp"
+#include "protocols/probing/name_cache.hpp"
 
-namespace muster::consul::checks {
+namespace muster::probing {
 
 namespace {
 
@@ -42,4 +42,4 @@ void name_cache::collect(steady_time now) {
   });
 }
 
-} // namespace muster::consul::checks
+} // namespace muster::probing

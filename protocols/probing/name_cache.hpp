@@ -6,7 +6,7 @@
 
 #include "actors/resolver/look_up.hpp"
 
-namespace muster::consul::checks {
+namespace muster::probing {
 
 /// Addresses of names, for a thread that must not wait.
 class name_cache {
@@ -36,4 +36,4 @@ private:
   steady_time swept_{};
 };
 
-} // namespace muster::consul::checks
+} // namespace muster::probing

@@ -1,4 +1,4 @@
-#include "protocols/consul/checks/networks.hpp"
+#include "protocols/probing/networks.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -9,7 +9,7 @@
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
 
-namespace muster::consul::checks {
+namespace muster::probing {
 
 namespace {
 
@@ -18,6 +18,7 @@ using address = std::array<std::uint8_t, 16>;
 constexpr address ipv4_front{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF};
 constexpr unsigned ipv4_front_bits = 96;
 constexpr unsigned all_bits = 128;
+constexpr std::string_view loopback_ranges = "127.0.0.0/8, ::1";
 
 std::optional<address> address_of(std::string_view text) {
   if (text.contains('\0'))
@@ -75,6 +76,19 @@ bool networks::contains(std::string_view ip) const {
   });
 }
 
+bool networks::is_loopback_only() const {
+  static const auto loopback = *parse(loopback_ranges);
+  return !empty() && std::ranges::all_of(ranges_, [](const range& one) {
+    return std::ranges::any_of(loopback.ranges_, [&](const range& own) {
+      return one.bits >= own.bits && same_front(one.first, own.first, own.bits);
+    });
+  });
+}
+
+bool is_address(std::string_view host) {
+  return address_of(host).has_value();
+}
+
 bool may_be_checked(const networks& allowed, std::string_view ip) {
   static const auto refused =
       *networks::parse("169.254.0.0/16, fe80::/10, 0.0.0.0/8, ::, 224.0.0.0/4, "
@@ -84,11 +98,11 @@ bool may_be_checked(const networks& allowed, std::string_view ip) {
 }
 
 bool is_loopback(std::string_view host) {
-  static const auto loopback = *networks::parse("127.0.0.0/8, ::1");
+  static const auto loopback = *networks::parse(loopback_ranges);
   if (host.ends_with('.'))
     host.remove_suffix(1);
   return host == "localhost" || host.ends_with(".localhost")
          || loopback.contains(host);
 }
 
-} // namespace muster::consul::checks
+} // namespace muster::probing

@@ -7,7 +7,7 @@
 
 #include "actors/core/base/result.hpp"
 
-namespace muster::consul::checks {
+namespace muster::probing {
 
 /// Ranges of IP addresses. `::ffff:10.0.0.1` is `10.0.0.1`, and no other range
 /// of IPv6 holds addresses of IPv4. Immutable, any thread.
@@ -17,6 +17,8 @@ public:
   static result<networks> parse(std::string_view list);
 
   bool empty() const noexcept { return ranges_.empty(); }
+  /// There are some, and none reaches beyond this machine.
+  bool is_loopback_only() const;
   /// False for what is no address in numbers.
   bool contains(std::string_view ip) const;
 
@@ -32,7 +34,10 @@ private:
 /// but link-local, unspecified, multicast and broadcast addresses.
 bool may_be_checked(const networks& allowed, std::string_view ip);
 
+/// In numbers, and so no name.
+bool is_address(std::string_view host);
+
 /// `localhost`, a name below it, or a loopback address.
 bool is_loopback(std::string_view host);
 
-} // namespace muster::consul::checks
+} // namespace muster::probing

@@ -1,0 +1,2 @@
+muster_library(muster_protocols_probing
+  DEPS muster_protocols_common muster_resolver)
