@@ -1,5 +1,7 @@
 #include "actors/core/naming/change_rules.hpp"
 
+#include "actors/core/model/checks/domain.hpp"
+
 namespace muster::naming {
 
 namespace {
@@ -77,6 +79,11 @@ std::variant<decided, command_ptr>
 prepare_change(service_core& core, const command_ptr& command,
                steady_time now) {
   const auto* key = command ? key_of(*command) : nullptr;
+  std::optional<pb::ChecksChange> health;
+  if (command)
+    health = model::unpack<pb::ChecksChange>(model::checks_domain::number, *command);
+  if (health && health->has_by_hand())
+    key = &health->by_hand().key();
   if (!key || key->namespace_id() != core.key().space
       || key->group() != core.key().group
       || key->service() != core.key().service)

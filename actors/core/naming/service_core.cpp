@@ -597,7 +597,12 @@ void service_core::lay_overrides_anew() {
 std::optional<steady_time> service_core::idle_at() const noexcept {
   if (!idle_since_ || (kind_fixed_ && !rules_.forget_empty))
     return std::nullopt;
-  return *idle_since_ + rules_.empty_kept;
+  // Overrides would go with it too early, or stay behind for ever.
+  auto at = *idle_since_ + rules_.empty_kept;
+  for (const auto& each : overrides_)
+    if (const auto& since = each.second.away_since)
+      at = std::max(at, *since + rules_.override_kept);
+  return at;
 }
 
 void service_core::touched(steady_time now) {

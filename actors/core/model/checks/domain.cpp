@@ -1,0 +1,121 @@
+#include "actors/core/model/checks/domain.hpp"
+
+#include <set>
+
+#include "actors/core/model/naming/tables.hpp"
+
+namespace muster::model {
+
+namespace {
+
+using switches_table = table<table_id{110}, pb::NamingSwitches>;
+constexpr std::string_view switches_row = "switches";
+
+pb::NamingSwitches switches_in(const state_reader& state) {
+  return switches_table::get(state, switches_row)
+      .value_or(pb::NamingSwitches{});
+}
+
+std::string row_of(const pb::HealthVerdict& verdict) {
+  return endpoint_key(key_of(verdict.key()), verdict.ip(), verdict.port(),
+                      verdict.cluster());
+}
+
+/// The new revision outdates all verdicts that are still on their way.
+void set_health(const apply_step& step, const pb::HealthVerdict& verdict,
+                pb::InstanceRecord& record) {
+  record.set_healthy(verdict.healthy());
+  record.set_revision(step.index.value);
+  instance_table::put(step.state, row_of(verdict), record);
+}
+
+applied apply_by_hand(const apply_step& step,
+                      const pb::HealthVerdict& verdict) {
+  auto record = instance_table::get(step.state, row_of(verdict));
+  if (!record)
+    return step.refuse(errc::not_found, "there is no such persistent instance");
+  set_health(step, verdict, *record);
+  auto out = step.done(0, true);
+  step.tell(out, service_changed{to_service_key(verdict.key())});
+  return out;
+}
+
+applied apply_probed(const apply_step& step, const pb::ChecksChange& command) {
+  if (const auto set = switches_in(step.state);
+      set.has_checks() && !set.checks())
+    return step.refuse(errc::failed_precondition, "checks are switched off");
+  std::set<service_key> changed;
+  for (const auto& verdict : command.probed()) {
+    auto record = instance_table::get(step.state, row_of(verdict));
+    if (!record || record->revision() != verdict.instance_revision())
+      continue;
+    const auto owner = service_table::get(step.state, key_of(verdict.key()));
+    if (!owner || owner->revision() != verdict.service_revision())
+      continue;
+    set_health(step, verdict, *record);
+    changed.insert(to_service_key(verdict.key()));
+  }
+  auto out = step.done(0, !changed.empty());
+  for (const auto& key : changed)
+    step.tell(out, service_changed{key});
+  return out;
+}
+
+/// Keys of what belongs to a service begin with its own.
+void name_service(std::string_view row, pb::ServiceKey& into) {
+  if (!key_codec::take(row, *into.mutable_namespace_id())
+      || !key_codec::take(row, *into.mutable_group())
+      || !key_codec::take(row, *into.mutable_service()))
+    corrupt("a service's key does not parse");
+}
+
+} // namespace
+
+result<void> checks_domain::check(const pb::ChecksChange& command) {
+  const std::array given{!command.probed().empty(), command.has_by_hand(),
+                         command.has_switches()};
+  if (std::ranges::count(given, true) != 1)
+    return fail(errc::invalid_argument, "either verdicts or switches");
+  if (command.probed_size() > verdicts_max)
+    return fail(errc::invalid_argument, "too many verdicts");
+  return {};
+}
+
+applied checks_domain::apply(const apply_step& step,
+                             const pb::ChecksChange& command) {
+  if (command.has_by_hand())
+    return apply_by_hand(step, command.by_hand());
+  if (!command.has_switches())
+    return apply_probed(step, command);
+  auto stored = switches_in(step.state);
+  const auto changes = stored.changes();
+  stored.MergeFrom(command.switches());
+  stored.set_changes(changes + 1);
+  switches_table::put(step.state, switches_row, stored);
+  return step.done(0, changes > 0);
+}
+
+void checks_domain::query(const state_reader& state, const pb::ChecksRead& what,
+                          pb::ChecksFound& answer) {
+  *answer.mutable_switches() = switches_in(state);
+  if (what.persistent())
+    state.scan(table_id::service, {},
+               [&](std::string_view row, std::string_view value) {
+                 if (!service_table::parse(value).ephemeral())
+                   name_service(row, *answer.add_persistent());
+                 return true;
+               });
+  std::string last;
+  if (what.overridden())
+    state.scan(table_id::instance_override, {},
+               [&](std::string_view row, std::string_view) {
+                 if (last.empty() || !row.starts_with(last)) {
+                   auto& key = *answer.add_overridden();
+                   name_service(row, key);
+                   last = key_of(key);
+                 }
+                 return true;
+               });
+}
+
+} // namespace muster::model

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <array>
+#include <cstdint>
+
+#include "actors/core/model/domain_list.hpp"
+#include "muster/checks.pb.h"
+
+namespace muster::model {
+
+/// Health of persistent instances, which stands in their own records, and the
+/// switches of naming. In partition 0.
+struct checks_domain {
+  static constexpr std::uint32_t number = 2;
+  static constexpr std::uint32_t command_set = 5;
+  static constexpr int verdicts_max = 1'000;
+  static constexpr std::array<table_id, 0> told_tables{};
+  using commands = packed_command<number, pb::ChecksChange>;
+  using queries = packed_query<number, pb::ChecksRead, pb::ChecksFound>;
+
+  static result<void> check(const pb::ChecksChange& command);
+  static applied apply(const apply_step& step, const pb::ChecksChange& command);
+  static void query(const state_reader& state, const pb::ChecksRead& what,
+                    pb::ChecksFound& answer);
+};
+
+} // namespace muster::model
