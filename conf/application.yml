@@ -267,6 +267,16 @@ muster:
       empty-service:
         # Milliseconds after which a service without instances is forgotten.
         expired-time: 60000
+      expired-metadata:
+        # Milliseconds for which what an operator has set for an instance (weight,
+        # enabled, metadata) outlives it.
+        expired-time: 60000
+    healthcheck:
+      # Probe persistent instances. Both settings are to be the same on all nodes.
+      enabled: true
+      # Where probes may go, between commas; instances elsewhere keep their health.
+      # Not set: everywhere but to link-local and multicast addresses.
+      # networks: 10.0.0.0/8
 
   config:
     # Characters of a config's content, over HTTP and gRPC. Larger ones need larger

@@ -18,6 +18,7 @@ target_link_libraries(muster_application
   PRIVATE muster_audit muster_ldap muster_otlp muster_runtime muster_http_client
     muster_protocols_common muster_protocols_nacos_clients
     muster_protocols_nacos_core
+    muster_protocols_nacos_naming
     muster_protocols_http muster_protocols_grpc muster_protocols_nacos
     muster_protocols_nacos_grpc muster_protocols_nacos_dns
     muster_protocols_consul_dns muster_protocols_consul_http

@@ -107,6 +107,7 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.naming.service.expire_instances = s.naming.expire_instances;
   o.naming.service.empty_kept = s.naming.empty_service_expire;
   o.naming.service.forget_empty = s.naming.empty_service_auto_clean;
+  o.naming.service.override_kept = s.naming.metadata_expire;
   o.naming.service.client_kept = s.naming.client_expire;
   o.naming.idle_before_probe = s.grpc.connection_stale;
   o.naming.unused_before_probe = 3 * s.grpc.connection_stale;

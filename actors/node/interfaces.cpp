@@ -19,6 +19,7 @@
 #include "protocols/nacos/http/prometheus.hpp"
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
+#include "protocols/nacos/naming/routes.hpp"
 
 namespace muster {
 
@@ -34,6 +35,7 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
           nacos::clients::naming_product(nacos, nacos_path),
           nacos::topology_product(std::move(topology), nacos_path),
           nacos::configs::admin_product(nacos, nacos_path),
+          nacos::naming_admin_product(nacos, nacos_path),
           nacos::audit_product(std::move(audit), nacos_path),
           nacos::oauth_product(std::move(oauth), nacos_path),
           admin::import_product(),

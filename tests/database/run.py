@@ -5,8 +5,8 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from database import migrate, mirror
+from database import migrate, mirror, probes
 from support.checks import run_checks
 
 if __name__ == "__main__":
-    sys.exit(run_checks([*mirror.CHECKS, *migrate.CHECKS]))
+    sys.exit(run_checks([*mirror.CHECKS, *migrate.CHECKS, *probes.CHECKS]))

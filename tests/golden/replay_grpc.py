@@ -18,6 +18,7 @@ import concurrent.futures
 import json
 import queue
 import re
+import socket
 import sys
 import threading
 import time
@@ -346,6 +347,9 @@ class Replay:
         if instead and instead.get("nothing"):
             self.differed += 1
             return
+        if first := (instead or {}).get("preceded"):    # by a push that differs so
+            push = json.loads(json.dumps(step).replace(first["recorded"], first["instead"]))
+            self.on_silence(step, {"push": push})
         recorded_s = self.seconds(step, instead)
         begin = self.since(step)
         late = begin + max(recorded_s * LATE_FACTOR, recorded_s + LATE_EXTRA_S)
@@ -509,8 +513,14 @@ ALONE = ("config-fuzzy-watch-too-many-patterns", "naming-fuzzy-watch-too-many-pa
 
 def run_all(sequences, differences, http, sdk, options):
     def one(name):
-        return name, Replay(sequences[name], differences["steps"].get(name, {}),
-                            differences["everywhere"], http, sdk, options.verbose).run()
+        with socket.socket() as deaf:
+            steps = sequences[name]
+            if name == "naming-persistent-health":    # the port that is probed has to be ours
+                deaf.bind(("127.0.0.1", 0))
+                steps = json.loads(re.sub(r'("port": |#)9\b', rf"\g<1>{deaf.getsockname()[1]}",
+                                          json.dumps(steps)))
+            return name, Replay(steps, differences["steps"].get(name, {}),
+                                differences["everywhere"], http, sdk, options.verbose).run()
 
     # The long ones first, so that they do not stand at the end.
     length = {name: sum(step.get("after_ms", 0) for step in steps)

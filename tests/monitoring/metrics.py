@@ -22,11 +22,13 @@ from monitoring.asking import (
 from support.grpc_pushes import PushedConnection
 from support.server import Server, wait_until
 
+# Nothing of these tests listens where their instances are.
+UNPROBED = {"naming.healthcheck.enabled": "false"}
 DISCOVERY = {"nacos.prometheus.metrics.enabled": "true"}
 
 
 def counts_what_clients_do() -> None:
-    with Server(name="metrics") as node, ThreadPoolExecutor() as pool:
+    with Server(name="metrics", settings=UNPROBED) as node, ThreadPoolExecutor() as pool:
         post(node, CONFIG, content="one")
         post(node, CONFIGS, dataId="b", group="h", tenant="dev", content="two")
         register(node, "kept", "127.0.0.1", 1, healthy="false")
@@ -88,7 +90,7 @@ def basic(user: str, password: str = PASSWORD) -> dict[str, str]:
 
 def discovery_shows_what_one_may_read() -> None:
     guarded = {"core.auth.enabled": "true", "core.auth.metrics.enabled": "true"}
-    with Server(name="discovery", settings=DISCOVERY | guarded) as node:
+    with Server(name="discovery", settings=DISCOVERY | UNPROBED | guarded) as node:
         token = admin_token(node)
         post(node, "/v3/auth/user", accessToken=token, username="ann", password=PASSWORD)
         post(node, "/v3/auth/role", accessToken=token, username="ann", role="dev")

@@ -30,6 +30,8 @@ MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 MUSTERCTL = str(Path(MUSTERD).with_name("musterctl"))
 SAID_S = 20
 SETTINGS_CODE = 2
+# For the nodes that are not started as a `Server`.
+os.environ["MUSTER_NAMING_HEALTHCHECK_NETWORKS"] = "127.0.0.0/8,::1"
 
 
 def run(*command: str | Path, cwd: str | None = None) -> subprocess.CompletedProcess[str]:

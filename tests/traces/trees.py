@@ -109,7 +109,8 @@ def a_write_over_three_nodes_is_one_tree() -> None:
             tree(to, traced(node.url("/v1/ns/instance"), "POST", serviceName=NAME, ip="127.0.0.8",
                             port=1, weight=weight), spread)
         tree(to, traced(trio.nodes[0].url("/v1/ns/instance"), "POST", serviceName="private",
-                        ip="127.0.0.8", port=1, ephemeral="false"), REPLICATED)
+                        ip=trio.nodes[0].host, port=trio.nodes[0].port, ephemeral="false"),
+             REPLICATED)
 
         def wakes_a_query() -> bool:
             key = f"/v1/kv/{NAME}"

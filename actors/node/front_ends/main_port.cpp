@@ -23,6 +23,7 @@
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
 #include "protocols/nacos/http/watchers.hpp"
+#include "protocols/nacos/naming/check_runner.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
 
 namespace muster {
@@ -41,11 +42,13 @@ topology_of(const front_end_parts& from) {
 
 std::vector<common::product>
 products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
+            std::shared_ptr<nacos::naming_switches> switches,
             std::shared_ptr<const admin::backup_parts> backup) {
   const auto& s = from.chosen;
   auto parts = std::make_shared<nacos::http_parts>();
   parts->pushes = &pushes;
   parts->watching = std::make_shared<nacos::watchers>(topology_of(from));
+  parts->switches = std::move(switches);
   parts->rules = rules_of(s);
   parts->retention_days = s.config.retention_days;
   parts->who_is = from.who_is;
@@ -89,7 +92,15 @@ public:
     pushes_ = std::move(*pushes);
     locks_ = common::keep_locks(parts_.node, parts_.pool, *parts_.metrics);
     parts_.metrics->add(pushes_->metrics());
-    products_ = products_of(parts_, *pushes_, backup_);
+    const auto switches = std::make_shared<nacos::naming_switches>();
+    auto checks = nacos::check_runner::start(
+        parts_.node, switches,
+        {s.naming.checks_enabled, s.naming.check_networks});
+    if (!checks)
+      return std::unexpected(checks.error());
+    checks_ = std::move(*checks);
+    parts_.metrics->add(checks_);
+    products_ = products_of(parts_, *pushes_, switches, backup_);
     add_monitoring(products_, parts_);
     http_ = std::make_unique<http::server>(
         http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
@@ -116,6 +127,8 @@ public:
       http_->stop(grace);
     backup_->worker.stop();
     locks_.reset();
+    if (checks_)
+      checks_->stop();
     if (pushes_)
       pushes_->stop();
   }
@@ -126,6 +139,7 @@ private:
       backup_parts_of(parts_);
   std::shared_ptr<const void> locks_;
   std::unique_ptr<nacos::udp::pusher> pushes_;
+  std::shared_ptr<nacos::check_runner> checks_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;
   console_port console_;

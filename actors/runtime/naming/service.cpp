@@ -10,6 +10,7 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/api/naming_pauses.hpp"
 #include "actors/core/base/backoff.hpp"
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/naming/change_rules.hpp"
@@ -405,6 +406,12 @@ void service::arm_push() {
 }
 
 void service::push() {
+  if (api::naming_paused().pushes) {
+    newcomers_.clear(); // all are told afterwards
+    untold_ = true;
+    self_->delayed_send(self_, tick_min, push_view{});
+    return;
+  }
   push_armed_ = false;
   const bool idle = telling_.empty();
   auto newcomers = std::exchange(newcomers_, {});
@@ -663,6 +670,8 @@ void service::tick(const service_tick& m) {
 /// However long a node's start takes, nobody can come back before it serves:
 /// until then the time of clients does not run. In a cluster they go to others.
 void service::await_clients() {
+  if (api::naming_paused().expiry)
+    core_.await_clients(now());
   if (!early_)
     return;
   const auto since = parts_.node.shown->open_since();

@@ -7,6 +7,8 @@
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/credentials.hpp"
 #include "protocols/nacos/http/handlers.hpp"
+#include "protocols/nacos/http/naming_forms.hpp"
+#include "protocols/nacos/http/naming_switches.hpp"
 #include "protocols/nacos/http/read.hpp"
 #include "protocols/nacos/udp/agent.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
@@ -36,6 +38,20 @@ response ok_or_error(context& c, naming_names how, const or_error<void>& done) {
                                  : envelope(ok_json);
 }
 
+switch_values switches_now(const context& c) {
+  const auto& switches = parts_of(c).switches;
+  return switches ? switches->now() : switch_values{};
+}
+
+bool is_ephemeral(const context& c, bool unless_said) {
+  const auto flag = c.request.params().get("ephemeral");
+  return blank(flag) ? unless_said : truth(flag);
+}
+
+bool is_ephemeral(const context& c) {
+  return is_ephemeral(c, switches_now(c).ephemeral_by_default);
+}
+
 awaitable<or_error<void>> do_register(context& c, naming_names how) {
   auto key = read_service_key(c, how);
   if (!key)
@@ -43,6 +59,7 @@ awaitable<or_error<void>> do_register(context& c, naming_names how) {
   auto instance = read_instance(c, how);
   if (!instance)
     co_return refuse(std::move(instance.error()));
+  instance->ephemeral = is_ephemeral(c);
   co_return co_await register_instance(c, std::move(*key),
                                        std::move(*instance));
 }
@@ -55,7 +72,45 @@ awaitable<or_error<void>> do_remove(context& c, naming_names how) {
   if (!place)
     co_return refuse(place.error());
   co_return co_await remove_instance(c, std::move(*key), place->ip, place->port,
-                                     read_ephemeral(c.request));
+                                     is_ephemeral(c));
+}
+
+/// Clients remove blindly when they stop; an operator is told why an instance
+/// would stay.
+or_error<void> check_removal(const naming::service_view& view,
+                             const instance_place& place, bool ephemeral) {
+  const auto client = http_client_id(place.ip, place.port, ephemeral);
+  const naming::hosted_instance* stays = nullptr;
+  for (const auto& host : view.hosts) {
+    if (host->is_own() && host->client_id == client)
+      return {};
+    if (host->shown->ip == place.ip && host->shown->port == place.port)
+      stays = host.get();
+  }
+  if (stays == nullptr)
+    return {};
+  if (!stays->is_own())
+    return refuse(belongs_to_consul(*stays));
+  if (stays->shown->ephemeral != ephemeral)
+    return {}; // it is not the one that is meant
+  return refuse({400, wire_code::instance_error,
+                 "the instance lives as long as connection " + stays->client_id
+                     + "; it can be disabled instead"});
+}
+
+awaitable<or_error<void>> remove_by_operator(context& c) {
+  const auto key = read_service_key(c, naming_names::v3);
+  if (!key)
+    co_return refuse(key.error());
+  const auto place = read_place(c.request, naming_names::v3);
+  if (!place)
+    co_return refuse(place.error());
+  const auto view = view_of(c, key->view());
+  const bool ephemeral = is_ephemeral(c, !view || view->definition.ephemeral);
+  if (view)
+    if (auto fine = check_removal(*view, *place, ephemeral); !fine)
+      co_return fine;
+  co_return co_await remove_instance(c, *key, place->ip, place->port, ephemeral);
 }
 
 /// One instance as the detail calls show it; v1 calls its service `service`.
@@ -89,7 +144,10 @@ or_error<std::string> do_get(context& c, naming_names how,
     return refuse(host.error());
   std::string body;
   json_out out(body);
-  write_detail(out, *(*host)->shown, *key, service_member);
+  if (how == naming_names::v3)
+    write_instance(out, *(*host)->shown, grouped_name(*key), false);
+  else
+    write_detail(out, *(*host)->shown, *key, service_member);
   return body;
 }
 
@@ -163,13 +221,30 @@ void push_from_now_on(context& c, const key_view& key,
                       told ? told->version : 0, right_to_read(c, key));
 }
 
-response beat_reply(const api::beat_answer& answer) {
+/// Whether the instance that beats has an interval in its metadata.
+bool has_own_interval(context& c, naming_names how, std::string_view ip,
+                      std::uint16_t port) {
+  const auto key = read_service_view(c, how);
+  const auto view = key ? view_of(c, *key) : nullptr;
+  return view && std::ranges::any_of(view->hosts, [&](const auto& host) {
+    const auto& one = *host->registered;
+    return one.port == port && one.ip == ip
+           && one.metadata.contains("preserved.heart.beat.interval");
+  });
+}
+
+response beat_reply(context& c, naming_names how, std::string_view ip,
+                    std::uint16_t port, api::beat_answer answer) {
+  const auto switches = switches_now(c);
+  if (switches.beat_interval != heartbeat{}.interval
+      && !has_own_interval(c, how, ip, port))
+    answer.interval = switches.beat_interval;
   std::string body;
   json_out(body)
       .object()
       .member("clientBeatInterval", answer.interval.count())
       .member("code", answer.known ? 10200 : 20404)
-      .member("lightBeatEnabled", true)
+      .member("lightBeatEnabled", switches.light_beats)
       .end();
   return json_reply(std::move(body));
 }
@@ -223,7 +298,7 @@ awaitable<response> do_beat(context& c, naming_names how) {
           : parse_number<std::uint16_t>(trim(request.params().get("port")))
                 .value_or(0);
   if (ip.empty())
-    co_return beat_reply({});
+    co_return beat_reply(c, how, ip, port, {});
   // It may go on, but not begin.
   auto fault = full->has_value() ? check_instance(**full) : std::nullopt;
   if (fault)
@@ -235,7 +310,7 @@ awaitable<response> do_beat(context& c, naming_names how) {
   if (fault && !answer->known)
     co_return error_reply(of, request,
                           {400, wire_code::instance_error, std::move(*fault)});
-  co_return beat_reply(*answer);
+  co_return beat_reply(c, how, ip, port, *answer);
 }
 
 } // namespace
@@ -344,6 +419,30 @@ awaitable<response> instance_beat_v1(context& c) {
 
 awaitable<response> instance_beat_v2(context& c) {
   co_return co_await do_beat(c, naming_names::v2_grouped);
+}
+
+api_error belongs_to_consul(const naming::hosted_instance& host) {
+  return {400, wire_code::instance_error,
+          "the instance is registered through Consul's API (node/service id: "
+              + host.client_id
+              + "), where it is removed and gets its health; here it can be "
+                "disabled"};
+}
+
+awaitable<response> instance_register_admin(context& c) {
+  const auto done = co_await do_register(c, naming_names::v3);
+  co_return ok_or_error(c, naming_names::v3, done);
+}
+
+awaitable<response> instance_remove_admin(context& c) {
+  const auto done = co_await remove_by_operator(c);
+  co_return ok_or_error(c, naming_names::v3, done);
+}
+
+awaitable<response> instance_get_admin(context& c) {
+  const auto body = do_get(c, naming_names::v3, {});
+  co_return body ? envelope(*body)
+                 : error_reply(family::envelope, c.request, body.error());
 }
 
 } // namespace muster::nacos

@@ -4,6 +4,7 @@
 #include "protocols/nacos/codec/json_fields.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/handlers.hpp"
+#include "protocols/nacos/http/naming_forms.hpp"
 #include "protocols/nacos/http/read.hpp"
 
 /// Overrides that operators lay over instances: update, patch, metadata in
@@ -147,6 +148,24 @@ std::vector<naming::hosted_ptr> batch_targets(const naming::service_view& view,
   return targets;
 }
 
+/// Earlier versions take a broken list for all instances, and any length.
+or_error<void> check_batch_v3(const context& c,
+                              const naming::metadata_map& metadata) {
+  if (auto fault = check_metadata(metadata, parts_of(c).rules))
+    return refuse(illegal_name(std::move(*fault)));
+  const auto text = trim(c.request.params().get("instances"));
+  if (text.empty() || text == "null")
+    return {};
+  const auto list = common::parse_json(text, client_json);
+  const auto is_instance = [](const common::json_value& item) {
+    return item.is(common::json_kind::object) && parse_instance(item);
+  };
+  if (!list || !(*list)->is(common::json_kind::array)
+      || !std::ranges::all_of((*list)->items(), is_instance))
+    return refuse(invalid("instances is no JSON list of instances"));
+  return {};
+}
+
 /// `{"updated":["ip:port:unknown:DEFAULT:ephemeral"]}`
 awaitable<or_error<std::string>> change_metadata(context& c, naming_names how,
                                                  put_mode::Metadata mode) {
@@ -166,6 +185,9 @@ awaitable<or_error<std::string>> change_metadata(context& c, naming_names how,
       read_metadata(*text, wire_code::instance_metadata_error, nulls);
   if (!metadata)
     co_return refuse(metadata.error());
+  if (how == naming_names::v3)
+    if (const auto fine = check_batch_v3(c, *metadata); !fine)
+      co_return refuse(fine.error());
   pb::OverrideRecord values;
   set_metadata(values, *metadata);
   const auto view = view_of(c, key->view());
@@ -255,6 +277,28 @@ awaitable<response> instance_metadata_remove_v2(context& c) {
   auto done =
       co_await change_metadata(c, naming_names::v2, put_mode::REMOVE_KEYS);
   co_return batch_reply(c, naming_names::v2, std::move(done));
+}
+
+awaitable<response> instance_update_admin(context& c) {
+  const auto done = co_await update(c, naming_names::v3);
+  co_return done ? envelope(R"("ok")")
+                 : error_reply(family::envelope, c.request, done.error());
+}
+
+awaitable<response> instance_patch_admin(context& c) {
+  const auto done = co_await patch(c, naming_names::v3);
+  co_return done ? envelope(R"("ok")")
+                 : error_reply(family::envelope, c.request, done.error());
+}
+
+awaitable<response> instance_metadata_put_admin(context& c) {
+  auto done = co_await change_metadata(c, naming_names::v3, put_mode::MERGE);
+  co_return batch_reply(c, naming_names::v3, std::move(done));
+}
+
+awaitable<response> instance_metadata_remove_admin(context& c) {
+  auto done = co_await change_metadata(c, naming_names::v3, put_mode::REMOVE_KEYS);
+  co_return batch_reply(c, naming_names::v3, std::move(done));
 }
 
 } // namespace muster::nacos

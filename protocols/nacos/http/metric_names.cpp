@@ -105,6 +105,9 @@ void add_naming(metric_list& all) {
   const auto udp = [&all](const char* event) {
     return all.sum("muster_udp_push_total", {{"event", event}});
   };
+  const auto probes = [&all](const char* type) {
+    return all.sum("muster_instance_checks_total", {{"type", type}});
+  };
   const auto by_udp = all.sum("muster_udp_subscriptions");
   for (const auto* name : {"serviceCount", "domCount"})
     repeat(all, "nacos_monitor", "muster_services", in_module("naming", name));
@@ -122,9 +125,9 @@ void add_naming(metric_list& all) {
        {"totalPushCountForAvg", times.count},
        {"totalPushCostForAvg", times.sum * ms_per_second},
        {"pushPendingTaskCount", pushes.pending.get()},
-       {"mysqlHealthCheck", no_such_thing},
-       {"httpHealthCheck", no_such_thing},
-       {"tcpHealthCheck", no_such_thing},
+       {"mysqlHealthCheck", probes("mysql")},
+       {"httpHealthCheck", probes("http")},
+       {"tcpHealthCheck", probes("tcp")},
        {"serviceSubscribedEventQueueSize", no_such_thing},
        {"serviceChangedEventQueueSize", no_such_thing}});
   by_version(all, "nacos_naming_subscriber", by_udp,

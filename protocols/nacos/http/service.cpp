@@ -3,10 +3,13 @@
 
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/nacos/codec/health_checker.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/handlers.hpp"
+#include "protocols/nacos/http/naming_forms.hpp"
 #include "protocols/nacos/http/read.hpp"
 
 /// Services: create, update, delete, look up, list.
@@ -130,14 +133,21 @@ awaitable<or_error<void>> create(context& c, or_error<service_key> key,
   co_return or_error<void>{};
 }
 
-awaitable<or_error<void>> update(context& c, or_error<service_key> key) {
+/// What becomes of the parts of a definition that an update does not send.
+enum class unsent : bool { kept, reset };
+
+awaitable<or_error<void>> update(context& c, or_error<service_key> key,
+                                 unsent others = unsent::kept) {
   if (!key)
     co_return refuse(std::move(key.error()));
   const auto view = view_of(c, key->view());
   if (!exists(view.get()))
     co_return refuse(not_found(*key));
-  auto record =
-      read_definition(c.request.params(), to_record(view->definition));
+  pb::ServiceRecord before;
+  before.set_ephemeral(view->definition.ephemeral);
+  if (others == unsent::kept)
+    before = to_record(view->definition);
+  auto record = read_definition(c.request.params(), std::move(before));
   if (!record)
     co_return refuse(std::move(record.error()));
   const auto done =
@@ -170,39 +180,14 @@ awaitable<or_error<void>> remove(context& c, or_error<service_key> key) {
   co_return or_error<void>{};
 }
 
-/// Clusters that the definition names or where instances are, sorted.
-std::set<std::string_view> cluster_names(const naming::service_view& view) {
-  std::set<std::string_view> names;
-  for (const auto& [name, cluster] : view.definition.clusters)
-    names.insert(name);
-  for (const auto& host : view.hosts)
-    names.insert(host->shown->cluster);
-  return names;
+/// Java's client of v3 finds the class by the first of two members `type`.
+std::string selector_v3(const naming::service_definition& definition) {
+  std::string out = definition.selector.empty() ? R"({"type":"NoneSelector",)"
+                                                : R"({"type":"LabelSelector",)";
+  return out.append(selector_of(definition).substr(1));
 }
 
-std::string_view checker_of(const naming::service_definition& definition,
-                            std::string_view cluster) {
-  const auto it = definition.clusters.find(cluster);
-  if (it == definition.clusters.end() || it->second.health_checker.empty())
-    return R"({"type":"TCP"})";
-  return it->second.health_checker;
-}
-
-std::string_view selector_of(const naming::service_definition& definition) {
-  return definition.selector.empty() ? no_selector
-                                     : std::string_view{definition.selector};
-}
-
-void write_cluster_metadata(json_out& out, const naming::service_view& view,
-                            std::string_view cluster) {
-  const auto it = view.definition.clusters.find(cluster);
-  out.key("metadata");
-  write_metadata(out, it == view.definition.clusters.end()
-                          ? naming::metadata_map{}
-                          : it->second.metadata);
-}
-
-std::string detail_v1(const naming::service_view& view) {
+std::string detail_v1(const context& c, const naming::service_view& view) {
   std::string body;
   json_out out(body);
   out.object()
@@ -216,37 +201,38 @@ std::string detail_v1(const naming::service_view& view) {
       .key("clusters")
       .array();
   for (const auto name : cluster_names(view)) {
+    const auto one = shown_cluster(c, view, name);
     out.object()
         .member("name", name)
-        .member_raw("healthChecker", checker_of(view.definition, name));
-    write_cluster_metadata(out, view, name);
+        .member_raw("healthChecker", one.health_checker)
+        .key("metadata");
+    write_metadata(out, one.metadata);
     out.end();
   }
   out.end().end();
   return body;
 }
 
-std::string detail_v2(const naming::service_view& view) {
+std::string detail_with_hosts(const context& c, const naming::service_view& view, std::string_view space_member, std::string_view selector) {
   const auto grouped = grouped_name(view.key);
   std::string body;
   json_out out(body);
   out.object()
-      .member("namespace", view.key.space)
+      .member(space_member, view.key.space)
       .member("serviceName", view.key.service)
       .member("groupName", view.key.group)
       .key("clusterMap")
       .object();
   for (const auto name : cluster_names(view)) {
-    const auto it = view.definition.clusters.find(name);
-    const auto known = it != view.definition.clusters.end();
+    const auto one = shown_cluster(c, view, name);
     out.key(name)
         .object()
         .member("clusterName", name)
-        .member_raw("healthChecker", checker_of(view.definition, name))
-        .member("healthyCheckPort", known ? it->second.check_port : 80)
-        .member("useInstancePortForCheck",
-                known ? it->second.use_instance_port : true);
-    write_cluster_metadata(out, view, name);
+        .member_raw("healthChecker", one.health_checker)
+        .member("healthyCheckPort", one.check_port)
+        .member("useInstancePortForCheck", one.use_instance_port)
+        .key("metadata");
+    write_metadata(out, one.metadata);
     out.key("hosts").array();
     for (const auto& host : view.hosts)
       if (host->shown->cluster == name)
@@ -256,10 +242,14 @@ std::string detail_v2(const naming::service_view& view) {
   out.end().key("metadata");
   write_metadata(out, view.definition.metadata);
   out.member("protectThreshold", view.definition.protect_threshold)
-      .member_raw("selector", selector_of(view.definition))
+      .member_raw("selector", selector)
       .member("ephemeral", view.definition.ephemeral)
       .end();
   return body;
+}
+
+std::string detail_v2(const context& c, const naming::service_view& view) {
+  return detail_with_hosts(c, view, "namespace", selector_of(view.definition));
 }
 
 template <class Detail>
@@ -272,7 +262,7 @@ or_error<std::string> get(context& c, or_error<service_key> key,
     return refuse({400, wire_code::service_not_exist,
                    "service not found, namespace: " + key->space
                        + ", serviceName: " + grouped_name(*key)});
-  return detail(*view);
+  return detail(c, *view);
 }
 
 /// One page of the bare names of a group's services:
@@ -353,6 +343,43 @@ bool v2_ephemeral(const common::params& params) {
 
 } // namespace
 
+std::set<std::string_view> cluster_names(const naming::service_view& view) {
+  std::set<std::string_view> names;
+  for (const auto& [name, cluster] : view.definition.clusters)
+    names.insert(name);
+  for (const auto& host : view.hosts)
+    names.insert(host->shown->cluster);
+  return names;
+}
+
+std::string_view selector_of(const naming::service_definition& definition) {
+  return definition.selector.empty() ? no_selector
+                                     : std::string_view{definition.selector};
+}
+
+naming::service_definition::cluster
+shown_cluster(const context& c, const naming::service_view& view,
+              std::string_view name) {
+  const auto& known = view.definition.clusters;
+  const auto found = known.find(name);
+  auto out = found == known.end() ? naming::service_definition::cluster{}
+                                  : found->second;
+  auto checker = parse_checker(out.health_checker)
+                     .value_or(naming::health_checker{naming::check_kind::none});
+  if (!c.request.caller.may(access::action::write,
+                            resource_name(naming_type, view.key.view()))) {
+    checker.password.clear();
+    checker.headers.clear();
+  }
+  out.health_checker = checker_json(checker);
+  return out;
+}
+
+std::string service_detail_v3(const context& c,
+                              const naming::service_view& view) {
+  return detail_with_hosts(c, view, "namespaceId", selector_v3(view.definition));
+}
+
 awaitable<response> service_create_v1(context& c) {
   auto key = v1_key(c);
   const auto done = co_await create(c, std::move(key), false);
@@ -427,6 +454,43 @@ awaitable<response> service_list_v2(context& c) {
   if (!wanted)
     co_return error_reply(family::envelope, c.request, wanted.error());
   const auto body = co_await list(c, *wanted, "services");
+  co_return body ? envelope(*body)
+                 : error_reply(family::envelope, c.request, body.error());
+}
+
+awaitable<response> service_create_admin(context& c) {
+  auto key = read_service_key(c, naming_names::v3);
+  const auto ephemeral = v2_ephemeral(c.request.params());
+  const auto done = co_await create(c, std::move(key), ephemeral);
+  co_return v2_reply(c, done);
+}
+
+awaitable<response> service_update_admin(context& c) {
+  auto key = read_service_key(c, naming_names::v3);
+  const auto done = co_await update(c, std::move(key), unsent::reset);
+  co_return v2_reply(c, done);
+}
+
+awaitable<response> service_update_console(context& c) {
+  const auto key = read_service_key(c, naming_names::v3);
+  auto done = co_await update(c, key, unsent::reset);
+  if (!done && done.error().code == wire_code::service_not_exist) {
+    done.error().status = 404;
+    done.error().text = "service Service{namespace='" + key->space
+                        + "', group='" + key->group + "', name='" + key->service
+                        + "', ephemeral=true, revision=0} is not exist.";
+  }
+  co_return v2_reply(c, done);
+}
+
+awaitable<response> service_remove_admin(context& c) {
+  auto key = read_service_key(c, naming_names::v3);
+  const auto done = co_await remove(c, std::move(key));
+  co_return v2_reply(c, done);
+}
+
+awaitable<response> service_get_admin(context& c) {
+  const auto body = get(c, read_service_key(c, naming_names::v3), &service_detail_v3);
   co_return body ? envelope(*body)
                  : error_reply(family::envelope, c.request, body.error());
 }

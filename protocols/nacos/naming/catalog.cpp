@@ -1,0 +1,312 @@
+#include <algorithm>
+
+#include <re2/re2.h>
+
+#include "actors/core/access/pattern.hpp"
+#include "protocols/nacos/codec/instance_json.hpp"
+#include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/codec/resource_name.hpp"
+#include "protocols/nacos/http/paged.hpp"
+#include "protocols/nacos/naming/handlers.hpp"
+
+/// Lists of services and instances for operators: with what is disabled, and
+/// with the true health whatever the protect threshold says.
+namespace muster::nacos::naming_admin {
+
+namespace {
+
+using common::json_out;
+using view_list = std::vector<naming::service_view_ptr>;
+using host_list = std::vector<naming::hosted_ptr>;
+
+constexpr std::size_t filter_bytes_max = 512;
+constexpr std::size_t usual_page_size = 100;
+
+template <class Row>
+std::span<const Row> on_page(const std::vector<Row>& all, page wanted) {
+  const auto range = range_of(wanted, all.size());
+  return std::span(all).subspan(range.begin, range.end - range.begin);
+}
+
+/// Before v3 each list has its own name for the items.
+std::string paged(const context& c, page wanted, std::size_t total,
+                  std::string_view old_name, std::string_view items) {
+  if (version_of(c) == naming_names::v3)
+    return page_json(wanted, total, items);
+  std::string body;
+  json_out(body)
+      .object()
+      .member("count", total)
+      .member_raw(old_name, items)
+      .end();
+  return body;
+}
+
+// -- services -----------------------------------------------------------------
+
+or_error<void> check_filters(const context& c) {
+  for (const auto* name : {"serviceNameParam", "groupNameParam", "expr"})
+    if (c.request.params().get(name).size() > filter_bytes_max)
+      return refuse(invalid(std::string{name} + " is longer than "
+                            + std::to_string(filter_bytes_max) + " bytes"));
+  return check_naming(c, version_of(c));
+}
+
+/// Those that the caller may read, by group and name.
+awaitable<or_error<view_list>> services_in(context& c, std::string_view space) {
+  api::list_services all{c.request.meta, std::string{space}, {}};
+  const auto found = co_await common::ask(c.node.namespaces(), std::move(all));
+  if (!found)
+    co_return refuse(to_api_error(found.error()));
+  view_list out;
+  for (const auto& slot : found->services)
+    if (c.request.caller.may(access::action::read,
+                             resource_name(naming_type, slot->key().view())))
+      out.push_back(slot->view());
+  co_return out;
+}
+
+access::pattern containing(std::string_view text) {
+  return access::pattern::glob(std::string{"*"}.append(text).append("*"));
+}
+
+void keep_wanted(view_list& all, const common::params& params) {
+  const auto parts = split_grouped(trim(params.get("serviceNameParam")));
+  const auto name = containing(parts.service);
+  const auto group = containing(
+      parts.group.empty() ? trim(params.get("groupNameParam")) : parts.group);
+  const bool needs_hosts = truth(params.get("ignoreEmptyService"))
+                           || truth(params.get("hasIpCount"));
+  std::erase_if(all, [&](const auto& view) {
+    return (needs_hosts && view->hosts.empty())
+           || !name.matches(view->key.service)
+           || !group.matches(view->key.group);
+  });
+}
+
+void write_summary(json_out& out, const naming::service_view& view) {
+  const auto hosts = naming::select(view, {{}, false, true}).hosts;
+  const auto healthy = std::ranges::count_if(
+      hosts, [](const auto& host) { return host->shown->healthy; });
+  out.object()
+      .member("name", view.key.service)
+      .member("groupName", view.key.group)
+      .member("clusterCount", cluster_names(view).size())
+      .member("ipCount", hosts.size())
+      .member("healthyInstanceCount", healthy)
+      .member("triggerFlag",
+              naming::select(view, {}).protect ? "true" : "false")
+      .end();
+}
+
+std::string services_json(const context& c, const view_list& all, page wanted) {
+  const bool in_detail = truth(c.request.params().get("withInstances"));
+  std::string items;
+  json_out out(items);
+  out.array();
+  for (const auto& view : on_page(all, wanted))
+    if (in_detail)
+      out.raw(service_detail_v3(c, *view));
+    else
+      write_summary(out, *view);
+  out.end();
+  if (in_detail && is_of_v1(c))
+    return items;
+  return paged(c, wanted, all.size(), "serviceList", items);
+}
+
+or_error<naming::service_view_ptr> named_service(context& c) {
+  const auto key =
+      is_of_v1(c) ? read_service_view(c, naming_names::v1, &missing_framework)
+                  : read_service_view(c, version_of(c));
+  if (!key)
+    return refuse(key.error());
+  auto view = view_of(c, *key);
+  if (!exists(view.get()))
+    return refuse(
+        {404, wire_code::server_error,
+         "service " + grouped_name(key->group, key->name) + " is not found!"});
+  return view;
+}
+
+std::string catalog_detail_v1(const context& c,
+                              const naming::service_view& view) {
+  std::string body;
+  json_out out(body);
+  out.object()
+      .key("service")
+      .object()
+      .member("name", view.key.service)
+      .member("groupName", view.key.group)
+      .member("protectThreshold", view.definition.protect_threshold)
+      .member_raw("selector", selector_of(view.definition))
+      .key("metadata");
+  write_metadata(out, view.definition.metadata);
+  out.end().key("clusters").array();
+  for (const auto name : cluster_names(view)) {
+    const auto one = shown_cluster(c, view, name);
+    out.object()
+        .member("serviceName", grouped_name(view.key))
+        .member("name", name)
+        .member_raw("healthChecker", one.health_checker)
+        .member("defaultPort", 80)
+        .member("defaultCheckPort", one.check_port)
+        .member("useIpPort4Check", one.use_instance_port)
+        .key("metadata");
+    write_metadata(out, one.metadata);
+    out.end();
+  }
+  out.end().end();
+  return body;
+}
+
+// -- instances ----------------------------------------------------------------
+
+/// Without a page: all of them, as a bare list.
+or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
+  const auto found = named_service(c);
+  if (!found)
+    return refuse(found.error());
+  const auto& view = **found;
+  const auto& params = c.request.params();
+  const auto name = trim(params.get("clusterName"));
+  if (!name.empty() && !cluster_names(view).contains(name))
+    return refuse({404, wire_code::server_error,
+                   "cluster " + std::string{name} + " is not found!"});
+  const host_list hosts =
+      naming::select(view, {name, truth(params.get("healthyOnly")),
+                            !truth(params.get("enabledOnly"))})
+          .hosts;
+  const auto grouped = grouped_name(view.key);
+  std::string items;
+  json_out out(items);
+  out.array();
+  for (const auto& host : wanted ? on_page(hosts, *wanted) : std::span(hosts))
+    write_instance(out, *host->shown, grouped, false);
+  out.end();
+  if (!wanted)
+    return items;
+  return paged(c, *wanted, hosts.size(), "list", items);
+}
+
+or_error<std::string> page_of_instances(context& c) {
+  if (is_of_v1(c))
+    if (const auto given =
+            need_all(c, {"serviceName", "clusterName", "pageNo", "pageSize"},
+                     &missing_framework);
+        !given)
+      return refuse(given.error());
+  const auto wanted = read_page(c.request.params(), usual_page_size);
+  if (!wanted)
+    return refuse(wanted.error());
+  return instances_json(c, *wanted);
+}
+
+} // namespace
+
+awaitable<response> service_page(context& c) {
+  if (const auto fine = check_filters(c); !fine)
+    co_return refusal(c, fine.error());
+  const auto wanted = read_page(c.request.params(), usual_page_size);
+  if (!wanted)
+    co_return refusal(c, wanted.error());
+  const auto space = space_or_public(c.request.params().get("namespaceId"));
+  auto all = co_await services_in(c, space);
+  if (!all)
+    co_return refusal(c, all.error());
+  keep_wanted(*all, c.request.params());
+  co_return shown(c, services_json(c, *all, *wanted));
+}
+
+awaitable<response> service_names_v1(context& c) {
+  if (const auto fine = check_filters(c); !fine)
+    co_return refusal(c, fine.error());
+  const auto& params = c.request.params();
+  const RE2 wanted(std::string{params.get("expr")}, RE2::Quiet);
+  if (!wanted.ok())
+    co_return refusal(c, invalid("expr: " + wanted.error()));
+  std::vector<std::string> spaces(1);
+  spaces.front() = trim(params.get("namespaceId"));
+  if (spaces.front().empty())
+    spaces = c.node.services().spaces();
+  std::size_t count = 0;
+  std::string names;
+  json_out out(names);
+  out.object();
+  for (const auto& space : spaces) {
+    const auto all = co_await services_in(c, space);
+    if (!all)
+      co_return refusal(c, all.error());
+    if (all->empty())
+      continue;
+    out.key(space).array();
+    for (const auto& view : *all)
+      if (const auto name = grouped_name(view->key);
+          RE2::PartialMatch(name, wanted)) {
+        out.value(name);
+        ++count;
+      }
+    out.end();
+  }
+  out.end();
+  std::string body;
+  json_out(body)
+      .object()
+      .member_raw("services", names)
+      .member_raw("META-INF/services", names) // so Nacos 3 calls it
+      .member("count", count)
+      .end();
+  co_return json_reply(std::move(body));
+}
+
+awaitable<response> catalog_service(context& c) {
+  const auto view = named_service(c);
+  if (!view)
+    co_return refusal(c, view.error());
+  const auto detail = is_of_v1(c) ? &catalog_detail_v1 : &service_detail_v3;
+  co_return shown(c, detail(c, **view));
+}
+
+awaitable<response> instance_page(context& c) {
+  co_return shown(c, page_of_instances(c));
+}
+
+awaitable<response> instance_list_admin(context& c) {
+  co_return shown(c, instances_json(c, std::nullopt));
+}
+
+key_view statuses_key(const http::request& request) {
+  const auto path = request.path_below_context();
+  auto key = trim(path.starts_with("/v1/") ? request.params().get("key")
+                                           : path.substr(path.rfind('/') + 1));
+  std::string_view space;
+  if (const auto end = key.find("##"); end != std::string_view::npos) {
+    space = key.substr(0, end);
+    key.remove_prefix(end + 2);
+  }
+  const auto parts = split_grouped(key);
+  return {space_or_public(space),
+          parts.group.empty() ? default_group : parts.group, parts.service};
+}
+
+awaitable<response> instance_statuses(context& c) {
+  const auto key = statuses_key(c.request);
+  if (key.name.empty())
+    co_return refusal(c, missing_framework("key"));
+  std::string body;
+  json_out out(body);
+  out.object().key("ips").array();
+  if (const auto view = view_of(c, key))
+    for (const auto& host : view->hosts)
+      out.value(host->shown->ip + ':' + std::to_string(host->shown->port)
+                + (host->shown->healthy ? "_true" : "_false"));
+  out.end().end();
+  co_return shown(c, std::move(body));
+}
+
+awaitable<response> selector_types(context& c) {
+  constexpr std::string_view types = R"(["label","none"])";
+  co_return is_of_v1(c) ? rest_result(200, {}, types) : envelope(types);
+}
+
+} // namespace muster::nacos::naming_admin

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <memory>
+
+#include "actors/core/model/checks/domain.hpp"
+#include "protocols/common/calls/node_calls.hpp"
+#include "protocols/nacos/http/naming_switches.hpp"
+
+/// The way to the domain of checks and switches.
+namespace muster::nacos::naming_admin {
+
+inline constexpr partition_id naming_partition{0};
+
+inline std::shared_ptr<const pb::Command>
+command_of(const api::node& node, const pb::ChecksChange& change) {
+  auto command = std::make_shared<pb::Command>();
+  command->set_time_ms(to_unix_ms(node.time().wall()));
+  model::pack(model::checks_domain::number, change, *command);
+  return command;
+}
+
+/// Asks this node's tables, and has `switches` follow what they say.
+common::awaitable<result<pb::ChecksFound>>
+read_stored(common::asker by, pb::ChecksRead what, naming_switches& switches);
+
+} // namespace muster::nacos::naming_admin
