@@ -175,4 +175,19 @@ result<void> parse_multipart(std::string_view content_type,
   return {};
 }
 
+std::optional<std::string_view> find_part(std::string_view content_type,
+                                          std::string_view body,
+                                          std::string_view name) {
+  const auto boundary = parameter(content_type, "boundary");
+  if (!boundary)
+    return std::nullopt;
+  part_reader parts(body, *boundary);
+  if (!parts.begin())
+    return std::nullopt;
+  while (!parts.ended() && parts.next().empty())
+    if (parameter(header_of(parts.head, "Content-Disposition"), "name") == name)
+      return parts.content;
+  return std::nullopt;
+}
+
 } // namespace muster::common

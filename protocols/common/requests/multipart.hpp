@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string_view>
 
 #include "actors/core/base/result.hpp"
@@ -22,5 +23,11 @@ bool is_multipart(std::string_view content_type) noexcept;
 /// off, and for more than `params::count_max` parts and parameters together.
 result<void> parse_multipart(std::string_view content_type,
                              std::string_view body, params& into);
+
+/// The bytes of the first part of that name, a file or not, as a view of
+/// `body`; nothing if there is none before the body ends or breaks.
+std::optional<std::string_view> find_part(std::string_view content_type,
+                                          std::string_view body,
+                                          std::string_view name);
 
 } // namespace muster::common
