@@ -535,6 +535,11 @@ muster:
         # true: a provider on another host may do without TLS. Whoever is on the
         # way there can then log in as anybody.
         plaintext: false
+    config:
+      plugin:
+        fileformatcheck:
+          # Refuse JSON, YAML, XML, TOML and properties that are malformed.
+          enabled: false
     param:
       check:
         # Check names, addresses and metadata of requests as Nacos does.

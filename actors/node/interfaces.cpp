@@ -20,6 +20,7 @@
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
 #include "protocols/nacos/naming/routes.hpp"
+#include "protocols/nacos/http/transfer/routes.hpp"
 
 namespace muster {
 
@@ -33,6 +34,7 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
   return {nacos::http_product(nacos, nacos_path),
           nacos::clients::listeners_product(nacos, nacos_path),
           nacos::clients::naming_product(nacos, nacos_path),
+          nacos::transfer::product(nacos, nacos_path),
           nacos::topology_product(std::move(topology), nacos_path),
           nacos::configs::admin_product(nacos, nacos_path),
           nacos::naming_admin_product(nacos, nacos_path),

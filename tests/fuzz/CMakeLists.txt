@@ -20,3 +20,6 @@ target_link_libraries(fuzz_acl_rules PRIVATE muster_protocols_consul_acl)
 # It needs none of the other front-ends.
 set_property(TARGET fuzz_consul_api PROPERTY LINK_LIBRARIES
   muster_protocols_consul_v1 muster_options)
+# All of Nacos' handlers would be built for one file.
+target_sources(fuzz_archive PRIVATE
+  "${PROJECT_SOURCE_DIR}/protocols/nacos/http/transfer/archive.cpp")

@@ -28,6 +28,10 @@ import urllib.parse
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parent))
+
+from support.archives import MULTIPART, multipart, unzipped, zipped  # noqa: E402
+
 CONTEXT = "/nacos"
 # Waits that the recorded server needed only because it applies writes late.
 SETTLE_MIN_MS = 5000
@@ -35,7 +39,7 @@ HELD_PAUSE_S = 0.7
 TIMEOUT_S = 40
 MASK = "<volatile>"
 TRACKED = {
-    "allow", "cache-control", "config-type", "content-md5",
+    "allow", "cache-control", "config-type", "content-disposition", "content-md5",
     "content-security-policy", "content-type", "encrypted-data-key", "expires",
     "isbeta", "last-modified", "location", "pragma", "probe-modify-response",
     "probe-modify-response-new", "tag"}
@@ -58,7 +62,9 @@ def encode(pairs, kept):
 
 class Answer:
     def __init__(self, status, headers, body):
-        self.status, self.headers, self.body = status, headers, body
+        self.status, self.headers = status, headers
+        # An archive is compared as the JSON of its files' names and contents.
+        self.body = json.dumps(unzipped(body)) if body.startswith(b"PK\3\4") else body.decode()
 
 
 def over_http1(port, method, target, headers, body):
@@ -71,7 +77,7 @@ def over_http1(port, method, target, headers, body):
         connection.endheaders(body)
         reply = connection.getresponse()
         return Answer(reply.status, {k.lower(): v for k, v in reply.getheaders()},
-                      reply.read().decode("utf-8"))
+                      reply.read())
     finally:
         connection.close()
 
@@ -91,8 +97,17 @@ def over_http2(port, method, target, headers, body):
         raise OSError(done.stderr.decode())
     head, _, text = done.stdout.partition(b"\r\n\r\n")
     status, *fields = head.decode("latin-1").split("\r\n")
-    return Answer(int(status.split()[1]), dict(f.split(": ", 1) for f in fields),
-                  text.decode("utf-8"))
+    return Answer(int(status.split()[1]), dict(f.split(": ", 1) for f in fields), text)
+
+
+def files_of(entries):
+    return {entry["name"]: entry["content"] for entry in entries}
+
+
+def part_of(value):
+    if isinstance(value, str):
+        return value
+    return zipped(files_of(value["zip"])) if "zip" in value else value["text"].encode()
 
 
 def send(server, line, kept):
@@ -103,9 +118,12 @@ def send(server, line, kept):
     if line["form"] is not None:
         body = encode(line["form"], kept).encode()
         headers.setdefault("Content-Type", "application/x-www-form-urlencoded")
+    elif "multipart" in line:
+        body = multipart({name: part_of(value) for name, value in line["multipart"].items()})
+        headers["Content-Type"] = MULTIPART
     elif "json" in line:
         text = line["json"]
-        body = (text if isinstance(text, str) else json.dumps(text)).encode()
+        body = expand(text if isinstance(text, str) else json.dumps(text), kept).encode()
         headers.setdefault("Content-Type", "application/json")
     return server(line["method"], target, headers, body)
 
@@ -189,7 +207,7 @@ class Expected:
         self.status = line["status"]
         self.headers = {k: v for k, v in line["answer_headers"].items()}
         self.text = line.get("body") or ""
-        self.json = parse(self.text)
+        self.json = files_of(line["zip"]) if "zip" in line else parse(self.text)
         self.volatile = list(line["volatile"])
         self.on_purpose = False
 
@@ -210,7 +228,8 @@ class Expected:
             self._set(pointer, value)
         for pointer in change.get("remove", []):
             for node, key in places(self.json, pointer):
-                node.pop(key, None)
+                if isinstance(node, list) or key in node:
+                    del node[key]
 
     def _set(self, pointer, value):
         for node, key in places(self.json, pointer):
@@ -376,7 +395,7 @@ class Replay:
     def step(self, line, kept, waiting):
         if not self.scope.covers(line):
             # Pages of the console are of no version.
-            if "multipart" in line or not below_context(line["path"]).startswith("/v"):
+            if not below_context(line["path"]).startswith("/v"):
                 self.unsent += 1
                 return
             got = send(self.server, line, kept)

@@ -4,6 +4,7 @@
 #include "protocols/nacos/codec/config_form.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/configs/content_check.hpp"
 #include "protocols/nacos/configs/store.hpp"
 #include "protocols/nacos/grpc/handlers.hpp"
 #include "protocols/nacos/grpc/node_calls.hpp"
@@ -203,6 +204,11 @@ awaitable<reply> publish_config(request& r) {
   if (const auto fine = check_form(form, r.rules); !fine)
     co_return bad(r, fine.error().late ? code::server : code::invalid,
                   fine.error().text);
+  const auto validates = same_letters(extra.text_or("validate"), "true");
+  const auto formed = co_await configs::check_content(form, r.rules, validates);
+  if (!formed)
+    co_return bad(r, formed.error().retriable() ? code::server : code::invalid,
+                  formed.error().message);
   const auto outcome = co_await configs::publish(asker_of(r), form, r.rules);
   co_return published(r, outcome);
 }

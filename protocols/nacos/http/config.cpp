@@ -2,9 +2,11 @@
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/configs/content_check.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
+#include "protocols/nacos/http/transfer/routes.hpp"
 
 /// Configs: publish, get, delete.
 namespace muster::nacos {
@@ -88,12 +90,6 @@ std::string beta_json(const config_snapshot* snapshot) {
   return "null";
 }
 
-/// Calls on the same path that are not served.
-bool asks_for_more(const common::params& params) {
-  return params.find("export") || params.find("exportV2")
-         || params.find("import") || params.find("clone");
-}
-
 bool asks_for_beta(const common::params& params) {
   return params.get("beta") == "true";
 }
@@ -143,6 +139,11 @@ awaitable<or_error<void>> publish(context& c, family of) {
   const auto form = read_publish(c, of);
   if (!form)
     co_return refuse(form.error());
+  const auto validates = truth(c.request.params().get("validate"));
+  const auto formed =
+      co_await configs::check_content(*form, parts_of(c).rules, validates);
+  if (!formed)
+    co_return refuse(to_api_error(formed.error()));
   const auto done =
       co_await configs::publish(asker_of(c), *form, parts_of(c).rules);
   if (done)
@@ -189,8 +190,8 @@ std::string snapshot_json(const config_snapshot& snapshot,
 
 awaitable<response> config_get_v1(context& c) {
   const auto& request = c.request;
-  if (asks_for_more(request.params()))
-    co_return no_endpoint(request);
+  if (const auto other = transfer::handler_v1(c.request))
+    co_return co_await other(c);
   if (request.params().get("show") == "all")
     co_return co_await configs::respond(c, configs::get_detail(c));
   if (const auto word = request.params().get("search");
@@ -215,8 +216,8 @@ awaitable<response> config_get_v1(context& c) {
 }
 
 awaitable<response> config_publish_v1(context& c) {
-  if (asks_for_more(c.request.params()))
-    co_return no_endpoint(c.request);
+  if (const auto other = transfer::handler_v1(c.request))
+    co_return co_await other(c);
   const auto done = co_await publish(c, family::config_v1);
   co_return done ? true_reply()
                  : error_reply(family::config_v1, c.request, done.error());
@@ -224,8 +225,6 @@ awaitable<response> config_publish_v1(context& c) {
 
 awaitable<response> config_remove_v1(context& c) {
   const auto& request = c.request;
-  if (asks_for_more(request.params()))
-    co_return no_endpoint(request);
   if (request.params().get("delType") == "ids")
     co_return co_await configs::respond(c, configs::remove_by_ids(c));
   const auto key = read_config_key(c, config_names_v1);

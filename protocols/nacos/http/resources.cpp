@@ -5,6 +5,7 @@
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/read.hpp"
+#include "protocols/nacos/http/transfer/routes.hpp"
 
 namespace muster::nacos {
 
@@ -52,6 +53,9 @@ std::vector<std::string> resources_of(const common::route& row,
   const auto& params = request.params();
   switch (row.needs.of) {
   case common::resource::config:
+    if (transfer::is_import_v1(request))
+      return {resource_name(
+          config_type, {params.get("namespace"), params.get("group"), {}})};
     return {config_of(row, params)};
   case common::resource::config_list:
     return listened_of(params);

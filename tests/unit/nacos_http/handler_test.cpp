@@ -106,14 +106,6 @@ TEST_CASE("config: beta and tag versions go to those they are for") {
   CHECK(json_of(run({method::del, get_a + "&beta=true"})).at("code") == 500);
 }
 
-TEST_CASE("config: calls of later issues on the same path are unknown") {
-  memory_node node;
-  caller run(node);
-  for (const auto* more : {"&export=true"})
-    CHECK(run({method::get, get_a + more}).status == 404);
-  CHECK(node.shared->proposed.empty());
-}
-
 TEST_CASE("long poll: answers at once for a difference, with all keys") {
   memory_node node;
   caller run(node);

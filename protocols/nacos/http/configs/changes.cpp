@@ -19,19 +19,6 @@ pb::ConfigChange change_of(const context& c, const key_view& key) {
   return out;
 }
 
-or_error<std::vector<std::uint64_t>> read_ids(const context& c) {
-  if (!c.request.params().find("ids"))
-    return refuse(missing_typed(c, "ids", "List"));
-  std::vector<std::uint64_t> ids;
-  for (const auto& text : read_list(c, "ids")) {
-    const auto id = parse_number<std::uint64_t>(text);
-    if (!id)
-      return refuse(invalid("ids: " + not_a_number(text).text));
-    ids.push_back(*id);
-  }
-  return ids;
-}
-
 or_error<void> read_part(const context& c, pb::ConfigChange::Part& into) {
   const auto& params = c.request.params();
   const auto name = need(params, "datumId", &missing_servlet);
@@ -56,6 +43,19 @@ or_error<void> read_part(const context& c, pb::ConfigChange::Part& into) {
 }
 
 } // namespace
+
+or_error<std::vector<std::uint64_t>> read_ids(const context& c) {
+  if (!c.request.params().find("ids"))
+    return refuse(missing_typed(c, "ids", "List"));
+  std::vector<std::uint64_t> ids;
+  for (const auto& text : read_list(c, "ids")) {
+    const auto id = parse_number<std::uint64_t>(text);
+    if (!id)
+      return refuse(invalid("ids: " + not_a_number(text).text));
+    ids.push_back(*id);
+  }
+  return ids;
+}
 
 handled remove_by_ids(context& c) {
   const auto ids = read_ids(c);

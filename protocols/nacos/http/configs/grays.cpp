@@ -4,6 +4,7 @@
 #include "actors/core/model/config/records.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/configs/content_check.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 
 /// Gray versions in v3: the beta, and any by its name.
@@ -121,6 +122,11 @@ handled put_gray(context& c) {
   const auto form = read_publish(c, family::envelope);
   if (!form)
     co_return refuse(form.error());
+  const auto validates = truth(c.request.params().get("validate"));
+  const auto formed =
+      co_await check_content(*form, parts_of(c).rules, validates);
+  if (!formed)
+    co_return refuse(to_api_error(formed.error()));
   const auto rule = read_rule(c);
   if (!rule)
     co_return refuse(rule.error());

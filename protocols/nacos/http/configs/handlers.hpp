@@ -38,4 +38,7 @@ handled catch_up(context& c);
 handled put_log_level(context& c);
 handled refuse_derby(context& c);
 
+/// The parameter `ids`, which has to be there.
+or_error<std::vector<std::uint64_t>> read_ids(const context& c);
+
 } // namespace muster::nacos::configs

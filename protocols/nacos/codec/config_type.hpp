@@ -1,0 +1,25 @@
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "protocols/common/text/words.hpp"
+
+namespace muster::nacos {
+
+/// The type that the ending of a dataId stands for; else `text`.
+inline std::string_view type_by_ending(std::string_view data_id) noexcept {
+  constexpr std::pair<std::string_view, std::string_view> types[] = {
+      {".yml", "yaml"},  {".yaml", "yaml"},
+      {".json", "json"}, {".xml", "xml"},
+      {".htm", "html"},  {".html", "html"},
+      {".toml", "toml"}, {".properties", "properties"}};
+  data_id.remove_prefix(std::min(data_id.rfind('.'), data_id.size()));
+  for (const auto& [ending, type] : types)
+    if (std::ranges::equal(data_id, ending, {}, &common::to_lower))
+      return type;
+  return "text";
+}
+
+} // namespace muster::nacos
