@@ -43,6 +43,8 @@ def contents(package, unpacked):
                        ("etc/muster/application.yml", 0o644), (UNIT, 0o644),
                        ("usr/share/muster/monitoring/alerts.yml", 0o644),
                        ("usr/share/muster/monitoring/dashboard.json", 0o644),
+                       ("usr/share/bash-completion/completions/musterctl", 0o644),
+                       ("usr/share/zsh/vendor-completions/_musterctl", 0o644),
                        ("usr/share/doc/muster/README.md", 0o644),
                        ("usr/share/doc/muster/clusters.md", 0o644),
                        ("usr/share/doc/muster/three-machines.md", 0o644)):

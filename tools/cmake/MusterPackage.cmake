@@ -12,6 +12,10 @@ install(FILES "${installed_readme}" LICENSE DESTINATION share/doc/muster)
 install(DIRECTORY deploy/docs/ DESTINATION share/doc/muster
   FILES_MATCHING PATTERN "*.md")
 install(DIRECTORY deploy/monitoring DESTINATION share/muster)
+install(FILES deploy/completion/musterctl.bash
+  DESTINATION share/bash-completion/completions RENAME musterctl)
+install(FILES deploy/completion/_musterctl
+  DESTINATION share/zsh/vendor-completions)
 # Known only when it is installed: where the settings go (beside /usr they are in
 # /etc), and with that what the unit starts.
 install(CODE "set(muster_source \"${CMAKE_SOURCE_DIR}\")

@@ -23,6 +23,8 @@ void add_migrate(CLI::App& app, action& chosen);
 void add_backup(CLI::App& app, action& chosen);
 void add_login(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
+void add_config(CLI::App& app, action& chosen);
+void add_naming(CLI::App& app, action& chosen);
 void add_role(CLI::App& app, action& chosen);
 void add_permission(CLI::App& app, action& chosen);
 

@@ -25,6 +25,7 @@ constexpr milliseconds look_every{500};
 struct member_request {
   node_options at;
   std::string address;
+  std::string format = "table";
   bool wait = false;
   std::uint32_t timeout_s = 300;
 };
@@ -57,7 +58,14 @@ result<std::string> list(const member_request& wanted) {
   if (const auto trouble = trouble_text(*members, wanted.at.node);
       !trouble.empty())
     std::fprintf(stderr, "%s", trouble.c_str());
-  return table_text(*members);
+  if (wanted.format == "table")
+    return table_text(*members);
+  text_table all{
+      {"address", "wish", "state", "held", "votes", "leads", "drained"}, {}};
+  for (const auto& row : members->rows)
+    all.rows.push_back({row.address, row.wish, row.state, row.held, row.votes,
+                        row.leads, row.drained});
+  return shown(all, wanted.format);
 }
 
 /// Until it is so; says what is missing each time that changes.
@@ -125,11 +133,11 @@ void add_member(CLI::App& app, action& chosen) {
   member->require_subcommand(1);
   const auto wanted = std::make_shared<member_request>();
   add_node_options(*member, wanted->at);
-  member
-      ->add_subcommand("list", "Shows the members, and the groups they hold, "
-                               "vote in and lead")
-      ->callback(
-          [wanted, &chosen] { chosen = [wanted] { return list(*wanted); }; });
+  auto* all = member->add_subcommand(
+      "list", "Shows the members, and the groups they hold, vote in and lead");
+  add_output_option(*all, wanted->format);
+  all->callback(
+      [wanted, &chosen] { chosen = [wanted] { return list(*wanted); }; });
   const std::vector<command> changes{
       {"add",
        "Takes a node in, or back that was draining",

@@ -18,11 +18,13 @@ void add_node_options(CLI::App& group, node_options& wanted) {
 void add_output_option(CLI::App& command, std::string& format) {
   command
       .add_option("--output", format,
-                  "table, or json: an array with an object for each row")
-      ->check(CLI::IsMember({"table", "json"}));
+                  "table, or json or yaml: a list with an object for each row")
+      ->check(CLI::IsMember({"table", "json", "yaml"}));
 }
 
 std::string shown(const text_table& rows, const std::string& format) {
+  if (format == "yaml")
+    return as_yaml(rows);
   return format == "json" ? as_json(rows) : as_table(rows);
 }
 

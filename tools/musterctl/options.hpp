@@ -16,7 +16,7 @@ namespace muster::ctl {
 /// added later.
 void add_node_options(CLI::App& group, node_options& wanted);
 
-/// `--output table|json`; `format` lives as long as the command line.
+/// `--output table|json|yaml`; `format` lives as long as the command line.
 void add_output_option(CLI::App& command, std::string& format);
 
 /// In that format.

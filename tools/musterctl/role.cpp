@@ -28,7 +28,7 @@ parameters permission(const role_request& wanted) {
           {"action", wanted.action}};
 }
 
-result<std::string> show(const role_request& wanted, const account_kind& what,
+result<std::string> show(const role_request& wanted, const list_kind& what,
                          const parameters& filter) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
@@ -39,7 +39,7 @@ result<std::string> show(const role_request& wanted, const account_kind& what,
   return shown(*all, wanted.format);
 }
 
-result<std::string> add(const role_request& wanted, const account_kind& what,
+result<std::string> add(const role_request& wanted, const list_kind& what,
                         const parameters& row) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
@@ -63,7 +63,7 @@ bool has(const text_table& rows, const parameters& values) {
 
 /// The API takes any name, and what is misspelt would still count: `missing`
 /// says that it is not there.
-result<std::string> remove(const role_request& wanted, const account_kind& what,
+result<std::string> remove(const role_request& wanted, const list_kind& what,
                            const parameters& row, const std::string& missing) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)

@@ -26,6 +26,8 @@ int run(int argc, const char* const* argv) {
   add_member(app, chosen);
   add_migrate(app, chosen);
   add_backup(app, chosen);
+  add_config(app, chosen);
+  add_naming(app, chosen);
   add_login(app, chosen);
   add_user(app, chosen);
   add_role(app, chosen);
@@ -47,7 +49,11 @@ int run(int argc, const char* const* argv) {
     std::fprintf(stderr, "musterctl: %s\n", done.error().message.c_str());
     return not_done;
   }
-  std::printf("%s", done->c_str());
+  if (std::fwrite(done->data(), 1, done->size(), stdout) != done->size()
+      || std::fflush(stdout) != 0) {
+    std::perror("musterctl: standard output");
+    return not_done;
+  }
   return 0;
 }
 

@@ -33,6 +33,17 @@ bool disturbs(char32_t code) {
   });
 }
 
+std::string json_string(const std::string& text) {
+  return printable(boost::json::serialize(boost::json::value(text)));
+}
+
+/// In JSON, which YAML reads as well.
+std::string value_of(const text_table& in, std::size_t column,
+                     const std::string& cell) {
+  return in.json_names.contains(in.names[column]) ? printable(cell)
+                                                  : json_string(cell);
+}
+
 } // namespace
 
 std::string printable(std::string_view text) {
@@ -93,13 +104,24 @@ std::string as_table(const text_table& from) {
 std::string as_json(const text_table& from) {
   std::string out = "[";
   for (const auto& row : from.rows) {
-    boost::json::object each;
-    for (std::size_t i = 0; i < row.size(); ++i)
-      each[from.names[i]] = row[i];
-    out += out.size() > 1 ? ",\n " : "\n ";
-    out += printable(boost::json::serialize(each));
+    out += out.size() > 1 ? ",\n {" : "\n {";
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      out += i == 0 ? "" : ",";
+      out += json_string(from.names[i]) + ':' + value_of(from, i, row[i]);
+    }
+    out += '}';
   }
   return out + (from.rows.empty() ? "]\n" : "\n]\n");
+}
+
+std::string as_yaml(const text_table& from) {
+  std::string out = from.rows.empty() ? "[]\n" : "";
+  for (const auto& row : from.rows)
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      out += i == 0 ? "- " : "  ";
+      out += from.names[i] + ": " + value_of(from, i, row[i]) + '\n';
+    }
+  return out;
 }
 
 } // namespace muster::ctl

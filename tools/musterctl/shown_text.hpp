@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstddef>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -21,6 +22,8 @@ std::size_t columns_of(std::string_view text);
 struct text_table {
   std::vector<std::string> names;
   std::vector<std::vector<std::string>> rows;
+  /// Of columns whose cells are JSON, such as numbers, and get no quotes.
+  std::set<std::string> json_names = {};
 };
 
 /// Names above, columns as wide as their widest cell and two blanks apart.
@@ -28,5 +31,8 @@ std::string as_table(const text_table& from);
 
 /// An array with an object for each row, one a line.
 std::string as_json(const text_table& from);
+
+/// A list with a mapping for each row.
+std::string as_yaml(const text_table& from);
 
 } // namespace muster::ctl

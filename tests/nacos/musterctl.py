@@ -1,0 +1,160 @@
+"""musterctl for configs and services; its progress and completion."""
+
+import difflib
+import http.server
+import json
+import os
+import pty
+import select
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from clients.harness.accounts import ask
+from operations.command_line import ACCOUNTS, MUSTERCTL, operator
+from support.archives import unzipped, zipped
+from support.checks import run_checks
+from support.server import ROOT
+
+PATIENCE_S = 60
+COMPLETION = ROOT / "deploy/completion"
+
+
+def a_config_and_its_versions() -> None:
+    first = "".join(f"key{number}: 值\r\n" for number in range(30))
+    second = first.replace("key2:", "two:").replace("key20: 值\r\n", "") + "last: 1\n"
+    with operator(ACCOUNTS) as at:
+        at.fails("config", "get", "a.yml", says="musterctl login")
+        at.does("login", typed=at.does("user", "add", "--first-admin"))
+        at.fails("config", "get", "a.yml", says="not exist")
+        at.does("config", "put", "a.yml", "--description", "main", typed=first)
+        at.fails("config", "put", "a.yml", "--validate", typed="a: 1\na: 2", says="line 2")
+        at.fails("config", "put", "a.yml", "--if-md5", "0" * 32, typed="a: 1", says="md5")
+        file = at.home / "next"
+        file.write_bytes(second.encode("utf-16"))
+        at.fails("config", "put", "a.yml", "-f", str(file), says="UTF-8")
+        file.write_bytes(second.encode())
+        hunks = list(difflib.unified_diff(first.splitlines(True), second.splitlines(True)))[2:]
+        assert at.does("config", "diff", "a.yml", "-f", str(file)).splitlines(True)[2:] == hunks
+        at.does("config", "put", "a.yml", "-f", str(file))
+        shown, = json.loads(at.does("config", "get", "a.yml", "--output", "json"))
+        assert (shown["content"], shown["type"], shown["desc"]) == (second, "yaml", "main")
+        history = json.loads(at.does("config", "history", "a.yml", "--output", "json"))
+        assert [(row["change"], row["user"]) for row in history] == [
+            ("replaced", "nacos"), ("created", "nacos")], history
+        version = ("a.yml", "--version", history[0]["version"])
+        assert at.does("config", "get", *version) == first
+        assert at.does("config", "diff", *version).splitlines(True)[2:] == hunks
+        at.does("config", "rollback", *version)
+        assert at.does("config", "get", "a.yml") == first
+        assert at.does("config", "diff", *version) == ""
+        at.fails("config", "get", "a.yml", "--version", "1", says="no version")
+        assert at.tries("config", "diff", "a.yml").returncode == 2
+
+
+def archives_in_and_out() -> None:
+    files = {f"G/c{number}": f"{number}\0" for number in range(210)}
+    with operator() as at:
+        made, exported = at.home / "in.zip", at.home / "out.zip"
+        made.write_bytes(zipped(files))
+        at.fails("config", "export", str(exported), says="no such config")
+        assert at.does("config", "import", str(made), "--output", "yaml") == (
+            "- imported: 210\n  skipped: 0\n  unrecognized: 0\n")
+        at.fails("config", "import", str(made), says="G/c0 is there already")
+        assert at.does("config", "import", str(made), "--policy", "skip").split()[3:] == [
+            "0", "210", "0"]
+        assert len(at.does("config", "list").splitlines()) == 1 + len(files)
+        at.does("config", "export", str(exported))
+        at.fails("config", "export", str(exported), says="exists")
+        assert files.items() < unzipped(exported.read_bytes()).items()
+        assert exported.stat().st_mode & 0o777 == 0o600
+        at.fails("config", "import", str(exported), "-n", "prod", says="namespace not exist")
+        ask(at.node, "POST", "/v1/console/namespaces", customNamespaceId="prod", namespaceName="p")
+        at.does("config", "import", str(exported), "-n", "prod")
+        assert at.does("config", "get", "c7", "-g", "G", "-n", "prod") == "7\0"
+        at.does("config", "put", "c7", "-g", "G", "-n", "prod", typed="new\n")
+        assert at.does("config", "diff", "c7", "-g", "G", "--to-namespace", "prod").endswith(
+            "+++ prod/G/c7\n@@ -1,1 +1,1 @@\n-7\0\n\\ No newline at end of file\n+new\n")
+        at.fails("config", "import", "-", typed="some text", says="no ZIP")
+
+
+def services_and_instances() -> None:
+    with operator() as at:
+        assert at.does("service", "list", "--output", "yaml") == "[]\n"
+        for group, cluster, port in (("G", "east", "1"), ("G", "DEFAULT", "2"), ("G2", "a", "3")):
+            ask(at.node, "POST", "/v1/ns/instance", serviceName="shop", groupName=group,
+                ip="127.0.0.1", port=port, clusterName=cluster, weight="2.5", metadata="v=1")
+        assert len(at.does("service", "list").splitlines()) == 3
+        assert at.does("service", "list", "-g", "G", "--output", "yaml") == (
+            '- groupName: "G"\n  name: "shop"\n  ipCount: 2\n  healthyInstanceCount: 2\n')
+        rows = json.loads(at.does("instance", "list", "shop", "-g", "G", "--output", "json"))
+        assert sorted((row["port"], row["weight"], row["metadata"]) for row in rows) == [
+            (1, 2.5, {"v": "1"}), (2, 2.5, {"v": "1"})], rows
+        at.fails("instance", "list", "shop", says="DEFAULT_GROUP@@shop")
+        member, = json.loads(at.does("member", "list", "--output", "json"))
+        assert member["address"] == at.node.address
+
+
+def long_work_shows_progress() -> None:
+    seen = threading.Event()
+
+    class SlowNode(http.server.BaseHTTPRequestHandler):
+        def do_GET(self) -> None:  # noqa: N802
+            self.wfile.write(b'HTTP/1.0 200 OK\r\n\r\n{"code":0,"data":'
+                             b'{"totalCount":42,"succCount":99,"skipCount":0}}')
+
+        def do_POST(self) -> None:  # noqa: N802
+            seen.wait(PATIENCE_S)
+            self.do_GET()
+
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), SlowNode) as node:
+        threading.Thread(target=node.serve_forever, daemon=True).start()
+        with subprocess.Popen(
+                [MUSTERCTL, "config", "import", "-", "--node", f"127.0.0.1:{node.server_port}"],
+                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE,
+                text=True, env={}) as running:
+            assert running.stderr
+            line = running.stderr.readline()
+            seen.set()
+            printed = running.communicate(timeout=PATIENCE_S)[0]
+        node.shutdown()
+    assert "42 configs" in line and printed.split()[3] == "99", (line, printed)
+
+
+def check_completion(shell: list[str], set_up: str) -> None:
+    """Types into a terminal; Ctrl-A then puts a command in front that shows the words."""
+    keyboard, terminal = pty.openpty()
+    path = f"{Path(MUSTERCTL).absolute().parent}:{os.environ['PATH']}"
+
+    def expect(text: str) -> None:
+        screen = b""
+        while text.encode() not in screen:
+            assert select.select([keyboard], [], [], PATIENCE_S)[0], (text, screen)
+            screen += os.read(keyboard, 4096)
+
+    with subprocess.Popen(shell, stdin=terminal, stdout=terminal, stderr=terminal, cwd=COMPLETION,
+                          env={"PATH": path, "TERM": "xterm", "HISTFILE": ""},
+                          start_new_session=True) as running:
+        try:
+            os.write(keyboard, f"{set_up}; PS1=ready$((6*7))\n".encode())
+            expect("ready42")
+            os.write(keyboard, b"musterctl con\t--name\tdev imp\tmust\t--pol\to\t--output=y\t"
+                               b"\x01printf %s, \n")
+            expect("config,--namespace,dev,import,musterctl.bash,--policy,overwrite,--output=yaml,")
+        finally:
+            running.kill()
+            os.close(keyboard)
+            os.close(terminal)
+
+
+def shells_complete() -> None:
+    check_completion(["bash", "--norc", "-i"], ". ./musterctl.bash")
+    check_completion(["zsh", "-fi"], "fpath=($PWD $fpath); autoload compinit; compinit -uD")
+
+
+if __name__ == "__main__":
+    sys.exit(run_checks([a_config_and_its_versions, archives_in_and_out, services_and_instances,
+                         long_work_shows_progress, shells_complete]))
