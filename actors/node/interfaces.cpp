@@ -19,8 +19,8 @@
 #include "protocols/nacos/http/prometheus.hpp"
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
-#include "protocols/nacos/naming/routes.hpp"
 #include "protocols/nacos/http/transfer/routes.hpp"
+#include "protocols/nacos/naming/routes.hpp"
 
 namespace muster {
 
