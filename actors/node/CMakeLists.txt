@@ -23,6 +23,7 @@ target_link_libraries(muster_application
     muster_protocols_nacos_grpc muster_protocols_nacos_dns
     muster_protocols_consul_dns muster_protocols_consul_http
     muster_protocols_dns_server muster_node_database
+    muster_protocols_nacos_ai_http
     muster_protocols_muster muster_options)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.

@@ -8,6 +8,7 @@
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/import.hpp"
 #include "protocols/muster/routes.hpp"
+#include "protocols/nacos/ai/http/routes.hpp"
 #include "protocols/nacos/clients/routes.hpp"
 #include "protocols/nacos/core/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
@@ -40,6 +41,8 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
           nacos::naming_admin_product(nacos, nacos_path),
           nacos::audit_product(std::move(audit), nacos_path),
           nacos::oauth_product(std::move(oauth), nacos_path),
+          nacos::ai_product(nacos, nacos_path),
+          nacos::mcp_registry_product(),
           admin::import_product(),
           admin::http_product(),
           admin::backup_product(std::move(backup))};

@@ -1,3 +1,4 @@
+add_subdirectory(ai)
 add_subdirectory(clients)
 add_subdirectory(checks)
 add_subdirectory(codec)

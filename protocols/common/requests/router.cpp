@@ -255,7 +255,8 @@ router::find_encoded(http::method verb, std::string_view path,
                      std::string_view raw, std::list<std::string>& decoded,
                      std::vector<http::request::field>& values) const {
   const auto& owner = owner_of(path);
-  if (!owner.paths.slashes_in_values || !raw.starts_with('/'))
+  // Whether such slashes are taken is up to the product of the row found.
+  if (!raw.starts_with('/'))
     return {nullptr, {}, &owner};
   const auto sent = segments_of(raw);
   std::vector<std::string_view> parts;

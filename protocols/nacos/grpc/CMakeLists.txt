@@ -8,3 +8,5 @@ if(MUSTER_SANITIZE AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   target_compile_options(muster_protocols_nacos_grpc PRIVATE
     -Wno-mismatched-new-delete)
 endif()
+target_link_libraries(muster_protocols_nacos_grpc PRIVATE
+  muster_protocols_nacos_ai)

@@ -4,6 +4,7 @@
 #include <array>
 
 #include "protocols/nacos/codec/limit_points.hpp"
+#include "protocols/nacos/grpc/ai_handlers.hpp"
 #include "protocols/nacos/grpc/handlers.hpp"
 
 namespace muster::nacos::remote {
@@ -49,6 +50,10 @@ constexpr message_type between_servers(std::string_view name,
 /// Sorted by name. `ServerCheckRequest` is not here: it is answered before
 /// anything is looked at.
 constexpr std::array table{
+  message_type{"AgentEndpointRequest", "AgentEndpointResponse",
+               source::any, write_ai, nullptr, change_agent_endpoint},
+  message_type{"BatchAgentEndpointRequest", "AgentEndpointResponse",
+               source::any, write_ai, nullptr, register_agent_endpoints},
   message_type{"BatchInstanceRequest", "BatchInstanceResponse", source::any,
                write_naming, nullptr, register_batch, {},
                points::remote_batch},
@@ -78,12 +83,24 @@ constexpr std::array table{
                points::remote_instance},
   message_type{"LockOperationRequest", "LockOperationResponse", source::any,
                use_locks, nullptr, operate_lock, R"("result":false)"},
+  message_type{"McpServerEndpointRequest", "McpServerEndpointResponse",
+               source::any, write_ai, nullptr, change_mcp_endpoint},
   between_servers("MemberReportRequest", "MemberReportResponse"),
   message_type{"NamingFuzzyWatchRequest", "NamingFuzzyWatchResponse",
                source::any, match_services, nullptr, watch_service_names},
   message_type{"PersistentInstanceRequest", "InstanceResponse", source::any,
                write_naming, nullptr, change_persistent_instance, {},
                points::remote_instance},
+  message_type{"QueryAgentCardRequest", "QueryAgentCardResponse",
+               source::any, read_ai, nullptr, query_agent_card},
+  message_type{"QueryMcpServerRequest", "QueryMcpServerResponse",
+               source::any, read_ai, nullptr, query_mcp_server},
+  message_type{"QueryPromptRequest", "QueryPromptResponse",
+               source::any, read_ai, nullptr, query_prompt},
+  message_type{"ReleaseAgentCardRequest", "ReleaseAgentCardResponse",
+               source::any, write_ai, nullptr, release_agent_card},
+  message_type{"ReleaseMcpServerRequest", "ReleaseMcpServerResponse",
+               source::any, write_ai, nullptr, release_mcp_server},
   between_servers("ServerLoaderInfoRequest", "ServerLoaderInfoResponse"),
   between_servers("ServerReloadRequest", "ServerReloadResponse"),
   message_type{"ServiceListRequest", "ServiceListResponse", source::any,

@@ -174,13 +174,11 @@ rpc::message render_push(const api::push_item& item, std::uint64_t request_id,
 }
 
 rpc::message setup_ack(std::string_view server_ip) {
-  // AI is not served yet, so it is not announced: clients then
-  // say so themselves instead of running into errors.
   return make_payload("SetupAckRequest",
                       R"({"headers":{},"module":"internal","abilityTable":{)"
                       R"("supportPersistentInstanceByGrpc":true,)"
-                      R"("fuzzyWatch":true,"lock":true,"mcp":false,)"
-                      R"("agent":false}})",
+                      R"("fuzzyWatch":true,"lock":true,"mcp":true,)"
+                      R"("agent":true}})",
                       server_ip);
 }
 

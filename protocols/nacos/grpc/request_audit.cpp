@@ -38,7 +38,7 @@ record::Outcome outcome_of(const reply& answer, std::uint32_t sent) {
 
 record::Operation operation_of(const message_type& type, json_fields& in) {
   return type.name.contains("Remove")
-                 || in.text_or("type") == "deregisterInstance"
+                 || in.text_or("type").starts_with("deregister")
              ? record::DELETE
              : record::CREATE;
 }
@@ -59,7 +59,7 @@ std::optional<record> audit_record_of(const message_type& type,
                                      .changes = operation_of(type, in)};
   if (!common::is_audited(what))
     return std::nullopt;
-  auto out = common::audit_record(what, resources_of(type.needs.of, body));
+  auto out = common::audit_record(what, resources_of(type, body));
   out.set_door("grpc");
   out.set_request(std::string(type.name));
   out.set_code(sent);

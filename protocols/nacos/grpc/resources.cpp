@@ -3,6 +3,7 @@
 #include "protocols/nacos/codec/json_fields.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
+#include "protocols/nacos/grpc/ai_handlers.hpp"
 #include "protocols/nacos/grpc/pattern.hpp"
 
 namespace muster::nacos::remote {
@@ -54,6 +55,13 @@ std::vector<std::string> resources_of(common::resource kind,
   default:
     return {};
   }
+}
+
+std::vector<std::string> resources_of(const message_type& type,
+                                      const common::json_value& body) {
+  if (type.needs.fixed_name == read_ai.fixed_name)
+    return {ai_resource_of(type.name, body)};
+  return resources_of(type.needs.of, body);
 }
 
 } // namespace muster::nacos::remote

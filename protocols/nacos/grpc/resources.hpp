@@ -14,4 +14,8 @@ namespace muster::nacos::remote {
 std::vector<std::string> resources_of(common::resource kind,
                                       const common::json_value& body);
 
+struct message_type;
+std::vector<std::string> resources_of(const message_type& type,
+                                      const common::json_value& body);
+
 } // namespace muster::nacos::remote

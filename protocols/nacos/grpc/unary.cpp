@@ -240,7 +240,7 @@ std::optional<reply> job::admit(result<common::admitted> known) {
     return refuse(known.error());
   const auto& needs = type_->needs;
   caller_ = known->caller;
-  const auto names = [&] { return resources_of(needs.of, *body_); };
+  const auto names = [&] { return resources_of(*type_, *body_); };
   const auto allowed = parts_.streams.auth.decide(needs, caller_, names);
   if (!allowed)
     return refuse(allowed.error());
@@ -284,7 +284,7 @@ void job::end_span(const reply& r) {
   if (from_)
     traced_.set("client.address", address());
   if (is_read_)
-    if (const auto all = resources_of(type_->needs.of, *body_); !all.empty())
+    if (const auto all = resources_of(*type_, *body_); !all.empty())
       traced_.set_sensitive("muster.resource", all.front());
   const auto why = std::to_string(static_cast<std::int32_t>(r.why));
   if (r.failed)

@@ -1,0 +1,4 @@
+add_subdirectory(model)
+muster_library(muster_protocols_nacos_ai
+  DEPS muster_protocols_nacos_ai_model muster_protocols_nacos_configs PCH net)
+add_subdirectory(http)

@@ -1,0 +1,2 @@
+muster_library(muster_protocols_nacos_ai_http
+  DEPS muster_protocols_nacos_ai muster_protocols_nacos PCH net)

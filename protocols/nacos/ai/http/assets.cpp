@@ -1,0 +1,327 @@
+#include "protocols/common/calls/aside.hpp"
+#include "protocols/common/requests/multipart.hpp"
+#include "protocols/nacos/ai/http/call.hpp"
+#include "protocols/nacos/codec/names.hpp"
+
+/// Prompts and skills over HTTP.
+namespace muster::nacos::ai {
+
+namespace {
+
+using asset::editor;
+using http::method;
+using response = awaitable<http::response>;
+
+bool is_prompt(const common::route& row) {
+  return row.pattern.contains("/ai/prompt");
+}
+
+bool is_of_clients(const common::route& row) {
+  return row.needs.where == common::scope::open;
+}
+
+std::string_view name_parameter(const common::route& row) {
+  if (is_prompt(row))
+    return "promptKey";
+  return is_of_clients(row) ? "name" : "skillName";
+}
+
+const layout& kind_of(const call& in) {
+  return is_prompt(*in.c.row) ? asset::prompts : asset::skills;
+}
+
+std::string name_of(const call& in) {
+  auto name = asset_named(*in.c.row, in.c.request.params());
+  if (name.empty())
+    reject(fault::missing, is_prompt(*in.c.row) ? missing_form("promptKey").text
+                                                : "Skill name is required");
+  return name;
+}
+
+std::string version_of(const call& in) {
+  return std::string(in.required("version"));
+}
+
+// -- reading ------------------------------------------------------------------
+
+bool has_any_tag(const object& index, const array& wanted) {
+  const auto& its = array_in(index, "bizTags");
+  return wanted.empty() || std::ranges::find_first_of(its, wanted) != its.end();
+}
+
+response list_assets(const call& in) {
+  const auto& kind = kind_of(in);
+  const auto tags = asset::read_tags(in.get("bizTags"));
+  auto found = co_await search_entries(in, kind, name_parameter(*in.c.row));
+  array rows;
+  for (auto& one : found) {
+    co_await complete_asset(in.s, one);
+    if (has_any_tag(one.index, tags))
+      rows.push_back(asset::summary(kind, one.index, in.s.space));
+  }
+  co_return page_reply(in, std::move(rows));
+}
+
+response get_overview(const call& in) {
+  const auto& kind = kind_of(in);
+  const auto name = name_of(in);
+  const auto found = co_await open_asset(in.s, kind, name);
+  auto versions = asset::versions_of(kind, found.index);
+  if (in.c.row->pattern.ends_with("/versions"))
+    co_return page_reply(in, std::move(versions));
+  auto out = asset::summary(kind, found.index, in.s.space);
+  copy_members(out, found.index, {"versions"});
+  out[asset::is_prompt(kind) ? "versionDetails" : "versions"] =
+      std::move(versions);
+  co_return data_reply(std::move(out));
+}
+
+awaitable<object> chosen_version(const call& in) {
+  const auto name = name_of(in);
+  const asset_choice wanted{name, in.get("version"), in.get("label"),
+                            is_of_clients(*in.c.row), in.get("md5")};
+  co_return co_await asset_detail(in.s, kind_of(in), wanted);
+}
+
+response get_version(const call& in) {
+  auto shown = co_await chosen_version(in);
+  if (text_in(shown, "md5") == in.get("md5"))
+    co_return http::reply(304, "", "");
+  co_return data_reply(std::move(shown));
+}
+
+response download_skill(const call& in) {
+  const auto shown = co_await chosen_version(in);
+  const auto md5 = text_in(shown, "md5");
+  auto out = http::reply(304, "", "");
+  if (md5 != in.get("md5")) {
+    const auto files = asset::files_of_skill(shown);
+    std::function<result<std::string>()> pack = [&files] {
+      return common::write_zip(files);
+    };
+    auto bytes = co_await common::aside(std::move(pack));
+    out = http::reply(200, "application/zip", answered(std::move(bytes)));
+    out.headers.emplace_back("Content-Disposition",
+                             "attachment;filename=" + name_of(in) + ".zip");
+    out.headers.emplace_back("X-Nacos-Skill-Resolved-Version",
+                             text_in(shown, "version"));
+  }
+  out.headers.emplace_back("ETag", '"' + md5 + '"');
+  out.headers.emplace_back("X-Nacos-Skill-Md5", md5);
+  co_return out;
+}
+
+// -- changes: each gives the data of its answer -------------------------------
+
+using step = value (*)(const call&, editor&);
+
+response run_step(const call& in, step what, if_absent mode) {
+  const auto name = name_of(in);
+  value data;
+  const asset_edit edit = [&](editor& one) { data = what(in, one); };
+  co_await edit_asset(in.s, kind_of(in), name, edit, mode);
+  co_return data_reply(data);
+}
+
+template <step What, if_absent Mode = if_absent::reject>
+response edited(context& c) {
+  return serve(c, [](const call& in) { return run_step(in, What, Mode); });
+}
+
+object content_sent(const call& in) {
+  if (is_prompt(*in.c.row))
+    return asset::prompt_content(in.c.request.params().get("template"),
+                                 in.get("variables"), in.get("commitMsg"));
+  auto card = parse_object(in.required("skillCard"), "skillCard");
+  card["name"] = name_of(in);
+  return asset::skill_content(card);
+}
+
+value set_metadata(const call& in, editor& one) {
+  if (const auto sent = in.c.request.params().find("description"))
+    one.describe(*sent);
+  if (const auto sent = in.c.request.params().find("bizTags"))
+    one.tag(*sent);
+  return true;
+}
+
+value set_description(const call& in, editor& one) {
+  one.describe(in.get("description"));
+  return "ok";
+}
+
+value set_tags(const call& in, editor& one) {
+  one.tag(in.get("bizTags"));
+  return "ok";
+}
+
+value set_scope(const call& in, editor& one) {
+  one.set_scope(in.required("scope"));
+  return "ok";
+}
+
+value set_labels(const call& in, editor& one) {
+  one.replace_labels(parse_object(in.required("labels"), "labels"));
+  return "ok";
+}
+
+value bind_label(const call& in, editor& one) {
+  one.bind(in.get("label"), version_of(in));
+  return true;
+}
+
+value unbind_label(const call& in, editor& one) {
+  one.unbind(in.get("label"));
+  return true;
+}
+
+value publish_at_once(const call& in, editor& one) {
+  const auto version = version_of(in);
+  one.add_published(version, content_sent(in));
+  return set_metadata(in, one);
+}
+
+value replace_draft(const call& in, editor& one) {
+  one.replace_draft(content_sent(in));
+  return "ok";
+}
+
+value drop_draft(const call& /*in*/, editor& one) {
+  one.drop_draft();
+  return "ok";
+}
+
+value submit(const call& in, editor& one) {
+  return boost::json::string(one.submit(std::string(in.get("version"))));
+}
+
+value publish(const call& in, editor& one) {
+  one.publish(version_of(in), in.flag("updateLatestLabel", true),
+              in.c.row->pattern.ends_with("/force-publish"));
+  return "ok";
+}
+
+value set_online(const call& in, editor& one) {
+  const bool online = in.c.row->pattern.ends_with("/online");
+  const bool is_of_all =
+      same_letters(in.get("scope"), "skill") || in.get("version").empty();
+  if (is_of_all && !is_prompt(*in.c.row))
+    one.enable(online);
+  else
+    one.set_online(version_of(in), online);
+  return "ok";
+}
+
+value erase_asset(const call& in, editor& one) {
+  one.erase();
+  return is_prompt(*in.c.row) ? value(true) : value("ok");
+}
+
+/// What was sent, or else a copy of the version that it is based on.
+awaitable<object> draft_content(const call& in, const std::string& name) {
+  const auto base = in.get("basedOnVersion");
+  if (base.empty() || !in.get("template").empty()
+      || !in.get("skillCard").empty())
+    co_return content_sent(in);
+  const asset_choice wanted{
+      .name = name, .version = base, .only_served = false};
+  const auto from = co_await asset_detail(in.s, kind_of(in), wanted);
+  if (!is_prompt(*in.c.row))
+    co_return asset::skill_content(from);
+  auto out = asset::prompt_content(text_in(from, "template"),
+                                   in.get("variables"), in.get("commitMsg"));
+  if (in.get("variables").empty())
+    out["variables"] = array_in(from, "variables");
+  co_return out;
+}
+
+response add_draft(const call& in) {
+  const auto name = name_of(in);
+  const auto content = co_await draft_content(in, name);
+  value version;
+  const asset_edit edit = [&](editor& one) {
+    version = one.add_draft(std::string(in.get("targetVersion")), content);
+    set_metadata(in, one);
+  };
+  co_await edit_asset(in.s, kind_of(in), name, edit, if_absent::create);
+  co_return data_reply(version);
+}
+
+result<object> unpack_skill(std::string_view bytes) {
+  try {
+    return asset::skill_of_files(
+        answered(common::read_zip(bytes, asset::skill_limits)));
+  } catch (const rejection& why) {
+    return std::unexpected(why.cause);
+  }
+}
+
+response upload_skill(const call& in) {
+  const auto& request = in.c.request;
+  const auto bytes =
+      common::find_part(request.header("Content-Type"), request.body, "file");
+  if (!bytes)
+    reject(fault::missing, missing_form("file", "MultipartFile").text);
+  std::function<result<object>()> unpack = [&] { return unpack_skill(*bytes); };
+  auto got = co_await common::aside(std::move(unpack));
+  const auto content = answered(std::move(got));
+  const auto name = text_in(content, "name");
+  std::string version(in.get("targetVersion"));
+  if (version.empty())
+    version = text_in(content, "version");
+  const asset_edit edit = [&](editor& one) {
+    const auto before = one.draft();
+    if (!before.empty() && in.flag("overwrite", false))
+      one.drop_draft();
+    one.add_draft(version.empty() ? before : version, content);
+  };
+  co_await edit_asset(in.s, asset::skills, name, edit, if_absent::create);
+  co_return data_reply(name.c_str());
+}
+
+} // namespace
+
+std::string asset_named(const common::route& row,
+                        const common::params& params) {
+  if (row.pattern.ends_with("/skills/draft") && row.verb != method::del)
+    return name_within(params, "skillCard", "skillName");
+  if (row.pattern.ends_with("/upload"))
+    return {};
+  return std::string(trim(params.get(name_parameter(row))));
+}
+
+void add_asset_routes(route_table& to) {
+  for (const auto* each : {"/prompt", "/skills"}) {
+    const std::string root = each;
+    to.add(method::get, root + "/list", served<list_assets>);
+    to.add(method::get, root + "/version", served<get_version>);
+    to.add(method::del, root, edited<erase_asset, if_absent::create>);
+    to.add(method::post, root + "/draft", served<add_draft>);
+    to.add(method::put, root + "/draft", edited<replace_draft>);
+    to.add(method::del, root + "/draft", edited<drop_draft>);
+    to.add(method::post, root + "/submit", edited<submit>);
+    to.add(method::post, root + "/publish", edited<publish>);
+    to.add(method::post, root + "/force-publish", edited<publish>,
+           "console/ai");
+    to.add(method::post, root + "/online", edited<set_online>);
+    to.add(method::post, root + "/offline", edited<set_online>);
+    to.add(method::put, root + "/labels", edited<set_labels>);
+    to.add(method::put, root + "/biz-tags", edited<set_tags>);
+  }
+  for (const auto* path : {"/prompt/versions", "/prompt/governance",
+                           "/prompt/metadata", "/skills"})
+    to.add(method::get, path, served<get_overview>);
+  to.add(method::post, "/prompt", edited<publish_at_once, if_absent::create>);
+  to.add(method::get, "/prompt/detail", served<get_version>);
+  to.add(method::put, "/prompt/description", edited<set_description>);
+  to.add(method::put, "/prompt/metadata", edited<set_metadata>);
+  to.add(method::put, "/prompt/label", edited<bind_label>);
+  to.add(method::del, "/prompt/label", edited<unbind_label>);
+  to.add(method::get, "/skills/version/download", served<download_skill>);
+  to.add(method::put, "/skills/scope", edited<set_scope>);
+  to.add(method::post, "/skills/upload", served<upload_skill>);
+  to.add_open("/v3/client/ai/prompt", served<get_version>);
+  to.add_open("/v3/client/ai/skills", served<download_skill>);
+}
+
+} // namespace muster::nacos::ai

@@ -1,0 +1,249 @@
+#include "protocols/nacos/ai/model/agent.hpp"
+
+#include <algorithm>
+
+#include <boost/json/serialize.hpp>
+
+#include "protocols/nacos/codec/names.hpp"
+
+namespace muster::nacos::ai::agent {
+
+namespace {
+
+using boost::json::kind;
+
+constexpr std::string_view encoded_mark = "____:";
+constexpr std::size_t name_length_max = 64;
+
+std::string_view part_group(std::string_view /*data_id*/) {
+  return "agent-version";
+}
+
+/// All beyond ASCII counts as a letter.
+bool stays(char c) {
+  const auto lower = common::to_lower(c);
+  return (lower >= 'a' && lower <= 'z') || c == '-' || c == '.' || c == ':'
+         || static_cast<unsigned char>(c) >= 0x80;
+}
+
+/// One with the mark would be a second name of another agent.
+void check_name(std::string_view name) {
+  if (blank(name))
+    reject(fault::missing, "Required parameter `agentCard.name` not present");
+  const auto is_control = [](unsigned char c) { return c < ' '; };
+  if (java_length(name) > name_length_max || name.starts_with(encoded_mark)
+      || std::ranges::any_of(name, is_control))
+    reject(fault::invalid, "an agent's name has up to 64 visible characters, "
+                           "and does not begin with `____:`");
+}
+
+std::string metadata_key(std::string_view member) {
+  return std::string("__nacos.agent.endpoint.").append(member).append("__");
+}
+
+void fill(object& in, std::string_view name, const std::string& text) {
+  if (text_in(in, name).empty() && !text.empty())
+    in[name] = text;
+}
+
+/// With the names of A2A 0.3 and of 1.0.
+object in_both_forms(object face, const object& card) {
+  fill(face, "transport", text_in(face, "protocolBinding"));
+  fill(face, "protocolBinding", text_in(face, "transport"));
+  fill(face, "protocolVersion", text_in(card, "protocolVersion"));
+  return face;
+}
+
+void mirror_interfaces(object& card) {
+  array all;
+  for (const auto& face : array_in(card, "supportedInterfaces"))
+    all.push_back(in_both_forms(object_of(face), card));
+  if (!all.empty()) {
+    const auto& first = object_of(all.front());
+    fill(card, "url", text_in(first, "url"));
+    fill(card, "preferredTransport", text_in(first, "transport"));
+    fill(card, "protocolVersion", text_in(first, "protocolVersion"));
+    if (!has(card, "additionalInterfaces"))
+      card["additionalInterfaces"] = array(all.begin() + 1, all.end());
+    return;
+  }
+  const object own{{"url", text_in(card, "url")},
+                   {"transport", text_in(card, "preferredTransport")}};
+  all.push_back(in_both_forms(own, card));
+  for (const auto& face : array_in(card, "additionalInterfaces"))
+    if (object_of(face) != own)
+      all.push_back(in_both_forms(object_of(face), card));
+  card["supportedInterfaces"] = std::move(all);
+}
+
+void set_latest(object& index, const std::string& version) {
+  index["latestPublishedVersion"] = version;
+  index["version"] = version;
+  for (auto& row : array_at(index, "versionDetails"))
+    if (auto* one = row.if_object())
+      (*one)["latest"] = text_in(*one, "version") == version;
+}
+
+object interface_of(const naming::instance& host, const object& card) {
+  const auto told = [&host](std::string_view member) {
+    const auto found = host.metadata.find(metadata_key(member));
+    return found == host.metadata.end() ? std::string() : found->second;
+  };
+  const auto protocol = told("protocol");
+  std::string_view scheme = protocol;
+  if (scheme.empty() || same_letters(scheme, "http"))
+    scheme = told("supportTls") == "true" ? "https" : "http";
+  auto url = url_of(scheme, host.ip, std::to_string(host.port), told("path"));
+  if (const auto query = told("query"); !query.empty())
+    url.append("?").append(query);
+  object out;
+  out["url"] = url;
+  for (const auto* member : {"transport", "protocolVersion", "tenant"})
+    fill(out, member, told(member));
+  fill(out, "transport", "JSONRPC");
+  return in_both_forms(std::move(out), card);
+}
+
+} // namespace
+
+constinit const layout stored_as{.index_group = "agent",
+                                 .index_suffix = "",
+                                 .name_member = "name",
+                                 .part_group = &part_group};
+
+std::string stem_of(std::string_view name) {
+  if (std::ranges::all_of(name, stays))
+    return std::string(name);
+  std::string out(encoded_mark);
+  for (const char c : name) {
+    if (stays(c))
+      out += c;
+    else
+      out.append("_").append(std::to_string(1000 + c), 1);
+  }
+  return out;
+}
+
+std::string card_part(std::string_view name, std::string_view version) {
+  return stem_of(name).append("-").append(version);
+}
+
+service_key service_of(std::string_view space, std::string_view name,
+                       std::string_view version) {
+  check_name(name);
+  check_version(version);
+  return {std::string(space), "agent-endpoints",
+          stem_of(name).append("::").append(version)};
+}
+
+std::string registration_of(std::string_view sent) {
+  for (const auto* known : {"", "URL", "SERVICE"})
+    if (same_letters(trim(sent), known))
+      return known;
+  reject(fault::invalid, "`registrationType` must be `URL` or `SERVICE`");
+}
+
+void prepare(object& card) {
+  check_members(card, kind::string,
+                {"name", "version", "protocolVersion", "description", "url",
+                 "preferredTransport", "iconUrl", "documentationUrl"});
+  check_members(card, kind::object,
+                {"capabilities", "provider", "securitySchemes"});
+  check_members(object_in(card, "capabilities"), kind::bool_,
+                {"streaming", "pushNotifications", "stateTransitionHistory"});
+  check_members(card, kind::array, {"defaultInputModes", "defaultOutputModes"});
+  check_lists(card, {"skills", "additionalInterfaces", "supportedInterfaces"});
+  for (const auto& skill : array_in(card, "skills"))
+    check_members(object_of(skill), kind::array,
+                  {"tags", "examples", "inputModes", "outputModes"});
+  check_name(text_in(card, "name"));
+  check_version(text_in(card, "version"));
+  mirror_interfaces(card);
+  for (const auto* name : {"protocolVersion", "preferredTransport", "url"})
+    if (text_in(card, name).empty())
+      reject(fault::missing, std::string("Required parameter `agentCard.")
+                                 + name + "` not present");
+  // Python's SDK cannot read a card without these.
+  card["description"] = text_in(card, "description");
+  object_at(card, "capabilities");
+  for (const auto* name : {"skills", "defaultInputModes", "defaultOutputModes"})
+    array_at(card, name);
+  card.erase("latestVersion");
+}
+
+change put(const object& index, release given, std::uint64_t now_ms) {
+  auto& card = given.card;
+  const auto version = text_in(card, "version");
+  card["registrationType"] = given.registration;
+  fill(card, "registrationType", text_in(index, "registrationType"));
+  fill(card, "registrationType", "URL");
+  change out;
+  out.index = index;
+  auto& row = version_row(array_at(out.index, "versionDetails"), version);
+  fill(row, "createdAt", date_text(now_ms));
+  row["updatedAt"] = date_text(now_ms);
+  const auto latest = given.as_latest || index.empty()
+                          ? version
+                          : text_in(index, "latestPublishedVersion");
+  if (latest == version)
+    copy_members(out.index, card,
+                 {"name", "protocolVersion", "description", "iconUrl",
+                  "capabilities", "skills", "registrationType"});
+  set_latest(out.index, latest);
+  out.parts[card_part(text_in(card, "name"), version)] = serialize(card);
+  return out;
+}
+
+change erase(const object& index, std::string_view version) {
+  change out;
+  out.index = index;
+  auto& rows = array_at(out.index, "versionDetails");
+  for (const auto& gone : erase_versions(rows, version))
+    out.parts[card_part(text_in(index, "name"), gone)] = nullptr;
+  if (rows.empty())
+    out.index.clear();
+  else if (text_in(index, "latestPublishedVersion") == version)
+    set_latest(out.index, text_in(object_of(rows.back()), "version"));
+  return out;
+}
+
+object detail(const object& index, object card,
+              const std::vector<naming::instance_ptr>& hosts,
+              std::size_t choice) {
+  card["latestVersion"] =
+      text_in(index, "latestPublishedVersion") == text_in(card, "version");
+  mirror_interfaces(card);
+  if (hosts.empty())
+    return card;
+  array all;
+  std::vector<std::size_t> preferred;
+  for (const auto& host : hosts) {
+    auto face = interface_of(*host, card);
+    if (same_letters(text_in(face, "transport"),
+                     text_in(card, "preferredTransport")))
+      preferred.push_back(all.size());
+    all.push_back(std::move(face));
+  }
+  const auto chosen = preferred.empty() ? choice % all.size()
+                                        : preferred[choice % preferred.size()];
+  // Clients of A2A 1.0 take the first one.
+  if (chosen != 0)
+    all.front().swap(all[chosen]);
+  card["url"] = text_in(object_of(all.front()), "url");
+  card["preferredTransport"] = text_in(object_of(all.front()), "transport");
+  card["additionalInterfaces"] = all;
+  card["supportedInterfaces"] = std::move(all);
+  return card;
+}
+
+naming::instance instance_of(const object& endpoint) {
+  auto out = instance_at(endpoint);
+  for (const auto* member :
+       {"path", "transport", "protocol", "query", "protocolVersion", "tenant"})
+    out.metadata[metadata_key(member)] = text_in(endpoint, member);
+  out.metadata.emplace(metadata_key("supportTls"),
+                       flag_in(endpoint, "supportTls") ? "true" : "false");
+  return out;
+}
+
+} // namespace muster::nacos::ai::agent
