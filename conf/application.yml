@@ -316,6 +316,10 @@ muster:
       # Parts of an aggregated config, and bytes of each.
       default-max-aggr-count: 10000
       default-max-aggr-size: 1024
+    encryption:
+      # File of the keys that encrypt what this node stores, newest first, as
+      # lines of "name: base64 of 32 bytes". Empty: nothing is encrypted.
+      key-file: ""
 
   data:
     # Data directory. It belongs to one node.

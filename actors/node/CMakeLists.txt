@@ -5,7 +5,7 @@ add_subdirectory(database)
 # Everything but main() is a library, so that a test can run a whole server on
 # a faulty file system.
 add_library(muster_application STATIC accounts.cpp address_server.cpp
-  application.cpp audit.cpp
+  application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
   front_ends/console_port.cpp
   front_ends/backup_parts.cpp front_ends/consul_port.cpp front_ends/sdk_port.cpp

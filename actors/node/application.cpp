@@ -22,6 +22,7 @@
 #include "actors/node/certificates.hpp"
 #include "actors/node/database/database_mirror.hpp"
 #include "actors/node/descriptors.hpp"
+#include "actors/node/encryption.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/monitoring/access_files.hpp"
@@ -178,6 +179,22 @@ struct application::parts {
     return {};
   }
 
+  result<void> open_stores(storage::engine_options options) {
+    auto sealing = sealing_of(chosen);
+    if (!sealing)
+      return std::unexpected(sealing.error());
+    options.sealing = std::move(*sealing);
+    auto opened = storage::engine::open(options);
+    if (!opened)
+      return as_settings_error(opened.error());
+    engine = std::move(*opened);
+    if (const auto* keys = engine->sealing()) {
+      report_keys(*keys);
+      key_figures = encryption_metrics(*keys);
+    }
+    return {};
+  }
+
   void recognise_clients(const common::authenticator_settings& accounts,
                          std::optional<oidc_parts> provider) {
     who_is = std::make_shared<common::authenticator>(accounts, *node);
@@ -224,6 +241,7 @@ struct application::parts {
     access_log = open_access_log(chosen);
     metrics->add(access_log);
     metrics->add(tracing);
+    metrics->add(key_figures);
     limit_clients();
     keep_audit_log();
     keep_mirror();
@@ -254,6 +272,7 @@ struct application::parts {
   std::shared_ptr<prometheus::Collectable> tracing; ///< null: off
   std::atomic<bool> stores_lost{false};
   std::unique_ptr<storage::engine> engine;
+  std::shared_ptr<prometheus::Collectable> key_figures; ///< null: no keys
   std::unique_ptr<storage::generations> journal;
   /// Null: without TLS.
   std::shared_ptr<runtime::tls_credentials> tls;
@@ -300,10 +319,8 @@ application::start(const settings& wanted,
   auto oidc = oidc_of(s);
   if (!oidc)
     return std::unexpected(oidc.error());
-  auto engine = storage::engine::open(stores);
-  if (!engine)
-    return as_settings_error(engine.error());
-  p->engine = std::move(*engine);
+  if (auto done = p->open_stores(std::move(stores)); !done)
+    return std::unexpected(done.error());
   auto options = node_of(s, p->engine->owner().node, *plan);
   options.stores = p->engine.get();
   options.stores_lost = p->end_without_stores();
@@ -376,6 +393,11 @@ application::prepare_renewal(const settings& s) {
       old->renew(*renewed);
     p.chosen.server.drain_timeout = drain;
   };
+}
+
+void application::read_keys_again() {
+  if (auto* keys = parts_->engine->sealing())
+    renew_keys(parts_->chosen, *keys);
 }
 
 limit_files& application::limit_rules() {

@@ -17,6 +17,7 @@
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/node/certificates.hpp"
+#include "actors/node/encryption.hpp"
 #include "actors/node/own_data.hpp"
 #include "actors/node/settings/values.hpp"
 #include "actors/runtime/base/owned_socket.hpp"
@@ -212,6 +213,8 @@ result<void> check_on_host(const settings& s) {
   for (auto* read : {&http_tls, &sdk_tls})
     if (const auto done = read(s); !done)
       found.add_line(done.error().message);
+  if (const auto keys = sealing_of(s); !keys)
+    found.add_line(keys.error().message);
   if (!found.text().empty())
     return fail(errc::invalid_argument, found.text());
   if (!host)

@@ -129,6 +129,7 @@ void reload(application& app, loaded_settings& running,
     return refuse(running, "log.file: " + done.error().message);
   (*commit)();
   app.limit_rules().read();
+  app.read_keys_again();
   const auto changes = difference(running, *fresh);
   const bool level_changed = logging::level() != log.level;
   const auto told =

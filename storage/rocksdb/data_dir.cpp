@@ -146,10 +146,14 @@ result<void> write_small(const fs::path& directory, const std::string& name,
   return sync_directory(directory);
 }
 
-result<void> write_identity(const fs::path& directory, const identity& id) {
+std::string identity_head(std::uint32_t format) {
+  return std::string(first_line) + "\nformat " + std::to_string(format) + "\n";
+}
+
+result<void> write_identity(const fs::path& directory, const identity& id,
+                            std::uint32_t format = data_dir::format_version) {
   return write_small(directory, "IDENTITY",
-                     std::string(first_line) + "\nformat "
-                       + std::to_string(data_dir::format_version) + "\nnode "
+                     identity_head(format) + "node "
                        + std::to_string(id.node.value) + "\ncluster "
                        + id.cluster + "\npartitions "
                        + std::to_string(id.partitions) + "\n");
@@ -218,11 +222,11 @@ result<identity> read_identity(const fs::path& path) {
   std::uint64_t format = 0;
   if (!take_line(rest, "format", value) || !parse_number(value, format))
     return broken("has no readable format line");
-  if (format > data_dir::format_version)
+  if (format > data_dir::sealed_format)
     return refuse(errc::failed_precondition, path,
                   "format " + std::to_string(format)
                     + " is newer than this program, which knows up to "
-                    + std::to_string(data_dir::format_version));
+                    + std::to_string(data_dir::sealed_format));
   if (format == 0)
     return broken("format 0 does not exist");
   identity id;
@@ -376,6 +380,17 @@ result<void> data_dir::store_note(const std::string& name,
     return refuse(errc::resource_exhausted, directory_ / name, "is too long");
   const descriptor_reserve at_hand;
   return write_small(directory_, name, check_line(text) + std::string(text));
+}
+
+result<bool> data_dir::is_sealed() const {
+  const auto text = read_small(directory_ / "IDENTITY", identity_bytes_max);
+  if (!text)
+    return std::unexpected(text.error());
+  return text->starts_with(identity_head(sealed_format));
+}
+
+result<void> data_dir::mark_sealed() const {
+  return write_identity(directory_, owner_, sealed_format);
 }
 
 data_dir::data_dir(std::filesystem::path directory, identity owner, int lock)

@@ -48,6 +48,9 @@ public:
   /// Version of everything below the directory. A higher one on disk is
   /// refused: an older program never guesses at newer data.
   static constexpr std::uint32_t format_version = 1;
+  /// The same with sealed values: programs that would take them for plain ones
+  /// refuse it.
+  static constexpr std::uint32_t sealed_format = 2;
 
   /// Makes the directory (mode 0700) if it is not there, locks it, checks or
   /// writes its identity. Errors name the file and the reason:
@@ -76,6 +79,11 @@ public:
   result<std::optional<std::string>> load_note(const std::string& name) const;
   /// Durable when it returns; a crash leaves the note before or this one.
   result<void> store_note(const std::string& name, std::string_view text) const;
+
+  /// Whether IDENTITY has `sealed_format`.
+  result<bool> is_sealed() const;
+  /// Durable when it returns, and for good.
+  result<void> mark_sealed() const;
 
   /// Where the log's database goes.
   std::filesystem::path database() const { return directory_ / "db"; }

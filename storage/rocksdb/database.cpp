@@ -8,6 +8,7 @@
 
 #include "storage/descriptors/descriptor_reserve.hpp"
 #include "storage/rocksdb/compaction_room.hpp"
+#include "storage/rocksdb/sealing/resealer.hpp"
 #include "storage/rocksdb/wal_check.hpp"
 #include "storage/rocksdb/wal_file_system.hpp"
 
@@ -177,11 +178,18 @@ database::open(const engine_options& options, const database_place& place) {
   cache_options.num_shard_bits = 2;
   const auto cache = rocksdb::NewLRUCache(cache_options);
   const auto write_buffer = options.write_buffer_bytes;
+  auto of_log = log_options(cache, write_buffer);
+  auto of_state = state_options(cache, write_buffer);
+  made->keys_ = place.keys;
+  if (place.keys) {
+    prepare_resealing(of_log, *place.keys, sealed_family::log);
+    prepare_resealing(of_state, *place.keys, sealed_family::tables);
+  }
   const std::vector<rocksdb::ColumnFamilyDescriptor> families{
     {rocksdb::kDefaultColumnFamilyName, log_options(cache, write_buffer)},
-    {"raft_log", log_options(cache, write_buffer)},
+    {"raft_log", of_log},
     {"raft_meta", log_options(cache, write_buffer)},
-    {"state", state_options(cache, write_buffer)}};
+    {"state", of_state}};
   rocksdb::DB* db = nullptr;
   const auto status
     = rocksdb::DB::Open(database_options(made->environment_.get(), options, place),

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "storage/rocksdb/engine.hpp"
+#include "storage/rocksdb/sealing/seals.hpp"
 #include "storage/rocksdb/stop_notes.hpp"
 
 /// Inside of the folder: RocksDB with our options. Not for other folders.
@@ -30,6 +31,8 @@ struct database_place {
   stop_notes::database name;
   /// An empty directory is no new database but one that is lost.
   bool must_exist = false;
+  /// Outlives the database; null: values are stored as they are.
+  seals* keys = nullptr;
 };
 
 /// The open database. Owns the environment, the cache and the handles; the
@@ -46,6 +49,8 @@ public:
   rocksdb::ColumnFamilyHandle* raft_log() const { return handles_[1]; }
   rocksdb::ColumnFamilyHandle* raft_meta() const { return handles_[2]; }
   rocksdb::ColumnFamilyHandle* state() const { return handles_[3]; }
+  sealer log_sealer() const { return {keys_, sealed_family::log}; }
+  sealer state_sealer() const { return {keys_, sealed_family::tables}; }
   /// Whether there is room for what has to be written before the database can go
   /// on: what stands in logs and in memory. Without it each attempt would fill
   /// the disk again.
@@ -60,6 +65,7 @@ public:
 private:
   database() = default;
 
+  const seals* keys_ = nullptr;
   std::shared_ptr<rocksdb::Env> base_environment_;
   std::unique_ptr<rocksdb::Env> environment_;
   std::filesystem::path import_directory_;

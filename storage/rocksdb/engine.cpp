@@ -4,16 +4,19 @@
 
 #include "storage/rocksdb/database.hpp"
 #include "storage/rocksdb/log_store.hpp"
+#include "storage/rocksdb/sealing/resealer.hpp"
 #include "storage/rocksdb/state_store.hpp"
 
 namespace muster::storage {
 
 /// In the order of making; the lock on the directory goes last.
 struct engine::parts {
-  parts(engine_options o, data_dir d, std::unique_ptr<stop_notes> n,
-        std::unique_ptr<database> log, std::unique_ptr<database> state)
+  parts(engine_options o, data_dir d, std::unique_ptr<seals> k,
+        std::unique_ptr<stop_notes> n, std::unique_ptr<database> log,
+        std::unique_ptr<database> state)
     : options(std::move(o)),
       directory(std::move(d)),
+      keys(std::move(k)),
       notes(std::move(n)),
       state_base(std::move(state)),
       logs(std::move(log), *notes,
@@ -21,38 +24,51 @@ struct engine::parts {
              return database::open(options, {.directory = directory.database(),
                                              .notes = *notes,
                                              .name = stop_notes::database::log,
-                                             .must_exist = true});
+                                             .must_exist = true,
+                                             .keys = keys.get()});
            }),
-      tables(*state_base) {}
+      tables(*state_base) {
+    if (keys)
+      sealing = std::make_unique<resealer>(resealer::parts{
+        *options.sealing, directory, *keys, *notes, logs, *state_base});
+  }
 
   engine_options options;
   data_dir directory;
+  std::unique_ptr<seals> keys;
   std::unique_ptr<stop_notes> notes;
   // Two databases: writes of one queue up behind each other, and a change of the
   // tables is not to wait for the log's sync.
   std::unique_ptr<database> state_base;
   log_store logs;
   state_store tables;
+  std::unique_ptr<resealer> sealing;
 };
 
 result<std::unique_ptr<engine>> engine::open(const engine_options& options) {
   auto directory = data_dir::open(options.data);
   if (!directory)
     return std::unexpected(directory.error());
+  auto keys = seals::open(*directory,
+                          options.sealing ? &options.sealing->ring : nullptr);
+  if (!keys)
+    return std::unexpected(keys.error());
   auto notes = std::make_unique<stop_notes>();
   auto log = database::open(options, {.directory = directory->database(),
                                       .notes = *notes,
-                                      .name = stop_notes::database::log});
+                                      .name = stop_notes::database::log,
+                                      .keys = keys->get()});
   if (!log)
     return std::unexpected(log.error());
   auto state = database::open(options, {.directory = directory->tables(),
                                         .notes = *notes,
-                                        .name = stop_notes::database::tables});
+                                        .name = stop_notes::database::tables,
+                                        .keys = keys->get()});
   if (!state)
     return std::unexpected(state.error());
   return std::unique_ptr<engine>{new engine{std::make_unique<parts>(
-    options, std::move(*directory), std::move(notes), std::move(*log),
-    std::move(*state))}};
+    options, std::move(*directory), std::move(*keys), std::move(notes),
+    std::move(*log), std::move(*state))}};
 }
 
 engine::engine(std::unique_ptr<parts> p) : parts_(std::move(p)) {}
@@ -68,6 +84,8 @@ const identity& engine::owner() const noexcept {
 }
 
 const data_dir& engine::directory() const noexcept { return parts_->directory; }
+
+resealer* engine::sealing() noexcept { return parts_->sealing.get(); }
 
 std::optional<error> engine::failure() const { return parts_->notes->first(); }
 

@@ -15,6 +15,9 @@ class Env;
 /// The node's database.
 namespace muster::storage {
 
+class resealer;
+struct sealing_options;
+
 /// Makes the environment (file system, threads) RocksDB works on. Tests hand in
 /// one with faults (`storage/fault`); empty = the machine's own.
 using environment_factory = std::function<std::shared_ptr<rocksdb::Env>()>;
@@ -30,6 +33,8 @@ struct engine_options {
   environment_factory environment;
   /// Table files that each of the two databases keeps open.
   int open_files_max = 256;
+  /// Null: values are stored as they are.
+  std::shared_ptr<const sealing_options> sealing = {};
 };
 
 /// Two RocksDB databases per node, one for the log and one for the tables, so
@@ -40,6 +45,7 @@ struct engine_options {
 ///   state      partition(8) table(1) key  -> value; table 255 = applied position
 ///
 /// Numbers are big endian, so keys sort by partition, then position.
+/// With `sealing`, each value of raft_log and state is sealed as a whole.
 ///
 /// Owned by the node's main, which outlives everything that uses the stores.
 /// Threads: see the ports; `engine` itself has no state of its own to race on.
@@ -55,8 +61,8 @@ struct engine_options {
 /// append that failed has left is known only to the disk.
 class engine final : public raft::store_health {
 public:
-  /// Opens or makes the database. Errors: those of `data_dir::open`, and
-  /// `data_loss` if the files do not fit together.
+  /// Opens or makes the database. Errors: those of `data_dir::open` and
+  /// `seals::open`, and `data_loss` if the files do not fit together.
   static result<std::unique_ptr<engine>> open(const engine_options& options);
 
   /// Flushes what is not in files yet and closes. Idle afterwards.
@@ -69,6 +75,8 @@ public:
   const identity& owner() const noexcept;
   /// Its lock is held as long as the engine lives.
   const data_dir& directory() const noexcept;
+  /// Null without `engine_options::sealing`.
+  resealer* sealing() noexcept;
 
   std::optional<error> failure() const override;
   void when_stopped(listener told) override;

@@ -19,6 +19,7 @@ public:
   file_importer(const database& db, partition_id group,
                 std::function<void()> taken_in)
     : db_(db), group_(group), taken_in_(std::move(taken_in)),
+      values_(db.state_sealer()),
       // The defaults write through a mapping, where a full disk is a signal.
       writer_(rocksdb::EnvOptions{db.db().GetDBOptions()},
               db.db().GetOptions(db.state()), db.state()) {
@@ -41,17 +42,17 @@ public:
     codec::state_key(key_, group_, table, key);
     if (key_ <= previous_)
       return fail(errc::invalid_argument, "imported rows are not in key order");
-    return checked(writer_.Put(key_, slice(value)));
+    return checked(put(value));
   }
 
   result<void> finish(const raft::snapshot_meta& meta) override {
     if (auto ready = begin(); !ready)
       return ready;
     codec::state_key(key_, group_, codec::applied_table, codec::applied_row);
-    auto status = writer_.Put(key_, codec::encode(meta.last));
+    auto status = put(codec::encode(meta.last));
     codec::state_key(key_, group_, codec::applied_table, codec::imported_row);
     if (status.ok())
-      status = writer_.Put(key_, codec::encode(meta));
+      status = put(codec::encode(meta));
     if (status.ok())
       status = writer_.Finish();
     if (!status.ok())
@@ -74,6 +75,10 @@ private:
     return {};
   }
 
+  rocksdb::Status put(std::string_view value) {
+    return writer_.Put(key_, slice(values_.seal(key_, value)));
+  }
+
   /// Opens the file and deletes, as its first word, all the group has. The
   /// file's own rows are as new as this deletion and stay.
   result<void> begin() {
@@ -90,6 +95,7 @@ private:
   const database& db_;
   partition_id group_;
   std::function<void()> taken_in_;
+  sealer values_;
   rocksdb::SstFileWriter writer_;
   std::string path_;
   bool opened_ = false;

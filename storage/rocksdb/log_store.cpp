@@ -40,10 +40,10 @@ std::size_t bytes_of(std::span<const raft::append_batch> batches) {
 /// Walks entries in order and refuses gaps, falling terms and bad bytes.
 class entry_walk {
 public:
-  entry_walk(partition_id group, raft::log_position previous)
-    : group_(group), previous_(previous) {}
+  entry_walk(sealer& values, partition_id group, raft::log_position previous)
+    : values_(values), group_(group), previous_(previous) {}
 
-  /// Checks the entry the iterator stands on; `payload` views into it.
+  /// Checks the entry the iterator stands on; `payload` lasts until the next.
   result<raft::entry> check(const rocksdb::Iterator& at,
                             std::string_view& payload) {
     const auto expected = previous_.index.next();
@@ -54,7 +54,10 @@ public:
       return damaged(group_, expected,
                      "missing, the next stored entry is "
                        + std::to_string(index->value));
-    auto entry = codec::decode_entry(*index, view(at.value()), payload);
+    const auto value = values_.open(view(at.key()), view(at.value()));
+    if (!value)
+      return damaged(group_, expected, broken_seal);
+    auto entry = codec::decode_entry(*index, *value, payload);
     if (!entry)
       return damaged(group_, expected, entry.error().message);
     if (entry->term < previous_.term)
@@ -66,6 +69,7 @@ public:
   const raft::log_position& last() const { return previous_; }
 
 private:
+  sealer& values_;
   partition_id group_;
   raft::log_position previous_;
 };
@@ -150,8 +154,9 @@ result<raft::stored_group> log_store::load_locked(partition_id group) {
   found.last_term = found.snapshot.last.term;
   const auto end_key = codec::group_end(group);
   const rocksdb::Slice end = end_key;
+  auto values = db_->log_sealer();
   const auto at = iterate(&end);
-  entry_walk walk{group, found.snapshot.last};
+  entry_walk walk{values, group, found.snapshot.last};
   std::string_view payload;
   for (at->Seek(codec::group_begin(group)); at->Valid(); at->Next()) {
     const auto entry = walk.check(*at, payload);
@@ -175,7 +180,7 @@ result<log_tail> log_store::tail_locked(partition_id group) {
 
 result<bool> log_store::add_to(rocksdb::WriteBatch& out,
                                const raft::append_batch& batch,
-                               log_tail& tail) {
+                               log_tail& tail, sealer& sealing) {
   const auto next = check_append(tail, batch);
   if (!next)
     return std::unexpected(next.error());
@@ -194,6 +199,12 @@ result<bool> log_store::add_to(rocksdb::WriteBatch& out,
   for (const auto& e : batch.entries) {
     codec::log_key(key, batch.group, e.index);
     codec::encode_entry_head(head, e);
+    if (sealing.is_on()) {
+      if (e.payload)
+        head += *e.payload;
+      out.Put(db_->raft_log(), key, slice(sealing.seal(key, head)));
+      continue;
+    }
     const std::array<rocksdb::Slice, 1> keys{key};
     const std::array<rocksdb::Slice, 2> values{
       head, e.payload ? slice(*e.payload) : rocksdb::Slice{}};
@@ -212,6 +223,7 @@ result<void> log_store::append(std::span<const raft::append_batch> batches) {
   if (stopped_)
     return append_refused();
   rocksdb::WriteBatch out{bytes_of(batches)};
+  auto sealing = db_->log_sealer();
   tails changed;
   bool replaces = false;
   for (const auto& b : batches) {
@@ -222,7 +234,7 @@ result<void> log_store::append(std::span<const raft::append_batch> batches) {
         return std::unexpected(tail.error());
       at = changed.emplace(b.group, *tail).first;
     }
-    const auto added = add_to(out, b, at->second);
+    const auto added = add_to(out, b, at->second, sealing);
     if (!added)
       return std::unexpected(added.error());
     replaces = replaces || *added;
@@ -264,11 +276,12 @@ result<std::vector<raft::entry>> log_store::read(partition_id group,
     return found;
   const auto end_key = codec::log_key(group, end_index);
   const rocksdb::Slice end = end_key;
+  auto values = db_->log_sealer();
   // The iterator's moment is the tail's: both are taken under the lock.
   const auto at = iterate(&end);
   lock.unlock();
 
-  entry_walk walk{group, {{}, log_index{from.value - 1}}};
+  entry_walk walk{values, group, {{}, log_index{from.value - 1}}};
   std::size_t bytes = 0;
   std::string_view payload;
   for (at->Seek(codec::log_key(group, from)); at->Valid(); at->Next()) {
@@ -292,11 +305,15 @@ result<term_id> log_store::term_at_locked(partition_id group,
                                           log_index index) {
   std::string value;
   std::string_view payload;
-  const auto status = db_->db().Get({}, db_->raft_log(),
-                                    codec::log_key(group, index), &value);
+  auto values = db_->log_sealer();
+  const auto key = codec::log_key(group, index);
+  const auto status = db_->db().Get({}, db_->raft_log(), key, &value);
   if (!status.ok())
     return failed(status, "read the log");
-  const auto entry = codec::decode_entry(index, value, payload);
+  const auto opened = values.open(key, value);
+  if (!opened)
+    return damaged(group, index, broken_seal);
+  const auto entry = codec::decode_entry(index, *opened, payload);
   if (!entry)
     return damaged(group, index, entry.error().message);
   return entry->term;
@@ -362,6 +379,30 @@ void log_store::stop_locked(const error& why, const tails& in_doubt) {
       acknowledged = written.last;
   }
   notes_.stopped(stop_notes::database::log, why);
+}
+
+result<void> log_store::when_flushed(
+  const std::function<result<void>(const database&)>& work) {
+  const std::shared_lock in_use{replacing_};
+  if (!db_)
+    return closed();
+  {
+    const std::lock_guard one_at_a_time{writing_};
+    const std::lock_guard lock{mutex_};
+    if (stopped_)
+      return append_refused();
+    // No row has this key. A flush of nothing lets no write-ahead log go.
+    const auto status = db_->db().Delete(synced(), db_->raft_meta(), "");
+    if (!status.ok()) {
+      const auto why = failed(status, "flush the log");
+      stop_locked(why.error(), {});
+      return why;
+    }
+  }
+  for (auto* family : {db_->raft_meta(), db_->raft_log()})
+    if (const auto status = db_->db().Flush({}, family); !status.ok())
+      return failed(status, "flush the log");
+  return work(*db_);
 }
 
 // -- after a failure ----------------------------------------------------------

@@ -45,6 +45,11 @@ public:
   /// are refused, until this succeeds.
   result<void> reopen();
 
+  /// Moves all that is in write-ahead logs to table files, and calls `work`.
+  /// Appends go on meanwhile; `reopen` waits.
+  result<void>
+  when_flushed(const std::function<result<void>(const database&)>& work);
+
 private:
   using tails = std::unordered_map<partition_id, log_tail>;
 
@@ -64,7 +69,7 @@ private:
   /// Puts one batch into `out` and brings `tail` forward.
   /// Gives whether stored entries are replaced.
   result<bool> add_to(rocksdb::WriteBatch& out, const raft::append_batch& batch,
-                      log_tail& tail);
+                      log_tail& tail, sealer& sealing);
   /// What `give_up` and `discard` write.
   result<void> forget_locked(partition_id group,
                              const raft::log_position& floor);

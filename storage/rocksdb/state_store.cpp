@@ -28,6 +28,24 @@ table_id next_table(table_id table) {
     static_cast<std::uint8_t>(table) + 1)};
 }
 
+rocksdb::Status not_opened() {
+  return rocksdb::Status::Corruption(broken_seal);
+}
+
+/// RocksDB's `Get`, with the value opened.
+rocksdb::Status get_row(const database& db, const rocksdb::ReadOptions& moment,
+                        const std::string& key, std::string& value) {
+  auto values = db.state_sealer();
+  auto status = db.db().Get(moment, db.state(), key, &value);
+  if (!status.ok() || !values.is_on())
+    return status;
+  const auto opened = values.open(key, value);
+  if (!opened)
+    return not_opened();
+  value = std::string(*opened);
+  return status;
+}
+
 /// Rows of one group as of the reader's making.
 class snapshot_reader : public state_reader {
 public:
@@ -40,7 +58,7 @@ public:
                                  std::string_view key) const override {
     codec::state_key(key_, group_, table, key);
     std::string value;
-    const auto status = db_.db().Get(options_, db_.state(), key_, &value);
+    const auto status = get_row(db_, options_, key_, value);
     if (status.IsNotFound())
       return std::nullopt;
     if (!status.ok())
@@ -54,12 +72,16 @@ public:
     const rocksdb::Slice end = end_key;
     auto options = options_;
     options.iterate_upper_bound = &end;
+    auto values = db_.state_sealer();
     const std::unique_ptr<rocksdb::Iterator> at{
       db_.db().NewIterator(options, db_.state())};
     codec::state_key(key_, group_, table, from);
     for (at->Seek(key_); at->Valid(); at->Next()) {
-      if (!visit(view(at->key()).substr(codec::state_key_head),
-                 view(at->value())))
+      const auto key = view(at->key());
+      const auto value = values.open(key, view(at->value()));
+      if (!value)
+        raise(not_opened(), "scan the tables");
+      if (!visit(key.substr(codec::state_key_head), *value))
         return;
     }
     if (!at->status().ok())
@@ -95,7 +117,7 @@ public:
       if (auto row = last_.find(key_))
         return row;
     std::string value;
-    const auto status = db_.db().Get({}, db_.state(), key_, &value);
+    const auto status = get_row(db_, {}, key_, value);
     if (status.IsNotFound())
       return std::nullopt;
     if (!status.ok())
@@ -130,10 +152,11 @@ private:
   /// In the order of keys, which the memory table likes.
   result<void> write(const all_changes& changed) override {
     rocksdb::WriteBatch writes;
+    auto values = db_.state_sealer();
     auto status = rocksdb::Status::OK();
     for (const auto& [group, changes] : changed)
       if (status.ok())
-        status = add(writes, group, changes);
+        status = add(writes, group, changes, values);
     rocksdb::WriteOptions options;
     options.disableWAL = true;
     if (status.ok())
@@ -146,18 +169,20 @@ private:
   }
 
   rocksdb::Status add(rocksdb::WriteBatch& writes, partition_id group,
-                      const group_changes& from) {
+                      const group_changes& from, sealer& values) {
+    const auto put = [&](std::string_view plain) {
+      return writes.Put(db_.state(), key_, slice(values.seal(key_, plain)));
+    };
     auto status = rocksdb::Status::OK();
     for (const auto& [row, value] : from.rows.rows()) {
       codec::state_key(key_, group, row.first, row.second);
-      status = value ? writes.Put(db_.state(), key_, *value)
-                     : writes.Delete(db_.state(), key_);
+      status = value ? put(*value) : writes.Delete(db_.state(), key_);
       if (!status.ok())
         return status;
     }
     if (from.applied) {
       codec::state_key(key_, group, codec::applied_table, codec::applied_row);
-      status = writes.Put(db_.state(), key_, codec::encode(*from.applied));
+      status = put(codec::encode(*from.applied));
     }
     return status;
   }
@@ -186,7 +211,7 @@ result<raft::log_position> applied_at(const database& db,
   std::string key;
   std::string value;
   codec::state_key(key, group, codec::applied_table, codec::applied_row);
-  const auto status = db.db().Get(moment, db.state(), key, &value);
+  const auto status = get_row(db, moment, key, value);
   if (status.IsNotFound())
     return raft::log_position{};
   if (!status.ok())
@@ -198,7 +223,8 @@ result<raft::log_position> applied_at(const database& db,
 class snapshot_exporter : public raft::state_store::exporter {
 public:
   snapshot_exporter(const database& db, partition_id group)
-      : db_(db), group_(group), snapshot_(&db.db()) {
+      : db_(db), group_(group), values_(db.state_sealer()),
+        snapshot_(&db.db()) {
     options_.snapshot = snapshot_.snapshot();
     options_.fill_cache = false;
   }
@@ -230,7 +256,10 @@ public:
       const auto key = view(at->key());
       const auto table = table_id{
           static_cast<std::uint8_t>(key[codec::state_key_head - 1])};
-      if (!visit(table, key.substr(codec::state_key_head), view(at->value())))
+      const auto value = values_.open(key, view(at->value()));
+      if (!value)
+        return failed(not_opened(), "export the tables");
+      if (!visit(table, key.substr(codec::state_key_head), *value))
         return {};
     }
     if (!at->status().ok())
@@ -241,6 +270,7 @@ public:
 private:
   const database& db_;
   const partition_id group_;
+  sealer values_;
   rocksdb::ManagedSnapshot snapshot_;
   rocksdb::ReadOptions options_;
   raft::log_position position_;
@@ -256,7 +286,7 @@ result<raft::snapshot_meta> state_store::imported(partition_id group) {
   std::string key;
   std::string value;
   codec::state_key(key, group, codec::applied_table, codec::imported_row);
-  const auto status = db_.db().Get({}, db_.state(), key, &value);
+  const auto status = get_row(db_, {}, key, value);
   if (status.IsNotFound())
     return raft::snapshot_meta{};
   if (!status.ok())

@@ -283,6 +283,8 @@ constexpr row rows[] = {
   // -- storage --------------------------------------------------------------
   text<&s::storage, &s::storage_group::data_dir>(
     "data.dir|persistence.embedded.data-dir"),
+  text<&s::encryption, &s::encryption_group::key_file>(
+    "config.encryption.key-file"),
   number<&s::storage, &s::storage_group::partitions>(
     "storage.partitions", 1, 256),
   number<&s::storage, &s::storage_group::state_workers>(

@@ -1,0 +1,116 @@
+#include "actors/node/encryption.hpp"
+
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <prometheus/metric_family.h>
+#include <spdlog/spdlog.h>
+
+#include "actors/node/settings/text_file.hpp"
+#include "storage/rocksdb/sealing/resealer.hpp"
+
+namespace muster {
+
+namespace {
+
+using prometheus::ClientMetric;
+using prometheus::MetricFamily;
+using prometheus::MetricType;
+
+result<storage::key_ring> read_ring(const std::string& path) {
+  const std::string setting = "config.encryption.key-file: ";
+  const auto text = source::read_text(path);
+  if (!text)
+    return fail(errc::invalid_argument, setting + text.error().message);
+  auto ring = storage::parse_key_ring(*text);
+  if (!ring)
+    return fail(errc::invalid_argument,
+                setting + path + ": " + ring.error().message);
+  return ring;
+}
+
+void report_outcome(const result<std::string>& only_key) {
+  if (only_key)
+    spdlog::info("all stored values are encrypted with the key {}; this node "
+                 "needs no other",
+                 *only_key);
+  else
+    spdlog::error("not all stored values could be encrypted anew; keep all "
+                  "keys, it is tried again: {}",
+                  only_key.error().message);
+}
+
+class collector final : public prometheus::Collectable {
+public:
+  explicit collector(const storage::seals& of) : of_(of) {}
+
+  std::vector<MetricFamily> Collect() const override {
+    const auto in_use = of_.now();
+    std::vector<ClientMetric> needed;
+    for (const auto& key : in_use->keys) {
+      auto& one = needed.emplace_back();
+      one.label = {{"key", key.name()}};
+      one.gauge.value = 1;
+    }
+    ClientMetric pending;
+    pending.gauge.value = in_use->is_settled() ? 0 : 1;
+    ClientMetric resealed;
+    resealed.counter.value = static_cast<double>(of_.resealed.load());
+    return {{"muster_encryption_key_needed",
+             "1 for each key without which this node does not start",
+             MetricType::Gauge, std::move(needed)},
+            {"muster_encryption_pending",
+             "1 while plain values or those of an older key may be on disk",
+             MetricType::Gauge,
+             {pending}},
+            {"muster_encryption_rewrapped_total",
+             "Stored values that were encrypted anew",
+             MetricType::Counter,
+             {resealed}}};
+  }
+
+private:
+  const storage::seals& of_;
+};
+
+} // namespace
+
+result<std::shared_ptr<const storage::sealing_options>>
+sealing_of(const settings& s) {
+  if (s.encryption.key_file.empty())
+    return nullptr;
+  auto ring = read_ring(s.encryption.key_file);
+  if (!ring)
+    return std::unexpected(ring.error());
+  return std::make_shared<const storage::sealing_options>(
+      storage::sealing_options{std::move(*ring), &report_outcome});
+}
+
+void report_keys(const storage::resealer& of) {
+  const auto in_use = of.keys().now();
+  const auto& newest = in_use->keys.front().name();
+  if (in_use->is_settled())
+    report_outcome(newest);
+  else
+    spdlog::info("new values are encrypted with the key {}; those stored "
+                 "before follow in the background",
+                 newest);
+}
+
+void renew_keys(const settings& s, storage::resealer& of) {
+  const auto ring = read_ring(s.encryption.key_file);
+  const auto done = ring ? of.renew(*ring) : std::unexpected(ring.error());
+  if (done)
+    report_keys(of);
+  else
+    spdlog::error("the key file is not taken, the keys read before stay: {}",
+                  done.error().message);
+}
+
+std::shared_ptr<prometheus::Collectable>
+encryption_metrics(const storage::resealer& of) {
+  return std::make_shared<collector>(of.keys());
+}
+
+} // namespace muster
