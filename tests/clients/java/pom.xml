@@ -16,6 +16,9 @@
   </properties>
   <build>
     <sourceDirectory>${project.basedir}/../src/main/java</sourceDirectory>
+    <resources>
+      <resource><directory>${project.basedir}/../src/main/resources</directory></resource>
+    </resources>
     <directory>${muster.build}/${project.artifactId}</directory>
     <plugins>
       <plugin>

@@ -1,0 +1,95 @@
+"""Java SDKs with an encryption plug-in: they see plain text, the server never does."""
+
+import contextlib
+import hashlib
+import json
+import os
+import sys
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from clients.harness.accounts import ask
+from clients.harness.adapter import Adapter
+from clients.harness.install import INSTALLERS
+from cluster.cluster import Cluster
+from cluster.network import Loopback
+from support.checks import run_checks
+from support.server import Server
+from support.stored_bytes import files_with
+from upgrade import contents
+
+PATIENCE_S = 60
+NAME = {"dataId": "cipher-aes-database.properties", "group": "SECRETS"}
+SECRET = "password=Tr0ub4dor"
+FIRST, SECOND = f"{SECRET}&1\n密码\n", f"{SECRET}&2"
+
+
+@contextlib.contextmanager
+def client(sdk: str, node: Server) -> Iterator[Adapter]:
+    with (tempfile.TemporaryDirectory() as folder,
+          contextlib.closing(Adapter(sdk, INSTALLERS[sdk](), node.address,
+                                     Path(folder) / sdk)) as adapter):
+        yield adapter
+
+
+def held(node: Server) -> dict[str, str]:
+    """What a client without the plug-in gets."""
+    status, headers, body = contents.ask(
+        node.address, contents.Request("GET", "/v1/cs/configs", NAME))
+    assert status == 200 and headers["Encrypted-Data-Key"] and SECRET.encode() not in body
+    return {"content": body.decode(), "encryptedDataKey": headers["Encrypted-Data-Key"]}
+
+
+def replaced_last(node: Server) -> dict[str, str]:
+    def history(**more: str) -> Any:
+        return json.loads(ask(node, "GET", "/v1/cs/history", **NAME, **more))
+
+    row = history(nid=history(search="accurate")["pageItems"][0]["id"])
+    return {member: row[member] for member in ("content", "encryptedDataKey")}
+
+
+def exchange(nodes: list[Server], writing: str, reading: str) -> None:
+    here, there = nodes[0], nodes[-1]
+    with client(writing, here) as writer, client(reading, there) as reader:
+        def arrives(content: str | None) -> None:
+            reader.await_event("it", lambda told: told == content, PATIENCE_S, content)
+            assert reader.call("get", **NAME) == content
+
+        reader.call("listen", tag="it", **NAME)
+        assert writer.call("publish", content=FIRST, **NAME)
+        arrives(FIRST)
+        first = held(there)
+        md5 = hashlib.md5(first["content"].encode()).hexdigest()
+        assert writer.call("publish", content=SECOND, casMd5=md5, **NAME)
+        arrives(SECOND)
+        assert held(there)["encryptedDataKey"] != first["encryptedDataKey"]
+        assert replaced_last(there) == first
+        assert ask(here, "POST", "/v1/cs/configs", **NAME, **first) == "true"
+        arrives(FIRST)
+        assert writer.call("remove", **NAME)
+        arrives(None)
+        assert reader.events("it") == [FIRST, SECOND, FIRST, None], reader.events("it")
+    assert files_with(there.data, first["content"].encode())
+    for node in nodes:
+        assert not files_with(node.data, SECRET.encode())
+
+
+def one_node() -> None:
+    with Server(name="cipher", ready_s=PATIENCE_S) as node:
+        exchange([node], "java2", "java3")
+
+
+def three_nodes() -> None:
+    with (contextlib.closing(Loopback(3)) as network,
+          contextlib.closing(Cluster(network, "cipher")) as cluster):
+        cluster.start()
+        exchange(cluster.nodes, "java3", "java2")
+
+
+if __name__ == "__main__":
+    os.environ["MUSTER_TEST_NO_SNAPSHOTS"] = "1"
+    sys.exit(run_checks([one_node, three_nodes]))
