@@ -3,12 +3,11 @@
 
     replay_http.py --port 8848 [--only ID]... [--verbose] [--http2]
 
-The records (nacos-http.jsonl, README.md) are of a real Nacos 3.1. What is in
-scope is decided by path alone (http_scope.json); an exchange out of scope has to
-be refused as an unknown path. Every answer in scope has to equal the recorded
-one after masking what is volatile. Differences made on purpose stand with their
-reason in http_differences.json: each says exactly what is answered instead, and
-that is then compared. The store of the server has to be empty at the start.
+The records (nacos-http.jsonl, README.md) are of a real Nacos 3.1. Every answer
+has to equal the recorded one after masking what is volatile. Differences made on
+purpose stand with their reason in http_differences/: each says exactly what is
+answered instead, and that is then compared. The store of the server has to be empty
+at the start.
 
 Prints one line per sequence and a sum; the exit code is 1 on any mismatch.
 """
@@ -185,21 +184,6 @@ def parse(text):
         return None
 
 
-class Scope:
-    def __init__(self, paths):
-        self.rules = [rule for path in paths for rule in json.loads(path.read_text())["paths"]]
-
-    def covers(self, line):
-        path = below_context(line["path"])
-        for rule in self.rules:
-            if (path == rule["path"] and line["method"] not in rule.get("unless_method", [])
-                    and not any(name in line["query"]
-                                and (values is None or line["query"][name] in values)
-                                for name, values in rule.get("unless_query", {}).items())):
-                return True
-        return False
-
-
 class Expected:
     """The recorded answer, changed by what was decided otherwise."""
 
@@ -329,16 +313,6 @@ def compare(line, wanted, got):
     return faults
 
 
-def refused(line, got):
-    """An exchange out of scope: unknown to this server, in the right form."""
-    naming = below_context(line["path"]).startswith("/v1/ns/")
-    body = parse(got.body) or {}
-    if got.status not in ((501,) if naming else (404, 405)) or (
-            body.get("status") != got.status):
-        return [f"out of scope, but {got.status} {got.body[:200]!r}"]
-    return []
-
-
 # -- running ---------------------------------------------------------------------
 
 class Held(threading.Thread):
@@ -355,13 +329,13 @@ class Held(threading.Thread):
 
 
 class Replay:
-    def __init__(self, server, scope, differences, verbose):
-        self.server, self.scope, self.differences = server, scope, differences
+    def __init__(self, server, differences, verbose):
+        self.server, self.differences = server, differences
         self.verbose = verbose
-        self.equal = self.purpose = self.failed = self.refused = self.unsent = 0
+        self.equal = self.purpose = self.failed = 0
 
     def judge(self, line, got, faults):
-        """Counts one exchange in scope or refused and prints what differs."""
+        """Counts one exchange and prints what differs."""
         if not faults:
             return
         self.failed += 1
@@ -393,16 +367,7 @@ class Replay:
             self.check(held.line, held.answer, kept)
 
     def step(self, line, kept, waiting):
-        if not self.scope.covers(line):
-            # Pages of the console are of no version.
-            if not below_context(line["path"]).startswith("/v"):
-                self.unsent += 1
-                return
-            got = send(self.server, line, kept)
-            faults = refused(line, got)
-            self.refused += not faults
-            self.judge(line, got, faults)
-        elif line.get("held"):
+        if line.get("held"):
             waiting.append(Held(self.server, line, kept))
             time.sleep(HELD_PAUSE_S)
         else:
@@ -415,7 +380,7 @@ class Replay:
             time.sleep(line["settle_ms"] / 1000)
 
     def sequence(self, name, lines):
-        before = (self.equal, self.purpose, self.failed, self.refused, self.unsent)
+        before = (self.equal, self.purpose, self.failed)
         kept, waiting = {}, []
         for line in sorted(lines, key=lambda l: l["step"]):
             try:
@@ -424,10 +389,9 @@ class Replay:
                 self.judge(line, None, [f"no answer: {problem}"])
         for held in waiting:
             self.finish(held, kept)
-        now = (self.equal, self.purpose, self.failed, self.refused, self.unsent)
-        equal, purpose, failed, out, unsent = (b - a for a, b in zip(before, now))
-        print(f"{name:24} {equal:4} equal {purpose:4} on purpose {failed:4} failed "
-              f"{out:4} refused {unsent:4} not sent", flush=True)
+        now = (self.equal, self.purpose, self.failed)
+        equal, purpose, failed = (b - a for a, b in zip(before, now))
+        print(f"{name:24} {equal:4} equal {purpose:4} on purpose {failed:4} failed", flush=True)
 
 
 def main():
@@ -442,17 +406,16 @@ def main():
         line = json.loads(text)
         if not options.only or line["id"] in options.only:
             sequences.setdefault(line["id"], []).append(line)
-    differences = Differences(sorted(HERE.glob("http_differences*.json")))
+    differences = Differences(sorted(HERE.glob("http_differences/*.json")))
     server = functools.partial(over_http2 if options.http2 else over_http1, options.port)
-    replay = Replay(server, Scope(HERE.glob("http_scope*.json")), differences, options.verbose)
+    replay = Replay(server, differences, options.verbose)
     for name, lines in sequences.items():
         replay.sequence(name, lines)
     for step in differences.unused(sequences):
         replay.failed += 1
         print(f"FAIL: difference {step} was never looked at")
-    print(f"{replay.equal} equal, {replay.purpose} different on purpose, "
-          f"{replay.refused} out of scope and refused, {replay.unsent} not sent")
-    print(f"{replay.equal + replay.purpose + replay.refused} passed, "
+    print(f"{replay.equal} equal, {replay.purpose} different on purpose")
+    print(f"{replay.equal + replay.purpose} passed, "
           f"{replay.failed} failed, 0 skipped")
     return 1 if replay.failed else 0
 
