@@ -22,6 +22,15 @@ muster:
   # the file cluster.conf names its members, or if its data directory knows them.
   # standalone: true
 
+  # A port with nothing but the console's API and log-ins; Nacos has 8080, 0 = none.
+  # Not set: 8081, if the main port is 8848.
+  # console.port: 8081
+  # What may stand before its paths. Not set: server.context-path.
+  # console.context-path: /nacos
+  # A port with nothing but the official read API of the MCP registry.
+  ai.mcp.registry.enabled: false
+  ai.mcp.registry.port: 9080
+
   # The main addresses of all nodes of the cluster, this one's too:
   # host[:port],host[:port],… The same list on all of them.
   member:

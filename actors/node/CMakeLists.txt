@@ -7,7 +7,7 @@ add_subdirectory(database)
 add_library(muster_application STATIC accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
-  front_ends/console_port.cpp
+  front_ends/side_port.cpp
   front_ends/backup_parts.cpp front_ends/consul_port.cpp front_ends/sdk_port.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp

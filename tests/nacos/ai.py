@@ -12,7 +12,6 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from nacos.watchers import three_nodes
 
 from clients.harness.accounts import Admin, User, log_in
 from support.archives import MULTIPART, multipart, unzipped, zipped
@@ -20,6 +19,7 @@ from support.checks import run_checks
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
+from support.trio import three_nodes
 
 PATIENCE_S = 30
 OWN_ID = "e64cd534-6565-4f75-a870-aedeb2204738"

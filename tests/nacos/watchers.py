@@ -5,7 +5,6 @@ import hashlib
 import json
 import socket
 import sys
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
@@ -16,7 +15,8 @@ from clients.harness.accounts import Admin, User, ask, log_in
 from support.checks import run_checks
 from support.connection import Connection
 from support.grpc_pushes import PushedConnection
-from support.server import PortFamily, Server, wait_until
+from support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from support.trio import three_nodes
 
 PATIENCE_S = 30
 MD5 = hashlib.md5(b"one").hexdigest()
@@ -30,23 +30,6 @@ def get(node: Server, path: str, **parameters: str) -> Any:
 def status(address: str, path: str, **parameters: str) -> int:
     with contextlib.closing(Connection(address)) as link:
         return int(link.call("GET", path, **parameters)[0])
-
-
-@contextlib.contextmanager
-def three_nodes() -> Iterator[list[Server]]:
-    with contextlib.ExitStack() as stack:
-        nodes = [stack.enter_context(contextlib.closing(Server(ready_s=PATIENCE_S)))
-                 for _ in range(3)]
-        for node in nodes:
-            node.args += ["--members", ",".join(each.address for each in nodes),
-                          "--storage.partitions=2"]
-            node.start(wait=False)
-        for node in nodes:
-            node.wait_ready()
-        wait_until(lambda: all(member["state"] == "UP" for node in nodes
-                               for member in get(node, "/v2/core/cluster/node/list")),
-                   PATIENCE_S, "all see each other up")
-        yield nodes
 
 
 def listen(sdk: PushedConnection, space: str, md5: str, on: bool = True) -> None:
@@ -163,15 +146,20 @@ def users_see_listeners_of_what_they_may_read() -> None:
         sdk.close()
 
 
-def the_consoles_port_serves_only_the_console() -> None:
+def side_ports_serve_only_their_routes() -> None:
     free = PortFamily()
     console = f"127.0.0.1:{free.port}"
-    settings = {"nacos.console.port": free.port, "nacos.console.contextPath": "/ui"}
+    settings = {"nacos.console.port": free.port, "nacos.console.contextPath": "/ui",
+                "nacos.ai.mcp.registry.enabled": "true",
+                "nacos.ai.mcp.registry.port": free.port + SDK_OFFSET}
+    registry = f"127.0.0.1:{free.port + SDK_OFFSET}"
     with Server(settings=settings) as node:
         assert status(console, "/ui/v3/console/server/state") == 200
         assert status(console, "/v3/console/cs/config/listener/ip", ip="127.0.0.1") == 200
         for path in ("/v3/admin/ns/client/list", "/v2/ns/service/list", "/actuator/prometheus"):
             assert (status(node.address, path), status(console, path)) == (200, 404), path
+        assert (status(registry, "/v0/servers"), status(console, "/v0/servers")) == (200, 404)
+        assert status(registry, "/v3/console/server/state") == 404
         with Server(settings=settings) as second:
             wait_until(lambda: f"console.port {free.port} stays closed" in second.log_text(),
                        PATIENCE_S, "the log tells of the port that is taken")
@@ -182,4 +170,4 @@ def the_consoles_port_serves_only_the_console() -> None:
 if __name__ == "__main__":
     sys.exit(run_checks([one_node_shows_its_watchers, a_member_shows_those_of_the_others,
                          users_see_listeners_of_what_they_may_read,
-                         the_consoles_port_serves_only_the_console]))
+                         side_ports_serve_only_their_routes]))

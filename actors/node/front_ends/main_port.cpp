@@ -5,10 +5,10 @@
 
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/backup_parts.hpp"
-#include "actors/node/front_ends/console_port.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
+#include "actors/node/front_ends/side_port.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/node_metrics.hpp"
 #include "protocols/common/calls/lock_calls.hpp"
@@ -107,6 +107,7 @@ public:
     if (auto started = http_->start(); !started)
       return started;
     console_.open(parts_, products_);
+    mcp_registry_.open(parts_, products_);
     return {};
   }
 
@@ -117,12 +118,13 @@ public:
                                         : "HTTPS";
     return std::string(how) + " on " + s.server.address + ":"
            + std::to_string(s.server.port) + s.server.context_path
-           + console_.where();
+           + console_.where() + mcp_registry_.where();
   }
 
   void stop(milliseconds grace) override {
     parts_.node.serve_questions(nullptr);
-    console_.stop(grace / 4);
+    console_.stop(grace / 8);
+    mcp_registry_.stop(grace / 8);
     if (http_)
       http_->stop(grace);
     backup_->worker.stop();
@@ -142,7 +144,8 @@ private:
   std::shared_ptr<nacos::check_runner> checks_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;
-  console_port console_;
+  side_port console_{side_port::for_console(parts_.chosen)};
+  side_port mcp_registry_{side_port::for_mcp_registry(parts_.chosen)};
 };
 
 } // namespace

@@ -24,6 +24,10 @@ constexpr row rows[] = {
           "-1"),
   lenient(prefix<&s::console, &s::console_group::context_path>(
     "console.context-path")),
+  lenient(flag<&s::mcp_registry, &s::mcp_registry_group::enabled>(
+    "ai.mcp.registry.enabled")),
+  lenient(number<&s::mcp_registry, &s::mcp_registry_group::port>(
+    "ai.mcp.registry.port|ai.registry.port", 1, 65535)),
   address<&s::server, &s::server_group::address>("server.address"),
   address<&s::server, &s::server_group::ip>(
     "server.ip|inetutils.ip-address"),

@@ -8,6 +8,7 @@
 #include "actors/core/model/accounts/tables.hpp"
 #include "protocols/common/access/authenticator.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/http/paged.hpp"
 #include "protocols/nacos/http/read.hpp"
 
 namespace muster::nacos {
@@ -120,15 +121,7 @@ or_error<page_writer> page_writer::of(const context& c) {
 }
 
 std::string page_writer::json() const {
-  std::string out;
-  common::json_out(out)
-      .object()
-      .member("totalCount", total_)
-      .member("pageNumber", page_.number)
-      .member("pagesAvailable", (total_ + page_.size - 1) / page_.size)
-      .member_raw("pageItems", '[' + rows_ + ']')
-      .end();
-  return out;
+  return page_json(page_, total_, '[' + rows_ + ']');
 }
 
 } // namespace muster::nacos

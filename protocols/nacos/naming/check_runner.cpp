@@ -5,7 +5,7 @@
 #include <spdlog/spdlog.h>
 #include <sys/resource.h>
 
-#include "actors/core/distro/ring.hpp"
+#include "actors/core/distro/ring_of.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/calls/io_pool.hpp"
@@ -36,15 +36,6 @@ std::size_t under_way_max() {
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
   return std::clamp<std::size_t>(files.rlim_cur / 4, 16, 16'384);
-}
-
-distro::ring ring_of(const cluster::member_list& members) {
-  using state = cluster::member_state;
-  std::vector<distro::peer> peers;
-  for (const auto& one : members.all)
-    if (one.state == state::up || one.state == state::suspicious)
-      peers.push_back({one.id, one.address()});
-  return {members.self, std::move(peers)};
 }
 
 /// All instances of a service that have a checker and a port.
@@ -195,7 +186,7 @@ private:
   /// A service's view is new after each change of what is stored of it.
   awaitable<void> follow_services() {
     const auto members = node_.members();
-    const auto owners = ring_of(*members);
+    const auto owners = distro::ring_of(*members);
     for (auto& each : services_) {
       const auto view = common::view_of(node_, each.first.view());
       const stamp current{view ? view->version : 0, members->version};
@@ -207,7 +198,7 @@ private:
       if (!stored)
         break;
       each.second = current;
-      take_share(each.first, *stored, owners);
+      take_share(each.first, *stored, *owners);
     }
     targets_ = may_probe() ? schedule_.size() : 0;
   }

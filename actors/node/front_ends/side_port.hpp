@@ -10,12 +10,25 @@
 
 namespace muster {
 
-/// Serves the console's API and log-ins, and nothing else: people open it to
+/// Serves some of the main port's routes and nothing else: people open it to
 /// networks that must not reach the API of SDKs.
-class console_port {
+class side_port {
 public:
+  struct plan {
+    std::string label;
+    std::string setting;
+    std::uint16_t port = 0;   ///< 0: none
+    std::string context_path; ///< empty: the main port's
+    bool (*serves)(const common::route&) = nullptr;
+  };
+  /// With log-ins.
+  static plan for_console(const settings& s);
+  static plan for_mcp_registry(const settings& s);
+
+  explicit side_port(plan what) : plan_(std::move(what)) {}
+
   /// A port that cannot be had is only a warning: the main port has the same
-  /// routes, and the first release started with any `console.port`.
+  /// routes, and the first release started whatever these settings said.
   void open(const front_end_parts& parts,
             std::span<const common::product> of_main_port);
   /// What goes behind the main port's words in the log; empty if it is not
@@ -24,6 +37,7 @@ public:
   void stop(milliseconds grace);
 
 private:
+  const plan plan_;
   std::vector<std::vector<common::route>> rows_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;

@@ -1,0 +1,89 @@
+#include "actors/node/front_ends/side_port.hpp"
+
+#include <algorithm>
+#include <iterator>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/node/front_ends/http_settings.hpp"
+
+namespace muster {
+
+namespace {
+
+constexpr std::uint16_t usual_console_port = 8081;
+/// People are few beside clients, whose descriptors they must leave alone.
+constexpr std::size_t share_of_connections = 16;
+
+bool is_another_doors(std::uint16_t port, const settings& s) {
+  return port == s.sdk_port() || port == s.server.port + cluster_port_offset
+         || (s.consul.enabled && port == s.consul.port)
+         || (s.dns.enabled && port == s.dns.port);
+}
+
+} // namespace
+
+side_port::plan side_port::for_console(const settings& s) {
+  // Nodes with other main ports may share a machine.
+  const bool is_usual = s.server.port == settings::server_group{}.port;
+  return {
+      "console", "console.port",
+      s.console.port.value_or(is_usual ? usual_console_port : std::uint16_t{0}),
+      s.console.context_path, [](const common::route& row) {
+        return row.pattern.contains("/console/")
+               || row.pattern.contains("/auth/");
+      }};
+}
+
+side_port::plan side_port::for_mcp_registry(const settings& s) {
+  return {
+      "mcp", "ai.mcp.registry.port",
+      s.mcp_registry.enabled ? s.mcp_registry.port : std::uint16_t{0}, "",
+      [](const common::route& row) { return row.pattern.starts_with("/v0"); }};
+}
+
+void side_port::open(const front_end_parts& parts,
+                     std::span<const common::product> of_main_port) {
+  const auto& s = parts.chosen;
+  auto wanted = http_of(parts);
+  wanted.label = plan_.label;
+  wanted.port = plan_.port;
+  wanted.limits.connections_max =
+      1 + wanted.limits.connections_max / share_of_connections;
+  if (wanted.port == 0)
+    return;
+  for (auto product : of_main_port) {
+    auto& rows = rows_.emplace_back();
+    std::ranges::copy_if(product.routes, std::back_inserter(rows),
+                         plan_.serves);
+    product.routes = rows;
+    if (!plan_.context_path.empty())
+      product.context_path = plan_.context_path;
+    if (!rows.empty())
+      products_.push_back(std::move(product));
+  }
+  auto server = std::make_unique<http::server>(wanted, parts.node, parts.pool,
+                                               products_, parts.metrics);
+  const auto started = is_another_doors(wanted.port, s)
+                           ? fail(errc::failed_precondition,
+                                  "this node needs it for another door")
+                           : server->start();
+  if (started)
+    http_ = std::move(server);
+  else
+    spdlog::warn("{} {} stays closed, the main port has its routes: {}",
+                 plan_.setting, wanted.port, started.error().message);
+}
+
+std::string side_port::where() const {
+  return http_
+             ? ", " + plan_.label + " on port " + std::to_string(http_->port())
+             : "";
+}
+
+void side_port::stop(milliseconds grace) {
+  if (http_)
+    http_->stop(grace);
+}
+
+} // namespace muster
