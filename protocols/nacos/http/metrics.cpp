@@ -5,10 +5,13 @@
 #include <cstdlib>
 #include <sys/sysinfo.h>
 
+#include "actors/api/tallies.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/handlers.hpp"
+#include "protocols/nacos/http/parts.hpp"
 #include "protocols/nacos/http/read.hpp"
+#include "protocols/nacos/udp/pusher.hpp"
 
 /// Whether naming serves, and its counts.
 namespace muster::nacos {
@@ -34,7 +37,6 @@ std::string_view status_word(api::node_state state) noexcept {
 struct counts {
   std::size_t services = 0;
   std::size_t instances = 0;
-  std::size_t watchers = 0;
   std::size_t heart_beat_clients = 0;
   std::size_t persistent_clients = 0;
   std::size_t connections = 0;
@@ -83,11 +85,16 @@ awaitable<result<counts>> count_all(context& c) {
     for (const auto& slot : found->services) {
       views.push_back(slot->view());
       add(sum, *views.back(), seen);
-      const auto watchers = co_await ask(slot->actor(), api::count_watchers{});
-      sum.watchers += watchers.value_or(0);
     }
   }
   co_return sum;
+}
+
+/// Of this node's clients, also to services that have no instance yet.
+std::size_t count_subscriptions(const context& c) {
+  const auto* by_udp = parts_of(c).pushes;
+  return static_cast<std::size_t>(api::tallies().subscriptions.get())
+         + (by_udp != nullptr ? by_udp->counted()->subscriptions() : 0);
 }
 
 /// Share of the machine's cores that had work over the last minute, the load
@@ -124,7 +131,7 @@ awaitable<or_error<std::string>> metrics(context& c, bool v1) {
         sum->heart_beat_clients + sum->persistent_clients + sum->connections;
     out.member("serviceCount", sum->services)
         .member("instanceCount", sum->instances)
-        .member("subscribeCount", sum->watchers);
+        .member("subscribeCount", count_subscriptions(c));
     if (v1)
       out.member("responsibleInstanceCount", sum->instances);
     out.member("clientCount", clients)
