@@ -16,7 +16,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from interfaces import consul_page  # noqa: E402
+from interfaces import consul_page, nacos_page  # noqa: E402
 from support.server import Server  # noqa: E402
 
 RELEASED = Path(__file__).parent / "released.txt"
@@ -82,10 +82,12 @@ def main() -> int:
         print(f"FAIL: is gone: {line}")
     for line in silent:
         print(f"FAIL: is listed, but not served: {line}")
-    is_outdated = consul_page.page(here) != consul_page.PAGE.read_text()
-    if is_outdated:
-        print(f"FAIL: {consul_page.PAGE.name} is out of date: run tests/interfaces/consul_page.py")
-    failed = len(gone) + len(silent) + is_outdated
+    wrong = nacos_page.untrue(here)
+    wrong += [f"{maker.PAGE.name} is out of date: run {maker.__file__}"
+              for maker in (consul_page, nacos_page) if maker.page(here) != maker.PAGE.read_text()]
+    for line in wrong:
+        print(f"FAIL: {line}")
+    failed = len(gone) + len(silent) + len(wrong)
     print(f"{len(released) - len(gone)} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0
 
