@@ -111,6 +111,10 @@ def one_node_shows_its_watchers() -> None:
     with Server() as node:
         check_listeners(node, node, node)
         check_subscribers(node, node, node)
+        ask(node, "POST", "/v1/ns/instance", namespaceId="never-made", serviceName="s",
+            ip="127.0.0.5", port="1")
+        counts = get(node, "/v1/ns/operator/metrics", onlyStatus="false")
+        assert counts["ephemeralIpPortClientCount"] == 1, counts
 
 
 def a_member_shows_those_of_the_others() -> None:

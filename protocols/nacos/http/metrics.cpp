@@ -62,18 +62,10 @@ void add(counts& sum, const naming::service_view& view,
   }
 }
 
-/// Counts what namespaces with a record and `public` hold.
+/// Clients register also in namespaces that nobody has made.
 awaitable<result<counts>> count_all(context& c) {
   const auto& meta = c.request.meta;
-  api::query query{meta, partition_id{0}, {}};
-  query.what.mutable_namespaces();
-  const auto spaces =
-      co_await ask(c.node.tables(partition_id{0}), std::move(query));
-  if (!spaces)
-    co_return std::unexpected(spaces.error());
-  std::vector<std::string> ids{std::string{public_namespace}};
-  for (const auto& row : spaces->what->namespaces().rows())
-    ids.push_back(row.id());
+  auto ids = c.node.services().spaces();
   counts sum;
   std::vector<naming::service_view_ptr> views; // keep what `seen` points into
   std::unordered_set<std::string_view> seen;
