@@ -238,6 +238,8 @@ result<std::string> put_config(const node_client& node,
                          {"desc", wanted.description},
                          {"appName", wanted.app_name},
                          {"configTags", wanted.tags},
+                         {"use", ""},
+                         {"effect", ""},
                          {"schema", ""}};
   for (const auto& [name, value] : given)
     if (auto text = value.empty() ? text_in(*kept, name.c_str()) : value;

@@ -19,11 +19,12 @@ void write_remarks(json_out& json, const context& c,
   text_or_null(json, "createIp", record.source_ip());
   text_or_null(json, "desc", record.description());
   text_or_null(json, "configTags", record.tags());
-  if (is_v3(c))
-    return;
-  text_or_null(json, "use", record.usage());
-  text_or_null(json, "effect", record.effect());
-  text_or_null(json, "schema", record.schema());
+  // Who edits a config has to send them again, so v3 shows those that are set.
+  for (const auto& [name, text] : {std::pair{"use", &record.usage()},
+                                   {"effect", &record.effect()},
+                                   {"schema", &record.schema()}})
+    if (!is_v3(c) || !text->empty())
+      text_or_null(json, name, *text);
 }
 
 /// Leaves the object open.
