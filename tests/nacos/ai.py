@@ -1,4 +1,4 @@
-"""The registries of MCP servers, agents, prompts and skills."""
+"""The registries of MCP servers, agents, prompts, skills and agent specs."""
 
 import json
 import sys
@@ -64,8 +64,8 @@ class Caller:
         except urllib.error.HTTPError as refusal:
             return refusal.code, refusal.headers, refusal.read()
 
-    def upload(self, files: dict[str, str], query: str = "") -> int:
-        return self.raw(f"/v3/admin/ai/skills/upload?{query}", zipped(files))[0]
+    def upload(self, files: dict[str, str], query: str = "", kind: str = "skills") -> int:
+        return self.raw(f"/v3/admin/ai/{kind}/upload?{query}", zipped(files))[0]
 
     def publish(self, group: str, name: str, content: Json) -> None:
         self("POST", "/v2/cs/config", group=group, dataId=name, content=content)
@@ -190,6 +190,16 @@ def check_agents(a: Caller, b: Caller) -> None:
     b.refused(50100, "GET", "a2a", agentName="agent1")
 
 
+def check_lists_forget_a_deleted_version(a: Caller, b: Caller) -> None:
+    for method, version in (("POST", "1"), ("PUT", "2")):
+        a(method, "mcp", **server("x", version, description=version, enabled=version == "2"))
+        a(method, "a2a", agentCard=card("x", version, description=version), setAsLatest=True)
+    for kind in ("mcp", "a2a"):
+        a("DELETE", kind, mcpName="x", agentName="x", version="2")
+        assert b("GET", f"{kind}/list")["pageItems"][0]["description"] == "1"
+    assert b("GET", "/v0/servers")["servers"] == []
+
+
 def check_prompts(a: Caller, b: Caller) -> None:
     served, key = "/v3/client/ai/prompt", {"promptKey": "greet"}
     assert a("POST", "prompt/draft", template="one", **key) == "0.0.1"
@@ -228,6 +238,44 @@ def check_skills(a: Caller, b: Caller) -> None:
     assert (status, again["ETag"]) == (304, headers["ETag"])
     b.refused(20004, "GET", "/v3/client/ai/skills", name="none")
     b.refused(10000, "GET", "/v3/client/ai/skills")
+    draft = {"name": "pdf", "skillMd": "x", "description": "given up"}
+    for odd in ({"name": "a", "content": ["lost"]}, {"name": "a", "metadata": "base64"}):
+        a.refused(400, "POST", "skills/draft", skillCard=draft | {"resource": {"a": odd}})
+    a("POST", "skills/draft", skillCard=draft)
+    a("DELETE", "skills/draft", skillName="pdf")
+    shown = b("GET", "skills", skillName="pdf")
+    assert shown["description"] == shown["versions"][0]["description"] == "fills forms"
+
+
+def check_agent_specs(a: Caller, b: Caller) -> None:
+    def configs() -> int:
+        return int(a("GET", "/v3/admin/cs/config/list", search="blur", dataId="", groupName="",
+                     pageNo=1, pageSize=1)["totalCount"])
+
+    served, key = "/v3/client/ai/agentspecs", {"agentSpecName": "cook"}
+    files = {"manifest.json": '{"name": "cook", "tags": ["food"]}', "a.md": "one", "b.md": "two"}
+    for wrong in ({"a.md": ""}, {"manifest.json": "{"}, {"manifest.json": "{}"},
+                  files | {"../up": ""}, files | {"a__md": ""}):
+        assert a.upload(wrong, kind="agentspecs") == 400, wrong
+    for name in ("", "a/b", "enc.61", 49 * "n"):
+        a.refused(400, "POST", "agentspecs/draft", agentSpecName=name)
+    assert configs() == 0
+    assert a("POST", "agentspecs/draft", **key) == "0.0.1"
+    assert b.upload(files, "overwrite=true", "agentspecs") == 200
+    b.refused(404, "GET", served, name="cook")
+    a("POST", "agentspecs/submit", **key)
+    assert b("GET", served, name="cook")["resource"]["b__md"]["content"] == "two"
+    b.refused(404, "GET", "skills", skillName="cook")
+    assert b("GET", "agentspecs/list", bizTags="food")["totalCount"] == 1
+    before = configs()
+    a("POST", "agentspecs/draft", **key)
+    a("PUT", "agentspecs/draft", agentSpecCard={"name": "cook", "content": "{}"})
+    assert a.config("agentspec__cook", "agentspec_index.json")["version"] == "0.0.1"
+    a("DELETE", "agentspecs/draft", **key)
+    assert configs() == before > 0
+    a("DELETE", "agentspecs", **key)
+    assert configs() == 0
+    b.refused(10000, "GET", "pipelines")
 
 
 def check_writers_at_once(a: Caller, b: Caller) -> None:
@@ -270,7 +318,8 @@ def check_entries_of_nacos(a: Caller, b: Caller) -> None:
 
 def check_all(first: Server, second: Server) -> None:
     for check in (check_servers, check_official, check_agents, check_prompts, check_skills,
-                  check_writers_at_once, check_entries_of_nacos):
+                  check_agent_specs, check_writers_at_once, check_entries_of_nacos,
+                  check_lists_forget_a_deleted_version):
         check(Caller(first, check.__name__), Caller(second, check.__name__))
 
 
@@ -338,6 +387,11 @@ def users_reach_only_their_entries() -> None:
         root("PUT", "skills/scope", skillName="hers", scope="PRIVATE")
         ann.refused(403, "GET", "skills", skillName="hers")
         assert ann("GET", "skills/list", skillName="hers")["totalCount"] == 0
+        ann("POST", "agentspecs/draft", agentSpecName="hers")
+        ann.refused(403, "POST", "agentspecs/draft", agentSpecName="hers",
+                    agentSpecCard={"name": "other", "content": "{}"})
+        ann.refused(403, "GET", "/v3/client/ai/agentspecs", name="other", agentSpecName="hers")
+        ann.refused(403, "GET", "pipelines", resourceType="SKILL", resourceName="other")
         joining = {"address": "127.0.0.1", "port": 7005, "type": "registerEndpoint"}
         with closing(ann.sdk()) as sdk:
             def code(kind: str, **body: Any) -> int:

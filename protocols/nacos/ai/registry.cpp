@@ -103,8 +103,9 @@ awaitable<void> check_card_is_free(const session& s, const entry& of,
 awaitable<entry> find_asset(const session& s, action what, const layout& kind,
                             std::string_view name, if_absent mode) {
   auto found = co_await open_named(s, what, kind, std::string(name), name);
+  const auto* bundle = asset::is_spec(kind) ? "AgentSpec " : "Skill ";
   if (found.index.empty() && mode == if_absent::reject)
-    reject(fault::not_found, (asset::is_prompt(kind) ? "Prompt " : "Skill ")
+    reject(fault::not_found, (asset::is_prompt(kind) ? "Prompt " : bundle)
                                  + ticked(name) + " not found");
   if (!is_visible(s, found))
     reject(fault::denied, ticked(name) + " is private");
@@ -204,6 +205,13 @@ awaitable<void> remove_server(const session& s, std::string_view id,
     const auto server = co_await find_server(s, id, name);
     require_server(s, action::write, server, id);
     auto next = mcp::erase(server.index, server.stem, version);
+    if (!next.index.empty()) {
+      const auto latest = text_in(next.index, "latestPublishedVersion");
+      const auto its =
+          co_await read_part(s, server, mcp::spec_part(server.stem, latest));
+      if (!its.empty())
+        mcp::describe(next.index, its);
+    }
     const bool done = co_await commit(s, server, std::move(next));
     if (done)
       co_return;
@@ -275,6 +283,13 @@ awaitable<void> remove_agent(const session& s, std::string_view name,
         || !(version.empty() || has_version(found, version)))
       co_return;
     auto next = agent::erase(found.index, version);
+    if (!next.index.empty()) {
+      const auto latest = text_in(next.index, "latestPublishedVersion");
+      const auto its =
+          co_await read_part(s, found, agent::card_part(name, latest));
+      if (!its.empty())
+        agent::describe(next.index, its);
+    }
     const bool done = co_await commit(s, found, std::move(next));
     if (done)
       co_return;
@@ -324,6 +339,8 @@ awaitable<object> asset_detail(const session& s, const layout& kind,
       out.emplace(member.key(), std::move(member.value()));
     out[kind.name_member] = wanted.name;
     out["namespaceId"] = s.space;
+    if (asset::is_spec(kind))
+      out["bizTags"] = serialize(array_in(found.index, "bizTags"));
     co_return out;
   }
 }

@@ -23,6 +23,8 @@ constexpr std::string_view pending_member = "musterPending";
 constexpr std::string_view change_member = "musterChange";
 constexpr std::size_t data_id_length_max = 255;
 constexpr unsigned attempts_max = 200;
+/// Of each part: a change may have more than fit into a request's deadline.
+constexpr milliseconds part_deadline{5000};
 /// Parsed before other requests of the thread have their turn.
 constexpr std::size_t turn_bytes = 256U << 10U;
 
@@ -38,6 +40,12 @@ partition_id partition_of(const session& s, std::string_view group) {
 
 std::string index_id(const entry& of) {
   return std::string(of.stem).append(of.kind->index_suffix);
+}
+
+part_place place_of(const entry& of, const std::string& part) {
+  if (of.kind->place_of)
+    return of.kind->place_of(part);
+  return {std::string(of.kind->part_group(part)), part};
 }
 
 std::shared_ptr<pb::Command> new_command(const session& s) {
@@ -161,19 +169,19 @@ awaitable<bool> is_still_pending(const session& s, const entry& of) {
 /// comes late cannot overwrite what a later change has written.
 awaitable<void> write_part(const session& s, const entry& of,
                            std::string data_id, const value& content) {
-  const auto group = of.kind->part_group(data_id);
+  const auto at = place_of(of, data_id);
   stored next;
   if (content.is_string())
     next.content.emplace(content.get_string());
   for (attempts tries;; tries.next()) {
-    const auto now = co_await read_config(s, group, data_id);
+    const auto now = co_await read_config(s, at.group, at.data_id);
     if (now.content == next.content)
       co_return;
     const bool wanted = co_await is_still_pending(s, of);
     if (!wanted)
       co_return;
     next.revision = now.revision;
-    const bool written = co_await swap_config(s, group, data_id, next);
+    const bool written = co_await swap_config(s, at.group, at.data_id, next);
     if (written)
       co_return;
   }
@@ -246,11 +254,15 @@ awaitable<void> remove_service(const session& s, const entry& of,
 
 /// An index is a config that others may have written: what it asks for stays
 /// within the registry's own groups.
-awaitable<void> finish_change(const session& s, const entry& of) {
+awaitable<void> finish_change(const session& asking, const entry& of) {
+  auto meta = asking.by.meta;
+  const session s{
+      {asking.by.node, meta}, asking.rules, asking.who, asking.space};
   for (const auto& part : object_in(of.pending, "parts")) {
     const std::string data_id(part.key());
     if (data_id.starts_with(of.stem))
       co_await write_part(s, of, data_id, part.value());
+    meta.deadline = s.by.node.time().steady() + part_deadline;
   }
   for (const auto& service : object_in(of.pending, "services")) {
     const service_key key{s.space, std::string(of.kind->service_group),
@@ -340,8 +352,8 @@ awaitable<object> read_part(const session& s, const entry& of,
   const auto& pending = object_in(of.pending, "parts");
   auto content = text_in(pending, data_id);
   if (!pending.contains(data_id)) {
-    const auto group = of.kind->part_group(data_id);
-    auto row = co_await read_config(s, group, data_id);
+    const auto at = place_of(of, data_id);
+    auto row = co_await read_config(s, at.group, at.data_id);
     content = std::move(row.content).value_or("");
   }
   const auto parsed = parse_value(content);

@@ -1,9 +1,11 @@
+#include <boost/json/serialize.hpp>
+
 #include "protocols/common/calls/aside.hpp"
 #include "protocols/common/requests/multipart.hpp"
 #include "protocols/nacos/ai/http/call.hpp"
 #include "protocols/nacos/codec/names.hpp"
 
-/// Prompts and skills over HTTP.
+/// Prompts, skills and agent specs over HTTP.
 namespace muster::nacos::ai {
 
 namespace {
@@ -16,6 +18,10 @@ bool is_prompt(const common::route& row) {
   return row.pattern.contains("/ai/prompt");
 }
 
+bool is_spec(const common::route& row) {
+  return row.pattern.contains("/ai/agentspecs");
+}
+
 bool is_of_clients(const common::route& row) {
   return row.needs.where == common::scope::open;
 }
@@ -23,18 +29,31 @@ bool is_of_clients(const common::route& row) {
 std::string_view name_parameter(const common::route& row) {
   if (is_prompt(row))
     return "promptKey";
-  return is_of_clients(row) ? "name" : "skillName";
+  if (is_of_clients(row))
+    return "name";
+  if (row.pattern.contains("/ai/pipelines"))
+    return "resourceName";
+  return is_spec(row) ? "agentSpecName" : "skillName";
+}
+
+std::string_view content_parameter(const common::route& row) {
+  if (is_prompt(row))
+    return "template";
+  return is_spec(row) ? "agentSpecCard" : "skillCard";
 }
 
 const layout& kind_of(const call& in) {
+  if (is_spec(*in.c.row))
+    return asset::specs;
   return is_prompt(*in.c.row) ? asset::prompts : asset::skills;
 }
 
 std::string name_of(const call& in) {
   auto name = asset_named(*in.c.row, in.c.request.params());
   if (name.empty())
-    reject(fault::missing, is_prompt(*in.c.row) ? missing_form("promptKey").text
-                                                : "Skill name is required");
+    reject(fault::missing, &kind_of(in) != &asset::skills
+                               ? missing_form(name_parameter(*in.c.row)).text
+                               : "Skill name is required");
   return name;
 }
 
@@ -111,6 +130,16 @@ response download_skill(const call& in) {
   co_return out;
 }
 
+/// `submit` starts no review, so there never is a run of one.
+response list_pipelines(const call& in) {
+  in.required("resourceType");
+  co_return page_reply(in, array());
+}
+
+response get_pipeline(const call& /*in*/) {
+  reject(fault::not_found, "no such pipeline: this server runs no reviews");
+}
+
 // -- changes: each gives the data of its answer -------------------------------
 
 using step = value (*)(const call&, editor&);
@@ -128,13 +157,19 @@ response edited(context& c) {
   return serve(c, [](const call& in) { return run_step(in, What, Mode); });
 }
 
+object content_of_card(const call& in, const object& card) {
+  return is_spec(*in.c.row) ? asset::spec_content(card)
+                            : asset::skill_content(card);
+}
+
 object content_sent(const call& in) {
   if (is_prompt(*in.c.row))
     return asset::prompt_content(in.c.request.params().get("template"),
                                  in.get("variables"), in.get("commitMsg"));
-  auto card = parse_object(in.required("skillCard"), "skillCard");
+  const auto parameter = content_parameter(*in.c.row);
+  auto card = parse_object(in.required(parameter), parameter);
   card["name"] = name_of(in);
-  return asset::skill_content(card);
+  return content_of_card(in, card);
 }
 
 value set_metadata(const call& in, editor& one) {
@@ -204,7 +239,8 @@ value publish(const call& in, editor& one) {
 value set_online(const call& in, editor& one) {
   const bool online = in.c.row->pattern.ends_with("/online");
   const bool is_of_all =
-      same_letters(in.get("scope"), "skill") || in.get("version").empty();
+      same_letters(in.get("scope"), is_spec(*in.c.row) ? "agentspec" : "skill")
+      || in.get("version").empty();
   if (is_of_all && !is_prompt(*in.c.row))
     one.enable(online);
   else
@@ -217,17 +253,38 @@ value erase_asset(const call& in, editor& one) {
   return is_prompt(*in.c.row) ? value(true) : value("ok");
 }
 
+/// The latest of an agent spec, or else its newest; empty if it has none.
+awaitable<std::string> usual_base(const call& in, const std::string& name) {
+  const auto found = co_await open_entry(in.s, asset::specs, name);
+  const auto& rows = array_in(found.index, "versionDetails");
+  if (rows.empty() || has(found.index, "latestVersion"))
+    co_return text_in(found.index, "latestVersion");
+  co_return text_in(object_of(rows.back()), "version");
+}
+
+object empty_spec(const std::string& name) {
+  object card;
+  card["name"] = name;
+  card["content"] = serialize(card);
+  return asset::spec_content(card);
+}
+
 /// What was sent, or else a copy of the version that it is based on.
 awaitable<object> draft_content(const call& in, const std::string& name) {
-  const auto base = in.get("basedOnVersion");
-  if (base.empty() || !in.get("template").empty()
-      || !in.get("skillCard").empty())
+  std::string base(in.get("basedOnVersion"));
+  if (!in.get(content_parameter(*in.c.row)).empty()
+      || (base.empty() && !is_spec(*in.c.row)))
     co_return content_sent(in);
+  if (base.empty())
+    base = co_await usual_base(in, name);
+  if (base.empty())
+    co_return empty_spec(name);
   const asset_choice wanted{
       .name = name, .version = base, .only_served = false};
-  const auto from = co_await asset_detail(in.s, kind_of(in), wanted);
+  auto from = co_await asset_detail(in.s, kind_of(in), wanted);
+  from.erase("bizTags"); // they are of all versions
   if (!is_prompt(*in.c.row))
-    co_return asset::skill_content(from);
+    co_return content_of_card(in, from);
   auto out = asset::prompt_content(text_in(from, "template"),
                                    in.get("variables"), in.get("commitMsg"));
   if (in.get("variables").empty())
@@ -247,22 +304,25 @@ response add_draft(const call& in) {
   co_return data_reply(version);
 }
 
-result<object> unpack_skill(std::string_view bytes) {
+result<object> unpack_asset(const layout& kind, std::string_view bytes) {
   try {
-    return asset::skill_of_files(
-        answered(common::read_zip(bytes, asset::skill_limits)));
+    const auto files = answered(common::read_zip(bytes, asset::skill_limits));
+    return asset::is_spec(kind) ? asset::spec_of_files(files)
+                                : asset::skill_of_files(files);
   } catch (const rejection& why) {
     return std::unexpected(why.cause);
   }
 }
 
-response upload_skill(const call& in) {
+response upload_asset(const call& in) {
   const auto& request = in.c.request;
   const auto bytes =
       common::find_part(request.header("Content-Type"), request.body, "file");
   if (!bytes)
     reject(fault::missing, missing_form("file", "MultipartFile").text);
-  std::function<result<object>()> unpack = [&] { return unpack_skill(*bytes); };
+  std::function<result<object>()> unpack = [&] {
+    return unpack_asset(kind_of(in), *bytes);
+  };
   auto got = co_await common::aside(std::move(unpack));
   const auto content = answered(std::move(got));
   const auto name = text_in(content, "name");
@@ -275,7 +335,7 @@ response upload_skill(const call& in) {
       one.drop_draft();
     one.add_draft(version.empty() ? before : version, content);
   };
-  co_await edit_asset(in.s, asset::skills, name, edit, if_absent::create);
+  co_await edit_asset(in.s, kind_of(in), name, edit, if_absent::create);
   co_return data_reply(name.c_str());
 }
 
@@ -283,15 +343,16 @@ response upload_skill(const call& in) {
 
 std::string asset_named(const common::route& row,
                         const common::params& params) {
-  if (row.pattern.ends_with("/skills/draft") && row.verb != method::del)
-    return name_within(params, "skillCard", "skillName");
+  if (!is_prompt(row) && row.pattern.ends_with("/draft")
+      && row.verb != method::del)
+    return name_within(params, content_parameter(row), name_parameter(row));
   if (row.pattern.ends_with("/upload"))
     return {};
   return std::string(trim(params.get(name_parameter(row))));
 }
 
 void add_asset_routes(route_table& to) {
-  for (const auto* each : {"/prompt", "/skills"}) {
+  for (const auto* each : {"/prompt", "/skills", "/agentspecs"}) {
     const std::string root = each;
     to.add(method::get, root + "/list", served<list_assets>);
     to.add(method::get, root + "/version", served<get_version>);
@@ -309,7 +370,7 @@ void add_asset_routes(route_table& to) {
     to.add(method::put, root + "/biz-tags", edited<set_tags>);
   }
   for (const auto* path : {"/prompt/versions", "/prompt/governance",
-                           "/prompt/metadata", "/skills"})
+                           "/prompt/metadata", "/skills", "/agentspecs"})
     to.add(method::get, path, served<get_overview>);
   to.add(method::post, "/prompt", edited<publish_at_once, if_absent::create>);
   to.add(method::get, "/prompt/detail", served<get_version>);
@@ -319,7 +380,12 @@ void add_asset_routes(route_table& to) {
   to.add(method::del, "/prompt/label", edited<unbind_label>);
   to.add(method::get, "/skills/version/download", served<download_skill>);
   to.add(method::put, "/skills/scope", edited<set_scope>);
-  to.add(method::post, "/skills/upload", served<upload_skill>);
+  to.add(method::post, "/skills/upload", served<upload_asset>);
+  to.add(method::put, "/agentspecs/scope", edited<set_scope>);
+  to.add(method::post, "/agentspecs/upload", served<upload_asset>);
+  to.add(method::get, "/pipelines", served<list_pipelines>);
+  to.add(method::get, "/pipelines/{pipelineId}", served<get_pipeline>);
+  to.add_open("/v3/client/ai/agentspecs", served<get_version>);
   to.add_open("/v3/client/ai/prompt", served<get_version>);
   to.add_open("/v3/client/ai/skills", served<download_skill>);
 }

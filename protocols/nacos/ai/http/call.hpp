@@ -51,7 +51,7 @@ struct route_table {
 };
 
 void add_asset_routes(route_table& to);
-/// The prompt or skill that a request to that row is about; empty: any.
+/// The asset that a request to that row is about; empty: any.
 std::string asset_named(const common::route& row, const common::params& params);
 /// The `name` in the JSON of that parameter, or else the other parameter.
 std::string name_within(const common::params& params, std::string_view json,

@@ -185,13 +185,18 @@ change put(const object& index, release given, std::uint64_t now_ms) {
   const auto latest = given.as_latest || index.empty()
                           ? version
                           : text_in(index, "latestPublishedVersion");
+  copy_members(out.index, card, {"name"});
   if (latest == version)
-    copy_members(out.index, card,
-                 {"name", "protocolVersion", "description", "iconUrl",
-                  "capabilities", "skills", "registrationType"});
+    describe(out.index, card);
   set_latest(out.index, latest);
   out.parts[card_part(text_in(card, "name"), version)] = serialize(card);
   return out;
+}
+
+void describe(object& index, const object& latest) {
+  copy_members(index, latest,
+               {"protocolVersion", "description", "iconUrl", "capabilities",
+                "skills", "registrationType"});
 }
 
 change erase(const object& index, std::string_view version) {

@@ -31,6 +31,8 @@ void prepare(object& card);
 
 /// Adds or overwrites a version that was prepared. An empty index: a new agent.
 change put(const object& index, release given, std::uint64_t now_ms);
+/// The index tells of the latest version what lists show.
+void describe(object& index, const object& latest);
 /// A blank version stands for all.
 change erase(const object& index, std::string_view version);
 

@@ -14,6 +14,7 @@
 #include "protocols/common/formats/yaml_reader.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/nacos/ai/model/spec_copies.hpp"
 
 namespace muster::nacos::ai::asset {
 
@@ -87,7 +88,7 @@ void check_path(std::string_view path) {
       || path.ends_with('/') || path.contains("..")
       || std::ranges::any_of(path, is_odd))
     reject(fault::invalid, ticked(to_utf8(path.substr(0, path_bytes_max)))
-                               + " is no path of a file within a skill");
+                               + " is no path of a file within a folder");
 }
 
 std::string bytes_of(const object& resource) {
@@ -112,6 +113,66 @@ object resource_of_file(std::string_view path, const std::string& content) {
   } else {
     out["content"] = encode(base64::plain, content);
     object_at(out, "metadata")["encoding"] = "base64";
+  }
+  return out;
+}
+
+std::string path_of(const object& resource) {
+  auto path = text_in(resource, "type");
+  path.append(path.empty() ? "" : "/").append(text_in(resource, "name"));
+  check_path(path);
+  return path;
+}
+
+/// What is kept of a card whose member `main` holds the main file.
+object checked_card(const object& card, std::string_view main) {
+  using boost::json::kind;
+  object out;
+  copy_members(out, card, {"name", "description", main, "resource"});
+  check_members(out, kind::string, {"description", main});
+  check_members(out, kind::object, {"resource"});
+  if (common::blank(text_in(out, main)))
+    reject(fault::missing,
+           "Required parameter " + ticked(main) + " not present");
+  if (object_at(out, "resource").size() > skill_limits.entries_max)
+    reject(fault::invalid, "a version has at most "
+                               + std::to_string(skill_limits.entries_max)
+                               + " files");
+  for (const auto& each : object_in(out, "resource")) {
+    const auto& resource = object_of(each.value());
+    check_members(resource, kind::string, {"name", "type", "content"});
+    check_members(resource, kind::object, {"metadata"});
+  }
+  return out;
+}
+
+/// The topmost of that name.
+const common::zip_entry& main_file(const std::vector<common::zip_entry>& files,
+                                   std::string_view name) {
+  const common::zip_entry* found = nullptr;
+  for (const auto& file : files)
+    if (file.name.substr(file.name.rfind('/') + 1) == name
+        && (!found || file.name.size() < found->name.size()))
+      found = &file;
+  if (!found || !is_utf8(found->content))
+    reject(fault::invalid, "the archive has no " + ticked(name) + " in UTF-8");
+  return *found;
+}
+
+/// By their paths.
+object resources_beside(const common::zip_entry& main,
+                        const std::vector<common::zip_entry>& files) {
+  const auto root = main.name.substr(0, main.name.rfind('/') + 1);
+  object out;
+  for (const auto& file : files) {
+    if (&file == &main || file.name.starts_with("__MACOSX/")
+        || file.name.ends_with(".DS_Store"))
+      continue;
+    if (!file.name.starts_with(root))
+      reject(fault::invalid, ticked(file.name) + " is outside of the folder of "
+                                 + ticked(main.name));
+    const auto path = file.name.substr(root.size());
+    out[path] = resource_of_file(path, file.content);
   }
   return out;
 }
@@ -159,6 +220,10 @@ constinit const layout skills{.index_group = "nacos-ai-skill",
                               .index_suffix = ".json",
                               .name_member = "name",
                               .part_group = &skill_group};
+constinit const layout specs{.index_group = "nacos-ai-agentspec",
+                             .index_suffix = ".json",
+                             .name_member = "name",
+                             .place_of = &spec_copies::place_of};
 
 std::string content_part(const layout& kind, std::string_view name,
                          std::string_view version) {
@@ -220,13 +285,17 @@ void editor::store(const std::string& version, object content) {
   check_remark("commitMsg", text_in(content, "commitMsg"));
   if (!is_prompt(kind_))
     describe(text_in(content, "description"));
+  if (const auto tags = text_in(content, "bizTags"); !tags.empty())
+    tag(tags);
   const auto text = serialize(content);
   auto& row = row_of(version);
-  copy_members(row, content, {"commitMsg"});
+  copy_members(row, content, {"commitMsg", "description"});
   row["srcUser"] = user_;
   row["gmtModified"] = now_ms_;
   row["md5"] = common::md5_hex(text);
   next_.parts[content_part(kind_, name_, version)] = text;
+  if (is_spec(kind_))
+    spec_copies::put(next_, row, content);
 }
 
 void editor::add_version(const std::string& version, object content) {
@@ -258,7 +327,12 @@ void editor::replace_draft(object content) {
 
 void editor::drop_draft() {
   const auto version = required_draft();
-  erase_versions(array_at(next_.index, "versionDetails"), version);
+  if (is_spec(kind_))
+    spec_copies::drop(next_, row_of(version));
+  auto& rows = array_at(next_.index, "versionDetails");
+  erase_versions(rows, version);
+  if (!is_prompt(kind_) && !rows.empty())
+    describe(text_in(object_of(rows.back()), "description"));
   next_.parts[content_part(kind_, name_, version)] = nullptr;
 }
 
@@ -343,6 +417,9 @@ void editor::set_scope(std::string_view scope) {
 
 void editor::erase() {
   auto& rows = array_at(next_.index, "versionDetails");
+  if (is_spec(kind_))
+    for (const auto& row : rows)
+      spec_copies::drop(next_, object_of(row));
   for (const auto& gone : erase_versions(rows, {}))
     next_.parts[content_part(kind_, name_, gone)] = nullptr;
 }
@@ -356,6 +433,14 @@ change editor::finish() && {
     index.erase("latestVersion");
   else if (std::ranges::count(online, text_in(index, "latestVersion")) == 0)
     index["latestVersion"] = online.back();
+  if (is_spec(kind_)) {
+    const auto* row =
+        find_version(rows_of(index), text_in(index, "latestVersion"));
+    // A config knows no owner.
+    const bool is_shown =
+        row && is_served(index, *row) && !flag_in(index, "private");
+    spec_copies::point(next_, is_shown ? row : nullptr);
+  }
   if (rows_of(index).empty())
     index.clear();
   if (is_prompt(kind_)) {
@@ -460,16 +545,7 @@ object prompt_content(std::string_view text, std::string_view variables,
 }
 
 object skill_content(const object& card) {
-  object out;
-  copy_members(out, card, {"name", "description", "skillMd", "resource"});
-  check_members(out, boost::json::kind::string, {"description", "skillMd"});
-  check_members(out, boost::json::kind::object, {"resource"});
-  if (common::blank(text_in(out, "skillMd")))
-    reject(fault::missing, "Required parameter `skillMd` not present");
-  if (object_at(out, "resource").size() > skill_limits.entries_max)
-    reject(fault::invalid, "a skill has at most "
-                               + std::to_string(skill_limits.entries_max)
-                               + " files");
+  auto out = checked_card(card, "skillMd");
   std::set<std::string> paths;
   for (const auto& file : files_of_skill(out))
     if (!paths.insert(file.name).second)
@@ -478,28 +554,10 @@ object skill_content(const object& card) {
 }
 
 object skill_of_files(const std::vector<common::zip_entry>& files) {
-  const common::zip_entry* manual = nullptr;
-  for (const auto& file : files)
-    if (file.name.substr(file.name.rfind('/') + 1) == manual_name
-        && (!manual || file.name.size() < manual->name.size()))
-      manual = &file;
-  if (!manual || !is_utf8(manual->content))
-    reject(fault::invalid, "the archive has no SKILL.md in UTF-8");
-  const auto root =
-      manual->name.substr(0, manual->name.size() - manual_name.size());
-  auto card = front_matter(manual->content);
-  card["skillMd"] = manual->content;
-  auto& resources = object_at(card, "resource");
-  for (const auto& file : files) {
-    if (&file == manual || file.name.starts_with("__MACOSX/")
-        || file.name.ends_with(".DS_Store"))
-      continue;
-    if (!file.name.starts_with(root))
-      reject(fault::invalid,
-             ticked(file.name) + " is outside of the folder of SKILL.md");
-    const auto path = file.name.substr(root.size());
-    resources[path] = resource_of_file(path, file.content);
-  }
+  const auto& manual = main_file(files, manual_name);
+  auto card = front_matter(manual.content);
+  card["skillMd"] = manual.content;
+  card["resource"] = resources_beside(manual, files);
   auto out = skill_content(card);
   copy_members(out, card, {"version"});
   return out;
@@ -514,12 +572,58 @@ std::vector<common::zip_entry> files_of_skill(const object& skill) {
   out.push_back({root + std::string(manual_name), text_in(skill, "skillMd")});
   for (const auto& each : object_in(skill, "resource")) {
     const auto& resource = object_of(each.value());
-    auto path = text_in(resource, "type");
-    path.append(path.empty() ? "" : "/").append(text_in(resource, "name"));
-    check_path(path);
-    out.push_back({root + path, bytes_of(resource)});
+    out.push_back({root + path_of(resource), bytes_of(resource)});
   }
   return out;
+}
+
+object spec_content(const object& card) {
+  auto out = checked_card(card, "content");
+  copy_members(out, card, {"bizTags"});
+  check_members(out, boost::json::kind::string, {"bizTags"});
+  object by_id;
+  for (const auto& each : object_in(out, "resource")) {
+    auto resource = object_of(each.value());
+    const auto path = path_of(resource);
+    // The SDK takes any resource of that name for the manifest.
+    if (text_in(resource, "name") == spec_copies::manifest_name) {
+      resource["name"] = path;
+      resource["type"] = "";
+    }
+    const auto id = spec_copies::resource_id(resource);
+    if (path == spec_copies::manifest_name || by_id.contains(id))
+      reject(fault::invalid, ticked(path) + " has the id of another file");
+    by_id[id] = std::move(resource);
+  }
+  out["resource"] = std::move(by_id);
+  return out;
+}
+
+object spec_of_files(const std::vector<common::zip_entry>& files) {
+  const auto& file = main_file(files, spec_copies::manifest_name);
+  const auto manifest = parse_object(file.content, spec_copies::manifest_name);
+  object card;
+  copy_members(card, manifest, {"name", "description"});
+  const auto name = text_in(object_in(manifest, "worker"), "suggested_name");
+  if (!name.empty())
+    card["name"] = name;
+  if (text_in(card, "name").empty())
+    reject(fault::invalid,
+           "manifest.json has no `worker.suggested_name` and no `name`");
+  card["content"] = file.content;
+  for (const auto* member : {"bizTags", "tags"})
+    if (const auto& tags = array_in(manifest, member); !tags.empty())
+      card["bizTags"] = serialize(tags);
+    else if (has(manifest, member))
+      card["bizTags"] = text_in(manifest, member);
+  auto resources = resources_beside(file, files);
+  // Other files have their folder as their type.
+  if (resources.contains("Dockerfile"))
+    object_at(resources, "Dockerfile")["type"] = "dockerfile";
+  if (resources.contains("tool-analysis.json"))
+    object_at(resources, "tool-analysis.json")["type"] = "tool-analysis";
+  card["resource"] = std::move(resources);
+  return spec_content(card);
 }
 
 } // namespace muster::nacos::ai::asset

@@ -3,17 +3,22 @@
 #include "protocols/common/formats/zip.hpp"
 #include "protocols/nacos/ai/model/document.hpp"
 
-/// Prompts and skills, here called assets: a version is a draft first, then
-/// online or offline, and its content changes no more. Pure, any thread; what
-/// is refused is thrown as a `rejection`.
+/// Prompts, skills and agent specs, here called assets: a version is a draft
+/// first, then online or offline, and its content changes no more. Pure, any
+/// thread; what is refused is thrown as a `rejection`.
 namespace muster::nacos::ai::asset {
 
 /// The stem is the name.
 extern const layout prompts;
 extern const layout skills;
+extern const layout specs;
 
 inline bool is_prompt(const layout& kind) {
   return &kind == &prompts;
+}
+
+inline bool is_spec(const layout& kind) {
+  return &kind == &specs;
 }
 
 std::string content_part(const layout& kind, std::string_view name,
@@ -89,7 +94,7 @@ array versions_of(const layout& kind, const object& index);
 object prompt_content(std::string_view text, std::string_view variables,
                       std::string_view message);
 
-/// Of a skill's files, unpacked.
+/// Of the files of a skill or an agent spec, unpacked.
 inline constexpr common::zip_limits skill_limits{.entries_max = 500,
                                                  .bytes_max = 2U << 20U};
 /// What is kept of a skill that came as JSON, checked.
@@ -97,5 +102,8 @@ object skill_content(const object& card);
 /// The same of files; `SKILL.md` names it, and may have a `version`.
 object skill_of_files(const std::vector<common::zip_entry>& files);
 std::vector<common::zip_entry> files_of_skill(const object& skill);
+/// The same of an agent spec, which its `manifest.json` names.
+object spec_content(const object& card);
+object spec_of_files(const std::vector<common::zip_entry>& files);
 
 } // namespace muster::nacos::ai::asset

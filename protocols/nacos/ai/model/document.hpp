@@ -23,7 +23,7 @@ using boost::json::array;
 using boost::json::object;
 using boost::json::value;
 
-/// Of one server, agent, prompt or skill.
+/// Of one entry.
 inline constexpr std::size_t versions_max = 200;
 /// Of all that one change stores.
 inline constexpr std::size_t change_bytes_max = 4U << 20U;
@@ -48,13 +48,20 @@ struct rejection {
 };
 [[noreturn]] void reject(fault kind, std::string text);
 
+struct part_place {
+  std::string group;
+  std::string data_id;
+};
+
 /// In which configs a registry keeps an entry: one index, which lists the
 /// versions, and parts. All their names begin with the entry's stem.
 struct layout {
   std::string_view index_group;
   std::string_view index_suffix;
   std::string_view name_member; ///< of the index
-  std::string_view (*part_group)(std::string_view data_id);
+  std::string_view (*part_group)(std::string_view data_id) = nullptr;
+  /// Instead of `part_group`, if parts are not called by their dataIds.
+  part_place (*place_of)(std::string_view part) = nullptr;
   /// Of the index, in front of the name; empty: it has none.
   std::string_view tags = {};
   /// Of the services that changes make; empty: they make none.
@@ -64,7 +71,7 @@ struct layout {
 /// What becomes of an entry, wholly or not at all.
 struct change {
   object index = {}; ///< empty: the entry goes
-  /// By dataId: the content as a text, or null if the part goes.
+  /// In the order of writing: the content as a text, or null if the part goes.
   object parts = {};
   /// By name: `{address, port, replace}`, or null if the service goes.
   object services = {};

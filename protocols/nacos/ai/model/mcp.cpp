@@ -331,9 +331,8 @@ change put(const object& index, std::string_view id, release given,
   spec["id"] = id;
   add_tools(out, id, given);
   if (is_latest) {
-    copy_members(out.index, spec,
-                 {"id", "name", "description", "repository", "protocol",
-                  "frontProtocol", "capabilities", "enabled", "status"});
+    copy_members(out.index, spec, {"id", "name"});
+    describe(out.index, spec);
     out.index["latestPublishedVersion"] = version;
   }
   mark_latest(out.index);
@@ -346,6 +345,12 @@ change put(const object& index, std::string_view id, release given,
                {"replace", is_new || given.replaces_endpoints}};
   }
   return out;
+}
+
+void describe(object& index, const object& latest) {
+  copy_members(index, latest,
+               {"description", "repository", "protocol", "frontProtocol",
+                "capabilities", "enabled", "status"});
 }
 
 change erase(const object& index, std::string_view id,

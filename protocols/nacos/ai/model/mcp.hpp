@@ -49,6 +49,8 @@ std::optional<service_key> joined_service(const object& spec,
 /// server.
 change put(const object& index, std::string_view id, release given,
            std::uint64_t now_ms);
+/// The index tells of the latest version what lists show.
+void describe(object& index, const object& latest);
 /// A blank version stands for all.
 change erase(const object& index, std::string_view id,
              std::string_view version);

@@ -12,6 +12,7 @@ import com.alibaba.nacos.maintainer.client.ai.AiMaintainerFactory;
 import com.alibaba.nacos.maintainer.client.ai.AiMaintainerService;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.lang.reflect.*;
 import java.nio.charset.StandardCharsets;
 import java.util.*;
 import java.util.concurrent.BlockingQueue;
@@ -23,22 +24,25 @@ import java.util.zip.ZipOutputStream;
 
 /** What one SDK writes, the other reads. Arguments: address, user, password. */
 public final class Main {
-  private static final String SPACE = "public";
-  private static AiService client;
+  static final String SPACE = "public";
+  static AiService client;
   private static AiService overHttp;
-  private static AiMaintainerService admin;
+  static AiMaintainerService admin;
+  /** Each overload counts, and only where a case calls it itself. */
+  private static final Set<Method> offered = new HashSet<>();
+  private static final Set<Method> called = new HashSet<>();
 
-  private interface Step {
+  interface Step {
     void run() throws Exception;
   }
 
-  private static void same(Object expected, Object got) {
+  static void same(Object expected, Object got) {
     if (!Objects.equals(expected, got)) {
       throw new AssertionError("expected " + expected + ", got " + got);
     }
   }
 
-  private static void refused(int code, Step step) throws Exception {
+  static void refused(int code, Step step) throws Exception {
     try {
       step.run();
     } catch (NacosException refusal) {
@@ -48,28 +52,28 @@ public final class Main {
     throw new AssertionError("not refused with " + code);
   }
 
-  private static void hear(BlockingQueue<Object> events, Object expected) throws Exception {
+  static void hear(BlockingQueue<Object> events, Object expected) throws Exception {
     for (Object got = null; !expected.equals(got); ) {
       got = Objects.requireNonNull(events.poll(60, TimeUnit.SECONDS), "not told " + expected);
     }
   }
 
-  private static <T> T json(Class<T> type, String text, Object... values) {
+  static <T> T json(Class<T> type, String text, Object... values) {
     return JacksonUtils.toObj(text.formatted(values).replace('\'', '"'), type);
   }
 
-  private static McpServerBasicInfo server(String name, String version) {
+  static McpServerBasicInfo server(String name, String version) {
     return json(McpServerBasicInfo.class, "{'name':'%s','protocol':'mcp-sse','versionDetail':"
         + "{'version':'%s','is_latest':true},'remoteServerConfig':{'exportPath':'/sse'}}",
         name, version);
   }
 
-  private static McpEndpointSpec direct(int port) {
+  static McpEndpointSpec direct(int port) {
     return json(McpEndpointSpec.class,
         "{'type':'DIRECT','data':{'address':'127.0.0.1','port':'%d'}}", port);
   }
 
-  private static List<Integer> ports(McpServerDetailInfo of) {
+  static List<Integer> ports(McpServerDetailInfo of) {
     return of.getBackendEndpoints().stream().map(McpEndpointInfo::getPort).toList();
   }
 
@@ -118,7 +122,7 @@ public final class Main {
     refused(404, () -> client.getMcpServer("kept-maps"));
   }
 
-  private static AgentCard card(String name, String version) {
+  static AgentCard card(String name, String version) {
     return json(AgentCard.class, "{'name':'%s','version':'%s','protocolVersion':'0.3.0',"
         + "'preferredTransport':'JSONRPC','url':'http://localhost/own'}", name, version);
   }
@@ -200,7 +204,7 @@ public final class Main {
     refused(404, () -> client.getPrompt("greet"));
   }
 
-  private static byte[] zipped(Map<String, String> files) throws Exception {
+  static byte[] zipped(Map<String, String> files) throws Exception {
     var bytes = new ByteArrayOutputStream();
     try (var out = new ZipOutputStream(bytes)) {
       for (var file : files.entrySet()) {
@@ -266,14 +270,47 @@ public final class Main {
     return out;
   }
 
+  /** The services that it hands out are counted, too. */
+  private static <T> T counted(Class<T> type, Object real) {
+    offered.addAll(List.of(type.getMethods()));
+    InvocationHandler handler = (proxy, method, arguments) -> {
+      called.add(method);
+      try {
+        Object result = method.invoke(real, arguments);
+        Class<?> given = method.getReturnType();
+        return given.getPackage() == type.getPackage() ? counted(given, result) : result;
+      } catch (InvocationTargetException thrown) {
+        throw thrown.getCause();
+      }
+    };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  private static void noneIsLeftOut() {
+    same(List.of(), offered.stream().filter(method -> !called.contains(method))
+        .map(Method::toString).sorted().toList());
+    System.out.println(offered.size() + " methods of maintainers were called");
+  }
+
   public static void main(String[] arguments) throws Exception {
-    admin = AiMaintainerFactory.createAiMaintainerService(settings(arguments, "http"));
+    admin = counted(AiMaintainerService.class,
+        AiMaintainerFactory.createAiMaintainerService(settings(arguments, "http")));
     client = AiFactory.createAiService(settings(arguments, "grpc"));
     overHttp = AiFactory.createAiService(settings(arguments, "http"));
-    var cases = new TreeMap<String, Step>(Map.<String, Step>of(
-        "released servers", Main::releasedServers, "maintained servers", Main::maintainedServers,
-        "released agents", Main::releasedAgents, "maintained agents", Main::maintainedAgents,
-        "prompts", Main::prompts, "skills", Main::skills));
+    var cases = new LinkedHashMap<String, Step>();
+    cases.put("released servers", Main::releasedServers);
+    cases.put("maintained servers", Main::maintainedServers);
+    cases.put("released agents", Main::releasedAgents);
+    cases.put("maintained agents", Main::maintainedAgents);
+    cases.put("prompts", Main::prompts);
+    cases.put("skills", Main::skills);
+    cases.put("uploaded agent specs", Specs::uploads);
+    cases.put("subscribed agent specs", Specs::subscriptions);
+    cases.put("overloads for servers", Overloads::servers);
+    cases.put("overloads for agents", Overloads::agents);
+    cases.put("overloads for prompts", Overloads::prompts);
+    cases.put("overloads for skills", Overloads::skills);
+    cases.put("no method is left out", Main::noneIsLeftOut);
     int failed = 0;
     for (var each : cases.entrySet()) {
       try {

@@ -1,0 +1,128 @@
+#include "protocols/nacos/ai/model/spec_copies.hpp"
+
+#include <algorithm>
+#include <cctype>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/core/base/text.hpp"
+#include "protocols/common/text/digest.hpp"
+
+/// Parts are called `<name>/<version>/<dataId>`, and the pointer `<name>/`.
+namespace muster::nacos::ai::spec_copies {
+
+namespace {
+
+constexpr std::string_view encoded_mark = "enc.";
+/// Both are in a group's 128 characters, in hex.
+constexpr std::size_t name_and_version_max = 53;
+/// Of all versions, since one change removes them.
+constexpr std::size_t copies_max = 5000;
+
+std::string encoded(std::string_view text) {
+  std::string out(encoded_mark);
+  const std::vector<std::uint8_t> bytes(text.begin(), text.end());
+  common::append_hex(out, bytes.data(), bytes.size());
+  return out;
+}
+
+std::size_t count_of(const object& row) {
+  const auto count = parse_number<std::size_t>(text_in(row, "files"));
+  return std::min(count.value_or(0), copies_max);
+}
+
+std::string data_id_of(std::size_t number) {
+  if (number == 0)
+    return std::string(manifest_name);
+  return std::string("resource_")
+      .append(std::to_string(number))
+      .append(".json");
+}
+
+value& copy_at(change& next, const object& row, std::size_t number) {
+  return next.parts[text_in(next.index, "name") + '/' + text_in(row, "version")
+                    + '/' + data_id_of(number)];
+}
+
+void check_room(const object& index, const object& row) {
+  const auto name = text_in(index, "name");
+  if (name.starts_with(encoded_mark)) // it would have another's group
+    reject(fault::invalid, "an agent spec's name does not begin with `enc.`");
+  if (name.size() + text_in(row, "version").size() > name_and_version_max)
+    reject(fault::invalid, "an agent spec's name and version have at most "
+                               + std::to_string(name_and_version_max)
+                               + " characters together");
+  std::size_t total = 0;
+  for (const auto& each : array_in(index, "versionDetails"))
+    total += count_of(object_of(each));
+  if (total > copies_max)
+    reject(fault::invalid, "the versions of an agent spec have at most "
+                               + std::to_string(copies_max) + " files in all");
+}
+
+} // namespace
+
+part_place place_of(std::string_view part) {
+  const auto first = part.find('/');
+  const auto last = part.rfind('/');
+  if (first == std::string_view::npos)
+    return {"nacos-ai-agentspec-version", std::string(part)};
+  const std::string prefix = "agentspec__";
+  const std::string name(part.substr(0, first));
+  if (first == last)
+    return {prefix + (name.contains("__") ? encoded(name) : name),
+            "agentspec_index.json"};
+  const auto version = part.substr(first + 1, last - first - 1);
+  return {prefix + encoded(name) + "__" + encoded(version),
+          std::string(part.substr(last + 1))};
+}
+
+std::string resource_id(const object& resource) {
+  auto out = text_in(resource, "type");
+  std::ranges::replace(out, '/', '.');
+  if (!out.empty())
+    out += '_';
+  const auto name = text_in(resource, "name");
+  const auto dot = name.rfind('.');
+  const auto ending = name.substr(dot + 1);
+  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0; };
+  if (dot == std::string::npos || dot == 0 || ending.empty()
+      || !std::ranges::all_of(ending, is_plain))
+    return out + name;
+  return out.append(name, 0, dot).append("__").append(ending);
+}
+
+void put(change& next, object& row, const object& content) {
+  drop(next, row);
+  const object manifest{{"name", manifest_name},
+                        {"content", text_in(content, "content")}};
+  copy_at(next, row, 0) = serialize(manifest);
+  std::size_t count = 1;
+  for (const auto& each : object_in(content, "resource"))
+    copy_at(next, row, count++) = serialize(each.value());
+  row["files"] = static_cast<std::int64_t>(count);
+  check_room(next.index, row);
+}
+
+void drop(change& next, const object& row) {
+  for (std::size_t i = 0; i < count_of(row); ++i)
+    copy_at(next, row, i) = nullptr;
+}
+
+void point(change& next, const object* row) {
+  // Written first: the SDK passes over files that are missing, without a word.
+  object parts;
+  auto& part = parts[text_in(next.index, "name") + '/'];
+  if (row) {
+    object pointer;
+    copy_members(pointer, *row, {"version"});
+    for (std::size_t i = 0; i < count_of(*row); ++i)
+      array_at(pointer, "files").emplace_back(data_id_of(i));
+    part = serialize(pointer);
+  }
+  for (auto& other : next.parts)
+    parts[other.key()] = std::move(other.value());
+  next.parts = std::move(parts);
+}
+
+} // namespace muster::nacos::ai::spec_copies
