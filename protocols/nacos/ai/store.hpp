@@ -83,7 +83,7 @@ private:
 
 /// What the node answered, or its error thrown.
 template <class T>
-T answered(result<T> from) {
+T answered(result<T>&& from) {
   if (!from)
     throw rejection{fault::of_node, std::move(from.error())};
   return std::move(*from);
