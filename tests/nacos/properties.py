@@ -8,6 +8,7 @@ import base64
 import hmac
 import http.client
 import json
+import os
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -114,8 +115,10 @@ def started(text: str) -> Iterator[Node]:
     with closing(Node(name="properties", settings={"data.dir": "data"})) as node:
         (node.data / "conf").mkdir()
         (node.data / "conf/application.properties").write_text(OF_BOTH + text, newline="\r\n")
+        without_settings = {name: value for name, value in os.environ.items()
+                            if name.endswith("SAN_OPTIONS")}
         done = subprocess.run([node.binary, "--check-config"], cwd=node.data, text=True,
-                              capture_output=True, timeout=30, check=False)
+                              capture_output=True, timeout=30, check=False, env=without_settings)
         said = done.stdout + done.stderr
         assert done.returncode == 0 and ":18848/registry\n" in said and "ignored" not in said, said
         node.start()
