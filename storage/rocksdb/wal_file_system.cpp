@@ -117,6 +117,36 @@ public:
   }
 };
 
+/// RocksDB's own log. 7.8.3 ends the process at the line after one that failed.
+class lossy_file : public rocksdb::FSWritableFileOwnerWrapper {
+public:
+  using FSWritableFileOwnerWrapper::Append;
+  using FSWritableFileOwnerWrapper::FSWritableFileOwnerWrapper;
+
+  IOStatus Append(const Slice& data, const IOOptions& options,
+                  IODebugContext* context) override {
+    target()->Append(data, options, context).PermitUncheckedError();
+    return IOStatus::OK();
+  }
+};
+
+class lossy_files : public rocksdb::FileSystemWrapper {
+public:
+  lossy_files() : FileSystemWrapper(Default()) {}
+
+  const char* Name() const override { return "muster_lossy_files"; }
+
+  IOStatus NewWritableFile(const std::string& path,
+                           const rocksdb::FileOptions& options,
+                           std::unique_ptr<rocksdb::FSWritableFile>* file,
+                           IODebugContext* context) override {
+    auto status = target_->NewWritableFile(path, options, file, context);
+    if (status.ok())
+      *file = std::make_unique<lossy_file>(std::move(*file));
+    return status;
+  }
+};
+
 IOStatus reserved(auto open) {
   const descriptor_reserve at_hand;
   return open();
@@ -191,8 +221,10 @@ IOStatus wal_file_system::NewLogger(const std::string& path,
                                     const IOOptions& options,
                                     std::shared_ptr<rocksdb::Logger>* log,
                                     IODebugContext* context) {
-  return reserved(
-    [&] { return target_->NewLogger(path, options, log, context); });
+  // The base class opens it by `NewWritableFile`; a wrapper would pass it on.
+  return reserved([&] {
+    return lossy_files{}.FileSystem::NewLogger(path, options, log, context);
+  });
 }
 
 IOStatus wal_file_system::LockFile(const std::string& path,
