@@ -284,8 +284,8 @@ muster:
       # Probe persistent instances. Both settings are to be the same on all nodes.
       enabled: true
       # Where probes may go, between commas; instances elsewhere keep their health.
-      # Not set: everywhere but to link-local and multicast addresses.
-      # networks: 10.0.0.0/8
+      # Empty: everywhere but to link-local and multicast addresses.
+      networks: ""
 
   config:
     # Characters of a config's content, over HTTP and gRPC. Larger ones need larger

@@ -137,6 +137,10 @@ TEST_CASE("domains: every kind of command and query is somebody's") {
     CAPTURE(bodies.field(i)->name());
     pb::Command command;
     set(command, bodies.field(i));
+    if (command.has_packed()) {
+      CHECK(!model::domains::check(command)); // no domain has the number 0
+      command.mutable_packed()->set_domain(model::lock_domain::number);
+    }
     CHECK(model::domains::check(command));
   }
   const auto& kinds = *pb::Query::descriptor()->FindOneofByName("what");
@@ -145,6 +149,8 @@ TEST_CASE("domains: every kind of command and query is somebody's") {
     CAPTURE(kind->name());
     pb::Query query;
     set(query, kind);
+    if (query.has_packed())
+      query.mutable_packed()->set_domain(model::lock_domain::number);
     pb::Answer answer;
     // A config is known without the tables, and the feed is not in them.
     const bool is_row = !query.has_config() && !query.has_feed();

@@ -67,7 +67,7 @@ TEST_CASE("spellings of one name") {
     {"db.pool.config.maximumPoolSize", "db.*"},
     {"nacos.core.auth.ldap.userDn", "core.auth.ldap.userDn"},
     {"console.ui.dir", "console.ui.*"},
-    {"console.port", "console.*"},
+    {"console.cors.max-age", "console.*"},
   };
   for (const auto& row : rows) {
     CAPTURE(row.written);

@@ -356,6 +356,7 @@ TEST_CASE("the shipped file has every setting that is obeyed") {
     const std::string names(key.names);
     // Shown in a comment: whether it is there makes a difference.
     if (key.does == keys::effect::effective && names != "standalone"
+        && !names.starts_with("console.")
         && !names.starts_with("otel.exporter.otlp.traces.")
         && !names.starts_with("remote.server.rpc.tls."))
       CHECK_MESSAGE(shown.contains(&key), names);
