@@ -15,7 +15,7 @@ from cluster.cluster import Cluster  # noqa: E402
 from cluster.network import Loopback  # noqa: E402
 from monitoring.asking import PASSWORD, admin_token  # noqa: E402
 from support.checks import run_checks  # noqa: E402
-from support.consul_door import Door  # noqa: E402
+from support.consul_door import consul_node  # noqa: E402
 from support.naming_admin import HERE, PATIENCE_S, Operator, Port, web_server  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
 
@@ -196,7 +196,7 @@ def probes_stay_in_their_networks() -> None:
 
 
 def instances_of_consul_stay_its_own() -> None:
-    with closing(Door()) as door, server(door.settings) as node:
+    with consul_node("naming", {}) as (node, door):
         by = Operator(node)
         door.api.call("PUT", "/v1/catalog/register", {
             "Node": "n", "Address": HERE, "Service": {"ID": "web-7", "Service": "web", "Port": 1}})
