@@ -24,9 +24,10 @@ void go_round(std::vector<zip_entry> files) {
     return;
   // Such names are refused before anything is stored.
   for (const auto& one : first->configs)
-    if (one.path().contains(' ') || one.group.front() < ' '
-        || one.data_id.front() < ' ')
-      return;
+    for (const char sign : one.path())
+      if (static_cast<unsigned char>(sign) <= ' ' || one.group.front() < ' '
+          || one.data_id.front() < ' ')
+        return;
   const auto bytes =
       write_zip(pack(first->configs, metadata_form::yaml).value());
   const auto again = unpack(read_zip(bytes.value()).value()).value();
