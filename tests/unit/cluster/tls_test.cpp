@@ -39,9 +39,6 @@ using test::tls_papers;
 using test::whole_cluster;
 using test::whole_node;
 
-/// As the server does (run.cpp): OpenSSL writes to whatever is there.
-const auto ignored = std::signal(SIGPIPE, SIG_IGN);
-
 constexpr int patience_ms = 20'000;
 
 sockaddr_in loopback(std::uint16_t port) {

@@ -1,5 +1,4 @@
 #include <chrono>
-#include <csignal>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -22,9 +21,6 @@ using namespace muster::test;
 using namespace std::chrono_literals;
 
 namespace {
-
-/// As the server does (run.cpp): OpenSSL writes to whatever is there.
-const auto ignored = std::signal(SIGPIPE, SIG_IGN);
 
 /// Asks as programs do, and waits for answers.
 class browser {

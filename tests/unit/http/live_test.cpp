@@ -1,4 +1,3 @@
-#include <csignal>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -15,9 +14,6 @@ using namespace muster;
 using namespace muster::test;
 
 namespace {
-
-/// As the server does (run.cpp): OpenSSL writes to whatever is there.
-const auto ignored = std::signal(SIGPIPE, SIG_IGN);
 
 bool holding(int n) {
   return eventually([n] { return what_was_seen().holding == n; });

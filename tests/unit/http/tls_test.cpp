@@ -1,4 +1,3 @@
-#include <csignal>
 #include <memory>
 #include <string>
 #include <utility>
@@ -17,9 +16,6 @@ using namespace muster::test;
 using namespace std::chrono_literals;
 
 namespace {
-
-/// As the server does (run.cpp): OpenSSL writes to whatever is there.
-const auto ignored = std::signal(SIGPIPE, SIG_IGN);
 
 constexpr std::string_view closing_get =
     "GET /fixed HTTP/1.1\r\nHost: t\r\nConnection: close\r\n\r\n";
