@@ -29,7 +29,8 @@ PATCHES = ROOT / "tests/sim/bugs"
 BUILT = ("actors/core/base", "actors/core/cluster", "actors/core/model",
          "actors/core/raft", "tests/sim/groups", "tests/sim/model", "tests/sim/raft",
          "tests/sim/tool")
-COPIED = (*BUILT, "tests/sim/board.hpp", "tests/support/map_state.hpp")
+COPIED = (*BUILT, "actors/core/config/choose.hpp", "tests/sim/board.hpp",
+          "tests/support/map_state.hpp")
 PROTOS = sorted(path.stem for path in (ROOT / "proto/muster").glob("*.proto"))
 # What would be undefined behaviour in a container ends the program instead.
 FLAGS = ("-std=c++23", "-O1", "-D_GLIBCXX_ASSERTIONS", "-w")

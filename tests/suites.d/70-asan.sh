@@ -21,7 +21,10 @@ read -r passed _ failed _ skipped _ < <(tail -1 "$SUITE_LOGS/asan-unit.log")
 
 export MUSTERD="$ROOT/build/asan/musterd"
 while read -r file; do
-  [ "$(suite_field "$file" asan no)" = yes ] || continue
+  case "$(suite_field "$file" asan no):${MUSTER_TEST_LONG:-0}" in
+    yes:* | long:1) ;;
+    *) continue ;;
+  esac
   suite_run "$file" "asan-$(suite_name "$file")"
   printf '%s: %s passed, %s failed, %s skipped\n' "$(suite_name "$file")" \
     "$PASSED" "$FAILED" "$SKIPPED"

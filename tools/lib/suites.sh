@@ -9,9 +9,11 @@
 #   #        tools/lib/packages-test.txt are installed)
 #   # builds: a preset and a target that it builds; that begins while the suites
 #   #         before it run
+#   # beside: an earlier suite that mostly waits. This one, which must not depend
+#   #         on time, begins with that one, at the lowest priority
 #   # minutes: it is killed after this long (default 10)
 #   # asan: yes, if the asan suite shall run it once more with the sanitized
-#   #       server in MUSTERD
+#   #       server in MUSTERD; long, if only with --long
 # It is run by bash in the repository's folder; what it prints becomes
 # build/test-logs/NAME.log. The last line has to be
 #   N passed, N failed, N skipped
@@ -39,6 +41,23 @@ suite_field() {
   printf '%s' "${value:-${3:-}}"
 }
 
+# Process ids of the suites that have begun before their turn, by file.
+declare -A SUITES_BEGUN=()
+
+# suite_exec FILE LOG [NICENESS]: becomes the suite.
+suite_exec() {
+  mkdir -p "$SUITE_LOGS"
+  cd "$ROOT" || exit
+  exec nice -n "${3:-0}" timeout -k 20 "$(suite_field "$1" minutes 10)m" \
+    bash "$1" >"$2" 2>&1 </dev/null
+}
+
+# suite_begin FILE: starts it beside others; `suite_run` then waits for it.
+suite_begin() {
+  suite_exec "$1" "$SUITE_LOGS/$(suite_name "$1").log" 19 &
+  SUITES_BEGUN[$1]=$!
+}
+
 # suite_run FILE [LOGNAME]: sets PASSED, FAILED, SKIPPED, TOOK and LOG.
 # shellcheck disable=SC2034 # the results are for the caller
 suite_run() {
@@ -46,10 +65,14 @@ suite_run() {
   name=${2:-$(suite_name "$file")}
   minutes=$(suite_field "$file" minutes 10)
   LOG="$SUITE_LOGS/$name.log"
-  mkdir -p "$SUITE_LOGS"
   begin=$SECONDS
-  (cd "$ROOT" && timeout -k 20 "${minutes}m" bash "$file") \
-    >"$LOG" 2>&1 </dev/null || status=$?
+  if [ -n "${SUITES_BEGUN[$file]:-}" ]; then
+    wait "${SUITES_BEGUN[$file]}" 2>/dev/null || status=$?
+    # Bash forgets a job that has ended once its id is used again: the log tells.
+    [ $status != 127 ] || status=0
+  else
+    (suite_exec "$file" "$LOG") || status=$?
+  fi
   TOOK=$((SECONDS - begin))
   [ $status != 124 ] || printf 'FAIL: not done after %s minutes\n' \
     "$minutes" >>"$LOG"

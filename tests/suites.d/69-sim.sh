@@ -1,6 +1,7 @@
 # about: the simulation's worlds with more seeds than the unit tests; new ones each day with --long
 # lane: full
 # needs: release
+# beside: cluster
 # minutes: 60
 first=1001 times=1
 if [ "${MUSTER_TEST_LONG:-0}" = 1 ]; then
