@@ -38,6 +38,8 @@ DIRECTIONS = {
                       CAF + GRPC + NET + DISK + ("boost/", "openssl/", "yaml-cpp/",
                                                  "prometheus/")),
     "actors/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
+    "actors/sealing/": (("actors/core/base/", "actors/sealing/"),
+                        CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/tls/": (("actors/core/base/", "actors/tls/"),
                     CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/accounts/ldap/": (("actors/core/base/", "actors/resolver/", "actors/accounts/ldap/"),
@@ -54,7 +56,7 @@ DIRECTIONS = {
                                "actors/core/config/capacity.hpp",
                                "actors/node/version/"), CAF + GRPC + DISK + ("boost/",)),
     "storage/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET + DISK),
-    "storage/rocksdb/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET),
+    "storage/rocksdb/": (("actors/core/", "actors/sealing/", "storage/", "muster/"), CAF + GRPC + NET),
     "storage/fault/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET),
     "protocols/common/": (("actors/accounts/", "actors/core/", "actors/api/", "protocols/common/",
                            "muster/"),
@@ -110,6 +112,15 @@ DIRECTIONS = {
     "protocols/consul/dns/": (("actors/core/", "protocols/common/", "protocols/dns/",
                                "protocols/consul/dns/"),
                               CAF + GRPC + NET + DISK + UI),
+    "protocols/apollo/": (("actors/accounts/", "actors/core/", "actors/api/", "protocols/common/",
+                           "protocols/apollo/", "muster/"), GRPC + DISK + ("boost/beast",)),
+    "protocols/conflux/": (("actors/accounts/", "actors/core/", "actors/api/", "actors/resolver/",
+                            "protocols/common/", "protocols/conflux/", "protocols/grpc/",
+                            "protocols/http_client/", "protocols/probing/", "muster/",
+                            "actors/sealing/", "doors/conflux"), GRPC + DISK + ("boost/beast",)),
+    "protocols/memquorum/": (("actors/core/", "actors/api/", "protocols/common/",
+                              "protocols/grpc/", "protocols/memquorum/", "muster/",
+                              "doors/memquorum"), GRPC + DISK + ("boost/beast",)),
     "protocols/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/http/",
                     "protocols/grpc/", "muster/"), DISK + ("boost/beast",)),
 }
@@ -131,6 +142,8 @@ RANDOM_ALLOWED = ("actors/node/", "actors/runtime/", "actors/core/base/", "stora
 # GCC 12 destroys such an aggregate twice (protocols/common/calls/ask.hpp).
 BRACED_ASK = re.compile(r"\bco_await\s+(?:\w+::)*ask\s*\([^;]*?,\s*[\w:]+(?:<[^;{}]*>)?"
                         r"\s*\{\s*[^}\s]")
+# GCC 12 awaits the right side there even if the left one has decided.
+RETURNED_AWAIT = re.compile(r"\bco_return\b[^;]*(?:\|\||&&)[^;]*\bco_await\b")
 CORE_BANNED = (r"\b(?:steady_clock|system_clock)::now\b|\bgetenv\b|\bstd::(?:o|i)?fstream\b")
 CORE_ALLOWED = ("actors/core/base/clock",)
 
@@ -203,7 +216,7 @@ def include_directions(tree):
         for match in include.finditer(tree.text(name)):
             line = tree.text(name).count("\n", 0, match.start()) + 1
             quote, target = match.groups()
-            if quote == '"' and not (target.startswith("muster") or
+            if quote == '"' and not (target.startswith(("muster", "doors/")) or
                                      (tree.root / target).is_file()):
                 yield f"{name}:{line}: {target} is not a path from the root"
             if quote == '"' and not target.startswith(allowed):
@@ -256,6 +269,14 @@ def braced_asks(tree):
         for match in BRACED_ASK.finditer(code):
             line = code.count("\n", 0, match.start()) + 1
             yield f"{name}:{line}: build the message before the co_await"
+
+
+def awaits_in_returned_conditions(tree):
+    for name in tree.of(".cpp", ".hpp", under=PRODUCT + ("tests/",)):
+        code = strip(tree.text(name))
+        for match in RETURNED_AWAIT.finditer(code):
+            line = code.count("\n", 0, match.start()) + 1
+            yield f"{name}:{line}: decide by an if before the co_return"
 
 
 def pure_core(tree):
@@ -384,7 +405,16 @@ def self_check(_):
     for text, bad in ASKS:
         if bool(BRACED_ASK.search(text)) != bad:
             yield f"tests/lint/lint.py: {text!r}: {'not ' if bad else ''}found"
+    for text, bad in RETURNS:
+        if bool(RETURNED_AWAIT.search(text)) != bad:
+            yield f"tests/lint/lint.py: {text!r}: {'not ' if bad else ''}found"
 
+
+RETURNS = [
+    ("co_return sent() == all\n  || co_await rest();", True),
+    ("co_return co_await flush() && keep;", False),
+    ("co_return a && b; co_await c();", False),
+]
 
 LOOPS = [
     ("for (const auto& m : context.members.load()->all)", True),
@@ -425,6 +455,7 @@ def missing_readmes(tree):
 
 
 RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_asks, pure_core,
+         awaits_in_returned_conditions,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
          settings_are_obeyed, shell_syntax, self_check]
 
