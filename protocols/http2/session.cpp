@@ -154,6 +154,15 @@ void session::take(std::string_view bytes) {
       wake_at(std::min(heard_ + home_->settings.ping_every, check_idle()));
     }
   }
+  auto dropped =
+      filter_.take(bytes, [this](std::string_view some) { parse(some); });
+  for (; dropped > 0 && phase_ == phase::open; --dropped)
+    count_reset();
+}
+
+void session::parse(std::string_view bytes) {
+  if (phase_ == phase::lingering || phase_ == phase::closed)
+    return;
   const auto used = nghttp2_session_mem_recv(
       h2_, reinterpret_cast<const std::uint8_t*>(bytes.data()), bytes.size());
   if (used >= 0)

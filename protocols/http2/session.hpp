@@ -10,6 +10,7 @@
 
 #include <nghttp2/nghttp2.h>
 
+#include "protocols/http2/idle_resets.hpp"
 #include "protocols/http2/worker.hpp"
 #include "protocols/net/admission.hpp"
 #include "protocols/net/byte_stream.hpp"
@@ -61,6 +62,7 @@ private:
 
   void read_all();
   void take(std::string_view bytes);
+  void parse(std::string_view bytes);
   void write_all();
   void make_frames();
   bool write_out();
@@ -101,6 +103,7 @@ private:
   std::vector<std::unique_ptr<stream>> telling_;
   std::vector<std::int32_t> sent_; ///< whose owners asked to be told
   byte_queue out_;
+  idle_reset_filter filter_;
   allowance resets_;
   allowance chatter_;
 

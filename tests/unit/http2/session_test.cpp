@@ -414,6 +414,27 @@ TEST_CASE("pings between answers are no harm") {
   CHECK(f.client.goaways.empty());
 }
 
+TEST_CASE("a reset of a stream that was never opened ends no connection") {
+  using namespace std::string_literals;
+  fixture f;
+  boost::asio::ip::tcp::socket client(f.io);
+  client.connect(f.acceptor.local_endpoint());
+  f.accept();
+  const auto sent = NGHTTP2_CLIENT_MAGIC "\0\0\0\4\0\0\0\0\0"s // settings
+                    + "\0\0\4\3\0\0\0\0\1\0\0\0\x08"s          // reset of 1
+                    + "\0\0\x08\6\0\0\0\0\0still on"s;         // ping
+  REQUIRE(client.send(boost::asio::buffer(sent)) == sent.size());
+  std::string got;
+  const auto end = std::chrono::steady_clock::now() + 5s;
+  while (!got.contains("still on") && std::chrono::steady_clock::now() < end) {
+    f.io.restart();
+    f.io.run_for(1ms);
+    std::string more(client.available(), '\0');
+    got.append(more, 0, client.read_some(boost::asio::buffer(more)));
+  }
+  CHECK(got.contains("still on"));
+}
+
 TEST_CASE("who speaks HTTP/1.1 is told so, by HTTP/1.1") {
   fixture f;
   boost::asio::ip::tcp::socket client(f.io);
