@@ -15,8 +15,8 @@ namespace muster {
 
 namespace {
 
-constexpr http_client::bounds one_try{.at_most = milliseconds{3'000},
-                                      .body_bytes_max = 256U << 10};
+const http_client::bounds one_try{.at_most = milliseconds{3'000},
+                                  .body_bytes_max = 256U << 10};
 constexpr auto pause_between = std::chrono::seconds(1);
 constexpr unsigned http_ok = 200;
 

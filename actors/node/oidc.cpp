@@ -9,8 +9,8 @@ namespace muster {
 
 namespace {
 
-constexpr http_client::bounds one_request{.at_most = milliseconds{5'000},
-                                          .body_bytes_max = 512U << 10};
+const http_client::bounds one_request{.at_most = milliseconds{5'000},
+                                      .body_bytes_max = 512U << 10};
 
 result<oidc::http_answer> ask(const oidc::http_request& what,
                               const http_client::trust_store_ptr& trusted,

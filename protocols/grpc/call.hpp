@@ -34,6 +34,10 @@ public:
   /// First metadata value of that (lower-case) name; empty if absent. Of a name
   /// that ends with "-bin" as it was sent: `decode_binary` reads it.
   virtual std::string_view header(std::string_view name) const = 0;
+  /// Calls `each` with the name and the value of all its metadata.
+  virtual void each_header(
+      const std::function<void(std::string_view, std::string_view)>& each)
+      const = 0;
   virtual std::string_view request() const noexcept = 0;
 
   /// Metadata of the answer, for its head or its end; before `finish` or

@@ -26,6 +26,14 @@ public:
   std::string_view header(std::string_view name) const override {
     return head_.find(name);
   }
+  void each_header(
+      const std::function<void(std::string_view, std::string_view)>& each)
+      const override {
+    head_.each([&](const http2::field& one) {
+      each(one.name, one.value);
+      return true;
+    });
+  }
   std::string_view request() const noexcept override { return request_; }
   void add_header(std::string_view name, std::string_view value) override {
     metadata().head.add(name, value);

@@ -13,6 +13,7 @@
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/http/http2_answer.hpp"
+#include "protocols/http/params_check.hpp"
 #include "protocols/http/request_log.hpp"
 
 namespace muster::http {
@@ -161,8 +162,9 @@ void http2_exchange::on_end() {
   if (phase_ != phase::reading)
     return;
   request_.body = body_;
-  if (const auto fine = request_.check_params();
-      !fine && home_->core().settings.reads_forms) {
+  if (const auto fine =
+          check_params(request_, home_->core().settings.reads_forms);
+      !fine) {
     call_.refuse(refusal_kind::malformed, fine.error().message);
     return reject();
   }

@@ -7,6 +7,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/http/connection_line.hpp"
+#include "protocols/http/params_check.hpp"
 #include "protocols/http2/session.hpp"
 #include "protocols/net/waiting.hpp"
 
@@ -195,8 +196,9 @@ session::next session::on_body() {
     renew_views();
   else
     place_body();
-  if (const auto fine = s.request.check_params();
-      !fine && worker_->core().settings.reads_forms)
+  if (const auto fine =
+          check_params(s.request, worker_->core().settings.reads_forms);
+      !fine)
     return refuse(refusal_kind::malformed, fine.error().message);
   return next::ready;
 }

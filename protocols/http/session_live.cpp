@@ -65,7 +65,9 @@ private:
 /// Sends what is queued. False: the client takes nothing, or is gone.
 asio::awaitable<bool> session::flush() {
   std::string_view none;
-  co_return send_some(none) == sent::all || co_await send_rest(none);
+  if (send_some(none) == sent::all)
+    co_return true;
+  co_return co_await send_rest(none);
 }
 
 asio::awaitable<void> session::send_live(const response& r) {

@@ -216,7 +216,10 @@ result<answer> fetch(const request& what, const bounds& within,
                 addresses.error().message);
   std::vector<tcp::endpoint> to;
   for (const auto& each : *addresses)
-    to.emplace_back(asio::ip::make_address(each), what.port);
+    if (!within.may_connect || within.may_connect(each))
+      to.emplace_back(asio::ip::make_address(each), what.port);
+  if (to.empty() && within.may_connect)
+    return told(errc::permission_denied, "none of its addresses is allowed");
   auto got = send(what, within, to, latest, stop);
   if (!got)
     return told(got.error().code,

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <stop_token>
 #include <string>
 #include <utility>
@@ -32,6 +33,9 @@ struct bounds {
   milliseconds at_most{
       5'000}; ///< from the look-up of the name to the last byte
   std::size_t body_bytes_max = 1U << 20;
+  /// Asked for each address of the host, and only those that it lets pass are
+  /// connected to; `permission_denied` if none does. Null: all.
+  std::function<bool(const std::string& ip)> may_connect = {};
 };
 
 struct answer {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "actors/core/base/invariant.hpp"
 #include "protocols/common/requests/multipart.hpp"
 #include "protocols/common/text/words.hpp"
 
@@ -90,8 +89,9 @@ result<void> request::read_params(common::params& into) const {
 const common::params& request::params() const {
   if (!params_parsed_) {
     params_parsed_ = true;
-    const auto done = read_params(params_);
-    MUSTER_INVARIANT(done, "the listener has checked the parameters");
+    // A listener that reads no forms has refused nothing.
+    if (!read_params(params_))
+      params_.clear();
   }
   return params_;
 }

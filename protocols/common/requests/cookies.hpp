@@ -1,0 +1,28 @@
+#pragma once
+
+#include <algorithm>
+#include <string_view>
+
+#include "protocols/common/requests/http_types.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::http {
+
+/// Empty if there is none. HTTP/2 may bring each cookie in a header of its own
+/// (RFC 9113, 8.2.3).
+inline std::string_view cookie_of(const request& asked, std::string_view name) {
+  for (const auto& [header, value] : asked.headers) {
+    if (!equal_ignoring_case(header, "Cookie"))
+      continue;
+    for (auto rest = value; !rest.empty();) {
+      const auto end = std::min(rest.find(';'), rest.size());
+      const auto one = common::trim(rest.substr(0, end));
+      if (one.starts_with(name) && one.substr(name.size()).starts_with('='))
+        return one.substr(name.size() + 1);
+      rest.remove_prefix(std::min(end + 1, rest.size()));
+    }
+  }
+  return {};
+}
+
+} // namespace muster::http
