@@ -23,7 +23,7 @@ result<storage::key_ring> read_ring(const std::string& path) {
   const auto text = source::read_text(path);
   if (!text)
     return fail(errc::invalid_argument, setting + text.error().message);
-  auto ring = storage::parse_key_ring(*text);
+  auto ring = sealing::parse_key_ring(*text);
   if (!ring)
     return fail(errc::invalid_argument,
                 setting + path + ": " + ring.error().message);

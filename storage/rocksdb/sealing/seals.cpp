@@ -88,7 +88,7 @@ result<std::unique_ptr<seals>> seals::open(const data_dir& directory,
   if (!ring)
     return std::unique_ptr<seals>{};
   auto found = *text ? parse_note(**text, *ring)
-                     : result<note>(note{draw_salt(), {{}, true}});
+                     : result<note>(note{sealing::draw_salt(), {{}, true}});
   if (!found)
     return std::unexpected(found.error());
   std::unique_ptr<seals> made{new seals(found->salt, found->in_use)};

@@ -10,10 +10,14 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/sealing/keys.hpp"
 #include "storage/rocksdb/data_dir.hpp"
-#include "storage/rocksdb/sealing/keys.hpp"
 
 namespace muster::storage {
+
+using sealing::key_ring;
+using sealing::named_key;
+using sealing::sealing_key;
 
 /// What the values in a directory's files may be sealed with.
 struct keys_in_use {

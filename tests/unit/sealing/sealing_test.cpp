@@ -19,6 +19,8 @@ namespace fs = std::filesystem;
 constexpr std::chrono::seconds patience{60};
 const partition_id group{3};
 constexpr auto rows = table_id::config;
+using sealing::parse_key_ring;
+
 const named_key one{"one", std::string(32, '1')};
 const named_key two{"two", std::string(32, '2')};
 const std::string password = "correct horse battery staple";

@@ -1,4 +1,4 @@
-#include "storage/rocksdb/sealing/keys.hpp"
+#include "actors/sealing/keys.hpp"
 
 #include <algorithm>
 #include <array>
@@ -14,7 +14,7 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/invariant.hpp"
 
-namespace muster::storage {
+namespace muster::sealing {
 namespace {
 
 constexpr std::size_t key_bytes = 32;
@@ -195,4 +195,4 @@ bool sealing_key::open(std::string& out, std::string_view place,
   return cipher.has_tag(sealed.substr(head_bytes + out.size()));
 }
 
-} // namespace muster::storage
+} // namespace muster::sealing

@@ -8,7 +8,7 @@
 #include "actors/core/base/result.hpp"
 
 /// Keys of encryption at rest, and the bytes of a sealed value.
-namespace muster::storage {
+namespace muster::sealing {
 
 struct named_key {
   std::string name;
@@ -57,4 +57,4 @@ private:
   std::string secret_;
 };
 
-} // namespace muster::storage
+} // namespace muster::sealing

@@ -1,0 +1,1 @@
+muster_library(muster_sealing DEPS muster_core OpenSSL::Crypto)
