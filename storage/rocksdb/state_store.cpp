@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/model/memory/value_row.hpp"
 #include "storage/overlay.hpp"
 #include "storage/rocksdb/codec.hpp"
 
@@ -102,6 +103,13 @@ bool is_read_before_write(table_id table) {
   return table == table_id::config;
 }
 
+/// Whether other threads look for rows of this table among the last ones. Such
+/// a row leaves them before it changes in the database: else one reader could
+/// get the new value there, and a later one the old value here.
+bool is_peeked_at(table_id table) {
+  return table == model::memory::value_table;
+}
+
 /// The committed rows of one group, by the thread that changes them. No
 /// snapshot: nobody else changes them meanwhile.
 class committed_reader : public state_reader {
@@ -176,6 +184,8 @@ private:
     auto status = rocksdb::Status::OK();
     for (const auto& [row, value] : from.rows.rows()) {
       codec::state_key(key_, group, row.first, row.second);
+      if (is_peeked_at(row.first))
+        last_.erase(key_);
       status = value ? put(*value) : writes.Delete(db_.state(), key_);
       if (!status.ok())
         return status;
@@ -189,7 +199,7 @@ private:
 
   void remember(partition_id group, const group_changes& from) {
     for (const auto& [row, value] : from.rows.rows()) {
-      if (!is_read_before_write(row.first))
+      if (!is_read_before_write(row.first) && !is_peeked_at(row.first))
         continue;
       codec::state_key(key_, group, row.first, row.second);
       if (value)
@@ -296,6 +306,25 @@ result<raft::snapshot_meta> state_store::imported(partition_id group) {
 
 std::unique_ptr<state_reader> state_store::reader(partition_id group) {
   return std::make_unique<snapshot_reader>(db_, group);
+}
+
+state_store::finding state_store::peek(partition_id group, table_id table,
+                                       std::string_view key,
+                                       std::string& value) const {
+  std::string row;
+  codec::state_key(row, group, table, key);
+  if (auto last = is_peeked_at(table) ? last_.find(row) : std::nullopt) {
+    value = std::move(*last);
+    return finding::there;
+  }
+  value.clear();
+  rocksdb::ReadOptions in_memory;
+  in_memory.read_tier = rocksdb::kBlockCacheTier;
+  const auto status = get_row(db_, in_memory, row, value);
+  if (status.IsNotFound())
+    return finding::absent;
+  // Of a file that is not open RocksDB says that it has the row, and no value.
+  return status.ok() && !value.empty() ? finding::there : finding::not_at_hand;
 }
 
 std::unique_ptr<raft::state_store::batch>

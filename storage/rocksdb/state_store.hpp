@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "actors/core/raft/ports.hpp"
+#include "actors/core/raft/quick_reader.hpp"
 #include "storage/rocksdb/database.hpp"
 #include "storage/rocksdb/row_cache.hpp"
 
@@ -15,13 +16,15 @@ namespace muster::storage {
 /// Nothing here passes the write-ahead log. A memory table is written to a file
 /// as a whole and holds batches as a whole, so what a crash leaves is always
 /// the effects of a batch with its applied position, or neither.
-class state_store : public raft::state_store {
+class state_store : public raft::state_store, public raft::quick_reader {
 public:
   explicit state_store(const database& db)
     : db_(db), last_(cached_bytes_max) {}
 
   result<raft::log_position> applied(partition_id group) override;
   std::unique_ptr<state_reader> reader(partition_id group) override;
+  finding peek(partition_id group, table_id table, std::string_view key,
+               std::string& value) const override;
   std::unique_ptr<batch> begin() override;
   result<void> flush() override;
   result<raft::snapshot_meta> imported(partition_id group) override;
@@ -38,7 +41,7 @@ private:
   static constexpr std::size_t cached_bytes_max = std::size_t{16} << 20;
 
   const database& db_;
-  row_cache last_;
+  mutable row_cache last_;
 };
 
 /// Collects rows in a table file that begins with the deletion of all the group

@@ -24,10 +24,14 @@ void told_rows::note(table_id table, std::string_view key,
 }
 
 void told_rows::tell(const apply_step& step, applied& out) const {
-  auto left = rows_.size();
-  for (const auto& each : rows_) {
-    auto row = each.second;
-    row.has_more = --left > 0;
+  // The keeper of accounts hears of no other rows, so it must not wait for any.
+  const auto is_of_accounts = [](const row_changed& one) {
+    return one.table >= table_id::user && one.table <= table_id::secret;
+  };
+  for (auto next = rows_.begin(); next != rows_.end();) {
+    auto row = (next++)->second;
+    row.has_more = next != rows_.end()
+                   && is_of_accounts(row) == is_of_accounts(next->second);
     step.tell(out, std::move(row));
   }
 }
