@@ -3,8 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/core/base/host_port.hpp"
-#include "actors/core/cluster/members.hpp"
+#include "actors/core/cluster/member_address.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/requests/error_status.hpp"
 #include "protocols/common/text/json_out.hpp"
@@ -54,7 +53,7 @@ void write(json_out& out, const api::member_survey::row& row, bool all_known) {
 
 awaitable<response> change(context& c, what kind) {
   const auto members = c.node.members();
-  auto who = member_at(c.request.params().get("address"), members->own());
+  auto who = cluster::member_like(c.request.params().get("address"), members->own());
   if (!who)
     co_return answer_of(who.error());
   const auto placement = c.node.placement();
@@ -91,30 +90,6 @@ response error_answer(unsigned status, std::string_view code,
 response answer_of(const error& why) {
   return error_answer(common::http_status_of(why.code), to_string(why.code),
                       why.message);
-}
-
-result<api::member> member_at(std::string_view address,
-                              const api::member& like) {
-  const auto none = [&] {
-    return fail(errc::invalid_argument,
-                "'" + std::string(address) + "' is no address (host:port)");
-  };
-  const auto at = parse_host_port(address);
-  if (!at)
-    return none();
-  const auto shifted = [&](std::uint16_t of_like) {
-    return at->port + of_like - like.http_port;
-  };
-  const auto sdk = shifted(like.sdk_port);
-  const auto cluster_port = shifted(like.cluster_port);
-  for (const auto each : {sdk, cluster_port})
-    if (each < 1 || each > 65535)
-      return none();
-  return api::member{.id = cluster::id_of(at->host, at->port),
-                     .host = at->host,
-                     .http_port = at->port,
-                     .sdk_port = static_cast<std::uint16_t>(sdk),
-                     .cluster_port = static_cast<std::uint16_t>(cluster_port)};
 }
 
 awaitable<response> members_list(context& c) {

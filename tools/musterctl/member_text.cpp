@@ -21,8 +21,9 @@ std::string text_of(std::optional<wall_time> since) {
   return out.data();
 }
 
+/// `ISOLATION` is Nacos' word for a member that drains.
 bool is_missing(const member_row& row) {
-  return row.state != "UP" && row.state != "DRAINING" && row.state != "?";
+  return row.state != "UP" && row.state != "ISOLATION" && row.state != "?";
 }
 
 } // namespace

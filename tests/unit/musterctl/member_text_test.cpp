@@ -11,7 +11,7 @@ namespace {
 const std::string healthy = R"({"groups":17,"groupsKnown":17,"members":[
   {"address":"10.0.0.1:8848","id":"5","wish":"active","state":"UP",
    "entered":true,"held":17,"votes":17,"leads":9,"drained":false},
-  {"address":"10.0.0.2:8848","id":"6","wish":"draining","state":"DRAINING",
+  {"address":"10.0.0.2:8848","id":"6","wish":"draining","state":"ISOLATION",
    "entered":true,"held":17,"votes":0,"leads":0,"drained":true}]})";
 
 const std::string cut_off = R"({"groups":17,"groupsKnown":0,"confirmed":false,
@@ -38,7 +38,7 @@ TEST_CASE("musterctl member list: columns are those scripts know") {
          "votes       leads       drained     \n"
          "10.0.0.1:8848                   active      UP          17          "
          "17          9           false       \n"
-         "10.0.0.2:8848                   draining    DRAINING    17          "
+         "10.0.0.2:8848                   draining    ISOLATION   17          "
          "0           0           true        \n");
   CHECK(trouble_text(table, "10.0.0.1:8848").empty());
   CHECK_FALSE(parse_members("{}").has_value());
