@@ -1,8 +1,8 @@
 #include <algorithm>
-#include <map>
 
 #include <openssl/rand.h>
 
+#include "protocols/common/calls/census.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/names.hpp"
@@ -43,22 +43,6 @@ std::string row_json(const space_row& row) {
   return out;
 }
 
-/// Formal configs by namespace, over all partitions.
-awaitable<result<std::map<std::string, std::uint64_t>>>
-count_configs(context& c) {
-  pb::Query query;
-  query.set_config_counts(true);
-  const auto counted =
-      co_await common::ask_partitions(asker_of(c), std::move(query));
-  if (!counted)
-    co_return std::unexpected(counted.error());
-  std::map<std::string, std::uint64_t> sums;
-  for (const auto& part : *counted)
-    for (const auto& row : part.what->config_counts().rows())
-      sums[row.space()] += row.count();
-  co_return sums;
-}
-
 /// All namespaces, `public` first.
 awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
   api::query query{c.request.meta, partition_id{0}, {}};
@@ -67,7 +51,7 @@ awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
       co_await ask(c.node.tables(partition_id{0}), std::move(query));
   if (!stored)
     co_return std::unexpected(stored.error());
-  const auto counted = co_await count_configs(c);
+  const auto counted = co_await common::count_configs(asker_of(c));
   if (!counted)
     co_return std::unexpected(counted.error());
   std::vector<space_row> rows;

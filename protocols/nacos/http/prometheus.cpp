@@ -9,6 +9,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/common/calls/census.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/common/text/words.hpp"
@@ -29,43 +30,16 @@ using service_views = std::vector<naming::service_view_ptr>;
 /// A node in trouble is scraped all the same, without what it cannot count.
 constexpr milliseconds count_wait{1'000};
 
-/// The services of one namespace; of all, if `only` is empty.
-awaitable<result<service_views>> views_in(context& c, std::string_view only) {
-  service_views out;
-  auto spaces = c.node.services().spaces();
-  for (auto& space : spaces) {
-    if (!only.empty() && space != only)
-      continue;
-    api::list_services all{c.request.meta, std::move(space), {}};
-    const auto found =
-        co_await common::ask(c.node.namespaces(), std::move(all));
-    if (!found)
-      co_return std::unexpected(found.error());
-    for (const auto& slot : found->services)
-      if (auto view = slot->view(); exists(view.get()))
-        out.push_back(std::move(view));
-  }
-  co_return out;
-}
-
 // -- metrics ------------------------------------------------------------------
 
-using by_space = std::map<std::string, double>;
+using by_space = std::map<std::string, std::uint64_t>;
 
 void add_by_space(metric_list& to, std::string_view name, std::string_view help,
                   by_space counts) {
   counts.emplace(public_namespace, 0);
   for (const auto& [space, count] : counts)
-    to.gauge(name, help, count, {{"namespace", to_utf8(space)}});
-}
-
-void add_configs(metric_list& to, const std::vector<api::answer>& partitions) {
-  by_space counts;
-  for (const auto& each : partitions)
-    for (const auto& row : each.what->config_counts().rows())
-      counts[row.space()] += static_cast<double>(row.count());
-  add_by_space(to, "muster_configs", "Configs of the cluster",
-               std::move(counts));
+    to.gauge(name, help, static_cast<double>(count),
+             {{"namespace", to_utf8(space)}});
 }
 
 std::string_view kind_of(const naming::hosted_instance& host) {
@@ -100,15 +74,12 @@ awaitable<response> scrape(context& c, other_names with) {
   metric_list all(c.metrics->collect());
   if (!api::is_closed(c.node)) {
     c.request.meta.deadline = c.node.time().steady() + count_wait;
-    const auto views = co_await views_in(c, {});
+    const auto views = co_await common::service_views(asker_of(c));
     if (views)
       add_services(all, *views);
-    pb::Query query;
-    query.set_config_counts(true);
-    const auto counted =
-        co_await common::ask_partitions(asker_of(c), std::move(query));
+    const auto counted = co_await common::count_configs(asker_of(c));
     if (counted)
-      add_configs(all, *counted);
+      add_by_space(all, "muster_configs", "Configs of the cluster", *counted);
   }
   if (with == other_names::all)
     add_nacos_names(all);
@@ -176,7 +147,8 @@ std::string targets_of(const service_views& views, const http::request& asked) {
 }
 
 awaitable<response> discover(context& c) {
-  const auto views = co_await views_in(c, c.request.path_value("namespaceId"));
+  const auto views = co_await common::service_views(
+      asker_of(c), c.request.path_value("namespaceId"));
   if (!views)
     co_return error_reply(family::envelope, c.request,
                           to_api_error(views.error()));
