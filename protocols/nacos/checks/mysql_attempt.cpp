@@ -44,7 +44,7 @@ public:
         || !set(MYSQL_OPT_LOCAL_INFILE, &never)
         || !set(MARIADB_OPT_RESTRICTED_AUTH,
                 "mysql_native_password,caching_sha2_password"))
-      return probe_result::not_run;
+      return shortage;
     ip_ = ip;
     awaited_ = mysql_real_connect_start(
         &logged_in_, link_, ip_.c_str(), how_.user.c_str(),
@@ -75,11 +75,11 @@ private:
   progress advance() {
     while (awaited_ == 0) {
       if (mysql_errno(link_) == CR_IPSOCK_ERROR)
-        return probe_result::not_run;
+        return shortage;
       if (logged_in_ == nullptr || query_fault_ != 0 || mysql_errno(link_) != 0)
-        return probe_result::failed;
+        return failed("mysql", mysql_errno(link_));
       if (!begin_next_call())
-        return is_replica_ ? probe_result::failed : probe_result::passed;
+        return is_replica_ ? failed("replica") : passed;
     }
     const auto socket = mysql_get_socket(link_);
     return (awaited_ & MYSQL_WAIT_WRITE) != 0 ? pollfd{socket, POLLOUT, 0}

@@ -11,6 +11,7 @@ namespace {
 /// For a look-up, and for each address.
 constexpr milliseconds time_allowed{3'000};
 constexpr std::size_t addresses_max = 4;
+constexpr verdict no_answer_of_dns{probe_result::not_run, {"slow-look-up"}};
 
 } // namespace
 
@@ -43,7 +44,8 @@ prober::step(std::vector<naming::probe_order> orders, steady_time now) {
     else if (socket.revents != 0)
       has_ended = follow(one, one.current->go_on(), now);
     if (!has_ended && now >= one.deadline)
-      has_ended = !one.current || follow(one, probe_result::failed, now);
+      has_ended =
+          follow(one, one.current ? failed("timeout") : no_answer_of_dns, now);
     if (has_ended)
       ended.push_back(std::move(one.so_far));
     at = has_ended ? probes_.erase(at) : std::next(at);
@@ -62,19 +64,22 @@ bool prober::resolve(probe& one, steady_time now) {
                 ? probing::name_cache::answer{{"127.0.0.1", "::1"}, true}
                 : names_.find(name, now);
   if (found.addresses.empty())
-    return found.is_final && follow(one, probe_result::failed, now);
+    return found.is_final && follow(one, failed("unknown-name"), now);
   for (auto& ip : found.addresses)
     if (one.untried.size() < addresses_max && may_be_checked(allowed_, ip))
       one.untried.push_back(std::move(ip));
-  return follow(one, probe_result::not_run, now);
+  return follow(one, verdict{probe_result::not_run, one.so_far.why}, now);
 }
 
 bool prober::follow(probe& one, attempt::progress progress, steady_time now) {
   const auto& target = *one.so_far.order.target;
-  while (const auto* came_to = std::get_if<probe_result>(&progress)) {
+  while (const auto* came_to = std::get_if<verdict>(&progress)) {
     // Of several addresses the best one counts.
-    one.so_far.what = std::min(one.so_far.what, *came_to);
-    if (*came_to == probe_result::passed || one.untried.empty())
+    if (came_to->what <= one.so_far.what) {
+      one.so_far.what = came_to->what;
+      one.so_far.why = came_to->why;
+    }
+    if (came_to->what == probe_result::passed || one.untried.empty())
       return true;
     one.current = target.checker->kind == naming::check_kind::mysql
                       ? mysql_attempt(target)

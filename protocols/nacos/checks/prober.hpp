@@ -18,6 +18,8 @@ public:
   struct finding {
     naming::probe_order order;
     probe_result what = probe_result::not_run;
+    /// What a probe stays with if no address of it may be tried.
+    cause why = {"not-allowed"};
   };
 
   /// Without `names` the system is asked.

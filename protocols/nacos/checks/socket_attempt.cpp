@@ -17,11 +17,13 @@ namespace {
 
 constexpr std::size_t heard_bytes_max = 16U << 10;
 
-probe_result result_of(int fault) {
+verdict result_of(int fault) {
   if (fault == EADDRNOTAVAIL || fault == EAGAIN || fault == ENOBUFS
       || fault == ENOMEM)
-    return probe_result::not_run; // a shortage of this machine
-  return fault == ECONNREFUSED ? probe_result::refused : probe_result::failed;
+    return shortage;
+  if (fault == ECONNREFUSED)
+    return {probe_result::refused, {"refused"}};
+  return failed("unreachable", static_cast<unsigned>(fault));
 }
 
 std::string request_of(const naming::check_target& target) {
@@ -77,7 +79,7 @@ public:
       return dial(AF_INET, &v4, sizeof v4);
     if (::inet_pton(AF_INET6, ip.c_str(), &v6.sin6_addr) == 1)
       return dial(AF_INET6, &v6, sizeof v6);
-    return probe_result::not_run;
+    return verdict{probe_result::not_run, {"not-allowed"}};
   }
 
   progress go_on() override {
@@ -85,14 +87,14 @@ public:
       int fault = 0;
       socklen_t size = sizeof fault;
       if (::getsockopt(socket_, SOL_SOCKET, SO_ERROR, &fault, &size) != 0)
-        return probe_result::not_run;
+        return shortage;
       // Who hangs up on a silent client has accepted it before.
       const bool was_accepted =
           fault == 0 || fault == ECONNRESET || fault == EPIPE;
       if (!was_accepted)
         return result_of(fault);
       if (target_.checker->kind == naming::check_kind::tcp)
-        return probe_result::passed;
+        return passed;
       unsent_ = request_of(target_);
     }
     return unsent_.empty() ? hear() : say();
@@ -102,7 +104,7 @@ private:
   progress dial(int family, const void* to, socklen_t size) {
     socket_ = ::socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (socket_ < 0)
-      return probe_result::not_run;
+      return shortage;
     if (::connect(socket_, static_cast<const sockaddr*>(to), size) != 0
         && errno != EINPROGRESS)
       return result_of(errno);
@@ -115,7 +117,7 @@ private:
     if (sent >= 0)
       unsent_.erase(0, static_cast<std::size_t>(sent));
     else if (errno != EAGAIN)
-      return probe_result::failed;
+      return failed("closed");
     return unsent_.empty() ? pollfd{socket_, POLLIN, 0}
                            : pollfd{socket_, POLLOUT, 0};
   }
@@ -126,12 +128,14 @@ private:
     if (got > 0)
       heard_.append(bytes.data(), static_cast<std::size_t>(got));
     else if (got == 0 || errno != EAGAIN)
-      return probe_result::failed;
+      return failed("closed");
     const auto status = status_in(heard_);
     if (!status && heard_.size() < heard_bytes_max)
       return pollfd{socket_, POLLIN, 0};
-    return status == target_.checker->expected_status ? probe_result::passed
-                                                      : probe_result::failed;
+    if (status == target_.checker->expected_status)
+      return passed;
+    return status.value_or(0) == 0 ? failed("not-http")
+                                   : failed("status", *status);
   }
 
   const naming::check_target& target_;

@@ -1,4 +1,6 @@
 #include <algorithm>
+#include <functional>
+#include <utility>
 
 #include <re2/re2.h>
 
@@ -8,6 +10,7 @@
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/paged.hpp"
 #include "protocols/nacos/naming/handlers.hpp"
+#include "protocols/nacos/naming/overview.hpp"
 
 /// Lists of services and instances for operators: with what is disabled, and
 /// with the true health whatever the protect threshold says.
@@ -16,7 +19,7 @@ namespace muster::nacos::naming_admin {
 namespace {
 
 using common::json_out;
-using view_list = std::vector<naming::service_view_ptr>;
+using slot_list = std::vector<std::shared_ptr<api::service_slot>>;
 using host_list = std::vector<naming::hosted_ptr>;
 
 constexpr std::size_t filter_bytes_max = 512;
@@ -42,6 +45,14 @@ std::string paged(const context& c, page wanted, std::size_t total,
   return body;
 }
 
+bool wants_overview(const context& c) {
+  return truth(c.request.params().get("overview"));
+}
+
+bool is_unhealthy(const naming::hosted_ptr& host) {
+  return !host->shown->healthy;
+}
+
 // -- services -----------------------------------------------------------------
 
 or_error<void> check_filters(const context& c) {
@@ -52,63 +63,96 @@ or_error<void> check_filters(const context& c) {
   return check_naming(c, version_of(c));
 }
 
-/// Those that the caller may read, by group and name.
-awaitable<or_error<view_list>> services_in(context& c, std::string_view space) {
+/// By group and name.
+awaitable<or_error<slot_list>> services_in(context& c, std::string_view space) {
   api::list_services all{c.request.meta, std::string{space}, {}};
-  const auto found = co_await common::ask(c.node.namespaces(), std::move(all));
+  auto found = co_await common::ask(c.node.namespaces(), std::move(all));
   if (!found)
     co_return refuse(to_api_error(found.error()));
-  view_list out;
-  for (const auto& slot : found->services)
-    if (c.request.caller.may(access::action::read,
-                             resource_name(naming_type, slot->key().view())))
-      out.push_back(slot->view());
-  co_return out;
+  co_return std::move(found->services);
+}
+
+void keep_readable(slot_list& all, const access::caller& who) {
+  if (!access::may_everything(who))
+    std::erase_if(all, [&who](const auto& slot) {
+      return !who.may(access::action::read,
+                      resource_name(naming_type, slot->key().view()));
+    });
 }
 
 access::pattern containing(std::string_view text) {
   return access::pattern::glob(std::string{"*"}.append(text).append("*"));
 }
 
-void keep_wanted(view_list& all, const common::params& params) {
+void keep_named(slot_list& all, const common::params& params) {
   const auto parts = split_grouped(trim(params.get("serviceNameParam")));
+  const auto in_group =
+      parts.group.empty() ? trim(params.get("groupNameParam")) : parts.group;
+  if (parts.service.empty() && in_group.empty())
+    return;
   const auto name = containing(parts.service);
-  const auto group = containing(
-      parts.group.empty() ? trim(params.get("groupNameParam")) : parts.group);
-  const bool needs_hosts = truth(params.get("ignoreEmptyService"))
-                           || truth(params.get("hasIpCount"));
-  std::erase_if(all, [&](const auto& view) {
-    return (needs_hosts && view->hosts.empty())
-           || !name.matches(view->key.service)
-           || !group.matches(view->key.group);
+  const auto group = containing(in_group);
+  std::erase_if(all, [&](const auto& slot) {
+    return !name.matches(slot->key().service)
+           || !group.matches(slot->key().group);
   });
 }
 
+void keep_by_hosts(slot_list& all, const common::params& params) {
+  const bool needs_hosts = truth(params.get("ignoreEmptyService"))
+                           || truth(params.get("hasIpCount"));
+  const bool needs_unhealthy = truth(params.get("unhealthyOnly"));
+  if (needs_hosts || needs_unhealthy)
+    std::erase_if(all, [&](const auto& slot) {
+      const auto view = slot->view();
+      return needs_unhealthy ? std::ranges::none_of(view->hosts, is_unhealthy)
+                             : view->hosts.empty();
+    });
+}
+
+/// Members of an open object.
 void write_summary(json_out& out, const naming::service_view& view) {
   const auto hosts = naming::select(view, {{}, false, true}).hosts;
   const auto healthy = std::ranges::count_if(
       hosts, [](const auto& host) { return host->shown->healthy; });
-  out.object()
-      .member("name", view.key.service)
+  out.member("name", view.key.service)
       .member("groupName", view.key.group)
       .member("clusterCount", cluster_names(view).size())
       .member("ipCount", hosts.size())
       .member("healthyInstanceCount", healthy)
       .member("triggerFlag",
-              naming::select(view, {}).protect ? "true" : "false")
-      .end();
+              naming::select(view, {}).protect ? "true" : "false");
 }
 
-std::string services_json(const context& c, const view_list& all, page wanted) {
+void write_row(json_out& out, const naming::service_view& view,
+               bool with_doors) {
+  write_summary(out.object(), view);
+  if (with_doors)
+    write_doors(out, view);
+  out.end();
+}
+
+/// Without its instances, of which there may be thousands.
+std::string service_overview(const naming::service_view& view) {
+  std::string body;
+  json_out out(body);
+  write_summary(out.object(), view);
+  write_doors(out, view);
+  write_definition(out, view.definition);
+  out.end();
+  return body;
+}
+
+std::string services_json(const context& c, const slot_list& all, page wanted) {
   const bool in_detail = truth(c.request.params().get("withInstances"));
   std::string items;
   json_out out(items);
   out.array();
-  for (const auto& view : on_page(all, wanted))
+  for (const auto& slot : on_page(all, wanted))
     if (in_detail)
-      out.raw(service_detail_v3(c, *view));
+      out.raw(service_detail_v3(c, *slot->view()));
     else
-      write_summary(out, *view);
+      write_row(out, *slot->view(), wants_overview(c));
   out.end();
   if (in_detail && is_of_v1(c))
     return items;
@@ -162,6 +206,21 @@ std::string catalog_detail_v1(const context& c,
 
 // -- instances ----------------------------------------------------------------
 
+/// `address` is all of `ip:port`, `search` a part of it or of the cluster.
+void keep_wanted(host_list& all, const common::params& params) {
+  const auto address = params.get("address");
+  const auto search = trim(params.get("search"));
+  if (truth(params.get("unhealthyOnly")))
+    std::erase_if(all, std::not_fn(is_unhealthy));
+  if (!address.empty() || !search.empty())
+    std::erase_if(all, [&](const auto& host) {
+      const auto& one = *host->shown;
+      const auto at = one.ip + ':' + std::to_string(one.port);
+      return (!address.empty() && at != address)
+             || (!at.contains(search) && !one.cluster.contains(search));
+    });
+}
+
 /// Without a page: all of them, as a bare list.
 or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
   const auto found = named_service(c);
@@ -173,16 +232,22 @@ or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
   if (!name.empty() && !cluster_names(view).contains(name))
     return refuse({404, wire_code::server_error,
                    "cluster " + std::string{name} + " is not found!"});
-  const host_list hosts =
+  host_list hosts =
       naming::select(view, {name, truth(params.get("healthyOnly")),
                             !truth(params.get("enabledOnly"))})
           .hosts;
+  keep_wanted(hosts, params);
+  const bool as_overview = wants_overview(c);
   const auto grouped = grouped_name(view.key);
   std::string items;
   json_out out(items);
   out.array();
-  for (const auto& host : wanted ? on_page(hosts, *wanted) : std::span(hosts))
-    write_instance(out, *host->shown, grouped, false);
+  for (const auto& host :
+       wanted ? on_page(hosts, *wanted) : std::span(std::as_const(hosts)))
+    if (as_overview)
+      write_overview(out, view.key, *host);
+    else
+      write_instance(out, *host->shown, grouped, false);
   out.end();
   if (!wanted)
     return items;
@@ -214,7 +279,10 @@ awaitable<response> service_page(context& c) {
   auto all = co_await services_in(c, space);
   if (!all)
     co_return refusal(c, all.error());
-  keep_wanted(*all, c.request.params());
+  // The cheapest first, and none that is not asked for: there may be 100,000.
+  keep_named(*all, c.request.params());
+  keep_readable(*all, c.request.caller);
+  keep_by_hosts(*all, c.request.params());
   co_return shown(c, services_json(c, *all, *wanted));
 }
 
@@ -234,14 +302,15 @@ awaitable<response> service_names_v1(context& c) {
   json_out out(names);
   out.object();
   for (const auto& space : spaces) {
-    const auto all = co_await services_in(c, space);
+    auto all = co_await services_in(c, space);
     if (!all)
       co_return refusal(c, all.error());
+    keep_readable(*all, c.request.caller);
     if (all->empty())
       continue;
     out.key(space).array();
-    for (const auto& view : *all)
-      if (const auto name = grouped_name(view->key);
+    for (const auto& slot : *all)
+      if (const auto name = grouped_name(slot->key());
           RE2::PartialMatch(name, wanted)) {
         out.value(name);
         ++count;
@@ -263,6 +332,8 @@ awaitable<response> catalog_service(context& c) {
   const auto view = named_service(c);
   if (!view)
     co_return refusal(c, view.error());
+  if (wants_overview(c))
+    co_return shown(c, service_overview(**view));
   const auto detail = is_of_v1(c) ? &catalog_detail_v1 : &service_detail_v3;
   co_return shown(c, detail(c, **view));
 }

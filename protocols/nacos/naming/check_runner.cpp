@@ -13,6 +13,7 @@
 #include "protocols/common/metric_list.hpp"
 #include "protocols/nacos/checks/prober.hpp"
 #include "protocols/nacos/codec/health_checker.hpp"
+#include "protocols/nacos/naming/last_probes.hpp"
 #include "protocols/nacos/naming/stored.hpp"
 
 namespace muster::nacos {
@@ -93,6 +94,8 @@ public:
     thread_.spawn([this] { return keep_probing(); });
   }
   ~threaded_runner() override { stop(); }
+
+  std::shared_ptr<last_probes> results() const override { return results_; }
 
   void stop() override {
     stops_ = true;
@@ -180,7 +183,7 @@ private:
         services_.emplace(std::move(key), stamp{});
     }
     for (const auto& each : gone)
-      schedule_.set_targets(each.first, {}, now());
+      set_targets(each.first, {});
   }
 
   /// A service's view is new after each change of what is stored of it.
@@ -212,6 +215,11 @@ private:
       return owners.responsible(client) != owners.self()
              || !prober_.may_reach(one.ip);
     });
+    set_targets(key, std::move(targets));
+  }
+
+  void set_targets(const service_key& key, std::vector<check_target> targets) {
+    results_->set_targets(key, targets);
     schedule_.set_targets(key, std::move(targets), now());
   }
 
@@ -235,11 +243,13 @@ private:
     if (orders.size() == room)
       delays_.add();
     pb::ChecksChange change;
-    for (const auto& [order, what] : prober_.step(std::move(orders), at)) {
+    for (const auto& [order, what, why] : prober_.step(std::move(orders), at)) {
       const auto& target = *order.target;
       const auto kind = static_cast<std::size_t>(target.checker->kind);
       const auto came_to = static_cast<std::size_t>(what);
       counts_[kind][came_to].add();
+      results_->put(target, {node_.time().wall(), target.checker->kind,
+                             target.probed_port, what, why});
       if (!schedule_.found(order, is_on ? what : naming::probe_result::not_run,
                            at))
         continue;
@@ -269,6 +279,7 @@ private:
   std::map<service_key, stamp> services_;
   naming::check_schedule schedule_;
   checks::prober prober_;
+  const std::shared_ptr<last_probes> results_ = std::make_shared<last_probes>();
 
   std::atomic<bool> stops_{false};
   std::atomic<std::size_t> targets_{0};

@@ -10,6 +10,8 @@
 
 namespace muster::nacos {
 
+class last_probes;
+
 /// Follows the stored switches and probes this node's share of the persistent
 /// instances, on a thread of its own. Its metrics may be read by any thread.
 class check_runner : public prometheus::Collectable {
@@ -24,6 +26,8 @@ public:
   static result<std::shared_ptr<check_runner>>
   start(api::node& node, std::shared_ptr<naming_switches> switches,
         const settings& with);
+
+  virtual std::shared_ptr<last_probes> results() const = 0;
 
   /// Before the node stops.
   virtual void stop() = 0;

@@ -162,6 +162,8 @@ constexpr route rows[] = {
         &cluster_update),
     row(method::put, "/v3/console/ns/instance", writes(scope::console),
         &instance_update_admin, points::instance_update),
+    row(method::put, "/v3/console/ns/instance/partial", writes(scope::console),
+        &instance_patch_admin, points::instance_update),
     row(method::del, "/v3/console/ns/instance", writes(scope::console),
         &instance_remove_admin, points::instance_remove),
     row(method::get, "/v3/console/ns/instance/list", reads(scope::console),

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "actors/api/clients.hpp"
+#include "protocols/nacos/http/parts.hpp"
+
+/// The last probe of a persistent instance, which only the member knows that
+/// made it.
+namespace muster::nacos {
+
+class last_probes;
+
+inline constexpr std::string_view probes_topic = "probes";
+
+/// Answers what other members ask under `probes_topic`.
+api::question_handler tells_of_probes(std::shared_ptr<last_probes> known);
+
+common::product probes_product(std::shared_ptr<const http_parts> parts,
+                               std::shared_ptr<last_probes> known,
+                               std::string context_path);
+
+} // namespace muster::nacos
