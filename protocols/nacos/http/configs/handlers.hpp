@@ -11,6 +11,9 @@ handled get_catalog(context& c);
 handled search_configs(context& c);
 handled list_namespace(context& c);
 
+// groups.cpp
+handled list_groups(context& c);
+
 // changes.cpp
 handled remove_by_ids(context& c);
 handled put_metadata(context& c);

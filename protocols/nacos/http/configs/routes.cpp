@@ -26,6 +26,8 @@ struct permissions {
   permission read_all{where, action::read, resource::config_list};
   /// The handler asks for each config.
   permission by_ids{where, action::write, resource::identity, "configs"};
+  /// The handler leaves out what the caller may not read.
+  permission somebody{where, action::read, resource::identity, "configs"};
 };
 constexpr permissions in_open{scope::open};
 constexpr permissions in_admin{scope::admin};
@@ -95,6 +97,8 @@ constexpr common::route rows[] = {
      compat_switch::none, &serve<remove_by_ids>},
     {method::get, "/v3/admin/cs/config/list", in_admin.read,
      compat_switch::none, &serve<search_configs>},
+    {method::get, "/v3/admin/cs/config/groups", in_admin.somebody,
+     compat_switch::none, &serve<list_groups>},
     {method::put, "/v3/admin/cs/config/metadata", in_admin.write,
      compat_switch::none, &serve<put_metadata>},
     {method::get, "/v3/admin/cs/config/beta", in_admin.read,
@@ -136,6 +140,8 @@ constexpr common::route rows[] = {
      compat_switch::none, &serve<search_configs>},
     {method::get, "/v3/console/cs/config/searchDetail", in_console.read,
      compat_switch::none, &serve<search_configs>},
+    {method::get, "/v3/console/cs/config/groups", in_console.somebody,
+     compat_switch::none, &serve<list_groups>},
     {method::put, "/v3/console/cs/config/metadata", in_console.write,
      compat_switch::none, &serve<put_metadata>},
     {method::get, "/v3/console/cs/config/beta", in_console.read,

@@ -1,0 +1,206 @@
+#include <algorithm>
+#include <limits>
+#include <list>
+#include <map>
+#include <mutex>
+
+#include "actors/core/model/config/admin.hpp"
+#include "protocols/common/calls/aside.hpp"
+#include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/codec/resource_name.hpp"
+#include "protocols/nacos/http/configs/handlers.hpp"
+
+/// The groups of a namespace. Partitions tell the ids of its configs from
+/// memory, but names only from their tables; so a name is read once and kept.
+namespace muster::nacos::configs {
+
+namespace {
+
+/// A config's id and the time when it was made. It never gets another name.
+using mark = std::pair<std::uint64_t, std::uint64_t>;
+
+struct member {
+  mark of;
+  std::string data_id;
+};
+
+struct census {
+  std::string space;
+  /// What the partitions told; empty while names are missing.
+  std::vector<mark> told = {};
+  std::map<std::string, std::vector<member>> groups = {};
+};
+using census_ptr = std::shared_ptr<const census>;
+
+/// Of the namespaces that were last asked for. Any thread.
+class recent_censuses {
+public:
+  census_ptr find(const std::string& space) {
+    const std::lock_guard lock(mutex_);
+    const auto known = std::ranges::find(all_, space, &census::space);
+    if (known == all_.end())
+      return std::make_shared<const census>(space);
+    all_.splice(all_.begin(), all_, known);
+    return all_.front();
+  }
+
+  void keep(census_ptr one) {
+    const std::lock_guard lock(mutex_);
+    all_.remove_if([&](const auto& each) { return each->space == one->space; });
+    // Anybody can name namespaces without end.
+    if (!one->groups.empty())
+      all_.push_front(std::move(one));
+    if (all_.size() > spaces_max)
+      all_.pop_back();
+  }
+
+private:
+  static constexpr std::size_t spaces_max = 32;
+  std::mutex mutex_;
+  std::list<census_ptr> all_;
+};
+
+awaitable<result<std::vector<mark>>> marks_in(common::asker by,
+                                              const std::string& space) {
+  constexpr auto domain = model::config_admin_domain::number;
+  question what;
+  what.set_kind(question::SEARCH);
+  what.set_limit(std::numeric_limits<std::uint64_t>::max());
+  what.mutable_filter()->set_space(space);
+  what.mutable_filter()->set_is_blur(true);
+  pb::Query query;
+  model::pack(domain, what, query);
+  std::vector<mark> out;
+  for (bool is_unfinished = true; is_unfinished;) {
+    if (const auto fine = check_time(by); !fine)
+      co_return std::unexpected(fine.error());
+    const auto answers = co_await common::ask_partitions(by, query);
+    if (!answers)
+      co_return std::unexpected(answers.error());
+    out.clear();
+    is_unfinished = false;
+    for (const auto& each : *answers) {
+      const auto found = model::unpack<findings>(domain, *each.what);
+      if (!found || !found->refusal().empty()
+          || found->ids_size() != found->times_ms_size())
+        co_return fail(errc::internal, "a partition does not list its configs");
+      is_unfinished = is_unfinished || found->is_unfinished();
+      for (int i = 0; i < found->ids_size(); ++i)
+        out.emplace_back(found->ids(i), found->times_ms(i));
+    }
+  }
+  co_return out;
+}
+
+/// Copies the members that are still there. -> the ids of all others
+std::vector<std::uint64_t> carry_over(const census& from, std::vector<mark> now,
+                                      census& to) {
+  std::ranges::sort(now);
+  std::vector<bool> is_known(now.size());
+  for (const auto& [group, members] : from.groups) {
+    std::vector<member> staying;
+    for (const auto& one : members)
+      if (const auto at = std::ranges::lower_bound(now, one.of);
+          at != now.end() && *at == one.of) {
+        is_known[static_cast<std::size_t>(at - now.begin())] = true;
+        staying.push_back(one);
+      }
+    if (!staying.empty())
+      to.groups.emplace(group, std::move(staying));
+  }
+  std::vector<std::uint64_t> unknown;
+  for (std::size_t i = 0; i < now.size(); ++i)
+    if (!is_known[i])
+      unknown.push_back(now[i].first);
+  return unknown;
+}
+
+awaitable<result<void>> read_names(common::asker by,
+                                   const std::vector<std::uint64_t>& ids,
+                                   census& to) {
+  constexpr std::size_t at_once = 2'000;
+  for (std::size_t first = 0; first < ids.size(); first += at_once) {
+    const std::vector<std::uint64_t> some(
+        ids.data() + first, ids.data() + std::min(first + at_once, ids.size()));
+    auto found = co_await find_by_ids(by, some, false);
+    if (!found)
+      co_return std::unexpected(found.error());
+    for (auto& one : *found)
+      to.groups[one.key.group].push_back(
+          {{one.record.id(), one.record.create_time_ms()},
+           std::move(one.key.data_id)});
+  }
+  co_return result<void>{};
+}
+
+awaitable<result<census_ptr>> census_of(common::asker by,
+                                        const std::string& space) {
+  static recent_censuses recent;
+  auto now = co_await marks_in(by, space);
+  if (!now)
+    co_return std::unexpected(now.error());
+  const auto last = recent.find(space);
+  if (!now->empty() && *now == last->told)
+    co_return last;
+  const auto next = std::make_shared<census>(space);
+  std::function<result<std::vector<std::uint64_t>>()> job = [&] {
+    return carry_over(*last, *now, *next);
+  };
+  const auto unknown = co_await common::aside(std::move(job));
+  if (!unknown)
+    co_return std::unexpected(unknown.error());
+  const auto done = co_await read_names(by, *unknown, *next);
+  if (done)
+    next->told = std::move(*now);
+  // Also a part: who ran out of time goes on from there with the next request.
+  recent.keep(next);
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return next;
+}
+
+std::string groups_json(const census& all, const access::caller& caller) {
+  std::string out;
+  common::json_out json(out);
+  json.array();
+  for (const auto& group : all.groups) {
+    const auto may_read = [&](std::string_view data_id) {
+      return caller.may(
+          common::action::read,
+          resource_name(config_type, {all.space, group.first, data_id}));
+    };
+    const auto count =
+        may_read("*")
+            ? std::ssize(group.second)
+            : std::ranges::count_if(group.second, may_read, &member::data_id);
+    if (count > 0)
+      json.object()
+          .member("groupName", group.first)
+          .member("configCount", static_cast<std::uint64_t>(count))
+          .end();
+  }
+  json.end();
+  return out;
+}
+
+} // namespace
+
+handled list_groups(context& c) {
+  const auto given = c.request.params().get(names_of(c.request).space);
+  if (const auto fine = check_key(c, {given, {}, {}}); !fine)
+    co_return refuse(fine.error());
+  const std::string space{space_or_public(given)};
+  const auto all = co_await census_of(asker_of(c), space);
+  if (!all)
+    co_return refused(all.error());
+  // With narrow rights each name is looked at.
+  std::function<result<std::string>()> job = [&] {
+    return groups_json(**all, c.request.caller);
+  };
+  auto body = co_await common::aside(std::move(job));
+  if (!body)
+    co_return refused(body.error());
+  co_return data_answer(c, std::move(*body));
+}
+
+} // namespace muster::nacos::configs
