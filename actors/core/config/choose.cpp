@@ -1,5 +1,6 @@
 #include "actors/core/config/choose.hpp"
 
+#include "actors/core/base/percent.hpp"
 #include "actors/core/config/lists.hpp"
 
 namespace muster::config {
@@ -45,6 +46,14 @@ bool fits(const labels& reader, std::string_view expression) noexcept {
   });
 }
 
+bool fits_release(const labels& reader, std::string_view expression) noexcept {
+  return all_elements(expression, "&&", [&reader](std::string_view one) {
+    const condition wanted(one);
+    const auto value = reader.value_in_any_case(wanted.name);
+    return !value.empty() && percent_encode(value) == wanted.values;
+  });
+}
+
 bool matches(const gray_version& gray, const labels& reader,
              std::string_view tag) noexcept {
   if (gray.rule_type == address_rule)
@@ -52,6 +61,9 @@ bool matches(const gray_version& gray, const labels& reader,
            && lists(gray.expression, reader.client_ip);
   if (gray.rule_type == tag_rule)
     return !tag.empty() && gray.expression == tag;
+  if (gray.rule_type == release_rule || gray.rule_type == withheld_rule)
+    return reader.asked_tag.empty() && reader.value_in_any_case
+           && fits_release(reader, gray.expression);
   return gray.rule_type == label_rule && reader.asked_tag.empty()
          && reader.value_of && fits(reader, gray.expression);
 }
@@ -74,7 +86,8 @@ choice choose(const config_snapshot* snapshot, const labels& reader) noexcept {
   const auto tag = asked ? reader.asked_tag : reader.own_tag;
   for (const auto& gray : snapshot->grays)
     if (matches(*gray, reader, tag))
-      return {&gray->body, gray.get()};
+      return gray->rule_type == withheld_rule ? choice{}
+                                              : choice{&gray->body, gray.get()};
   if (asked)
     return {};
   return {snapshot->formal.get(), nullptr};

@@ -13,6 +13,11 @@ inline constexpr std::string_view address_rule = "beta"; ///< comma list of IPs
 inline constexpr std::string_view tag_rule = "tag";      ///< one tag
 /// `zone=a,b&&env=test||user=vip`: a comma binds most closely, `||` least.
 inline constexpr std::string_view label_rule = "tagv2";
+/// A rule of Conflux, `zone=a%20b&&env=test`: names count without regard to
+/// case, values are percent-encoded. Who fits the second kind gets nothing, and
+/// so does not fall to a rule that was not meant for it.
+inline constexpr std::string_view release_rule = "conflux";
+inline constexpr std::string_view withheld_rule = "conflux-withheld";
 
 bool is_label_expression(std::string_view text) noexcept;
 
@@ -27,6 +32,7 @@ struct labels {
   std::string_view own_tag;
   /// Its label of that name. Not looked at if a tag is asked for.
   std::function<std::string_view(std::string_view)> value_of = {};
+  std::function<std::string_view(std::string_view)> value_in_any_case = {};
 };
 
 /// Pointers into the snapshot, valid while that lives.

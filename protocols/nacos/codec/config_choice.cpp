@@ -1,5 +1,7 @@
 #include "protocols/nacos/codec/config_choice.hpp"
 
+#include <algorithm>
+
 #include "actors/api/connection.hpp"
 #include "actors/core/config/choose.hpp"
 #include "actors/core/config/lists.hpp"
@@ -13,39 +15,51 @@ constexpr std::string_view tag_label = "Vipserver-Tag";
 /// SDKs put it before the labels that their application gives them.
 constexpr std::string_view own_prefix = "app_";
 
-std::string_view label_of(const http::request& request, std::string_view name) {
-  if (name == "ClientIp")
+bool same_exactly(std::string_view a, std::string_view b) {
+  return a == b;
+}
+
+bool same_in_any_case(std::string_view a, std::string_view b) {
+  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c | 0x20 : c; };
+  return std::ranges::equal(a, b, {}, lower, lower);
+}
+
+using comparison = bool (*)(std::string_view, std::string_view);
+
+std::string_view label_of(const http::request& request, std::string_view name,
+                          comparison same) {
+  if (same(name, "ClientIp"))
     return request.source_ip();
-  if (name == "AppName")
+  if (same(name, "AppName"))
     return request.header("Client-AppName");
-  if (name == "ClientVersion")
+  if (same(name, "ClientVersion"))
     return request.header("Client-Version");
-  if (name == tag_label)
+  if (same(name, tag_label))
     return request.header(tag_label);
   std::string_view value;
   config::any_element(
       request.header("Client-Labels"), ",", [&](std::string_view one) {
         const auto sign = one.find('=');
         if (sign != one.npos
-            && config::without_spaces(one.substr(0, sign)) == name)
+            && same(config::without_spaces(one.substr(0, sign)), name))
           value = config::without_spaces(one.substr(sign + 1));
         return !value.empty();
       });
   return value;
 }
 
-std::string_view label_of(const api::client_info& client,
-                          std::string_view name) {
-  if (name == "ClientIp")
+std::string_view label_of(const api::client_info& client, std::string_view name,
+                          comparison same) {
+  if (same(name, "ClientIp"))
     return client.client_ip;
-  if (name == "AppName")
+  if (same(name, "AppName"))
     return client.app;
-  if (name == "ClientVersion")
+  if (same(name, "ClientVersion"))
     return client.version;
-  const auto prefix = name == tag_label ? std::string_view{} : own_prefix;
+  const auto prefix = same(name, tag_label) ? std::string_view{} : own_prefix;
   for (const auto& [given, value] : client.labels)
     if (given.starts_with(prefix)
-        && std::string_view(given).substr(prefix.size()) == name)
+        && same(std::string_view(given).substr(prefix.size()), name))
       return value;
   return {};
 }
@@ -54,15 +68,24 @@ std::string_view label_of(const api::client_info& client,
 
 client_labels labels_of(const http::request& request,
                         std::string_view asked_tag) {
-  return {
-      request.source_ip(), asked_tag, request.header(tag_label),
-      [&request](std::string_view name) { return label_of(request, name); }};
+  return {request.source_ip(), asked_tag, request.header(tag_label),
+          [&request](std::string_view name) {
+            return label_of(request, name, same_exactly);
+          },
+          [&request](std::string_view name) {
+            return label_of(request, name, same_in_any_case);
+          }};
 }
 
 client_labels labels_of(const api::client_info& client,
                         std::string_view asked_tag, std::string_view own_tag) {
   return {client.client_ip, asked_tag, own_tag,
-          [&client](std::string_view name) { return label_of(client, name); }};
+          [&client](std::string_view name) {
+            return label_of(client, name, same_exactly);
+          },
+          [&client](std::string_view name) {
+            return label_of(client, name, same_in_any_case);
+          }};
 }
 
 bool chosen_version::beta() const noexcept {
@@ -75,9 +98,9 @@ bool chosen_version::tagged() const noexcept {
 
 chosen_version choose_version(const config_snapshot* snapshot,
                               const client_labels& labels) noexcept {
-  const auto [body, gray] =
-      config::choose(snapshot, {labels.source_ip, labels.asked_tag,
-                                labels.own_tag, labels.value_of});
+  const auto [body, gray] = config::choose(
+      snapshot, {labels.source_ip, labels.asked_tag, labels.own_tag,
+                 labels.value_of, labels.value_in_any_case});
   return {body, gray};
 }
 

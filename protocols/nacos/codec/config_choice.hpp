@@ -30,6 +30,7 @@ struct client_labels {
   std::string_view own_tag;
   /// Its label of that name, for rules over labels; empty if it has none.
   std::function<std::string_view(std::string_view)> value_of = {};
+  std::function<std::string_view(std::string_view)> value_in_any_case = {};
 };
 
 /// Both refer to their first argument, which has to outlive them.

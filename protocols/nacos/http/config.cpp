@@ -1,3 +1,4 @@
+#include "actors/core/model/config/managed.hpp"
 #include "protocols/common/calls/render_slots.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
@@ -149,7 +150,10 @@ awaitable<or_error<void>> publish(context& c, family of) {
   if (done)
     co_return or_error<void>{};
   auto error = configs::write_error(done.error());
-  if (of == family::config_v1) {
+  // Nacos has no such refusal, and "false" would not say where to go instead.
+  if (of == family::config_v1
+      && !model::manager_with(&model::config_manager::refusal,
+                              done.error().message)) {
     error.text = "false";
     error.as = api_error::form::fixed;
   }

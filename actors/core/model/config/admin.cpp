@@ -6,6 +6,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
 #include "actors/core/model/import/records.hpp"
@@ -84,6 +85,8 @@ applied put_metadata(const apply_step& step, const pb::ConfigChange& change) {
 applied change_part(const apply_step& step, const pb::ConfigChange& change) {
   const auto& part = change.part();
   const auto config = key_of(change.key());
+  if (const auto* manager = manager_of(step.state, config))
+    return step.refuse(errc::failed_precondition, manager->refusal);
   const auto key = config + key_codec::encode(part.name());
   const bool existed = step.state.get(config_part_table, key).has_value();
   draft_state draft(step.state);

@@ -1,4 +1,5 @@
 #include "actors/core/model/config/domain.hpp"
+#include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/records.hpp"
 
 /// Formal versions of configs, and the trimming of history.
@@ -51,6 +52,10 @@ applied config_domain::apply(const apply_step& step,
                              const pb::ConfigPublish& command) {
   const auto key = key_of(command.key());
   auto stored = config_table::get(step.state, key);
+  if (!stored
+      || manager_with(&config_manager::description, stored->description()))
+    if (const auto* manager = manager_of(step.state, key))
+      return step.refuse(errc::failed_precondition, manager->refusal);
   if (stored && !command.cas_md5().empty()
       && command.cas_md5() != stored->md5())
     return step.refuse(errc::aborted, "the stored md5 is another one");
@@ -83,6 +88,8 @@ applied config_domain::apply(const apply_step& step,
 applied config_domain::apply(const apply_step& step,
                              const pb::ConfigRemove& command) {
   const auto key = key_of(command.key());
+  if (const auto* manager = manager_of(step.state, key))
+    return step.refuse(errc::failed_precondition, manager->refusal);
   auto stored = config_table::get(step.state, key);
   if (!stored)
     return step.done(0, false);

@@ -1,6 +1,7 @@
 #include "actors/core/model/import/domain.hpp"
 
 #include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/import/records.hpp"
 #include "actors/core/model/naming/tables.hpp"
@@ -141,6 +142,10 @@ verdict judge(const state_reader& state, const record& one) {
   auto said = compare(state, one);
   if (writes(said) && one.policy() == record::COMPARE_ONLY)
     return make_verdict(verdict::KEPT, "depends on what was not taken");
+  if (writes(said) && (one.has_config() || one.has_gray()))
+    if (const auto* manager = manager_of(state, key_of(one.key())))
+      return make_verdict(verdict::KEPT,
+                          std::string("is managed by ") + manager->name);
   // Such a user could never log in, not even by a company's directory.
   if (writes(said) && one.has_user() && one.user().password_hash().empty())
     return make_verdict(verdict::REFUSED, "the source has no password hash");

@@ -1,0 +1,75 @@
+#include "actors/core/model/config/managed_write.hpp"
+
+#include "actors/core/model/config/records.hpp"
+
+namespace muster::model {
+
+namespace {
+
+/// The last revision for each key of a config.
+constexpr table_id managed_revision_table{158};
+
+} // namespace
+
+const char* why_unnameable(const pb::ConfigKey& key) {
+  if (key.namespace_id().size() > 64 || key.namespace_id().contains('.'))
+    return "a namespace of Nacos has at most 64 bytes, and no dot";
+  if (key.group().size() > 128)
+    return "a group of Nacos has at most 128 bytes";
+  return nullptr;
+}
+
+managed_write::managed_write(const apply_step& step, const config_manager& by,
+                             pb::ConfigKey name, std::string user)
+    : step_(step), by_(by), name_(std::move(name)), key_(key_of(name_)),
+      user_(user.empty() ? by.mark : std::move(user)) {}
+
+bool managed_write::is_late(std::uint64_t revision) const {
+  const auto last = step_.state.get(managed_revision_table, key_);
+  return last && parse_count(*last) > revision;
+}
+
+bool managed_write::is_foreign() const {
+  if (const auto* manager = manager_of(step_.state, key_))
+    return manager != &by_;
+  return count_grays(step_.state, key_) > 0
+         || step_.state.get(config_table::id, key_);
+}
+
+void managed_write::note(std::uint64_t revision) {
+  step_.state.put(managed_revision_table, key_, key_codec::encode(revision));
+}
+
+void managed_write::publish(pb::ConfigPublish formal) {
+  formal.set_description(by_.description);
+  const auto was = config_table::get(step_.state, key_);
+  if (!was || was->content() != formal.content()
+      || was->type() != formal.type())
+    run(std::move(formal));
+}
+
+void managed_write::gather(const applied& one) {
+  for (const auto& told : one.events) {
+    const auto& part = std::get<config_changed>(told.what);
+    auto& all = change_ ? *change_ : change_.emplace();
+    all.content_changed |= part.content_changed;
+    all.created |= part.created;
+    all.removed |= part.removed;
+  }
+}
+
+applied managed_write::finish(bool keeps_name) {
+  if (keeps_name)
+    step_.state.put(managed_config_table, key_, by_.mark);
+  else
+    step_.state.erase(managed_config_table, key_);
+  auto out = step_.done(0, false);
+  if (change_) {
+    change_->key = to_config_key(name_);
+    change_->now = load_config(step_.state, change_->key);
+    step_.tell(out, std::move(*change_));
+  }
+  return out;
+}
+
+} // namespace muster::model
