@@ -1,0 +1,18 @@
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "actors/core/model/state_view.hpp"
+#include "actors/core/model/table.hpp"
+
+namespace muster::model::memory {
+
+/// Its rows are bare values.
+inline constexpr table_id value_table{130};
+
+inline std::string value_row(std::string_view user, std::string_view key) {
+  return key_codec::encode(user).append(key);
+}
+
+} // namespace muster::model::memory

@@ -1,0 +1,1 @@
+muster_test(memory_test DEPS muster_core LABELS fast)
