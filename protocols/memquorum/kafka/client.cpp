@@ -1,0 +1,375 @@
+#include "protocols/memquorum/kafka/client.hpp"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <utility>
+
+#include <librdkafka/rdkafka.h>
+#include <spdlog/spdlog.h>
+
+#include "actors/core/base/properties.hpp"
+#include "protocols/common/formats/syntax.hpp"
+
+namespace muster::memquorum::kafka {
+
+namespace {
+
+using std::chrono::steady_clock;
+
+constexpr std::size_t batch_records = 2'000;
+constexpr std::size_t batch_bytes = std::size_t{1} << 19;
+constexpr milliseconds leave_within{1'000};
+constexpr milliseconds look_within{3'000};
+constexpr milliseconds short_for{5'000};
+constexpr int lines_a_minute = 20;
+
+/// What the order of records and their single effect rest on.
+const properties& fixed() {
+  static const properties all{
+      {"enable.auto.commit", "false"},
+      {"enable.auto.offset.store", "false"},
+      {"auto.offset.reset", "earliest"},
+      {"enable.partition.eof", "false"},
+      {"partition.assignment.strategy", "range,roundrobin"},
+      // A failed fetch shows as a silence: see `progress::silence`.
+      {"fetch.error.backoff.ms", "1000"}};
+  return all;
+}
+
+const properties& defaults() {
+  static const properties all{{"client.id", "muster"},
+                              {"session.timeout.ms", "10000"},
+                              {"heartbeat.interval.ms", "1000"},
+                              {"topic.metadata.refresh.interval.ms", "3000"},
+                              {"reconnect.backoff.max.ms", "3000"},
+                              {"socket.keepalive.enable", "true"},
+                              {"check.crcs", "true"},
+                              {"queued.max.messages.kbytes", "16384"}};
+  return all;
+}
+
+template <auto Destroy>
+struct destroyer {
+  void operator()(auto* what) const { Destroy(what); }
+};
+template <class T, auto Destroy>
+using owned = std::unique_ptr<T, destroyer<Destroy>>;
+using conf_ptr = owned<rd_kafka_conf_t, rd_kafka_conf_destroy>;
+using event_ptr = owned<rd_kafka_event_t, rd_kafka_event_destroy>;
+using message_ptr = owned<rd_kafka_message_t, rd_kafka_message_destroy>;
+using list_ptr = owned<rd_kafka_topic_partition_list_t,
+                       rd_kafka_topic_partition_list_destroy>;
+using reason_text = std::array<char, 512>;
+
+result<void> set(rd_kafka_conf_t* conf, const std::string& name,
+                 const std::string& value) {
+  reason_text why{};
+  if (rd_kafka_conf_set(conf, name.c_str(), value.c_str(), why.data(),
+                        why.size())
+      != RD_KAFKA_CONF_OK)
+    return fail(errc::invalid_argument, why.data());
+  return {};
+}
+
+void log_line(const rd_kafka_t* handle, int level, const char* facility,
+              const char* text) {
+  constexpr int warning = 4;
+  auto* told = static_cast<complaints*>(rd_kafka_opaque(handle));
+  // Failed connections come as events, too.
+  if (told != nullptr && level <= warning
+      && std::string_view(facility) != "FAIL")
+    told->add(text);
+}
+
+/// Later layers go before earlier ones.
+result<rd_kafka_t*> make_handle(std::initializer_list<const properties*> layers,
+                                complaints* told) {
+  conf_ptr conf(rd_kafka_conf_new());
+  for (const auto* layer : layers)
+    for (const auto& [name, value] : *layer)
+      if (auto done = set(conf.get(), name, value); !done)
+        return std::unexpected(done.error());
+  rd_kafka_conf_set_opaque(conf.get(), told);
+  rd_kafka_conf_set_log_cb(conf.get(), log_line);
+  if (told != nullptr)
+    rd_kafka_conf_set_events(conf.get(), RD_KAFKA_EVENT_REBALANCE
+                                             | RD_KAFKA_EVENT_OFFSET_COMMIT
+                                             | RD_KAFKA_EVENT_ERROR);
+  reason_text why{};
+  auto* taken = conf.release();
+  if (auto* made =
+          rd_kafka_new(RD_KAFKA_CONSUMER, taken, why.data(), why.size()))
+    return made;
+  conf.reset(taken);
+  return fail(errc::invalid_argument, why.data());
+}
+
+list_ptr list_of(const std::string& topic, const offsets& each) {
+  list_ptr list(rd_kafka_topic_partition_list_new(1));
+  for (const auto& [partition, offset] : each)
+    rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), partition)
+        ->offset = offset;
+  return list;
+}
+
+result<void> checked(rd_kafka_resp_err_t code) {
+  if (code != RD_KAFKA_RESP_ERR_NO_ERROR)
+    return fail(errc::unavailable, rd_kafka_err2str(code));
+  return {};
+}
+
+record record_of(const rd_kafka_message_t& message) {
+  record out;
+  out.partition = message.partition;
+  out.offset = message.offset;
+  out.time_ms = rd_kafka_message_timestamp(&message, nullptr);
+  if (message.key != nullptr)
+    out.key.emplace(static_cast<const char*>(message.key), message.key_len);
+  if (message.payload != nullptr)
+    out.value.emplace(static_cast<const char*>(message.payload), message.len);
+  return out;
+}
+
+std::optional<std::string> why_reserved(const std::string& name) {
+  if (name == "group.id")
+    return "is set by memquorum.kafka.group";
+  if (name == "bootstrap.servers" || name == "metadata.broker.list")
+    return "is set by memquorum.kafka.bootstrap-servers";
+  if (fixed().contains(name))
+    return "is always " + fixed().at(name);
+  return std::nullopt;
+}
+
+} // namespace
+
+result<properties> checked_properties(std::string_view text) {
+  text = common::without_byte_order_mark(text);
+  std::vector<property> lines;
+  const auto refuse = [](int line, const std::string& why) {
+    return fail(errc::invalid_argument,
+                "line " + std::to_string(line) + ": " + why);
+  };
+  if (const auto bad = read_properties(
+          text, [&lines](property one) { lines.push_back(std::move(one)); }))
+    return refuse(*bad, "a malformed \\u escape");
+  properties out;
+  const conf_ptr trial(rd_kafka_conf_new());
+  for (auto& [name, value, line] : lines) {
+    value.erase(value.find_last_not_of(" \t") + 1);
+    if (fixed().contains(name) && fixed().at(name) == value)
+      continue;
+    if (const auto why = why_reserved(name))
+      return refuse(line, name + " " + *why);
+    if (const auto done = set(trial.get(), name, value); !done)
+      return refuse(line, done.error().message);
+    out[name] = std::move(value);
+  }
+  return out;
+}
+
+void complaints::add(std::string_view what) {
+  ++count_;
+  const std::lock_guard lock(mutex_);
+  if (const auto now = steady_clock::now();
+      now - since_ > milliseconds{60'000}) {
+    since_ = now;
+    lines_ = 0;
+    last_.clear();
+  }
+  if (is_silent_ || lines_ == lines_a_minute || what == last_)
+    return;
+  last_ = what;
+  spdlog::warn("input from Kafka: {}{}", what,
+               ++lines_ == lines_a_minute ? " (no more of it for a minute)"
+                                          : "");
+}
+
+void complaints::silence() {
+  const std::lock_guard lock(mutex_);
+  is_silent_ = true;
+}
+
+result<std::unique_ptr<consumer>> consumer::join(const properties& given,
+                                                 const std::string& topic,
+                                                 complaints& told) {
+  const auto handle = make_handle({&defaults(), &given, &fixed()}, &told);
+  if (!handle)
+    return std::unexpected(handle.error());
+  rd_kafka_poll_set_consumer(*handle);
+  std::unique_ptr<consumer> made(new consumer(*handle, topic, told));
+  const auto wanted =
+      list_of(topic, {{RD_KAFKA_PARTITION_UA, RD_KAFKA_OFFSET_INVALID}});
+  if (auto done = checked(rd_kafka_subscribe(*handle, wanted.get())); !done)
+    return std::unexpected(done.error());
+  return made;
+}
+
+consumer::consumer(rd_kafka_s* handle, std::string topic, complaints& told)
+    : handle_(handle), queue_(rd_kafka_queue_get_consumer(handle)),
+      topic_(std::move(topic)), told_(told) {}
+
+consumer::~consumer() {
+  // The blocking way to close waits for brokers that may be gone.
+  auto* last = rd_kafka_queue_new(handle_);
+  auto* refusal = rd_kafka_consumer_close_queue(handle_, last);
+  const auto end = steady_clock::now() + leave_within;
+  while (refusal == nullptr && rd_kafka_consumer_closed(handle_) == 0
+         && steady_clock::now() < end) {
+    const event_ptr event(rd_kafka_queue_poll(last, 10));
+    if (rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_REBALANCE)
+      rd_kafka_assign(handle_, nullptr);
+  }
+  if (refusal != nullptr)
+    rd_kafka_error_destroy(refusal);
+  rd_kafka_queue_destroy(last);
+  rd_kafka_queue_destroy(queue_);
+  rd_kafka_destroy_flags(handle_, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+}
+
+consumer::news consumer::poll(milliseconds wait) {
+  news out;
+  std::size_t bytes = 0;
+  for (std::size_t taken = 0;
+       taken < batch_records && bytes < batch_bytes && !out.share; ++taken) {
+    const event_ptr event(rd_kafka_queue_poll(
+        queue_, taken == 0 ? static_cast<int>(wait.count()) : 0));
+    if (!event)
+      break;
+    if (rd_kafka_event_type(event.get()) != RD_KAFKA_EVENT_FETCH) {
+      hear(event.get(), out);
+    } else if (const auto* message = rd_kafka_event_message_next(event.get())) {
+      bytes += message->key_len + message->len;
+      out.records.push_back(record_of(*message));
+    }
+  }
+  return out;
+}
+
+void consumer::hear(rd_kafka_op_s* event, news& into) {
+  const auto kind = rd_kafka_event_type(event);
+  const auto code = rd_kafka_event_error(event);
+  if (kind == RD_KAFKA_EVENT_REBALANCE) {
+    auto& share = into.share.emplace();
+    const auto* list = rd_kafka_event_topic_partition_list(event);
+    is_revoked_ = code != RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
+    if (!is_revoked_)
+      for (int i = 0; i < list->cnt; ++i)
+        share.push_back(list->elems[i].partition);
+  } else if (kind == RD_KAFKA_EVENT_OFFSET_COMMIT) {
+    if (code == RD_KAFKA_RESP_ERR_NO_ERROR)
+      return;
+    into.commit_failed = true;
+    told_.add(std::string("offsets are not committed: ")
+              + rd_kafka_err2str(code));
+  } else if (kind == RD_KAFKA_EVENT_ERROR
+             && code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
+    told_.add(rd_kafka_event_error_string(event));
+    into.is_broken |= rd_kafka_event_error_is_fatal(event) != 0;
+  }
+}
+
+result<void> consumer::assign(const offsets& from) {
+  // An empty list is no answer to that: the whole group would wait for ever.
+  if (is_revoked_)
+    return checked(rd_kafka_assign(handle_, nullptr));
+  auto starts = from;
+  // Asked for by its number, a beginning that retention has taken is an error.
+  for (auto& [partition, offset] : starts)
+    if (offset == 0)
+      offset = RD_KAFKA_OFFSET_BEGINNING;
+  return checked(rd_kafka_assign(handle_, list_of(topic_, starts).get()));
+}
+
+result<void> consumer::rewind(std::int32_t partition) {
+  // Its successor, `rd_kafka_seek_partitions`, times out at once in 2.0.
+  const owned<rd_kafka_topic_t, rd_kafka_topic_destroy> topic(
+      rd_kafka_topic_new(handle_, topic_.c_str(), nullptr));
+  if (!topic)
+    return checked(rd_kafka_last_error());
+  return checked(
+      rd_kafka_seek(topic.get(), partition, RD_KAFKA_OFFSET_BEGINNING, 1'000));
+}
+
+void consumer::commit(const offsets& next) {
+  // Only with a queue named does the answer come as an event.
+  rd_kafka_commit_queue(handle_, list_of(topic_, next).get(), queue_, nullptr,
+                        nullptr);
+}
+
+std::optional<std::int64_t> consumer::end_of(std::int32_t partition) const {
+  std::int64_t low = -1;
+  std::int64_t high = -1;
+  rd_kafka_get_watermark_offsets(handle_, topic_.c_str(), partition, &low,
+                                 &high);
+  return high < 0 ? std::nullopt : std::optional(high);
+}
+
+result<std::unique_ptr<prober>> prober::open(const properties& given,
+                                             const std::string& topic) {
+  auto outside = given;
+  outside.erase("group.id");
+  const properties own{{"enable.partition.eof", "true"},
+                       {"isolation.level", "read_uncommitted"},
+                       {"fetch.wait.max.ms", "10"},
+                       {"fetch.min.bytes", "1"},
+                       {"fetch.error.backoff.ms", "100"},
+                       {"max.partition.fetch.bytes", "16384"},
+                       // A full queue costs the next look a second.
+                       {"queued.min.messages", "100000"}};
+  const auto handle =
+      make_handle({&defaults(), &outside, &fixed(), &own}, nullptr);
+  if (!handle)
+    return std::unexpected(handle.error());
+  auto* its = rd_kafka_topic_new(*handle, topic.c_str(), nullptr);
+  if (its == nullptr) {
+    const auto why = checked(rd_kafka_last_error());
+    rd_kafka_destroy(*handle);
+    return std::unexpected(why.error());
+  }
+  return std::unique_ptr<prober>(new prober(*handle, its));
+}
+
+prober::~prober() {
+  rd_kafka_topic_destroy(topic_);
+  rd_kafka_destroy(handle_);
+}
+
+result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
+                                std::uint64_t mark,
+                                const std::stop_token& stop) {
+  if (rd_kafka_consume_start(topic_, partition, offset) != 0)
+    return fail(errc::unavailable, rd_kafka_err2str(rd_kafka_last_error()));
+  result<bool> verdict = fail(errc::unavailable, "no broker answers for it");
+  auto end = steady_clock::now() + look_within;
+  while (steady_clock::now() < end && !stop.stop_requested()) {
+    const message_ptr found(rd_kafka_consume(topic_, partition, 50));
+    if (!found)
+      continue;
+    const bool is_end = found->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+    if (!is_end && found->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
+      verdict = fail(errc::unavailable, rd_kafka_message_errstr(found.get()));
+    } else if (found->offset != offset) {
+      // Who asks beyond the end is sent to the beginning.
+      verdict = found->offset < offset;
+      break;
+    } else if (!is_end) {
+      verdict = record_of(*found).mark() != mark;
+      break;
+    } else {
+      // One record short. So is a new leader, until its followers have spoken.
+      verdict = true;
+      end = steady_clock::now() + short_for;
+    }
+  }
+  rd_kafka_consume_stop(topic_, partition);
+  if (stop.stop_requested())
+    return fail(errc::cancelled, "the node stops");
+  return verdict;
+}
+
+void prober::tidy() {
+  rd_kafka_poll(handle_, 0);
+}
+
+} // namespace muster::memquorum::kafka

@@ -1,0 +1,468 @@
+#include "protocols/memquorum/kafka/input.hpp"
+
+#include <algorithm>
+#include <atomic>
+#include <condition_variable>
+#include <fstream>
+#include <functional>
+#include <future>
+#include <map>
+#include <mutex>
+#include <optional>
+#include <sstream>
+#include <thread>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/metrics.hpp"
+#include "protocols/memquorum/kafka/client.hpp"
+#include "protocols/memquorum/kafka/progress.hpp"
+#include "protocols/memquorum/shards.hpp"
+
+namespace muster::memquorum::kafka {
+
+namespace {
+
+constexpr milliseconds poll_for{100};
+constexpr milliseconds ask_timeout{5'000};
+constexpr milliseconds try_again_after{200};
+/// A node that cannot write for so long leaves its partitions to the others.
+constexpr milliseconds patience{15'000};
+constexpr milliseconds commit_every{1'000};
+constexpr milliseconds level_every{5'000};
+constexpr milliseconds stop_within{2'000};
+
+/// What the thread shares with those who watch and stop it.
+struct shared_state {
+  complaints told;
+  std::atomic<std::uint64_t> read{0}, applied{0}, refused{0}, beginnings{0};
+  std::atomic<std::uint64_t> partitions{0}, lag{0};
+  std::promise<void> has_ended;
+};
+
+/// Answers that io threads put, and the input's thread waits for.
+template <class Answer>
+struct gathering {
+  std::mutex mutex;
+  std::condition_variable_any changed;
+  std::map<std::size_t, result<Answer>> answers;
+};
+
+template <class Answer>
+using shard_call = std::function<awaitable<result<Answer>>(common::asker)>;
+
+template <class Answer>
+awaitable<void> gather(api::node& node, shard_call<Answer> call,
+                       std::shared_ptr<gathering<Answer>> into,
+                       std::size_t index) {
+  const api::request_meta meta{{}, node.time().steady() + ask_timeout};
+  const common::asker by{node, meta};
+  auto answer = co_await call(by);
+  const std::lock_guard lock(into->mutex);
+  into->answers.emplace(index, std::move(answer));
+  into->changed.notify_all();
+}
+
+/// The shards, for a thread that may wait. Once it is to stop, node and pool
+/// may be gone.
+struct shard_access {
+  api::node& node;
+  common::io_pool& pool;
+  std::uint32_t count = 0;
+  std::stop_token stop;
+
+  static steady_time now() {
+    return std::chrono::time_point_cast<milliseconds>(
+        std::chrono::steady_clock::now());
+  }
+
+  /// False if it is to stop.
+  bool pause(milliseconds time) const {
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any().wait_for(lock, stop, time,
+                                           [] { return false; });
+    return !stop.stop_requested();
+  }
+
+  /// Side by side, each again until it succeeds: all may be done twice.
+  template <class Answer>
+  result<std::vector<Answer>>
+  call_all(const std::vector<shard_call<Answer>>& calls) const {
+    const auto all = std::make_shared<gathering<Answer>>();
+    const auto end = now() + patience;
+    std::unique_lock lock(all->mutex);
+    do {
+      for (std::size_t i = 0; i < calls.size(); ++i)
+        if (!all->answers.contains(i) && !stop.stop_requested())
+          pool.spawn([&asked = node, call = calls[i], all, i] {
+            return gather(asked, call, all, i);
+          });
+      if (!all->changed.wait_for(lock, stop, 2 * ask_timeout, [&] {
+            return all->answers.size() == calls.size();
+          }))
+        break;
+      std::optional<error> why;
+      for (const auto& [i, answer] : all->answers)
+        if (!answer && (!why || answer.error().code == errc::aborted))
+          why = answer.error();
+      if (!why) {
+        std::vector<Answer> out;
+        for (auto& [i, answer] : all->answers)
+          out.push_back(std::move(*answer));
+        return out;
+      }
+      if (why->code == errc::aborted || now() >= end)
+        return std::unexpected(*why);
+      std::erase_if(all->answers, [](const auto& one) { return !one.second; });
+    } while (pause(try_again_after));
+    return fail(errc::unavailable, "the shards do not answer");
+  }
+
+  result<std::vector<stored::Found>> positions(const std::string& topic) const {
+    stored::Read what;
+    what.set_positions_of(topic);
+    std::vector<shard_call<stored::Found>> calls;
+    for (std::uint32_t shard = 0; shard < count; ++shard)
+      calls.emplace_back([shard, what](common::asker by) {
+        return read_shard(by, shard, what);
+      });
+    return call_all(calls);
+  }
+
+  /// -> how many records were new to their shards
+  result<std::uint64_t> apply(std::vector<shard_change> changes) const {
+    std::vector<shard_call<model::outcome>> calls;
+    calls.reserve(changes.size());
+    for (auto& each : changes)
+      calls.emplace_back([one = std::make_shared<shard_change>(
+                              std::move(each))](common::asker by) {
+        return change_shard(by, one->shard, one->what);
+      });
+    const auto outcomes = call_all(calls);
+    if (!outcomes)
+      return std::unexpected(outcomes.error());
+    std::uint64_t records = 0;
+    for (const auto& outcome : *outcomes)
+      records += outcome.id;
+    return records;
+  }
+};
+
+/// From joining the group to leaving it. Whatever goes wrong ends it: the next
+/// one begins with what the shards have.
+class membership {
+public:
+  membership(const shard_access& shards, shared_state& shared,
+             const std::string& topic, consumer& member, prober& looks)
+      : shards_(shards), shared_(shared), topic_(topic), member_(member),
+        looks_(looks) {}
+
+  result<void> run() {
+    result<void> fine;
+    while (fine && !shards_.stop.stop_requested()) {
+      auto news = member_.poll(poll_for);
+      if (news.commit_failed)
+        committed_.clear();
+      fine = take(std::move(news.records));
+      if (news.share)
+        fine = take_share(fine, *news.share);
+      if (fine && news.is_broken)
+        fine = fail(errc::unavailable, "librdkafka has given up");
+      if (fine)
+        fine = keep_house();
+    }
+    commit();
+    shared_.partitions = shared_.lag = 0;
+    return fine;
+  }
+
+private:
+  using plans = std::vector<std::pair<progress*, progress::plan>>;
+
+  /// The group waits for an answer, also if something has failed before.
+  result<void> take_share(const result<void>& before,
+                          const std::vector<std::int32_t>& share) {
+    commit();
+    mine_.clear();
+    committed_.clear();
+    auto fine = before && !share.empty() ? load(share) : before;
+    offsets from;
+    for (const auto& [partition, its] : mine_)
+      from[partition] = its.next();
+    shared_.partitions = mine_.size();
+    const auto assigned = member_.assign(from);
+    if (!from.empty())
+      spdlog::info(
+          "input from Kafka: this node reads {} of the partitions of {}",
+          from.size(), topic_);
+    return fine ? assigned : fine;
+  }
+
+  result<void> load(const std::vector<std::int32_t>& share) {
+    const auto stored = shards_.positions(topic_);
+    if (!stored)
+      return std::unexpected(stored.error());
+    for (const auto partition : share)
+      mine_.try_emplace(partition, topic_, partition, *stored);
+    return {};
+  }
+
+  result<void> take(std::vector<record> records) {
+    const auto came = shard_access::now();
+    shared_.read += records.size();
+    std::map<std::int32_t, std::vector<std::vector<record>>> runs;
+    for (auto& one : records) {
+      // Offsets that begin again begin a run of their own.
+      auto& its = runs[one.partition];
+      if (its.empty() || one.offset <= its.back().back().offset)
+        its.emplace_back();
+      its.back().push_back(std::move(one));
+    }
+    plans all;
+    for (const auto& [partition, its_runs] : runs) {
+      const auto found = mine_.find(partition);
+      if (found == mine_.end())
+        continue;
+      auto& its = found->second;
+      const auto& run = its_runs.front();
+      const auto anew =
+          its.doubts(run.front().offset, came) ? check(its) : false;
+      if (!anew)
+        return std::unexpected(anew.error());
+      if (*anew)
+        continue;
+      if (its_runs.size() > 1)
+        return fail(errc::aborted, "offsets have begun again");
+      its.heard(came);
+      all.emplace_back(&its, its.plan_for(run));
+    }
+    return carry_out(all);
+  }
+
+  result<void> carry_out(const plans& all) {
+    std::vector<shard_change> changes;
+    for (const auto& [its, plan] : all)
+      changes.insert(changes.end(), plan.changes.begin(), plan.changes.end());
+    const auto count = shards_.apply(std::move(changes));
+    if (!count)
+      return std::unexpected(count.error());
+    shared_.applied += *count;
+    for (const auto& [its, plan] : all) {
+      its->applied(plan);
+      shared_.refused += plan.refusals.size();
+      for (const auto& why : plan.refusals)
+        shared_.told.add(why);
+    }
+    return {};
+  }
+
+  /// -> whether the partition is another one, and is read from its beginning
+  result<bool> check(progress& its) {
+    const auto at = its.newest();
+    const auto which = "partition " + std::to_string(at.partition());
+    const auto verdict =
+        looks_.is_another(at.partition(), at.offset(), at.mark(), shards_.stop);
+    its.checked(shard_access::now(), verdict.has_value());
+    if (!verdict)
+      return fail(errc::unavailable, which + ": " + verdict.error().message);
+    if (!*verdict)
+      return false;
+    ++shared_.beginnings;
+    spdlog::warn(
+        "input from Kafka: {} of {} has not the record that was read at "
+        "offset {}: the topic was made anew, or has lost records. The "
+        "partition is read from its beginning.",
+        which, topic_, at.offset());
+    its.begin_anew();
+    auto done = level(its);
+    if (done)
+      done = member_.rewind(at.partition());
+    if (!done)
+      return fail(errc::aborted, which + ": " + done.error().message);
+    return true;
+  }
+
+  result<void> keep_house() {
+    const auto now = shard_access::now();
+    looks_.tidy();
+    // One at a time; a broker that is away is no reason to leave the others.
+    const auto due = std::ranges::find_if(
+        mine_, [now](const auto& one) { return one.second.is_check_due(now); });
+    if (due != mine_.end())
+      if (const auto done = check(due->second);
+          !done && done.error().code == errc::aborted)
+        return std::unexpected(done.error());
+    if (now >= commit_at_) {
+      commit_at_ = now + commit_every;
+      commit();
+    }
+    if (now < level_at_)
+      return {};
+    level_at_ = now + level_every;
+    for (auto& [partition, its] : mine_)
+      if (auto done = level(its); !done)
+        return done;
+    return {};
+  }
+
+  result<void> level(progress& its) {
+    return carry_out({{&its, its.plan_to_level()}});
+  }
+
+  /// For those who watch the group's lag: nothing here reads it back.
+  void commit() {
+    offsets next;
+    std::int64_t lag = 0;
+    for (const auto& [partition, its] : mine_) {
+      next[partition] = its.next();
+      if (const auto end = member_.end_of(partition); end > its.next())
+        lag += *end - its.next();
+    }
+    shared_.lag = static_cast<std::uint64_t>(lag);
+    if (!next.empty() && next != committed_)
+      member_.commit(next);
+    committed_ = std::move(next);
+  }
+
+  const shard_access& shards_;
+  shared_state& shared_;
+  const std::string& topic_;
+  consumer& member_;
+  prober& looks_;
+  std::map<std::int32_t, progress> mine_;
+  offsets committed_;
+  steady_time commit_at_{}, level_at_{};
+};
+
+/// Joins the group whenever this node reaches all shards.
+void read_topic(const shard_access& shards, shared_state& shared,
+                const properties& given, const std::string& topic,
+                std::unique_ptr<prober> looks) {
+  std::unique_ptr<consumer> member;
+  for (auto wait = poll_for; shards.pause(wait);) {
+    member.reset();
+    // The node may be gone, if that took long.
+    if (shards.stop.stop_requested())
+      return;
+    if (shards.node.state() != api::node_state::serving
+        && shards.node.state() != api::node_state::draining)
+      continue;
+    if (!shards.positions(topic))
+      continue;
+    auto joined = consumer::join(given, topic, shared.told);
+    if (joined)
+      member = std::move(*joined);
+    const auto ended =
+        joined ? membership(shards, shared, topic, *member, *looks).run()
+               : std::unexpected(joined.error());
+    if (!ended && !shards.stop.stop_requested())
+      shared.told.add("this node leaves the group, and joins it again: "
+                      + ended.error().message);
+    wait = milliseconds{1'000};
+  }
+}
+
+/// When it closes, librdkafka may wait for a name server or a broker beyond any
+/// bound. Then the thread is left to the end of the process.
+class running_input {
+public:
+  running_input(std::shared_ptr<shared_state> shared, std::jthread thread)
+      : shared_(std::move(shared)), thread_(std::move(thread)) {}
+  running_input(const running_input&) = delete;
+  running_input& operator=(const running_input&) = delete;
+
+  ~running_input() {
+    thread_.request_stop();
+    if (shared_->has_ended.get_future().wait_for(stop_within)
+        == std::future_status::ready)
+      return;
+    shared_->told.silence();
+    thread_.detach();
+  }
+
+private:
+  std::shared_ptr<shared_state> shared_;
+  std::jthread thread_;
+};
+
+result<properties> properties_of(const input_settings& wanted) {
+  constexpr std::string_view topic_letters =
+      "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-";
+  if (wanted.topic.empty() || wanted.topic.size() > 249
+      || wanted.topic.find_first_not_of(topic_letters) != std::string::npos)
+    return fail(errc::invalid_argument,
+                "memquorum.kafka.topic is one name of 1 to 249 letters, "
+                "digits, '.', '_' and '-'");
+  if (wanted.group.empty() || wanted.servers.empty())
+    return fail(errc::invalid_argument, "memquorum.kafka.group and "
+                                        "bootstrap-servers must not be empty");
+  std::ostringstream text;
+  const auto where =
+      "memquorum.kafka.properties-file " + wanted.properties_file;
+  if (!wanted.properties_file.empty()) {
+    std::ifstream file(wanted.properties_file);
+    file.peek();
+    if (!file)
+      return fail(errc::invalid_argument, where + " cannot be read");
+    text << file.rdbuf();
+  }
+  auto given = checked_properties(text.view());
+  if (!given)
+    return fail(errc::invalid_argument, where + ", " + given.error().message);
+  given->emplace("bootstrap.servers", wanted.servers);
+  given->emplace("group.id", wanted.group);
+  return given;
+}
+
+void show(const std::shared_ptr<shared_state>& shared,
+          common::metrics_registry& metrics) {
+  const auto add = [&](const std::string& name, const char* help,
+                       std::atomic<std::uint64_t> shared_state::*value) {
+    metrics.add_value(
+        "memquorum_kafka_" + name, help,
+        name.ends_with("_total") ? "counter" : "gauge",
+        [shared, value] { return static_cast<double>((*shared).*value); });
+  };
+  using s = shared_state;
+  add("read_total", "Records that were fetched", &s::read);
+  add("applied_total", "Records that were new to their shards", &s::applied);
+  add("refused_total", "Records that cannot be stored", &s::refused);
+  add("new_beginnings_total", "Partitions found made anew", &s::beginnings);
+  add("partitions", "Partitions that this node reads", &s::partitions);
+  add("lag", "Offsets from what is applied to the ends of these", &s::lag);
+  metrics.add_value(
+      "memquorum_kafka_problems_total", "Failures and warnings", "counter",
+      [shared] { return static_cast<double>(shared->told.count()); });
+}
+
+} // namespace
+
+result<std::shared_ptr<const void>>
+start_input(const input_settings& wanted, api::node& node,
+            common::io_pool& pool, common::metrics_registry& metrics) {
+  auto given = properties_of(wanted);
+  if (!given)
+    return std::unexpected(given.error());
+  // Here librdkafka reads certificates, and finds what contradicts each other.
+  auto looks = prober::open(*given, wanted.topic);
+  if (!looks)
+    return fail(errc::invalid_argument,
+                "memquorum.kafka: " + looks.error().message);
+  auto shared = std::make_shared<shared_state>();
+  show(shared, metrics);
+  std::jthread thread(
+      [&node, &pool, count = shard_count(node), shared, topic = wanted.topic,
+       all = std::move(*given),
+       first = std::move(*looks)](const std::stop_token& stop) mutable {
+        read_topic({node, pool, count, stop}, *shared, all, topic,
+                   std::move(first));
+        shared->has_ended.set_value();
+      });
+  return std::make_shared<const running_input>(std::move(shared),
+                                               std::move(thread));
+}
+
+} // namespace muster::memquorum::kafka
