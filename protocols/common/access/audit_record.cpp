@@ -15,6 +15,9 @@ bool is_change(const audited_request& what) {
 }
 
 record::Subject subject_of(const audited_request& what) {
+  // Its rows borrow the scope of accounts and the kind of configs.
+  if (what.needs.fixed_name.ends_with("memquorum"))
+    return record::OTHER;
   if (what.needs.where == scope::accounts
       || what.needs.recorded == audited::log_in
       || what.needs.recorded == audited::change)

@@ -1,0 +1,199 @@
+#include "protocols/memquorum/engines.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocols/common/calls/instance_calls.hpp"
+
+namespace muster::memquorum {
+
+namespace {
+
+constexpr partition_id first_group{0};
+constexpr milliseconds look_every{20};
+/// Then the next heir is asked for, or the same one again.
+constexpr milliseconds heir_patience{1'500};
+
+/// Groups of which this node has a replica.
+std::vector<partition_id> groups_here(const api::node& node) {
+  std::vector<partition_id> out{first_group};
+  for (const auto shard : shards_of(node, node.members()->own()))
+    out.push_back(rules::partition_of_shard(shard));
+  return out;
+}
+
+std::string group_name(partition_id group) {
+  return group == first_group ? "cluster"
+                              : "shard-" + std::to_string(group.value - 1);
+}
+
+void name_as_registered(const naming::service_view& registered, engine& one) {
+  for (const auto& host : registered.hosts) {
+    const auto& is = *host->registered;
+    const auto whose = is.metadata.find(member_key);
+    if (whose != is.metadata.end() && whose->second == one.address) {
+      one.name = is.instance_id;
+      one.address = cluster::address_text(is.ip, is.port);
+      return;
+    }
+  }
+}
+
+/// Who may be the leader afterwards.
+result<std::vector<node_id>> wanted_leaders(const api::node& node,
+                                            const std::string& name) {
+  auto heirs = heirs_of(node, first_group);
+  if (name.empty()) {
+    if (heirs.empty())
+      return fail(errc::failed_precondition, "no other node is there to lead");
+    return heirs;
+  }
+  const auto all = engines_of(node);
+  const auto named = std::ranges::find(all, name, &engine::name);
+  if (named == all.end())
+    return fail(errc::not_found, "no node has this nodeId");
+  if (named->member != node.members()->self
+      && std::ranges::find(heirs, named->member) == heirs.end())
+    return fail(errc::failed_precondition, "that node is down or has no vote");
+  return std::vector{named->member};
+}
+
+awaitable<result<model::outcome>> ask_to_lead(common::asker by, node_id heir) {
+  api::change_member order{by.meta, api::change_member::what::lead, {}};
+  const auto members = by.node.members();
+  if (const auto* who = members->find(heir))
+    order.who = *who;
+  return common::ask(by.node.placement(), std::move(order));
+}
+
+} // namespace
+
+std::vector<std::uint32_t> shards_of(const api::node& node,
+                                     const api::member& one) {
+  std::vector<std::uint32_t> out;
+  for (std::uint32_t shard = 0; shard < shard_count(node); ++shard)
+    if (node.facts().standalone
+        || std::ranges::binary_search(one.shows,
+                                      rules::partition_of_shard(shard).value))
+      out.push_back(shard);
+  return out;
+}
+
+node_id leader_of(const api::node& node, partition_id group) {
+  return node.facts().standalone ? node.members()->self
+                                 : node.group(group).leader;
+}
+
+std::string_view role_of(const api::node& node, node_id member) {
+  const auto leader = leader_of(node, first_group);
+  if (leader.value == 0)
+    return "CANDIDATE";
+  return leader == member ? "LEADER" : "FOLLOWER";
+}
+
+std::vector<engine> engines_of(const api::node& node) {
+  const auto members = node.members();
+  const auto registered = common::view_of(node, engines_service);
+  std::vector<engine> out;
+  for (const auto& each : members->all) {
+    const bool is_healthy = each.id == members->self
+                                ? !trouble_of(node)
+                                : each.state == api::member_state::up;
+    out.push_back({each.id, each.address(), each.address(),
+                   role_of(node, each.id), is_healthy, shards_of(node, each)});
+    if (registered)
+      name_as_registered(*registered, out.back());
+  }
+  return out;
+}
+
+std::string_view name_of(const std::vector<engine>& all, node_id member) {
+  const auto found = std::ranges::find(all, member, &engine::member);
+  return found == all.end() ? std::string_view{} : found->name;
+}
+
+awaitable<node_id> find_leader(common::asker by, std::uint32_t shard) {
+  const auto group = rules::partition_of_shard(shard);
+  const auto members = by.node.members();
+  if (by.node.facts().standalone
+      || std::ranges::binary_search(members->own().shows, group.value))
+    co_return leader_of(by.node, group);
+  api::query query{by.meta, group, {}};
+  query.what.mutable_feed();
+  const auto told =
+      co_await common::ask(by.node.tables(group), std::move(query));
+  co_return node_id{told ? told->what->feed().leader() : 0};
+}
+
+std::optional<std::string> trouble_of(const api::node& node) {
+  switch (node.state()) {
+  case api::node_state::starting:
+    return "the node is starting";
+  case api::node_state::draining:
+    return "the node is stopping";
+  case api::node_state::impaired:
+    return "the node cannot store anything";
+  case api::node_state::serving:
+    break;
+  }
+  for (const auto group : groups_here(node))
+    if (leader_of(node, group).value == 0)
+      return group_name(group) + " has no leader";
+  return std::nullopt;
+}
+
+std::vector<node_id> heirs_of(const api::node& node, partition_id group) {
+  const auto members = node.members();
+  const auto voters = node.group(group).voters;
+  std::vector<node_id> out;
+  for (const auto& each : members->all)
+    if (voters && each.id != members->self
+        && each.state == api::member_state::up
+        && std::ranges::find(*voters, each.id) != voters->end())
+      out.push_back(each.id);
+  return out;
+}
+
+awaitable<result<node_id>> move_leadership(common::asker by, std::string to) {
+  const auto wanted = wanted_leaders(by.node, to);
+  if (!wanted)
+    co_return std::unexpected(wanted.error());
+  const auto& time = by.node.time();
+  const auto pause = common::actor_bridge::here().open_inbox();
+  std::size_t asked = 0;
+  for (steady_time ask_at{}; time.steady() < by.meta.deadline;) {
+    const auto leader = leader_of(by.node, first_group);
+    if (std::ranges::find(*wanted, leader) != wanted->end())
+      co_return leader;
+    if (time.steady() >= ask_at) {
+      ask_at = time.steady() + heir_patience;
+      const auto heir = (*wanted)[asked++ % wanted->size()];
+      const auto told = co_await ask_to_lead(by, heir);
+      if (!told && asked == 1)
+        co_return std::unexpected(told.error());
+    }
+    co_await pause->wait(time.steady() + look_every);
+  }
+  co_return fail(errc::unknown, "the node has not taken over yet");
+}
+
+void add_raft_metrics(const api::node& node, common::metric_list& out) {
+  const auto self = node.members()->self;
+  for (const auto group : groups_here(node)) {
+    const auto facts = node.group(group);
+    const auto leader = leader_of(node, group);
+    const prometheus::ClientMetric::Label label{"group", group_name(group)};
+    const auto* role = leader == self ? "leader" : "follower";
+    // One series, not three: MemQuorum's alert counts series.
+    out.gauge("memquorum_raft_state", "What this node is in the group", 1,
+              {label, {"state", leader.value == 0 ? "candidate" : role}});
+    out.counter("memquorum_raft_leader_elections_total",
+                "Elections that the group has held: its term",
+                static_cast<double>(facts.term), {label});
+    out.gauge("memquorum_raft_applied_index",
+              "How far this node has applied the group's log",
+              static_cast<double>(facts.applied), {label});
+  }
+}
+
+} // namespace muster::memquorum

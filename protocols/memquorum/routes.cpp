@@ -1,0 +1,434 @@
+#include "protocols/memquorum/routes.hpp"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/ip/address.hpp>
+
+#include "actors/core/base/utf8.hpp"
+#include "protocols/common/requests/error_status.hpp"
+#include "protocols/common/requests/origin.hpp"
+#include "protocols/common/text/json.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/memquorum/door.hpp"
+#include "protocols/memquorum/engines.hpp"
+#include "protocols/memquorum/values.hpp"
+
+namespace muster::memquorum {
+
+namespace {
+
+using common::context;
+using common::json_kind;
+using common::json_out;
+using http::method;
+using http::response;
+
+/// A value may be written with escapes.
+constexpr std::size_t set_bytes_max = std::size_t{16} << 20;
+
+const door& door_of(const context& c) {
+  return static_cast<const door&>(*c.parts);
+}
+
+common::asker asker_of(const context& c) {
+  return {c.node, c.request.meta};
+}
+
+// -- answers ------------------------------------------------------------------
+
+template <class Fill>
+response object(const Fill& fill, unsigned status = 200) {
+  std::string body;
+  json_out out(body);
+  fill(out.object());
+  out.end();
+  return http::reply(status, "application/json", std::move(body));
+}
+
+response refuse(const error& why) {
+  const auto status =
+      why.code == errc::unknown ? 504 : common::http_status_of(why.code);
+  const auto text = status >= 500 ? "ERROR: " + why.message : why.message;
+  return object([&](json_out& out) { out.member("error", text); }, status);
+}
+
+response turn_away(const common::refusal& why, const http::request& /*asked*/) {
+  return object([&](json_out& out) { out.member("error", why.detail); },
+                common::status_of(why.kind));
+}
+
+response succeed(std::string_view message) {
+  return object([message](json_out& out) {
+    out.member("success", true).member("message", message);
+  });
+}
+
+// -- what requests say --------------------------------------------------------
+
+result<void> check_site(const http::request& asked) {
+  if (!common::is_from_other_site(asked))
+    return {};
+  return fail(errc::permission_denied, "pages of other sites may not ask this");
+}
+
+/// No body is an object without members.
+result<common::json_document> body_of(const http::request& asked) {
+  if (!is_utf8(asked.body))
+    return fail(errc::invalid_argument, "the body is not UTF-8");
+  auto body = common::parse_json(common::blank(asked.body) ? "{}" : asked.body);
+  if (!body)
+    return fail(errc::invalid_argument,
+                "the body is not JSON: " + body.error().message);
+  if (!(*body)->is(json_kind::object))
+    return fail(errc::invalid_argument, "the body is not a JSON object");
+  return body;
+}
+
+/// A number counts as it is spelled.
+result<void> take_name(const common::json_value& body, std::string_view member,
+                       std::string_view& into) {
+  const auto* found = body.find(member);
+  if (found == nullptr || found->is(json_kind::null))
+    return {};
+  if (!found->is(json_kind::text) && !found->is(json_kind::number))
+    return fail(errc::invalid_argument,
+                std::string(member) + " must be a string");
+  into = found->text();
+  return {};
+}
+
+/// Of either style. The views are into the request and `body`.
+struct operands {
+  common::json_document body;
+  std::string_view user;
+  std::string_view key;
+  std::string_view pattern;
+};
+
+result<operands> operands_of(const http::request& asked) {
+  operands out;
+  out.user = asked.path_value("userId");
+  out.key = asked.path_value("key");
+  if (asked.verb != method::post) {
+    if (!out.key.empty())
+      return out;
+    out.pattern = asked.params().get("pattern");
+    return out;
+  }
+  auto fine = check_site(asked);
+  if (!fine)
+    return std::unexpected(std::move(fine.error()));
+  auto body = body_of(asked);
+  if (!body)
+    return std::unexpected(std::move(body.error()));
+  out.body = std::move(*body);
+  if (!out.user.empty())
+    return out;
+  if (!(fine = take_name(*out.body, "userId", out.user))
+      || !(fine = take_name(*out.body, "key", out.key))
+      || !(fine = take_name(*out.body, "pattern", out.pattern)))
+    return std::unexpected(std::move(fine.error()));
+  return out;
+}
+
+std::vector<std::string> name_resources(const common::route& row,
+                                        const http::request& asked) {
+  if (row.needs.of != may::read.of)
+    return {};
+  if (const auto user = asked.path_value("userId"); !user.empty())
+    return {user_resource(user)};
+  const auto sent = operands_of(asked);
+  return {user_resource(sent ? sent->user : std::string_view{})};
+}
+
+// -- values -------------------------------------------------------------------
+
+result<std::string_view> value_of(const result<operands>& sent) {
+  if (!sent)
+    return std::unexpected(sent.error());
+  const auto* value = sent->body->find("value");
+  if (value == nullptr || value->is(json_kind::null))
+    return fail(errc::invalid_argument, "Value is required");
+  if (!value->is(json_kind::text))
+    return fail(errc::invalid_argument, "Value must be a string");
+  return value->text();
+}
+
+awaitable<response> set(context& c) {
+  const auto sent = operands_of(c.request);
+  const auto value = value_of(sent);
+  if (!value)
+    co_return refuse(value.error());
+  const auto done =
+      co_await write_value(asker_of(c), sent->user, sent->key, *value);
+  co_return done ? succeed(value_was_set) : refuse(done.error());
+}
+
+awaitable<response> get(context& c) {
+  const auto sent = operands_of(c.request);
+  if (!sent)
+    co_return refuse(sent.error());
+  const auto value = co_await read_value(asker_of(c), sent->user, sent->key,
+                                         door_of(c).tables);
+  if (!value)
+    co_return refuse(value.error());
+  co_return object([&value](json_out& out) {
+    if (*value)
+      out.member("value", std::string_view{**value});
+    out.member("found", value->has_value());
+  });
+}
+
+awaitable<response> erase(context& c) {
+  const auto sent = operands_of(c.request);
+  if (!sent)
+    co_return refuse(sent.error());
+  const auto existed =
+      co_await write_value(asker_of(c), sent->user, sent->key, std::nullopt);
+  if (!existed)
+    co_return refuse(existed.error());
+  co_return object([&](json_out& out) { out.member("success", *existed); });
+}
+
+awaitable<response> list(context& c) {
+  const auto sent = operands_of(c.request);
+  if (!sent)
+    co_return refuse(sent.error());
+  const auto keys = co_await list_keys(asker_of(c), sent->user, sent->pattern);
+  if (!keys)
+    co_return refuse(keys.error());
+  co_return object([&keys](json_out& out) {
+    out.key("keys").array();
+    for (const auto& key : *keys)
+      out.value(key);
+    out.end();
+  });
+}
+
+// -- the cluster --------------------------------------------------------------
+
+awaitable<response> health(context& c) {
+  const auto trouble = trouble_of(c.node);
+  const auto fill = [&](json_out& out) {
+    out.member("status", trouble ? "unhealthy" : "healthy")
+        .member("service", "MemQuorum API Gateway")
+        .member("timestamp", to_unix_ms(c.node.time().wall()));
+    if (trouble)
+      out.member("error", *trouble);
+  };
+  co_return object(fill, trouble ? 503 : 200);
+}
+
+response actuator_verdict(bool is_up, const char* otherwise) {
+  return object(
+      [&](json_out& out) { out.member("status", is_up ? "UP" : otherwise); },
+      is_up ? 200 : 503);
+}
+
+/// Asked to decide on a restart, which brings no majority back.
+awaitable<response> liveness(context& c) {
+  co_return actuator_verdict(c.node.state() != api::node_state::impaired,
+                             "DOWN");
+}
+
+awaitable<response> readiness(context& c) {
+  co_return actuator_verdict(!trouble_of(c.node), "OUT_OF_SERVICE");
+}
+
+awaitable<response> cluster_status(context& c) {
+  const auto members = c.node.members();
+  const auto others =
+      std::ranges::count_if(members->all, [&members](const api::member& each) {
+        return each.id != members->self && each.state == api::member_state::up;
+      });
+  co_return object([&](json_out& out) {
+    out.member("totalNodes", others + 1)
+        .member("activeConnections", others)
+        .member("totalShards", shard_count(c.node))
+        .member("timestamp", to_unix_ms(c.node.time().wall()));
+  });
+}
+
+void write_leader(json_out& out, std::string_view name) {
+  if (name.empty())
+    out.member("leaderId", nullptr);
+  else
+    out.member("leaderId", name);
+}
+
+void write_shards(json_out& out, const std::vector<engine>& all,
+                  const std::vector<node_id>& leaders) {
+  out.key("shards").array();
+  for (std::uint32_t shard = 0; shard < leaders.size(); ++shard) {
+    out.object().member("shard", shard);
+    write_leader(out, name_of(all, leaders[shard]));
+    out.key("replicas").array();
+    for (const auto& each : all)
+      if (std::ranges::binary_search(each.shards, shard))
+        out.value(each.name);
+    out.end().end();
+  }
+  out.end().key("nodes").array();
+  for (const auto& each : all)
+    out.object()
+        .member("nodeId", each.name)
+        .member("address", each.address)
+        .member("role", each.role)
+        .member("healthy", each.is_healthy)
+        .end();
+  out.end();
+}
+
+awaitable<response> shards(context& c) {
+  std::vector<node_id> leaders(shard_count(c.node));
+  for (std::uint32_t shard = 0; shard < leaders.size(); ++shard)
+    leaders[shard] = co_await find_leader(asker_of(c), shard);
+  co_return object([&](json_out& out) {
+    out.member("totalShards", leaders.size());
+    write_shards(out, engines_of(c.node), leaders);
+  });
+}
+
+// -- administration -----------------------------------------------------------
+
+/// No page at all: one whose name was bound to this host anew is of this site.
+result<common::json_document> order_of(const http::request& asked) {
+  if (asked.has_header("Origin"))
+    return fail(errc::permission_denied, "web pages may not ask this");
+  return body_of(asked);
+}
+
+/// Who comes by a proxy on this machine is not here.
+bool is_from_here(const http::request& asked) {
+  namespace ip = boost::asio::ip;
+  boost::system::error_code bad;
+  auto from = ip::make_address(std::string(asked.peer_ip), bad);
+  if (from.is_v6() && from.to_v6().is_v4_mapped())
+    from = ip::make_address_v4(ip::v4_mapped, from.to_v6());
+  return !bad && from.is_loopback() && !asked.has_header("Forwarded")
+         && !asked.has_header("X-Forwarded-For")
+         && !asked.has_header("X-Real-IP");
+}
+
+awaitable<response> shut_down(context& c) {
+  if (const auto order = order_of(c.request); !order)
+    co_return refuse(order.error());
+  if (c.request.caller.who == access::anybody() && !is_from_here(c.request))
+    co_return refuse({errc::permission_denied,
+                      "without an administrator's token a node is stopped "
+                      "from its own machine only"});
+  door_of(c).process.end();
+  co_return succeed("Shutting down");
+}
+
+awaitable<response> transfer_leadership(context& c) {
+  const auto order = order_of(c.request);
+  if (!order)
+    co_return refuse(order.error());
+  std::string_view to;
+  if (const auto fine = take_name(**order, "nodeId", to); !fine)
+    co_return refuse(fine.error());
+  std::string name(to);
+  const auto leader = co_await move_leadership(asker_of(c), std::move(name));
+  if (!leader)
+    co_return refuse(of_write(leader.error()));
+  co_return object([&](json_out& out) {
+    const auto all = engines_of(c.node);
+    write_leader(out.member("success", true), name_of(all, *leader));
+  });
+}
+
+result<void> check_logger(const http::request& asked) {
+  const auto name = asked.path_value("name");
+  if (common::same_letters(name, "root") || name == "muster"
+      || name.starts_with("com.github.sydowma"))
+    return {};
+  return fail(errc::not_found, "this server has one log, ROOT");
+}
+
+awaitable<response> show_logger(context& c) {
+  if (const auto fine = check_logger(c.request); !fine)
+    co_return refuse(fine.error());
+  std::string level(door_of(c).process.log_level());
+  for (auto& each : level)
+    each = static_cast<char>(each - 'a' + 'A');
+  co_return object([&level](json_out& out) {
+    out.member("configuredLevel", level).member("effectiveLevel", level);
+  });
+}
+
+result<void> set_log_level(const context& c) {
+  if (auto fine = check_logger(c.request); !fine)
+    return fine;
+  const auto order = order_of(c.request);
+  if (!order)
+    return std::unexpected(order.error());
+  std::string_view wanted = door_of(c).first_log_level;
+  if (auto fine = take_name(**order, "configuredLevel", wanted); !fine)
+    return fine;
+  std::string level(wanted);
+  std::ranges::transform(level, level.begin(), common::to_lower);
+  return c.node.set_log_level(level);
+}
+
+awaitable<response> change_logger(context& c) {
+  const auto done = set_log_level(c);
+  co_return done ? http::reply(204, {}, {}) : refuse(done.error());
+}
+
+awaitable<response> scrape(context& c) {
+  co_return http::reply(200, "text/plain;version=0.0.4;charset=utf-8",
+                        door_of(c).process.scrape());
+}
+
+constexpr common::route row(method verb, std::string_view path,
+                            const common::permission& needs,
+                            common::handler call, std::size_t bytes_max = 0) {
+  return {verb, path, needs, common::compat_switch::none, call, bytes_max};
+}
+
+constexpr std::string_view one_key = "/api/v1/memory/users/{userId}/keys/{key}";
+constexpr std::string_view logger = "/actuator/loggers/{name}";
+
+constexpr common::route rows[] = {
+    row(method::post, one_key, may::write, &set, set_bytes_max),
+    row(method::get, one_key, may::read, &get),
+    row(method::del, one_key, may::write, &erase),
+    row(method::get, "/api/v1/memory/users/{userId}/keys", may::read, &list),
+    row(method::post, "/api/v1/memory/set", may::write, &set, set_bytes_max),
+    row(method::post, "/api/v1/memory/get", may::read, &get),
+    row(method::post, "/api/v1/memory/delete", may::write, &erase),
+    row(method::post, "/api/v1/memory/list", may::read, &list),
+    row(method::get, "/api/v1/memory/health", may::anybody, &health),
+    row(method::get, "/api/v1/memory/shards", may::see_cluster, &shards),
+    row(method::get, "/api/v1/memory/cluster/status", may::see_cluster,
+        &cluster_status),
+    row(method::post, "/api/v1/admin/shutdown", may::administer, &shut_down),
+    row(method::post, "/api/v1/admin/transfer-leadership", may::administer,
+        &transfer_leadership),
+    row(method::get, "/actuator/health", may::anybody, &liveness),
+    row(method::get, "/actuator/health/liveness", may::anybody, &liveness),
+    row(method::get, "/actuator/health/readiness", may::anybody, &readiness),
+    row(method::get, "/actuator/prometheus", may::scrape, &scrape),
+    row(method::get, logger, may::inspect, &show_logger),
+    row(method::post, logger, may::administer, &change_logger),
+};
+
+} // namespace
+
+common::product http_product(std::shared_ptr<const door> shared) {
+  return {.name = "memquorum",
+          .context_path = {},
+          .routes = rows,
+          .refuse = &turn_away,
+          .parts = std::move(shared),
+          .paths = {.slashes_in_values = true},
+          .name_resources = &name_resources};
+}
+
+} // namespace muster::memquorum

@@ -1,0 +1,299 @@
+#include "protocols/memquorum/services.hpp"
+
+#include <string>
+#include <type_traits>
+#include <utility>
+
+#include "actors/core/base/utf8.hpp"
+#include "actors/core/model/memory/domain.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/memquorum/engines.hpp"
+#include "protocols/memquorum/grpc_guard.hpp"
+#include "protocols/memquorum/subscriptions.hpp"
+#include "protocols/memquorum/values.hpp"
+
+namespace muster::memquorum {
+
+namespace {
+
+using common::asker;
+
+constexpr milliseconds call_timeout{5'000};
+
+// -- MemQuorumService ---------------------------------------------------------
+
+awaitable<result<wire::SetResponse>> set(asker by, wire::SetRequest& asked) {
+  const std::string_view value = asked.value();
+  const auto done =
+      co_await write_value(by, asked.userid(), asked.key(), value);
+  // `success` cannot say that nobody knows.
+  if (!done && done.error().code == errc::unknown)
+    co_return std::unexpected(done.error());
+  wire::SetResponse out;
+  out.set_success(done.has_value());
+  out.set_message(done ? std::string(value_was_set)
+                       : "Error: " + done.error().message);
+  co_return out;
+}
+
+awaitable<result<wire::GetResponse>> get(asker by, wire::GetRequest& asked,
+                                         const door& shared) {
+  auto found =
+      co_await read_value(by, asked.userid(), asked.key(), shared.tables);
+  if (!found)
+    co_return std::unexpected(std::move(found.error()));
+  wire::GetResponse out;
+  if (auto& value = *found) {
+    out.set_found(true);
+    // Kafka brings any bytes, and clients refuse a string that is not UTF-8.
+    out.set_value(is_utf8(*value) ? std::move(*value) : to_utf8(*value));
+  }
+  co_return out;
+}
+
+awaitable<result<wire::DeleteResponse>> erase(asker by,
+                                              wire::DeleteRequest& asked) {
+  const auto existed =
+      co_await write_value(by, asked.userid(), asked.key(), std::nullopt);
+  if (!existed)
+    co_return std::unexpected(existed.error());
+  wire::DeleteResponse out;
+  out.set_success(*existed);
+  co_return out;
+}
+
+awaitable<result<wire::ListResponse>> list(asker by, wire::ListRequest& asked) {
+  auto keys = co_await list_keys(by, asked.userid(), asked.pattern());
+  if (!keys)
+    co_return std::unexpected(std::move(keys.error()));
+  wire::ListResponse out;
+  for (auto& key : *keys)
+    out.add_keys(std::move(key));
+  co_return out;
+}
+
+// -- PartitionService ---------------------------------------------------------
+
+stored::Change appending(const std::string& topic, wire::Entry& entry) {
+  stored::Change change;
+  change.mutable_append()->set_topic(topic);
+  auto& into = *change.mutable_append()->mutable_entry();
+  into.set_key(entry.key());
+  into.set_value(std::move(*entry.mutable_value()));
+  into.set_time_ms(entry.timestamp());
+  return change;
+}
+
+awaitable<result<wire::ProduceResponse>> produce(asker by,
+                                                 wire::ProduceRequest& asked) {
+  if (!asked.has_entry())
+    co_return fail(errc::invalid_argument, "entry is required");
+  auto& entry = *asked.mutable_entry();
+  const auto shard = shard_named(by.node, asked.partition(),
+                                 rules::split_key(entry.key()).user);
+  if (!shard)
+    co_return std::unexpected(shard.error());
+  if (entry.timestamp() == 0)
+    entry.set_timestamp(
+        static_cast<std::int64_t>(to_unix_ms(by.node.time().wall())));
+  const auto change = appending(asked.topic(), entry);
+  const auto done = co_await change_shard(by, *shard, change);
+  if (!done)
+    co_return std::unexpected(of_write(done.error()));
+  wire::ProduceResponse out;
+  out.set_offset(static_cast<std::int64_t>(done->id));
+  co_return out;
+}
+
+awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
+  if (asked.offset() < 0 || asked.count() < 0)
+    co_return fail(errc::invalid_argument, "offset or count is below zero");
+  const auto shard = shard_named(by.node, asked.partition(), asked.topic());
+  if (!shard)
+    co_return std::unexpected(shard.error());
+  const auto from = static_cast<std::uint64_t>(asked.offset());
+  stored::Read what;
+  what.mutable_entries()->set_topic(asked.topic());
+  what.mutable_entries()->set_from(from);
+  what.mutable_entries()->set_count(
+      asked.count() == 0 ? model::memory_domain::page_entries_max
+                         : static_cast<std::uint32_t>(asked.count()));
+  auto found = co_await read_shard(by, *shard, std::move(what));
+  if (!found)
+    co_return std::unexpected(std::move(found.error()));
+  if (const auto first = found->stream().first(); from < first)
+    co_return fail(errc::out_of_range,
+                   "the first offset that is kept is " + std::to_string(first));
+  wire::ReadResponse out;
+  for (auto& each : *found->mutable_entries())
+    *out.add_entries() = to_wire(std::move(each));
+  co_return out;
+}
+
+/// The request names no topic: it is for the one without a name.
+awaitable<result<wire::SyncResponse>> sync(asker by, wire::SyncRequest& asked) {
+  if (!asked.has_entry() || asked.offset() < 0)
+    co_return fail(errc::invalid_argument,
+                   "an entry and an offset from zero on are required");
+  const auto shard =
+      shard_of(by.node, rules::split_key(asked.entry().key()).user);
+  auto change = appending({}, *asked.mutable_entry());
+  change.mutable_append()->set_at(static_cast<std::uint64_t>(asked.offset()));
+  const auto done = co_await change_shard(by, shard, change);
+  if (!done && done.error().code != errc::aborted)
+    co_return std::unexpected(of_write(done.error()));
+  wire::SyncResponse out;
+  out.set_success(done.has_value());
+  co_return out;
+}
+
+// -- RaftService and ClusterService -------------------------------------------
+
+/// Groups talk on the cluster's own port; whoever asks here is no member. It
+/// gets no vote, nothing is appended, and its term moves nobody.
+template <class Answer, class Request>
+awaitable<result<Answer>> turn_down(asker by, Request& /*asked*/) {
+  Answer out;
+  out.set_term(static_cast<std::int64_t>(by.node.group(partition_id{0}).term));
+  co_return out;
+}
+
+awaitable<result<wire::HealthCheckResponse>>
+check_health(asker by, wire::HealthCheckRequest& /*asked*/) {
+  const auto trouble = trouble_of(by.node);
+  wire::HealthCheckResponse out;
+  out.set_healthy(!trouble);
+  out.set_status(trouble.value_or("healthy"));
+  out.set_timestamp(
+      static_cast<std::int64_t>(to_unix_ms(by.node.time().wall())));
+  co_return out;
+}
+
+awaitable<result<wire::ClusterStatusResponse>>
+cluster_status(asker by, wire::ClusterStatusRequest& /*asked*/) {
+  wire::ClusterStatusResponse out;
+  out.set_totalshards(static_cast<std::int32_t>(shard_count(by.node)));
+  for (const auto& each : engines_of(by.node)) {
+    auto& one = *out.add_nodes();
+    one.set_nodeid(to_utf8(each.name));
+    one.set_address(to_utf8(each.address));
+    one.set_role(std::string(each.role));
+    one.set_healthy(each.is_healthy);
+    for (const auto shard : each.shards)
+      one.add_shards(static_cast<std::int32_t>(shard));
+    if (each.role == "LEADER")
+      out.set_leaderid(one.nodeid());
+  }
+  co_return out;
+}
+
+// -- calls --------------------------------------------------------------------
+
+template <class Request>
+std::string resource_of(const Request& asked) {
+  if constexpr (requires { asked.userid(); })
+    return user_resource(asked.userid());
+  else if constexpr (requires { asked.topic(); })
+    return topic_resource(asked.topic());
+  else if constexpr (std::is_same_v<Request, wire::SyncRequest>)
+    return topic_resource({});
+  else
+    return {};
+}
+
+template <class Answer>
+errc outcome_of(const Answer& answer) {
+  if constexpr (std::is_same_v<Answer, wire::SetResponse>
+                || std::is_same_v<Answer, wire::SyncResponse>)
+    return answer.success() ? errc::ok : errc::aborted;
+  else
+    return errc::ok;
+}
+
+template <class Answer, class Request, class... Door>
+Request request_of(awaitable<result<Answer>> (*)(asker, Request&, Door...));
+
+/// Gives the door to a handler that takes it.
+template <auto Handler>
+auto handle(asker by, auto& asked, const door& shared) {
+  if constexpr (requires { Handler(by, asked); })
+    return Handler(by, asked);
+  else
+    return Handler(by, asked, shared);
+}
+
+template <auto Handler>
+awaitable<void> unary(api::node& node, const door& shared, const grpc_row& row,
+                      rpc::unary_call& call) {
+  grpc_guard guard(node, shared, row.method, row.needs, call.peer());
+  decltype(request_of(Handler)) asked;
+  const auto bytes = call.request();
+  result<void> fine;
+  if (asked.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    fine = guard.admit(call.header("authorization"), resource_of(asked));
+  else
+    fine = fail(errc::invalid_argument, "the request does not parse");
+  if (fine) {
+    const api::request_meta meta{{}, node.time().steady() + call_timeout};
+    const asker by{node, meta};
+    auto answer = co_await handle<Handler>(by, asked, shared);
+    if (answer) {
+      guard.record(outcome_of(*answer));
+      call.finish({answer->SerializeAsString()});
+      co_return;
+    }
+    fine = std::unexpected(std::move(answer.error()));
+  }
+  guard.record(fine.error().code);
+  call.fail(std::move(fine.error()));
+}
+
+constexpr auto* request_vote =
+    &turn_down<wire::RequestVoteResponse, wire::RequestVoteRequest>;
+constexpr auto* append_entries =
+    &turn_down<wire::AppendEntriesResponse, wire::AppendEntriesRequest>;
+
+constexpr grpc_row rows[] = {
+    {"MemQuorumService", "Set", may::write, &unary<&set>},
+    {"MemQuorumService", "Get", may::read, &unary<&get>},
+    {"MemQuorumService", "Delete", may::write, &unary<&erase>},
+    {"MemQuorumService", "List", may::read, &unary<&list>},
+    {"PartitionService", "Produce", may::write, &unary<&produce>},
+    {"PartitionService", "Read", may::read, &unary<&read>},
+    {"PartitionService", "Sync", may::write, &unary<&sync>},
+    {"PartitionService", "Subscribe", may::read},
+    {"RaftService", "RequestVote", may::see_cluster, &unary<request_vote>},
+    {"RaftService", "AppendEntries", may::see_cluster, &unary<append_entries>},
+    {"ClusterService", "HealthCheck", may::anybody, &unary<&check_health>},
+    {"ClusterService", "GetClusterStatus", may::see_cluster,
+     &unary<&cluster_status>},
+};
+
+} // namespace
+
+std::span<const grpc_row> grpc_rows() {
+  return rows;
+}
+
+void add_grpc_methods(rpc::method_table& methods, api::node& node,
+                      const std::shared_ptr<const door>& shared) {
+  for (const auto& row : rows) {
+    auto& handler =
+        methods["/" + std::string(grpc_package) + "." + std::string(row.service)
+                + "/" + std::string(row.method)];
+    if (row.call == nullptr)
+      handler =
+          rpc::stream_handler([&node, shared](std::shared_ptr<rpc::stream> to) {
+            return open_subscription(node, shared, std::move(to));
+          });
+    else
+      handler =
+          rpc::unary_handler([&node, shared, &row](rpc::unary_call& call) {
+            common::io_pool::spawn_here([&node, shared, &row, &call] {
+              return row.call(node, *shared, row, call);
+            });
+          });
+  }
+}
+
+} // namespace muster::memquorum

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/core/model/memory/rules.hpp"
+#include "muster/memory.pb.h"
+#include "protocols/common/calls/node_calls.hpp"
+
+/// The way to a shard, whether this node has a replica of it or not. Nothing
+/// here asks who may do it. On a thread with an actor bridge.
+namespace muster::memquorum {
+
+namespace stored = muster::pb::memory;
+namespace rules = model::memory;
+using boost::asio::awaitable;
+
+inline std::uint32_t shard_count(const api::node& node) {
+  return static_cast<std::uint32_t>(node.facts().partitions);
+}
+
+inline std::uint32_t shard_of(const api::node& node, std::string_view user) {
+  return rules::shard_of(user, node.facts().partitions);
+}
+
+/// Done when a majority has it on disk. `unknown`: it may have been done.
+/// `what` is copied before the call returns.
+awaitable<result<model::outcome>>
+change_shard(common::asker by, std::uint32_t shard, const stored::Change& what);
+
+enum class freshness : std::uint8_t {
+  here,   ///< what this node has applied
+  latest, ///< all that was acknowledged anywhere before
+};
+
+awaitable<result<stored::Found>> read_shard(common::asker by,
+                                            std::uint32_t shard,
+                                            stored::Read what,
+                                            freshness how = freshness::latest);
+
+} // namespace muster::memquorum

@@ -1,0 +1,113 @@
+#include "protocols/memquorum/values.hpp"
+
+#include <utility>
+
+#include "actors/core/model/memory/value_row.hpp"
+
+namespace muster::memquorum {
+
+namespace {
+
+/// Of a list, with what stands around each key: gRPC's clients take 4 MiB.
+constexpr std::size_t list_bytes_max = std::size_t{3} << 20;
+constexpr std::size_t bytes_around_key = 4;
+
+/// A node that stands alone needs no barrier: it acknowledges a write when that
+/// is in its tables, and nobody else acknowledges any. False: ask the shard.
+bool peek(const api::node& node, const raft::quick_reader& tables,
+          std::string_view user, std::string_view key,
+          std::optional<std::string>& value) {
+  if (!node.facts().standalone || node.state() != api::node_state::serving)
+    return false;
+  using finding = raft::quick_reader::finding;
+  std::string row;
+  const auto found =
+      tables.peek(rules::partition_of_shard(shard_of(node, user)),
+                  rules::value_table, rules::value_row(user, key), row);
+  if (found == finding::there)
+    value = std::move(row);
+  return found != finding::not_at_hand;
+}
+
+} // namespace
+
+error of_write(error why) {
+  if (why.code != errc::unknown && why.code != errc::deadline_exceeded)
+    return why;
+  return {errc::unknown, "it is not known whether it was done: " + why.message};
+}
+
+awaitable<result<bool>> write_value(common::asker by, std::string_view user,
+                                    std::string_view key,
+                                    std::optional<std::string_view> value) {
+  if (auto fine = rules::check_key(user, key); !fine)
+    co_return std::unexpected(std::move(fine.error()));
+  stored::Change change;
+  auto& write = *change.mutable_write();
+  write.mutable_user()->assign(user);
+  write.mutable_key()->assign(key);
+  if (value)
+    write.mutable_value()->assign(*value);
+  auto done = co_await change_shard(by, shard_of(by.node, user), change);
+  if (!done)
+    co_return std::unexpected(of_write(std::move(done.error())));
+  co_return done->existed;
+}
+
+awaitable<result<std::optional<std::string>>>
+read_value(common::asker by, std::string_view user, std::string_view key,
+           const raft::quick_reader* tables) {
+  if (auto fine = rules::check_key(user, key); !fine)
+    co_return std::unexpected(std::move(fine.error()));
+  std::optional<std::string> value;
+  if (tables != nullptr && peek(by.node, *tables, user, key, value))
+    co_return value;
+  stored::Read what;
+  what.mutable_value()->mutable_user()->assign(user);
+  what.mutable_value()->mutable_key()->assign(key);
+  auto found =
+      co_await read_shard(by, shard_of(by.node, user), std::move(what));
+  if (!found)
+    co_return std::unexpected(std::move(found.error()));
+  if (found->has_value())
+    value = std::move(*found->mutable_value());
+  co_return value;
+}
+
+awaitable<result<std::vector<std::string>>>
+list_keys(common::asker by, std::string_view user, std::string_view pattern) {
+  if (pattern.empty())
+    pattern = "*";
+  auto fine = rules::check_name("userId", user);
+  if (fine)
+    fine = rules::check_name("pattern", pattern);
+  if (!fine)
+    co_return std::unexpected(std::move(fine.error()));
+  stored::Read what;
+  auto& wanted = *what.mutable_keys();
+  wanted.mutable_user()->assign(user);
+  wanted.mutable_pattern()->assign(pattern);
+  std::vector<std::string> keys;
+  std::size_t bytes = 0;
+  auto how = freshness::latest;
+  while (by.node.time().steady() < by.meta.deadline) {
+    auto page = co_await read_shard(by, shard_of(by.node, user), what, how);
+    if (!page)
+      co_return std::unexpected(std::move(page.error()));
+    for (auto& key : *page->mutable_keys()) {
+      bytes += key.size() + bytes_around_key;
+      keys.push_back(std::move(key));
+    }
+    if (bytes > list_bytes_max)
+      co_return fail(errc::out_of_range,
+                     "more than 3 MiB of keys match: narrow the pattern");
+    if (page->next_key().empty())
+      co_return keys;
+    wanted.set_from(page->next_key());
+    how = freshness::here;
+  }
+  co_return fail(errc::deadline_exceeded,
+                 "too many keys to look at: begin the pattern with a text");
+}
+
+} // namespace muster::memquorum

@@ -1,0 +1,8 @@
+# about: MemQuorum's door: its quick start by curl, gRPC, streams, registration and permissions
+# lane: full
+# needs: release test-packages
+# minutes: 10
+# asan: long
+. "$ROOT/tools/lib/venv.sh"
+exec "$(python_with memquorum-venv "$ROOT/tests/memquorum/requirements.txt")" \
+  "$ROOT/tests/memquorum/run.py"
