@@ -1,0 +1,58 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "actors/core/model/domain_list.hpp"
+#include "muster/conflux_mirror.pb.h"
+
+namespace muster::model {
+
+/// Shows releases as configs of Nacos: the default one as the formal version,
+/// rules with labels as grays. Partition 0 is asked what is owed, and each
+/// answer is a command for the partition of its config.
+struct release_mirror_domain {
+  static constexpr std::uint32_t number = 6;
+  static constexpr std::uint32_t command_set = 6;
+  /// Of the contents of one config's rules; those beyond are withheld.
+  static constexpr std::size_t contents_bytes_max = std::size_t{24} << 20U;
+  static constexpr int page_rows_max = 256;
+  static constexpr std::size_t page_bytes_max = std::size_t{4} << 20U;
+
+  static constexpr std::array<table_id, 0> told_tables{};
+  using commands = packed_command<number, pb::conflux::Mirror>;
+  using queries =
+      packed_query<number, pb::conflux::MirrorsRead, pb::conflux::Mirrors>;
+
+  static result<void> check(const pb::conflux::Mirror& mirror);
+  static applied apply(const apply_step& step,
+                       const pb::conflux::Mirror& mirror);
+  static void query(const state_reader& state,
+                    const pb::conflux::MirrorsRead& what,
+                    pb::conflux::Mirrors& answer);
+};
+
+namespace releases {
+
+/// Of a `Mirror` or a `Name`.
+template <class Named>
+pb::ConfigKey nacos_key(const Named& of) {
+  pb::ConfigKey key;
+  key.set_namespace_id(of.tenant());
+  key.set_group(of.app() + "." + of.env());
+  key.set_data_id(of.name());
+  return key;
+}
+
+/// A note of a mirror. That config stays as it is.
+inline constexpr const char* name_is_taken =
+    "Nacos has a config of its own under this name";
+
+/// `conflux-01` for place 0. Among grays of one priority the name decides.
+std::string gray_name(std::uint32_t place);
+
+} // namespace releases
+
+} // namespace muster::model
