@@ -1,0 +1,194 @@
+// What `auth` and `admin` do.
+#include <cstdio>
+#include <ctime>
+
+#include <unistd.h>
+
+#include "actors/core/base/utc_text.hpp"
+#include "tools/musterctl/conflux/client.hpp"
+#include "tools/musterctl/contents.hpp"
+#include "tools/musterctl/login_files.hpp"
+#include "tools/musterctl/password_input.hpp"
+
+namespace muster::ctl::conflux {
+
+namespace {
+
+/// Byte by byte: the password follows.
+std::string ask_name() {
+  if (isatty(STDIN_FILENO) != 0)
+    std::fputs("Username: ", stderr);
+  std::string name;
+  for (char next = 0; name.size() < 4096 && ::read(STDIN_FILENO, &next, 1) == 1
+                      && next != '\n';)
+    name += next;
+  if (name.ends_with('\r'))
+    name.pop_back();
+  if (name.empty())
+    refuse("no name was given: --user, or the first line of standard input");
+  return name;
+}
+
+/// So that the next commands find that server. A file that is there is its
+/// user's, and stays.
+void remember_server(const client& door) {
+  const auto file = defaults_file();
+  const auto usual = text_at(read_defaults(), "server_endpoint");
+  if (must(address_in(with_port(usual.empty() ? usual_server : usual)))
+      == door.node().where())
+    return;
+  std::error_code unknown;
+  std::filesystem::create_directory(file.parent_path(), unknown);
+  if (write_file(file, to_yaml(json::object{{"server_endpoint", door.url()}})))
+    say("Commands ask this server from now on (" + file.string() + ')');
+  else
+    say("Commands ask another server, unless --server or server_endpoint in "
+        "~/.conflux/config.yaml names this one");
+}
+
+std::string path_of_tenant(const wishes& wanted) {
+  return "/api/v1/tenants" + segment(wanted.tenant, "--tenant");
+}
+
+/// Of a change that may have been so already, which is no failure.
+std::string verdict(const wishes& wanted, const json::value& answer) {
+  if (wanted.output != "table")
+    return shown_as(wanted.output, answer, {});
+  say(text_at(answer, "message"));
+  return {};
+}
+
+} // namespace
+
+std::string log_in(const wishes& wanted) {
+  auto door = client::of_nobody(wanted);
+  const auto user = wanted.user.empty() ? ask_name() : wanted.user;
+  const auto password =
+      must(read_password("Password of " + user + " at " + door.node().name()));
+  json::value answer;
+  try {
+    answer =
+        door.send("POST", "/api/v1/auth/login",
+                  json::object{{"username", user}, {"password", password}});
+  } catch (stop& refusal) {
+    auto& [code, why] = refusal.why;
+    if (code == errc::unauthenticated)
+      why = "Authentication failed: wrong name or password";
+    why = why.substr(0, why.find(outcome_unknown));
+    throw;
+  }
+  if (text_at(answer, "token") == "AUTH_DISABLED") {
+    say(door.url() + " has accounts switched off: no log-in is needed");
+  } else {
+    door.keep_login(user, answer);
+    say("Login successful for user '" + user + "' at " + door.url());
+    if (secure_getenv("MUSTER_TOKEN") != nullptr)
+      say("MUSTER_TOKEN is set, and counts before this");
+  }
+  remember_server(door);
+  return {};
+}
+
+std::string log_out(const wishes& wanted) {
+  const auto server = with_port(wanted.server);
+  const bool was_there =
+      must(must(login_files::of_user()).remove(must(address_in(server))));
+  say((was_there ? "Logged out at " : "Nobody was logged in at ") + server);
+  return {};
+}
+
+std::string login_status(const wishes& wanted) {
+  const auto door = client::of_user(wanted);
+  if (door.token().empty())
+    refuse("not logged in: musterctl auth login --server " + door.url(),
+           errc::unauthenticated);
+  // Only the node knows whether the token still counts.
+  try {
+    door.get("/api/v1/_cluster/leader");
+  } catch (const stop& refusal) {
+    if (refusal.why.code != errc::permission_denied)
+      throw;
+  }
+  const auto claims = claims_of(door.token());
+  const auto end = static_cast<std::uint64_t>(number_at(claims, "exp"));
+  return shown_as(
+      wanted.output,
+      json::object{{"user", text_at(claims, "sub")},
+                   {"tenant", wanted.tenant},
+                   {"server", door.url()},
+                   {"expires_at", end == 0 ? "" : utc_text(end * 1000) + 'Z'}},
+      {"user", "tenant", "server", "expires_at"});
+}
+
+std::string create_tenant(const wishes& wanted) {
+  const bool is_json =
+      wanted.quotas.size() == 1 && wanted.quotas[0].starts_with('{');
+  const json::object given{
+      {"name", wanted.name},
+      {"quotas", is_json ? from_yaml(wanted.quotas[0])
+                         : pairs_in(wanted.quotas, "--quotas")}};
+  return shown_as(
+      wanted.output,
+      client::of_user(wanted).send("POST", "/api/v1/sa/tenants", given),
+      {"name", "status", "quotas"});
+}
+
+std::string create_user(const wishes& wanted) {
+  const auto path = path_of_tenant(wanted) + "/users";
+  const auto door = client::of_user(wanted);
+  json::object given{{"username", wanted.name}};
+  if (!wanted.role.empty())
+    given["role"] = wanted.role;
+  // A script that gives none gets one from the node.
+  if (const auto password = read_new_password(wanted.name);
+      password || isatty(STDIN_FILENO) != 0
+      || !password.error().message.starts_with("no password"))
+    given["password"] = must(password);
+  const auto answer = door.send("POST", path, given);
+  if (member(answer, "created") == false)
+    say("That user was there already, and keeps their password");
+  std::vector<std::string> columns{"username", "roles"};
+  if (!member(answer, "password").is_null())
+    columns.emplace_back("password");
+  return shown_as(wanted.output, answer, columns);
+}
+
+std::string grant_role(const wishes& wanted) {
+  const auto path = path_of_tenant(wanted) + "/users"
+                    + segment(wanted.user, "--user") + "/roles";
+  return verdict(wanted,
+                 client::of_user(wanted).send(
+                     "POST", path, json::object{{"role", wanted.name}}));
+}
+
+std::string add_permission(const wishes& wanted) {
+  const auto path =
+      "/api/v1/_auth/roles" + segment(wanted.name, "the role") + "/permissions";
+  const json::object given{{"tenant", wanted.tenant},
+                           {"resource", wanted.resource},
+                           {"action", wanted.action}};
+  return verdict(wanted, client::of_user(wanted).send("POST", path, given));
+}
+
+std::string cluster_status(const wishes& wanted) {
+  const auto door = client::of_user(wanted);
+  const auto status = door.get("/api/v1/_cluster/status");
+  if (wanted.output != "table")
+    return shown_as(wanted.output, status, {});
+  for (const auto& each : list_of(member(status, "errors")))
+    say(text_of(each));
+  return shown_as(
+      "table", member(door.get("/api/v1/_cluster/nodes"), "nodes"),
+      {"node_id", "address", "status", "is_reachable", "log_index"});
+}
+
+std::string add_node(const wishes& wanted) {
+  const auto answer = client::of_user(wanted).send(
+      "POST", "/api/v1/_cluster/nodes", json::object{{"address", wanted.name}});
+  say(member(answer, "changed") == false
+          ? "It is a member already"
+          : "It is a member, and catches up; `admin cluster status` shows it");
+  return shown_as(wanted.output, answer, {"node_id", "address"});
+}
+
+} // namespace muster::ctl::conflux

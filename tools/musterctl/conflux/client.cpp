@@ -1,0 +1,287 @@
+#include "tools/musterctl/conflux/client.hpp"
+
+#include <chrono>
+#include <cstdio>
+#include <cstdlib>
+#include <ctime>
+#include <thread>
+
+#include <boost/json/parse.hpp>
+#include <boost/json/serialize.hpp>
+
+#include "actors/core/base/base64.hpp"
+#include "actors/core/base/percent.hpp"
+#include "protocols/http_client/fetch.hpp"
+#include "tools/musterctl/contents.hpp"
+#include "tools/musterctl/login_files.hpp"
+#include "tools/musterctl/shown_text.hpp"
+
+namespace muster::ctl::conflux {
+
+namespace {
+
+constexpr std::int64_t renewed_within_s = 600;
+constexpr int waits_max = 35; // of two seconds: beyond a quota's minute
+constexpr int pages_max = 10'000;
+constexpr std::size_t answer_bytes_max = std::size_t{128} << 20U;
+
+json::value parsed(std::string_view text) {
+  boost::system::error_code broken;
+  auto out = json::parse(text, broken);
+  return broken ? json::value() : std::move(out);
+}
+
+std::string decoded(base64 form, const std::string& text) {
+  return decode(form, text.substr(0, text.find('='))).value_or("");
+}
+
+void add_defaults(wishes& to) {
+  const auto defaults = read_defaults();
+  const auto fill = [](std::string& value, const std::string& with) {
+    if (value.empty())
+      value = with;
+  };
+  fill(to.server, text_at(defaults, "server_endpoint"));
+  fill(to.server, usual_server);
+  fill(to.tenant, text_at(defaults, "default_tenant"));
+  if (!to.output.empty())
+    return;
+  to.output = text_at(defaults, "default_output");
+  fill(to.output, "table");
+  if (to.output != "table" && to.output != "json" && to.output != "yaml")
+    refuse(defaults_file().string()
+           + ": default_output has to be table, json or yaml");
+}
+
+} // namespace
+
+result<std::string> carry_out(command& what, wishes wanted) {
+  try {
+    add_defaults(wanted);
+    return what(wanted);
+  } catch (const stop& ended) {
+    return fail(ended.why.code, printable(ended.why.message));
+  }
+}
+
+std::filesystem::path defaults_file() {
+  const char* home = secure_getenv("HOME");
+  if (home == nullptr || *home == '\0')
+    return {};
+  return std::filesystem::path(home) / ".conflux" / "config.yaml";
+}
+
+json::value read_defaults() {
+  const auto file = defaults_file();
+  if (std::error_code unknown; !std::filesystem::exists(file, unknown))
+    return nullptr;
+  const auto bytes = must(read_file(file));
+  try {
+    auto all = from_yaml(plain_text(bytes));
+    if (!all.is_null() && !all.is_object())
+      refuse("it has to have lines such as 'server_endpoint: URL'");
+    return all;
+  } catch (const stop& fault) {
+    refuse(file.string() + ": " + fault.why.message);
+  }
+}
+
+std::string with_port(std::string server) {
+  while (server.ends_with('/'))
+    server.pop_back();
+  std::string scheme;
+  std::uint16_t port = 8080;
+  if (server.starts_with("https://") || server.starts_with("http://")) {
+    scheme = server.substr(0, server.find('/') + 2);
+    port = scheme == "https://" ? 443 : 80;
+  }
+  const auto at = parse_host_port(server.substr(scheme.size()), port);
+  if (!at)
+    refuse("the server '" + server
+           + "' is not HOST, HOST:PORT or a URL without a path");
+  return scheme + (at->host.contains(':') ? '[' + at->host + ']' : at->host)
+         + ':' + std::to_string(at->port);
+}
+
+void say(const std::string& line) {
+  std::fprintf(stderr, "%s\n", printable(line).c_str());
+}
+
+std::string segment(const std::string& name, const std::string& what) {
+  if (name.empty())
+    refuse(what + " is required");
+  if (name == "." || name == ".." || name.contains('/'))
+    refuse(what + ": '" + name + "' is no name");
+  return '/' + percent_encode(name);
+}
+
+std::string path_by_name(const wishes& of) {
+  auto out = "/api/v1/configs" + segment(of.tenant, "--tenant");
+  out += segment(of.app, "--app");
+  out += segment(of.env, "--env");
+  return out + segment(of.name, "the config's name");
+}
+
+std::string path_to_put(const wishes& of) {
+  auto out = "/api/v1/tenants" + segment(of.tenant, "--tenant");
+  out += "/apps" + segment(of.app, "--app");
+  out += "/envs" + segment(of.env, "--env");
+  return out + "/configs" + segment(of.name, "the config's name");
+}
+
+std::string content_of(const json::value& version) {
+  const auto text = text_at(version, "content");
+  return text_at(version, "content_encoding") == "base64"
+             ? decoded(base64::plain, text)
+             : text;
+}
+
+json::value claims_of(const std::string& token) {
+  const auto rest = token.substr(token.find('.') + 1);
+  return parsed(decoded(base64::url, rest.substr(0, rest.find('.'))));
+}
+
+client::client(node_client node)
+    : node_(std::move(node)), token_(node_.login().token) {
+  if (const auto& ca = node_.ca())
+    trusted_ = must(http_client::trust_store::read("--ca", *ca));
+}
+
+client client::of_nobody(const wishes& wanted) {
+  return client(
+      must(node_client::of_nobody({with_port(wanted.server), wanted.ca})));
+}
+
+client client::of_user(const wishes& wanted) {
+  client out(must(node_client::of_user({with_port(wanted.server), wanted.ca})));
+  out.renew();
+  return out;
+}
+
+void client::renew() {
+  const auto left = number_at(claims_of(token_), "exp") - std::time(nullptr);
+  if (node_.login().from != shown_login::source::file
+      || left > renewed_within_s)
+    return;
+  const auto saved = must(must(login_files::of_user()).find(node_.where()));
+  if (!saved || saved->refresh_token.empty())
+    return;
+  try {
+    auto nobody = *this;
+    nobody.token_.clear();
+    keep_login(saved->user, nobody.send("POST", "/api/v1/auth/refresh",
+                                        json::object{{"refresh_token",
+                                                      saved->refresh_token}}));
+  } catch (const stop&) {
+    // The old token may still count; what is wrong, the command will tell.
+  }
+}
+
+void client::keep_login(const std::string& user, const json::value& answer) {
+  auto token = text_at(answer, "token");
+  if (token.empty())
+    refuse(node_.name() + " answered without a token", errc::data_loss);
+  const auto saved =
+      must(login_files::of_user())
+          .save(node_.where(),
+                {user, token, node_.ca(), text_at(answer, "refresh_token")});
+  if (!saved)
+    throw stop{saved.error()};
+  token_ = std::move(token);
+}
+
+std::string client::url() const {
+  return (trusted_ ? "https://" : "http://") + node_.name();
+}
+
+void client::refused(unsigned status, const std::string& body) const {
+  const auto fields = parsed(body);
+  const auto kind = text_at(fields, "error");
+  const auto reason = refusal_in(status, body).message;
+  if (status == 401) {
+    const auto ca = node_.ca().value_or("");
+    refuse("Authentication failed: " + reason
+               + (node_.login().from == shown_login::source::environment
+                      ? "; put a new token into MUSTER_TOKEN"
+                      : "; log in: musterctl auth login --server " + url()
+                            + (ca.empty() ? "" : " --ca " + ca)),
+           errc::unauthenticated);
+  }
+  if (status == 404 && kind == "NotFound")
+    refuse(reason, errc::not_found);
+  refuse(node_.name() + " answered " + std::to_string(status)
+             + (reason.empty() ? "" : ": ") + reason
+             + (status == 404   ? "; is that Conflux' port (conflux.enabled)?"
+                : status == 504 ? outcome_unknown
+                                : ""),
+         status >= 500 || status == 429 || status == 404 ? errc::unavailable
+         : kind == "PermissionDenied" ? errc::permission_denied
+                                      : errc::failed_precondition);
+}
+
+json::value client::send(const std::string& method, const std::string& target,
+                         const json::value& body) const {
+  http_client::request sent{.host = node_.where().host,
+                            .port = node_.where().port,
+                            .method = method,
+                            .target = target,
+                            .trusted = trusted_};
+  if (!body.is_null()) {
+    sent.headers.emplace_back("Content-Type", "application/json");
+    sent.body = json::serialize(body);
+  }
+  if (!token_.empty())
+    sent.headers.emplace_back("Authorization", "Bearer " + token_);
+  for (int waits = 0;; ++waits) {
+    const auto answer =
+        http_client::fetch(sent, {.at_most = milliseconds(60'000),
+                                  .body_bytes_max = answer_bytes_max});
+    if (!answer) {
+      const auto& why = answer.error().message;
+      const bool is_harmless = method == "GET" || why.contains("refused")
+                               || why.contains("certificate");
+      refuse(why + (is_harmless ? "" : outcome_unknown), errc::unavailable);
+    }
+    if (answer->status / 100 == 2) {
+      auto out = parsed(answer->body);
+      if (!out.is_structured())
+        refuse(node_.name() + " does not answer as Conflux does",
+               errc::unavailable);
+      return out;
+    }
+    if (answer->status != 429 || !is_patient_ || waits == waits_max)
+      refused(answer->status, answer->body);
+    if (waits == 0)
+      say("The tenant's requests of this minute are used up; waiting");
+    std::this_thread::sleep_for(std::chrono::seconds(2));
+  }
+}
+
+json::value client::find(const std::string& target) const {
+  try {
+    return get(target);
+  } catch (const stop& refusal) {
+    if (refusal.why.code != errc::not_found)
+      throw;
+    return nullptr;
+  }
+}
+
+json::array client::all(const std::string& target,
+                        const std::string& list) const {
+  json::array out;
+  std::string cursor;
+  for (int pages = 0; pages < pages_max; ++pages) {
+    const auto page =
+        get(target + (target.ends_with('?') ? "" : "&") + "limit=500"
+            + (cursor.empty() ? "" : "&cursor=" + percent_encode(cursor)));
+    for (const auto& each : list_of(member(page, list)))
+      out.push_back(each);
+    cursor = text_at(member(page, "pagination"), "next_cursor");
+    if (cursor.empty())
+      return out;
+  }
+  refuse("the list of " + list + " has no end", errc::unavailable);
+}
+
+} // namespace muster::ctl::conflux

@@ -1,0 +1,186 @@
+// What `config` and `release` do.
+#include <algorithm>
+
+#include "actors/core/base/base64.hpp"
+#include "actors/core/base/text.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "tools/musterctl/conflux/client.hpp"
+#include "tools/musterctl/contents.hpp"
+
+namespace muster::ctl::conflux {
+
+namespace {
+
+/// As tables show it, too: `v3`.
+std::uint64_t version_in(const std::string& text) {
+  const auto number =
+      parse_number<std::uint64_t>(text.substr(text.starts_with('v') ? 1 : 0));
+  if (!number || *number == 0)
+    refuse("'" + text + "' is no version; `config versions` shows them");
+  return *number;
+}
+
+std::string rules_table(const json::value& of) {
+  auto rules = list_of(member(of, "releases"));
+  std::stable_sort(rules.begin(), rules.end(),
+                   [](const json::value& a, const json::value& b) {
+                     return number_at(a, "priority") > number_at(b, "priority");
+                   });
+  json::array rows;
+  for (const auto& rule : rules) {
+    const auto labels = pairs_text(member(rule, "labels"));
+    rows.push_back(
+        json::object{{"version", member(rule, "version_id")},
+                     {"priority", member(rule, "priority")},
+                     {"labels", labels.empty() ? "(default)" : labels}});
+  }
+  return shown_as("table", rows, {"version", "priority", "labels"});
+}
+
+/// Of a change of the rules, which may have become a proposal.
+std::string released(const wishes& wanted, const json::value& answer) {
+  const auto proposal = text_at(answer, "proposal_id");
+  if (!proposal.empty())
+    say("Nothing is released yet: " + proposal + " waits for approval");
+  if (wanted.output != "table")
+    return shown_as(wanted.output, answer, {});
+  return proposal.empty()
+             ? rules_table(answer)
+             : shown_as("table", answer, {"proposal_id", "approval_status"});
+}
+
+json::object content_given(const wishes& wanted) {
+  const auto content = must(read_file(wanted.file));
+  json::object out{{"description", wanted.description}};
+  if (content.starts_with("\xFF\xFE") || content.starts_with("\xFE\xFF"))
+    refuse("the content is UTF-16; save it as UTF-8");
+  if (is_utf8(content)) {
+    out["content"] = content;
+  } else {
+    out["content"] = encode(base64::plain, content);
+    out["content_encoding"] = "base64";
+  }
+  if (!wanted.format.empty())
+    out["format"] = wanted.format;
+  if (wanted.encrypts)
+    out["encryption"] = json::object{{"enabled", true}};
+  if (!wanted.schema_file.empty())
+    out["schema"] = plain_text(must(read_file(wanted.schema_file)));
+  return out;
+}
+
+} // namespace
+
+std::string get_config(const wishes& wanted) {
+  const auto path = path_by_name(wanted);
+  const auto labels = pairs_in(wanted.labels, "--labels");
+  const auto door = client::of_user(wanted);
+  const auto config = path_by_id(door.get(path));
+  auto id = wanted.version;
+  if (id.empty()) {
+    parameters query;
+    for (const auto& each : labels)
+      query.emplace_back("label." + std::string(each.key()),
+                         text_of(each.value()));
+    id = text_at(door.get(config + "/resolve?" + encoded(query)), "version_id");
+  }
+  auto version =
+      door.get(config + "/versions/" + std::to_string(version_in(id)));
+  if (wanted.output == "raw" || wanted.output == "table")
+    return for_output(content_of(version));
+  return shown_as(wanted.output, version, {});
+}
+
+std::string list_configs(const wishes& wanted) {
+  parameters query;
+  for (const auto& each : parameters{
+           {"tenant", wanted.tenant}, {"app", wanted.app}, {"env", wanted.env}})
+    if (!each.second.empty())
+      query.push_back(each);
+  auto all = client::of_user(wanted).all(
+      "/api/v1/mgt/configs?" + encoded(query), "configs");
+  if (wanted.output != "table")
+    return shown_as(wanted.output, all, {});
+  json::array rows;
+  for (const auto& each : all) {
+    json::object row{{"name", member(each, "name")},
+                     {"format", member(each, "format")},
+                     {"latest_version", member(each, "latest_version_id")},
+                     {"last_modified", member(each, "updated_at")}};
+    for (const auto* part : {"tenant", "app", "env"})
+      row[part] = member(member(each, "namespace"), part);
+    rows.push_back(std::move(row));
+  }
+  return shown_as("table", rows,
+                  {"name", "format", "latest_version", "last_modified",
+                   "tenant", "app", "env"});
+}
+
+std::string list_versions(const wishes& wanted) {
+  const auto path = path_by_name(wanted);
+  return shown_as(
+      wanted.output,
+      client::of_user(wanted).all(path + "/versions?", "versions"),
+      {"id", "format", "size", "creator", "created_at", "description"});
+}
+
+std::string create_config(const wishes& wanted) {
+  const auto path = path_to_put(wanted);
+  const auto given = content_given(wanted);
+  const auto door = client::of_user(wanted);
+  const auto answer =
+      wanted.holds_back
+          ? door.send("POST", path_by_name(wanted) + "/versions", given)
+          : door.send("PUT", path, given);
+  if (!member(answer, "proposal_id").is_null())
+    return released(wanted, answer);
+  if (member(answer, "changed") == json::value(false))
+    say("The default release has this content already");
+  return shown_as(wanted.output, answer, {"version_id"});
+}
+
+std::string apply_release(const wishes& wanted) {
+  const auto path = path_by_name(wanted);
+  const auto labels = pairs_in(wanted.labels, "--labels");
+  const bool is_canary = wanted.strategy.empty() ? !wanted.labels.empty()
+                                                 : wanted.strategy == "canary";
+  if (is_canary == labels.empty())
+    refuse(is_canary ? "a canary needs --labels NAME=VALUE,…"
+                     : "a stable release is for all: it takes no --labels");
+  json::object strategy{{"type", is_canary ? "canary" : "stable"}};
+  if (is_canary)
+    strategy["canary_labels"] = labels;
+  const json::object plan{{"version_id", version_in(wanted.version)},
+                          {"strategy", strategy},
+                          {"comment", wanted.description}};
+  const auto door = client::of_user(wanted);
+  return released(
+      wanted, door.send("POST", path_by_id(door.get(path)) + "/publish", plan));
+}
+
+std::string roll_back(const wishes& wanted) {
+  const auto path = path_by_name(wanted);
+  const json::object plan{
+      {"version_id", version_in(wanted.version)},
+      {"mode", wanted.mode.empty() ? "stable_only" : wanted.mode},
+      {"comment", wanted.description}};
+  const auto door = client::of_user(wanted);
+  const auto answer =
+      door.send("POST", path_by_id(door.get(path)) + "/rollback", plan);
+  if (list_of(member(answer, "releases")).size() > 1)
+    say("The rules with labels stay; --mode emergency drops them");
+  return released(wanted, answer);
+}
+
+std::string release_status(const wishes& wanted) {
+  const auto path = path_by_name(wanted);
+  const auto config = client::of_user(wanted).get(path);
+  if (wanted.output != "table")
+    return shown_as(wanted.output, config, {});
+  if (const auto& next = member(config, "next_default"); !next.is_null())
+    say("Version " + text_at(next, "version_id") + " becomes the default at "
+        + text_at(next, "at"));
+  return rules_table(config);
+}
+
+} // namespace muster::ctl::conflux

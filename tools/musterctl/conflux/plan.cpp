@@ -1,0 +1,324 @@
+#include "tools/musterctl/conflux/plan.hpp"
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+#include <map>
+#include <utility>
+
+#include <openssl/sha.h>
+
+#include "actors/core/base/percent.hpp"
+#include "tools/musterctl/text_diff.hpp"
+
+namespace muster::ctl::conflux {
+
+namespace {
+
+/// Encrypted versions have no hash: so many are read to find a content.
+constexpr int opened_max = 20;
+
+std::string sha256_hex(const std::string& bytes) {
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
+  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
+         digest.data());
+  std::string out;
+  for (const auto byte : digest)
+    for (const auto half : {byte / 16, byte % 16})
+      out += "0123456789abcdef"[half];
+  return out;
+}
+
+wishes name_of(const wanted_config& config) {
+  wishes out;
+  out.tenant = config.tenant;
+  out.app = config.app;
+  out.env = config.env;
+  out.name = config.name;
+  return out;
+}
+
+/// Equal for labels that the same clients have.
+std::string labels_text(const json::value& labels) {
+  std::map<std::string, std::string> sorted;
+  if (labels.is_object())
+    for (const auto& each : labels.get_object()) {
+      std::string name = each.key();
+      for (auto& c : name)
+        c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+      sorted[name] = text_of(each.value());
+    }
+  std::string out;
+  for (const auto& [name, value] : sorted)
+    out.append(out.empty() ? "" : ",").append(name).append("=").append(value);
+  return out.empty() ? "default" : out;
+}
+
+/// In the order in which they are tried.
+std::string rules_text(json::array rules) {
+  std::stable_sort(rules.begin(), rules.end(),
+                   [](const json::value& a, const json::value& b) {
+                     return number_at(a, "priority") > number_at(b, "priority");
+                   });
+  std::string out;
+  for (const auto& rule : rules)
+    out += labels_text(member(rule, "labels")) + ", priority "
+           + text_at(rule, "priority") + ": "
+           + (number_at(rule, "version_id") == 0
+                  ? "a new version"
+                  : "version " + text_at(rule, "version_id"))
+           + '\n';
+  return out;
+}
+
+json::array rules_of(const plan& what) {
+  json::array out;
+  for (std::size_t i = 0; i < what.versions.size(); ++i)
+    out.push_back(json::object{{"labels", what.wanted->rules[i].labels},
+                               {"version_id", what.versions[i]},
+                               {"priority", what.wanted->rules[i].priority}});
+  return out;
+}
+
+json::object content_given(const plan& what, const wanted_rule& rule) {
+  const auto& wanted = *what.wanted;
+  json::object out{{"content", rule.content}, {"description", what.comment}};
+  if (!wanted.format.empty())
+    out["format"] = wanted.format;
+  if (wanted.encrypts) {
+    auto& how = out["encryption"].emplace_object();
+    how["enabled"] = *wanted.encrypts;
+    if (!wanted.kek.empty())
+      how["kek_id"] = wanted.kek;
+  }
+  return out;
+}
+
+json::object with_settings(json::object given, const plan& what) {
+  for (const auto& each : what.settings)
+    given[each.key()] = each.value();
+  return given;
+}
+
+/// The versions of a config; each content is read once at most.
+class history {
+public:
+  history(const client& door, const json::value& config) : door_(door) {
+    if (config.is_null())
+      return;
+    path_ = path_by_id(config) + "/versions";
+    newest_ = list_of(member(door.get(path_ + "?limit=200"), "versions"));
+  }
+
+  const json::value& whole(std::int64_t id) {
+    auto& known = read_[id];
+    if (known.is_null())
+      known = door_.get(path_ + '/' + std::to_string(id));
+    return known;
+  }
+
+  /// `released`, if it will do, so that nothing changes; else the newest one,
+  /// so that a run that was cut short or a proposal is not doubled. 0: none.
+  std::int64_t find(const plan& what, const std::string& content,
+                    std::int64_t released) {
+    const auto& wanted = *what.wanted;
+    const auto hash = sha256_hex(content);
+    int opened = 0;
+    const auto fits = [&](const json::value& one, std::optional<bool> sealed) {
+      const bool is_sealed = member(one, "is_encrypted") == true;
+      if (is_sealed != sealed.value_or(is_sealed)
+          || (!wanted.kek.empty() && text_at(one, "kek_id") != wanted.kek)
+          || (!wanted.format.empty() && text_at(one, "format") != wanted.format)
+          || std::cmp_not_equal(number_at(one, "size"), content.size()))
+        return false;
+      return is_sealed
+                 ? ++opened <= opened_max
+                       && content_of(whole(number_at(one, "id"))) == content
+                 : text_at(one, "content_hash") == hash;
+    };
+    if (released != 0 && fits(about(released), wanted.encrypts))
+      return released;
+    for (const auto& one : newest_)
+      if (fits(one, wanted.encrypts.value_or(member(what.there, "is_encrypted")
+                                             == true)))
+        return number_at(one, "id");
+    return 0;
+  }
+
+  const json::value& about(std::int64_t id) {
+    for (const auto& one : newest_)
+      if (number_at(one, "id") == id)
+        return one;
+    return whole(id);
+  }
+
+private:
+  const client& door_;
+  std::string path_;
+  json::array newest_;
+  std::map<std::int64_t, json::value> read_;
+};
+
+/// The version that the node has for a rule with these labels; 0: none.
+std::int64_t released_for(const json::value& config,
+                          const json::value& labels) {
+  for (const auto& rule : list_of(member(config, "releases")))
+    if (labels_text(member(rule, "labels")) == labels_text(labels))
+      return number_at(rule, "version_id");
+  return 0;
+}
+
+void add_diff(plan& to, const std::string& part, std::string before,
+              std::string after) {
+  const auto name = to.wanted->path() + " (" + part + ')';
+  to.diff += unified_diff({"node/" + name, std::move(before)},
+                          {"folder/" + name, std::move(after)});
+}
+
+void compare_settings(plan& to) {
+  const auto& wanted = *to.wanted;
+  if (const auto schema = text_at(to.there, "schema");
+      schema != wanted.schema) {
+    to.settings["schema"] =
+        wanted.schema.empty() ? json::value() : json::string(wanted.schema);
+    add_diff(to, "schema", schema, wanted.schema);
+  }
+  const auto compare = [&to](const char* name, const json::value& value) {
+    const auto text = [](const json::value& of) {
+      return of.is_null() ? "" : to_yaml(of);
+    };
+    if (member(to.there, name) == value)
+      return;
+    to.settings[name] = value;
+    add_diff(to, name, text(member(to.there, name)), text(value));
+  };
+  compare("retention_policy", wanted.retention);
+  if (!wanted.approval.is_null())
+    compare("approval_settings", wanted.approval);
+}
+
+/// A rule that is new is compared with what its clients have had: the default.
+void compare_content(plan& to, history& known, const wanted_rule& rule,
+                     std::int64_t released) {
+  if (released == 0)
+    released = released_for(to.there, nullptr);
+  const auto before = released == 0 ? json::value() : known.whole(released);
+  const auto text = content_of(before);
+  if (text == rule.content)
+    return;
+  if (to.wanted->encrypts == true || member(before, "is_encrypted") == true
+      || member(to.there, "is_encrypted") == true)
+    add_diff(to, labels_text(rule.labels), released == 0 ? "" : "(encrypted)\n",
+             "(encrypted: the content of " + rule.file + ")\n");
+  else
+    add_diff(to, labels_text(rule.labels), text, rule.content);
+}
+
+/// One of another revision could only fail. A rejected one stands until the
+/// files or the message change, or a job would ask again at each run.
+json::value proposal_for(const client& door, const plan& what) {
+  const auto rules = rules_text(rules_of(what));
+  json::value rejected;
+  for (const auto& one : door.all(
+           "/api/v1/proposals?tenant=" + percent_encode(what.wanted->tenant)
+               + "&config_id=" + text_at(what.there, "id"),
+           "proposals")) {
+    const auto& asked = member(one, "proposed_changes");
+    if (number_at(one, "base_revision") != number_at(what.there, "revision")
+        || rules_text(list_of(member(asked, "releases"))) != rules)
+      continue;
+    const auto status = text_at(one, "status");
+    if (status == "PENDING" || status == "APPROVED")
+      return one;
+    if (status == "REJECTED" && text_at(asked, "comment") == what.comment)
+      rejected = one;
+  }
+  return rejected;
+}
+
+} // namespace
+
+bool plan::needs_approval() const {
+  const auto* changed = settings.if_contains("approval_settings");
+  const auto& approval =
+      changed != nullptr ? *changed : member(there, "approval_settings");
+  return member(approval, "required") == true;
+}
+
+plan make_plan(const client& door, const wanted_config& wanted,
+               const std::string& message) {
+  plan out;
+  out.wanted = &wanted;
+  out.comment = message.empty() ? wanted.description : message;
+  out.there = door.find(path_by_name(name_of(wanted)));
+  history known(door, out.there);
+  for (const auto& rule : wanted.rules) {
+    const auto released = released_for(out.there, rule.labels);
+    out.versions.push_back(known.find(out, rule.content, released));
+    if (released == 0 || out.versions.back() != released)
+      compare_content(out, known, rule, released);
+  }
+  const auto before = rules_text(list_of(member(out.there, "releases")));
+  const auto after = rules_text(rules_of(out));
+  out.rules_differ = before != after;
+  add_diff(out, "rules", before, after);
+  compare_settings(out);
+  if (out.rules_differ && out.needs_approval()
+      && std::ranges::count(out.versions, 0) == 0)
+    out.proposal = proposal_for(door, out);
+  return out;
+}
+
+/// Old versions as well: they have to fit the schema that will count.
+void validate(const client& door, const plan& what) {
+  for (const auto& rule : what.wanted->rules)
+    try {
+      auto given = with_settings(content_given(what, rule), what);
+      given["validate_only"] = true;
+      door.send("PUT", path_to_put(name_of(*what.wanted)), given);
+    } catch (stop& refusal) {
+      if (rule.file != what.wanted->path())
+        refusal.why.message.insert(0, rule.file + ": ");
+      throw;
+    }
+}
+
+void follow(const client& door, plan& what) {
+  const auto& wanted = *what.wanted;
+  std::map<std::string_view, std::int64_t> made; // by content
+  if (what.there.is_null()) {
+    auto given = with_settings(content_given(what, wanted.rules.back()), what);
+    given["namespace"] = json::object{
+        {"tenant", wanted.tenant}, {"app", wanted.app}, {"env", wanted.env}};
+    given["name"] = wanted.name;
+    what.there = door.send("POST", "/api/v1/mgt/configs", given);
+    if (wanted.rules.size() == 1)
+      return;
+    made[wanted.rules.back().content] = number_at(what.there, "version_id");
+  } else if (!what.settings.empty()) {
+    door.send("PUT", path_by_id(what.there), what.settings);
+  }
+  if (!what.changes_rules())
+    return;
+  const auto path = path_by_id(what.there);
+  for (std::size_t i = 0; i < wanted.rules.size(); ++i) {
+    if (what.versions[i] != 0)
+      continue;
+    auto& id = made[wanted.rules[i].content];
+    if (id == 0)
+      id = number_at(door.send("POST", path + "/versions",
+                               content_given(what, wanted.rules[i])),
+                     "version_id");
+    what.versions[i] = id;
+  }
+  // What somebody has released since the plan was made is not lost unseen.
+  const auto answer =
+      door.send("PUT", path + "/releases",
+                json::object{{"releases", rules_of(what)},
+                             {"comment", what.comment},
+                             {"if_revision", member(what.there, "revision")}});
+  if (const auto& id = member(answer, "proposal_id"); !id.is_null())
+    what.proposal = json::object{{"id", id}, {"status", "PENDING"}};
+}
+
+} // namespace muster::ctl::conflux

@@ -1,0 +1,54 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "actors/core/base/result.hpp"
+
+/// What Conflux' commands do (deploy/docs/conflux-command-line.md). None of
+/// them knows a command line.
+namespace muster::ctl::conflux {
+
+/// What is empty was not given.
+struct wishes {
+  std::string server;
+  std::string ca;
+  std::string output;
+  std::string tenant;
+  std::string app;
+  std::string env;
+  std::string name; ///< of the config, tenant, user, role or node
+  std::string version;
+  std::string file;
+  std::string format;
+  std::string description;
+  std::string schema_file;
+  std::string strategy;
+  std::string mode;
+  std::vector<std::string> labels;
+  std::vector<std::string> quotas;
+  std::string user;
+  std::string role;
+  std::string resource;
+  std::string action;
+  bool encrypts = false;
+  bool holds_back = false; ///< a new version is not released
+  bool is_dry = false;
+  bool prunes = false;
+  bool fails_on_drift = false;
+};
+
+/// -> what to print. Throws `stop` (documents.hpp).
+using command = std::string(const wishes& wanted);
+
+command get_config, list_configs, list_versions, create_config;
+command apply_release, roll_back, release_status;
+command create_tenant, create_user, grant_role, add_permission;
+command cluster_status, add_node;
+command log_in, log_out, login_status;
+command apply_folder;
+
+/// With the defaults of ~/.conflux/config.yaml for what was not given.
+result<std::string> carry_out(command& what, wishes wanted);
+
+} // namespace muster::ctl::conflux
