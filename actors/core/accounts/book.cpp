@@ -14,6 +14,9 @@ namespace muster::accounts {
 
 namespace {
 
+/// Such a role may mean something by its name alone, without permissions.
+constexpr std::string_view built_in_front = "conflux/";
+
 /// Of a list that belongs to a name: what is in it from now on, and what is
 /// not.
 template <class T>
@@ -169,6 +172,9 @@ access::principal_ptr book::principal_of(const std::string& name) const {
         out.unbounded = true;
       if (const auto found = roles_.find(each))
         out.roles.push_back(found->rights);
+      else if (each.starts_with(built_in_front))
+        out.roles.push_back(std::make_shared<const access::role>(
+            each, std::vector<access::policy>{}));
     }
   return std::make_shared<const access::principal>(std::move(out));
 }

@@ -1,0 +1,162 @@
+#include "protocols/conflux/access/gate.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/audit/text.hpp"
+#include "actors/trace/propagation.hpp"
+#include "protocols/conflux/access/rights.hpp"
+
+namespace muster::conflux {
+
+namespace {
+
+using record = muster::pb::AuditRecord;
+
+record::Operation operation_of(act does) {
+  switch (does) {
+  case act::read:
+  case act::list:
+    return record::READ;
+  case act::remove:
+    return record::DELETE;
+  default:
+    return record::UPDATE;
+  }
+}
+
+/// "add_version", and what tells it from others of its kind.
+std::string detail_of(const pb::Change& what) {
+  const auto* field =
+      pb::Change::descriptor()->FindFieldByNumber(what.what_case());
+  if (what.has_decide())
+    return "proposal " + std::to_string(what.decide().proposal()) + " "
+           + pb::Proposal::Status_Name(what.decide().to());
+  if (what.has_act())
+    field = pb::Plan::descriptor()->FindFieldByNumber(
+        what.act().plan().what_case());
+  if (what.put_tenant().has_is_suspended())
+    return what.put_tenant().is_suspended() ? "suspend" : "resume";
+  return field != nullptr ? field->name() : std::string();
+}
+
+result<void> decide(const call& by, act wants, const pb::Name& what,
+                    const pb::Tenant* tenant) {
+  auto& rates = *by.shared.rates;
+  const bool is_allowed = may(by.caller, wants, what);
+  (is_allowed ? rates.allowed : rates.denied)
+      .fetch_add(1, std::memory_order_relaxed);
+  // Without its name: who asks by a number may not know that.
+  if (!is_allowed)
+    return fail(errc::permission_denied, std::string("no permission to ")
+                                             .append(name_of(wants))
+                                             .append(" that"));
+  if (tenant == nullptr)
+    return {};
+  if (tenant->is_suspended())
+    return fail(errc::permission_denied,
+                "the tenant " + tenant->name() + " is suspended");
+  const auto quota = tenant->quotas().requests_per_minute();
+  const auto here = quota == 0 ? 0 : share_of(quota, *by.node.members());
+  if (rates.take(tenant->name(), minute_of(by.node), here))
+    return {};
+  std::string why(too_often);
+  why.append(": the tenant ").append(tenant->name()).append(" may send ");
+  why.append(std::to_string(quota)).append(" a minute, ");
+  why.append(std::to_string(here)).append(" of them to this node");
+  return fail(errc::resource_exhausted, std::move(why));
+}
+
+} // namespace
+
+result<void> admit(const call& by, act wants, const pb::Name& what,
+                   const pb::Tenant* tenant) {
+  auto verdict = decide(by, wants, what, tenant);
+  if (!verdict)
+    tell_audit(by, wants, what, &verdict.error());
+  return verdict;
+}
+
+awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
+                                      pb::Change what) {
+  auto detail = by.shared.audit ? detail_of(what) : std::string();
+  auto done = co_await change(by.node, by.meta, std::move(what));
+  if (done && done->version() != 0)
+    detail += " version=" + std::to_string(done->version());
+  if (done && done->has_proposal())
+    detail += " proposal=" + std::to_string(done->proposal().id());
+  if (done && done->is_repeated())
+    detail += " repeated";
+  tell_audit(by, does, of, done ? nullptr : &done.error(), detail);
+  co_return done;
+}
+
+void tell_audit(const call& by, act does, const pb::Name& of,
+                const error* failure, std::string_view detail) {
+  if (!by.shared.audit)
+    return;
+  record out;
+  if (by.caller.who)
+    out.set_user(by.caller.who->name);
+  out.set_address(std::string(by.caller.from));
+  out.set_door(by.caller.through == access::door::grpc ? "grpc" : "http");
+  // The log folds repeated refusals by this: not those of two tenants.
+  out.set_request("conflux " + std::string(name_of(does))
+                  + (is_plain_name(of.tenant()) ? " in " + of.tenant() : ""));
+  out.set_operation(operation_of(does));
+  out.set_subject(does == act::admin ? record::OTHER : record::CONFIG);
+  out.set_resource(audit::clip("conflux" + object_of(of)));
+  out.set_trace_id(trace::trace_id(by.meta.trace));
+  std::string told(detail);
+  if (failure != nullptr) {
+    const bool is_refused = failure->code == errc::permission_denied
+                            || failure->message.starts_with(too_often);
+    out.set_outcome(is_refused ? record::DENIED : record::FAILED);
+    out.set_code(static_cast<std::uint32_t>(failure->code));
+    told.append(told.empty() ? "" : ": ").append(failure->message);
+  }
+  out.set_detail(audit::clip(told));
+  by.shared.audit->add(std::move(out));
+}
+
+bool rate_meter::take(const std::string& tenant, std::uint64_t minute,
+                      std::uint64_t most) {
+  const std::lock_guard held(lock_);
+  // A thread that read the clock just before the minute turned does not turn it
+  // back; a clock that was set back does.
+  if (minute != minute_ && minute + 1 != minute_) {
+    counts_.clear();
+    minute_ = minute;
+  }
+  auto& count = counts_[tenant];
+  if (most != 0 && count >= most)
+    return false;
+  ++count;
+  return true;
+}
+
+std::uint64_t rate_meter::taken(const std::string& tenant,
+                                std::uint64_t minute) const {
+  const std::lock_guard held(lock_);
+  const auto found = counts_.find(tenant);
+  return minute > minute_ || found == counts_.end() ? 0 : found->second;
+}
+
+std::uint64_t minute_of(const api::node& node) {
+  return static_cast<std::uint64_t>(to_unix_ms(node.time().wall())) / 60'000;
+}
+
+std::uint64_t share_of(std::uint64_t quota, const api::member_list& members) {
+  std::uint64_t sharers = 1;
+  std::uint64_t rank = 0;
+  for (const auto& one : members.all)
+    if (one.id != members.self && one.state != api::member_state::down
+        && one.state != api::member_state::starting) {
+      ++sharers;
+      rank += one.id < members.self ? 1 : 0;
+    }
+  const auto share = quota / sharers + (rank < quota % sharers ? 1 : 0);
+  return quota == 0 ? 0 : std::max<std::uint64_t>(share, 1);
+}
+
+} // namespace muster::conflux

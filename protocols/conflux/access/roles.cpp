@@ -1,0 +1,516 @@
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "actors/core/model/releases/numbers.hpp"
+#include "muster/command.pb.h"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/conflux/access/administration.hpp"
+#include "protocols/conflux/access/rights.hpp"
+
+/// Users, roles and permissions of tenants, which are Muster's accounts.
+namespace muster::conflux {
+
+namespace {
+
+using muster::pb::Command;
+
+/// Accounts take permissions only for a role that somebody has, and Conflux'
+/// users give them first. So this user has all such roles. Being of a source of
+/// its own, it can never have a password.
+constexpr std::string_view role_holder = "conflux/roles";
+
+/// Of one tenant: all nodes keep them in memory.
+constexpr std::size_t permissions_max = 1'000;
+constexpr std::size_t assignments_max = 10'000;
+constexpr std::size_t user_bytes_max = 64;
+
+result<accounts::book_ptr> book_of(const call& by) {
+  auto book = by.node.account_book();
+  if (!book)
+    return fail(errc::unavailable, "the accounts are not read yet");
+  return book;
+}
+
+/// Whether what it names was there before.
+awaitable<result<bool>> propose(const call& by, Command command) {
+  command.set_time_ms(to_unix_ms(by.node.time().wall()));
+  api::change_accounts message{
+      by.meta, std::make_shared<const Command>(std::move(command))};
+  const auto done =
+      co_await common::ask(by.node.account_keeper(), std::move(message));
+  if (!done)
+    co_return std::unexpected(done.error());
+  if (done->code != errc::ok)
+    co_return fail(done->code, done->message);
+  co_return done->existed;
+}
+
+awaitable<result<bool>> propose(const call& by, Command command,
+                                std::string tenant, std::string detail) {
+  auto done = co_await propose(by, std::move(command));
+  tell_audit(by, act::admin, whole(tenant), done ? nullptr : &done.error(),
+             detail);
+  co_return done;
+}
+
+answer verdict(bool is_changed, std::string_view yes, std::string_view no) {
+  return {200, json::object{{"success", is_changed},
+                            {"message", is_changed ? yes : no}}};
+}
+
+answer one_list(std::string_view name, json::array all) {
+  json::object body;
+  body[name] = std::move(all);
+  return {200, std::move(body)};
+}
+
+/// Muster's name of a role that the caller may give and take in that tenant.
+result<std::string> role_to_give(const call& by, std::string_view tenant,
+                                 std::string_view role) {
+  if (is_door_role(role))
+    if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
+      return std::unexpected(let_in.error());
+  return role_name(tenant, role);
+}
+
+result<void> check_assignments(const call& by, const std::string& tenant) {
+  const auto book = book_of(by);
+  if (!book)
+    return std::unexpected(book.error());
+  const auto front = roles_front(tenant);
+  std::size_t count = 0;
+  (*book)->roles_of_users().visit({}, [&](const accounts::user_roles& one) {
+    for (const auto& role : one.roles)
+      count += role.starts_with(front) ? 1 : 0;
+    return true;
+  });
+  if (count >= assignments_max)
+    return fail(errc::resource_exhausted,
+                "the quota of " + std::to_string(assignments_max)
+                    + " assignments of roles in a tenant is used up");
+  return {};
+}
+
+awaitable<result<bool>> bind(const call& by, std::string tenant,
+                             std::string user, std::string role) {
+  auto detail = "give " + role + " to " + user;
+  Command command;
+  command.mutable_role_bind()->set_role(std::move(role));
+  command.mutable_role_bind()->set_user(std::move(user));
+  const auto done = co_await propose(by, std::move(command), std::move(tenant),
+                                     std::move(detail));
+  if (!done && done.error().code != errc::already_exists)
+    co_return std::unexpected(done.error());
+  co_return done.has_value();
+}
+
+result<void> check_new_name(std::string name) {
+  // Whoever had such a name would lock the real one out.
+  if (name.starts_with("LDAP_") || name.starts_with("oauth_"))
+    return fail(errc::invalid_argument,
+                "names that begin with LDAP_ or oauth_ are made by a log-in");
+  std::ranges::replace(name, '@', '-');
+  if (!is_plain_name(name, user_bytes_max))
+    return fail(errc::invalid_argument, "username must have 1 to 64 letters, "
+                                        "digits, '_', '-', '.' and '@'");
+  return {};
+}
+
+template <class Visit>
+void visit_roles(const accounts::book& book, const std::string& front,
+                 const Visit& visit) {
+  book.roles().visit(front, [&](const accounts::role& one) {
+    if (!one.name.starts_with(front))
+      return false;
+    visit(one);
+    return true;
+  });
+}
+
+json::array names_below(const accounts::user_roles& of,
+                        std::string_view front) {
+  json::array out;
+  for (const std::string_view one : of.roles)
+    if (one.starts_with(front))
+      out.emplace_back(one.substr(front.size()));
+  return out;
+}
+
+/// The short form may leave it to the resource to name the tenant.
+std::string tenant_in(const json::object& given) {
+  for (const auto* name : {"tenant", "tenant_id"})
+    if (auto found = text_in(given, name); !found.empty())
+      return found;
+  constexpr std::string_view front = "/tenants/";
+  const auto resource = text_in(given, "resource");
+  if (!resource.starts_with(front))
+    return {};
+  return resource.substr(front.size(),
+                         resource.find('/', front.size()) - front.size());
+}
+
+struct grant {
+  std::string tenant;
+  std::string role;
+  accounts::permission what;
+
+  std::string told(std::string_view verb) const {
+    return std::string(verb) + " " + role + ": " + what.resource;
+  }
+  template <class Message>
+  void write(Message& to) const {
+    to.set_role(role);
+    to.set_resource(what.resource);
+    to.set_action(what.action);
+  }
+};
+
+result<act> act_in(const json::object& given) {
+  if (const auto found = act_named(text_in(given, "action")))
+    return *found;
+  return fail(errc::invalid_argument,
+              "action is none of read, write, delete, list, publish, admin");
+}
+
+awaitable<result<grant>> grant_of(const call& by, json::object given) {
+  auto name = tenant_in(given);
+  if (name.empty())
+    co_return fail(errc::invalid_argument, "tenant is missing");
+  const auto tenant = co_await enter(by, act::admin, std::move(name));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  const auto word = text_in(given, "role");
+  if (is_door_role(word))
+    co_return fail(errc::invalid_argument,
+                   "the rights of " + word + " cannot be changed");
+  auto role = role_name(tenant->name(), word);
+  const auto does = act_in(given);
+  if (!role || !does)
+    co_return std::unexpected(role ? does.error() : role.error());
+  auto what = permission_of(tenant->name(), text_in(given, "resource"), *does);
+  if (!what)
+    co_return std::unexpected(what.error());
+  co_return grant{tenant->name(), std::move(*role), std::move(*what)};
+}
+
+result<void> check_room(const call& by, const std::string& tenant) {
+  const auto book = book_of(by);
+  if (!book)
+    return std::unexpected(book.error());
+  std::size_t count = 0;
+  visit_roles(**book, roles_front(tenant), [&](const accounts::role& one) {
+    count += one.permissions.size();
+  });
+  if (count >= permissions_max)
+    return fail(errc::resource_exhausted,
+                "the quota of " + std::to_string(permissions_max)
+                    + " permissions in a tenant is used up");
+  return check_assignments(by, tenant);
+}
+
+Command hold(const std::string& role) {
+  Command out;
+  auto& adopt = *out.mutable_user_adopt();
+  adopt.set_name(std::string(role_holder));
+  adopt.set_source("conflux");
+  adopt.add_managed_roles(role);
+  adopt.add_roles(role);
+  return out;
+}
+
+/// About themselves all may ask.
+awaitable<result<void>> may_ask_about(const call& by, std::string user,
+                                      std::string tenant) {
+  if (!user.empty() && user == by.caller.who->name)
+    co_return result<void>{};
+  const auto found = co_await enter(by, act::admin, std::move(tenant));
+  if (!found)
+    co_return std::unexpected(found.error());
+  co_return result<void>{};
+}
+
+result<bool> is_allowed(const access::caller& who, const std::string& tenant,
+                        const json::object& given) {
+  const auto resource = text_in(given, "resource");
+  if ((resource + "/").starts_with("/tenants/" + tenant + "/cluster/")) {
+    const auto wants = cluster_act_named(text_in(given, "action"));
+    if (!wants)
+      return fail(errc::invalid_argument,
+                  "action is none of add_node, remove_node, view_metrics, "
+                  "change_config, admin");
+    return may(who, *wants);
+  }
+  const auto wants = act_in(given);
+  const auto what = name_of_object(resource);
+  if (!wants || !what)
+    return std::unexpected(wants ? what.error() : wants.error());
+  // Nor is a tenant's administrator told what somebody may do elsewhere.
+  return what->tenant() == tenant && may(who, *wants, *what);
+}
+
+} // namespace
+
+json::array roles_of(const api::node& node, std::string_view user,
+                     std::string_view front) {
+  const auto book = node.account_book();
+  const auto found = book ? book->roles_of_users().find(user) : nullptr;
+  return found ? names_below(*found, front) : json::array{};
+}
+
+awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
+  const auto book = book_of(by);
+  if (!book)
+    co_return std::unexpected(book.error());
+  newcomer out{text_in(given, "username")};
+  if (out.name.empty())
+    out.name = text_in(given, "name");
+  const bool has_password = !given["password"].is_null();
+  if ((*book)->users().find(out.name)) {
+    if (has_password)
+      co_return fail(errc::already_exists,
+                     "the user " + out.name
+                         + " already exists: leave the password out to give "
+                           "that user the role");
+    co_return out;
+  }
+  if (const auto fine = check_new_name(out.name); !fine)
+    co_return std::unexpected(fine.error());
+  if (!by.shared.who_is)
+    co_return fail(errc::failed_precondition, "this node has no accounts");
+  if (!has_password)
+    out.drawn = common::authenticator::draw_password();
+  auto password = has_password ? text_in(given, "password") : out.drawn;
+  auto hash = co_await by.shared.who_is->hash(std::move(password));
+  if (!hash)
+    co_return std::unexpected(hash.error());
+  out.hash = std::move(*hash);
+  co_return out;
+}
+
+awaitable<result<json::object>> welcome(const call& by, newcomer who,
+                                        std::string tenant, std::string role) {
+  auto full_name = role_to_give(by, tenant, role);
+  if (!full_name)
+    co_return std::unexpected(full_name.error());
+  if (const auto room = check_assignments(by, tenant); !room)
+    co_return std::unexpected(room.error());
+  if (!who.hash.empty()) {
+    Command command;
+    auto& put = *command.mutable_user_put();
+    put.set_name(who.name);
+    put.set_mode(muster::pb::UserPut::CREATE);
+    put.set_password_hash(who.hash);
+    const auto made =
+        co_await propose(by, std::move(command), tenant, "make " + who.name);
+    if (!made)
+      co_return std::unexpected(made.error());
+  }
+  const auto bound = co_await bind(by, tenant, who.name, std::move(*full_name));
+  if (!bound)
+    co_return std::unexpected(bound.error());
+  json::object view;
+  view["username"] = who.name;
+  view["created"] = !who.hash.empty();
+  view["roles"] = roles_of(by.node, who.name, roles_front(tenant));
+  if (!who.drawn.empty())
+    view["password"] = who.drawn;
+  co_return view;
+}
+
+awaitable<result<answer>> add_user(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  if (given.contains("roles"))
+    co_return fail(errc::invalid_argument, "a new user gets one role: `role`");
+  auto role =
+      given["role"].is_null() ? std::string("viewer") : text_in(given, "role");
+  auto who = co_await check_newcomer(by, std::move(given));
+  if (!who)
+    co_return std::unexpected(who.error());
+  const unsigned status = who->hash.empty() ? 200 : 201;
+  auto view =
+      co_await welcome(by, std::move(*who), tenant->name(), std::move(role));
+  if (!view)
+    co_return std::unexpected(view.error());
+  co_return answer{status, std::move(*view)};
+}
+
+awaitable<result<answer>> list_users(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  const auto book = book_of(by);
+  if (!tenant || !book)
+    co_return std::unexpected(tenant ? book.error() : tenant.error());
+  const auto front = roles_front(tenant->name());
+  json::array all;
+  (*book)->roles_of_users().visit({}, [&](const accounts::user_roles& one) {
+    if (auto roles = names_below(one, front);
+        !roles.empty() && one.name != role_holder)
+      all.push_back(
+          json::object{{"username", one.name}, {"roles", std::move(roles)}});
+    return true;
+  });
+  co_return one_list("users", std::move(all));
+}
+
+awaitable<result<answer>> list_roles(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::list, text_in(given, "tenant"));
+  const auto book = book_of(by);
+  if (!tenant || !book)
+    co_return std::unexpected(tenant ? book.error() : tenant.error());
+  const auto front = roles_front(tenant->name());
+  std::set<std::string_view> names(built_in_roles.begin(),
+                                   built_in_roles.end());
+  visit_roles(**book, front, [&](const accounts::role& one) {
+    names.insert(std::string_view(one.name).substr(front.size()));
+  });
+  co_return one_list("roles", json::array(names.begin(), names.end()));
+}
+
+awaitable<result<answer>> user_roles(const call& by, json::object given) {
+  const auto user = text_in(given, "user");
+  const auto tenant = text_in(given, "tenant");
+  const auto let_in = co_await may_ask_about(by, user, tenant);
+  if (!let_in)
+    co_return std::unexpected(let_in.error());
+  auto all = roles_of(by.node, user, roles_front(tenant));
+  if (user == by.caller.who->name || may(by.caller, act::admin, {}))
+    for (const auto& one : roles_of(by.node, user, roles_front({})))
+      if (is_door_role(one.get_string()))
+        all.push_back(one);
+  co_return one_list("roles", std::move(all));
+}
+
+awaitable<result<answer>> give_role(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
+  if (!role)
+    co_return std::unexpected(role.error());
+  if (const auto room = check_assignments(by, tenant->name()); !room)
+    co_return std::unexpected(room.error());
+  const auto is_new = co_await bind(by, tenant->name(), text_in(given, "user"),
+                                    std::move(*role));
+  if (!is_new)
+    co_return std::unexpected(is_new.error());
+  co_return verdict(*is_new, "the role was given",
+                    "that assignment already exists");
+}
+
+awaitable<result<answer>> take_role(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  if (!tenant)
+    co_return std::unexpected(tenant.error());
+  const auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
+  if (!role)
+    co_return std::unexpected(role.error());
+  // Never empty, which would be all users: it is a segment of the path.
+  const auto user = text_in(given, "user");
+  Command command;
+  command.mutable_role_unbind()->set_role(*role);
+  command.mutable_role_unbind()->set_user(user);
+  auto detail = "take " + *role + " from " + user;
+  const auto existed = co_await propose(by, std::move(command), tenant->name(),
+                                        std::move(detail));
+  if (!existed)
+    co_return std::unexpected(existed.error());
+  co_return verdict(*existed, "the role was taken",
+                    "the user does not have that role");
+}
+
+awaitable<result<answer>> list_permissions(const call& by, json::object given) {
+  const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
+  const auto book = book_of(by);
+  if (!tenant || !book)
+    co_return std::unexpected(tenant ? book.error() : tenant.error());
+  const auto name = role_name(tenant->name(), text_in(given, "role"));
+  if (!name)
+    co_return std::unexpected(name.error());
+  json::array all;
+  const auto role = (*book)->roles().find(*name);
+  if (role && name->starts_with(roles_front(tenant->name())))
+    for (const auto& one : role->permissions)
+      if (const auto line = line_of(one.resource)) {
+        auto& view = all.emplace_back(json::object()).get_object();
+        view["resource"] = line->resource;
+        view["action"] = line->action;
+      }
+  co_return one_list("permissions", std::move(all));
+}
+
+awaitable<result<answer>> add_permission(const call& by, json::object given) {
+  const auto wanted = co_await grant_of(by, std::move(given));
+  if (!wanted)
+    co_return std::unexpected(wanted.error());
+  if (const auto room = check_room(by, wanted->tenant); !room)
+    co_return std::unexpected(room.error());
+  const auto held = co_await propose(by, hold(wanted->role));
+  if (!held)
+    co_return std::unexpected(held.error());
+  Command command;
+  wanted->write(*command.mutable_permission_put());
+  const auto existed = co_await propose(by, std::move(command), wanted->tenant,
+                                        wanted->told("permit"));
+  if (!existed)
+    co_return std::unexpected(existed.error());
+  co_return verdict(!*existed, "the permission was added",
+                    "that permission already exists");
+}
+
+awaitable<result<answer>> remove_permission(const call& by,
+                                            json::object given) {
+  const auto wanted = co_await grant_of(by, std::move(given));
+  if (!wanted)
+    co_return std::unexpected(wanted.error());
+  Command command;
+  wanted->write(*command.mutable_permission_remove());
+  const auto existed = co_await propose(by, std::move(command), wanted->tenant,
+                                        wanted->told("revoke"));
+  if (!existed)
+    co_return std::unexpected(existed.error());
+  co_return verdict(*existed, "the permission was removed",
+                    "the role does not have that permission");
+}
+
+awaitable<result<answer>> check_permission(const call& by, json::object given) {
+  const auto user = text_in(given, "user_id");
+  const auto tenant = tenant_in(given);
+  if (user.empty() || tenant.empty())
+    co_return fail(errc::invalid_argument,
+                   "the body needs the texts user_id and tenant");
+  const auto let_in = co_await may_ask_about(by, user, tenant);
+  const auto book = book_of(by);
+  if (!let_in || !book)
+    co_return std::unexpected(let_in ? book.error() : let_in.error());
+  access::caller asked;
+  asked.who = (*book)->directory()->find(user);
+  const auto allowed = is_allowed(asked, tenant, given);
+  if (!allowed)
+    co_return std::unexpected(allowed.error());
+  json::object body;
+  body["allowed"] = *allowed;
+  body["user_id"] = user;
+  body["tenant"] = tenant;
+  body["resource"] = given["resource"];
+  body["action"] = given["action"];
+  co_return answer{200, std::move(body)};
+}
+
+awaitable<result<answer>> reload_permissions(const call& by,
+                                             json::object /*given*/) {
+  if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
+    co_return std::unexpected(let_in.error());
+  api::read_barrier barrier{by.meta};
+  const auto caught_up = co_await common::ask(
+      by.node.replica(model::releases::home), std::move(barrier));
+  if (!caught_up)
+    co_return std::unexpected(caught_up.error());
+  co_return verdict(true,
+                    "this node has applied all changes; every node does so "
+                    "without being asked",
+                    {});
+}
+
+} // namespace muster::conflux

@@ -1,0 +1,335 @@
+#include "protocols/conflux/cluster/routes.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include "actors/core/base/host_port.hpp"
+#include "actors/core/cluster/member_address.hpp"
+#include "actors/core/model/releases/numbers.hpp"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/conflux/access/administration.hpp"
+#include "protocols/conflux/access/rights.hpp"
+#include "protocols/conflux/http/answers.hpp"
+#include "protocols/conflux/operations/views.hpp"
+
+/// Conflux has one Raft group. Here that is the partition with its data.
+namespace muster::conflux {
+
+namespace {
+
+using model::releases::home;
+using kind = api::change_member::what;
+
+/// An election is no reason to send clients away.
+constexpr milliseconds leaderless_max{5'000};
+constexpr milliseconds hand_over_max{5'000};
+
+result<void> admit(const call& by, cluster_act wants) {
+  if (may(by.caller, wants))
+    return {};
+  return fail(errc::permission_denied, "no permission for that in the cluster");
+}
+
+node_id leader_of(const api::node& node) {
+  return node.facts().standalone ? node.members()->self
+                                 : node.group(home).leader;
+}
+
+bool votes(const api::node& node, node_id member) {
+  const auto voters = node.group(home).voters;
+  return node.facts().standalone
+         || (voters && std::ranges::find(*voters, member) != voters->end());
+}
+
+json::object member_view(const api::node& node, const api::member& one) {
+  const bool is_self = one.id == node.members()->self;
+  return {{"status", one.id == leader_of(node) ? "Leader"
+                     : votes(node, one.id)     ? "Follower"
+                                               : "Learner"},
+          {"is_reachable", is_self || one.state == api::member_state::up
+                               || one.state == api::member_state::draining},
+          {"log_index",
+           is_self ? node.group(home).applied : node.applied_by(one.id).value}};
+}
+
+json::object with_addresses(json::object view, const api::member& one) {
+  view["node_id"] = one.id.value;
+  view["address"] = cluster::address_text(one.host, one.http_port);
+  view["raft_address"] = cluster::address_text(one.host, one.cluster_port);
+  return view;
+}
+
+/// Everybody may see it, so it names no address.
+awaitable<http::response> status(common::context& c) {
+  const auto members = c.node.members();
+  const auto group = c.node.group(home);
+  const auto leader = leader_of(c.node);
+  json::object nodes;
+  json::array ids;
+  json::array errors;
+  for (const auto& one : members->all) {
+    const auto id = std::to_string(one.id.value);
+    auto view = member_view(c.node, one);
+    if (!view["is_reachable"].as_bool())
+      errors.emplace_back("node " + id + " is not reachable");
+    nodes[id] = std::move(view);
+    ids.emplace_back(one.id.value);
+  }
+  json::object body;
+  body["node_id"] = members->self.value;
+  if (leader == node_id{}) {
+    body["leader_id"] = nullptr;
+    errors.emplace_back("no leader is known");
+  } else {
+    body["leader_id"] = leader.value;
+  }
+  body["current_term"] = group.term;
+  body["term"] = group.term;
+  body["last_applied_log"] = group.applied;
+  body["applied_index"] = group.applied;
+  body["members"] = std::move(ids);
+  body["nodes"] = std::move(nodes);
+  body["errors"] = std::move(errors);
+  co_return respond(200, body);
+}
+
+result<answer> leader_answer(const api::node& node) {
+  const auto members = node.members();
+  const auto* one = members->find(leader_of(node));
+  if (one == nullptr)
+    return fail(errc::unavailable, "no leader is known");
+  return answer{200, with_addresses({{"leader_id", one->id.value},
+                                     {"current_term", node.group(home).term}},
+                                    *one)};
+}
+
+awaitable<result<answer>> leader(const call& by, json::object /*given*/) {
+  if (const auto let_in = admit(by, cluster_act::view_metrics); !let_in)
+    co_return std::unexpected(let_in.error());
+  co_return leader_answer(by.node);
+}
+
+awaitable<result<answer>> list_nodes(const call& by, json::object /*given*/) {
+  if (const auto let_in = admit(by, cluster_act::view_metrics); !let_in)
+    co_return std::unexpected(let_in.error());
+  const auto members = by.node.members();
+  json::object body;
+  auto& all = body["nodes"].emplace_array();
+  for (const auto& one : members->all)
+    all.push_back(with_addresses(member_view(by.node, one), one));
+  co_return answer{200, std::move(body)};
+}
+
+/// By its id or its address.
+result<api::member> member_named(const api::node& node,
+                                 const json::value& name) {
+  const auto members = node.members();
+  auto id = count_in(name);
+  if (!id && name.is_string())
+    if (const auto at = cluster::member_like(name.get_string(), members->own()))
+      id = at->id.value;
+  if (const auto* found = members->find(node_id{id.value_or(0)}))
+    return *found;
+  return fail(errc::not_found, "no member has that id or address: "
+                               "GET /_cluster/nodes shows them");
+}
+
+/// A member is named by its main port, from which the others follow.
+result<api::member> newcomer_of(const api::node& node,
+                                const json::object& given) {
+  const auto members = node.members();
+  const auto& own = members->own();
+  if (given.contains("address"))
+    return cluster::member_like(text_in(given, "address"), own);
+  const auto offset = own.cluster_port - own.http_port;
+  const auto at = parse_host_port(text_in(given, "raft_address"));
+  if (!at || at->port <= offset)
+    return fail(errc::invalid_argument,
+                "raft_address must be host:port, with the port that members "
+                "talk on: this node's is "
+                    + std::to_string(own.cluster_port));
+  const auto port = static_cast<std::uint32_t>(at->port - offset);
+  return cluster::member_like(cluster::address_text(at->host, port), own);
+}
+
+result<void> admit_change(const call& by, cluster_act wants) {
+  if (auto let_in = admit(by, wants); !let_in)
+    return let_in;
+  if (by.node.facts().standalone)
+    return fail(errc::failed_precondition,
+                "this node stands alone: start it with --members to make it a "
+                "cluster");
+  return {};
+}
+
+awaitable<result<answer>> change_member(const call& by, kind what,
+                                        result<api::member> who) {
+  if (!who)
+    co_return std::unexpected(who.error());
+  api::change_member message{by.meta, what, *who};
+  const auto done =
+      co_await common::ask(by.node.placement(), std::move(message));
+  if (!done)
+    co_return std::unexpected(done.error());
+  if (done->code != errc::ok)
+    co_return fail(done->code, done->message);
+  json::object body;
+  body["success"] = true;
+  body["changed"] = !done->existed;
+  // It is decided; copies and votes follow.
+  co_return answer{202, with_addresses(std::move(body), *who)};
+}
+
+awaitable<result<answer>> add_node(const call& by, json::object given) {
+  if (const auto let_in = admit_change(by, cluster_act::add_node); !let_in)
+    co_return std::unexpected(let_in.error());
+  co_return co_await change_member(by, kind::add, newcomer_of(by.node, given));
+}
+
+awaitable<result<answer>> remove_node(const call& by, json::object given) {
+  if (const auto let_in = admit_change(by, cluster_act::remove_node); !let_in)
+    co_return std::unexpected(let_in.error());
+  co_return co_await change_member(by, kind::remove,
+                                   member_named(by.node, given["node_id"]));
+}
+
+result<api::member> successor(const api::node& node, const json::value& name) {
+  const auto can_lead = [&](const api::member& one) {
+    return one.state == api::member_state::up && votes(node, one.id);
+  };
+  if (!name.is_null()) {
+    auto named = member_named(node, name);
+    if (named && !can_lead(*named))
+      return fail(errc::failed_precondition,
+                  "that member is not up, or has no vote");
+    return named;
+  }
+  const auto members = node.members();
+  for (const auto& one : members->all)
+    if (one.id != leader_of(node) && can_lead(one))
+      return one;
+  return fail(errc::failed_precondition, "no other member can lead");
+}
+
+awaitable<result<answer>> transfer(const call& by, json::object given) {
+  if (const auto let_in = admit_change(by, cluster_act::change_config); !let_in)
+    co_return std::unexpected(let_in.error());
+  const auto next = successor(by.node, given["target_node_id"]);
+  const auto told = co_await change_member(by, kind::lead, next);
+  if (!told)
+    co_return told;
+  const auto end = by.node.time().steady() + hand_over_max;
+  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
+  while (leader_of(by.node) != next->id) {
+    if (by.node.time().steady() > end)
+      co_return fail(errc::unknown,
+                     "the leader was told to hand over, and has not yet");
+    pause.expires_after(milliseconds{20});
+    co_await pause.async_wait(boost::asio::use_awaitable);
+  }
+  co_return leader_answer(by.node);
+}
+
+awaitable<result<answer>> done_otherwise(const call& by, const char* how) {
+  if (const auto let_in = admit(by, cluster_act::admin); !let_in)
+    co_return std::unexpected(let_in.error());
+  co_return fail(errc::unimplemented, how);
+}
+
+awaitable<result<answer>> initialize(const call& by, json::object /*given*/) {
+  return done_otherwise(by, "a cluster forms by itself: start its first nodes "
+                            "with the same --members");
+}
+
+awaitable<result<answer>> backup(const call& by, json::object /*given*/) {
+  return done_otherwise(by, "nodes store nothing at a URI: `musterctl backup "
+                            "FILE` saves the whole cluster");
+}
+
+awaitable<result<answer>> restore(const call& by, json::object /*given*/) {
+  return done_otherwise(by,
+                        "a node that runs is not restored: `musterctl "
+                        "restore FILE --data DIR` fills an empty directory");
+}
+
+/// Empty: nothing.
+std::string_view trouble_of(const api::node& node) {
+  if (node.state() == api::node_state::starting)
+    return "the node is starting";
+  if (node.state() == api::node_state::draining)
+    return "the node is stopping";
+  if (node.state() == api::node_state::impaired)
+    return "nothing can be stored";
+  if (!node.facts().standalone
+      && node.group(home).last_contact > leaderless_max)
+    return "no leader is heard";
+  return {};
+}
+
+json::object stamped(const api::node& node, std::string_view state) {
+  return {{"status", state},
+          {"timestamp", time_text(to_unix_ms(node.time().wall()))}};
+}
+
+awaitable<http::response> health(common::context& c) {
+  co_return respond(200, stamped(c.node, "healthy"));
+}
+
+awaitable<http::response> ready(common::context& c) {
+  const auto trouble = trouble_of(c.node);
+  auto body = stamped(c.node, trouble.empty() ? "ready" : "not_ready");
+  if (!trouble.empty())
+    body["message"] = trouble;
+  co_return respond(trouble.empty() ? 200 : 503, body);
+}
+
+using common::route;
+using http::method;
+
+constexpr std::size_t body_bytes_max = std::size_t{16} << 10;
+constexpr common::permission reads_metrics{
+    common::scope::metrics, common::action::read, common::resource::fixed,
+    "nacos/metrics"};
+
+constexpr route get(std::string_view path, const common::permission& needs,
+                    common::handler call) {
+  return {method::get, path, needs, common::compat_switch::none, call};
+}
+
+template <operation& What>
+constexpr route sends(std::string_view path, method verb = method::post) {
+  return {verb,         path,          writes, common::compat_switch::none,
+          &serve<What>, body_bytes_max};
+}
+
+constexpr route rows[] = {
+    get("/health", {}, &health),
+    get("/ready", {}, &ready),
+    get("/metrics", reads_metrics, &show_metrics),
+    get("/_cluster/status", {}, &status),
+    get("/_cluster/leader", reads, &serve<leader>),
+    get("/_cluster/nodes", reads, &serve<list_nodes>),
+    sends<add_node>("/_cluster/nodes"),
+    sends<remove_node>("/_cluster/nodes/{node_id}", method::del),
+    sends<transfer>("/_cluster/leader/transfer"),
+    sends<initialize>("/_cluster/initialize"),
+    sends<backup>("/_cluster/backup"),
+    sends<restore>("/_cluster/restore"),
+    sends<add_node>("/mgt/cluster/add-node"),
+    sends<remove_node>("/mgt/cluster/remove-node"),
+    sends<transfer>("/mgt/cluster/transfer-leader"),
+    sends<restore>("/mgt/cluster/restore-from-backup"),
+};
+
+} // namespace
+
+std::vector<common::product>
+cluster_products(const std::shared_ptr<const door>& shared) {
+  return {product_of("/api/v1", rows, shared)};
+}
+
+} // namespace muster::conflux

@@ -1,0 +1,68 @@
+#pragma once
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/api/node.hpp"
+#include "actors/core/access/caller.hpp"
+#include "actors/core/audit/ports.hpp"
+#include "muster/conflux.pb.h"
+#include "protocols/common/access/authorizer.hpp"
+#include "protocols/common/requests/route.hpp"
+
+/// What all of Conflux' requests work with, whichever way they come.
+namespace muster::conflux {
+
+namespace pb = muster::pb::conflux;
+using boost::asio::awaitable;
+
+class sealer;     // guards/sealer.hpp
+class rate_meter; // access/gate.hpp
+class hub;        // watch/hub.hpp
+class keeper;     // keeper/keeper.hpp
+class courier;    // webhooks/courier.hpp
+
+/// Shared by all threads.
+struct door : common::product_parts {
+  common::auth_switches auth;
+  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
+  std::size_t content_bytes_max = 0;
+  std::shared_ptr<sealer> seals;
+  std::shared_ptr<rate_meter> rates;
+  std::shared_ptr<hub> watchers;
+  std::shared_ptr<keeper> chores;
+  std::shared_ptr<courier> webhooks;
+};
+
+inline const door& door_of(const common::context& request) {
+  return static_cast<const door&>(*request.parts);
+}
+
+/// One request. What it refers to lives until its coroutine has ended.
+struct call {
+  api::node& node;
+  const door& shared;
+  const api::request_meta& meta;
+  const access::caller& caller;
+  std::string idempotency_key = {};
+};
+
+enum class freshness : std::uint8_t {
+  here,   ///< what this node has applied
+  latest, ///< all that was acknowledged anywhere before
+};
+
+/// Neither asks who may do it.
+awaitable<result<pb::Found>> read(api::node& node,
+                                  const api::request_meta& meta, pb::Read what,
+                                  freshness how = freshness::here);
+awaitable<result<pb::Changed>>
+change(api::node& node, const api::request_meta& meta, pb::Change what);
+
+} // namespace muster::conflux

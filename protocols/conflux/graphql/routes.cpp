@@ -1,0 +1,242 @@
+#include "protocols/conflux/graphql/routes.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <utility>
+
+#include <boost/json/serialize.hpp>
+
+#include "actors/core/base/utf8.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/conflux/graphql/plan.hpp"
+#include "protocols/conflux/http/answers.hpp"
+#include "protocols/conflux/operations/given.hpp"
+#include "protocols/conflux/operations/views.hpp"
+#include "protocols/conflux/watch/subscription.hpp"
+
+/// Source: https://graphql.github.io/graphql-over-http/draft/
+namespace muster::conflux {
+
+namespace {
+
+constexpr std::size_t body_bytes_max = std::size_t{4} << 20;
+constexpr milliseconds field_patience{5'000};
+
+std::string text_of(const json::value& value) {
+  return value.is_string() ? std::string(value.get_string())
+                           : json::serialize(value);
+}
+
+awaitable<result<answer>> fetch_content(const call& by, json::object all) {
+  auto name = given::name_parts(all);
+  auto labels = given::labels(all);
+  if (!name || !labels)
+    co_return std::unexpected(name ? labels.error() : name.error());
+  const auto got = co_await fetch(by, std::move(*name), std::move(*labels));
+  if (!got)
+    co_return std::unexpected(got.error());
+  auto out = view_of(got->version, got->config.id());
+  out["version_id"] = got->version.id();
+  out["rule"] = view_of(got->rule);
+  add_content(out, got->version.content());
+  co_return answer{.body = std::move(out)};
+}
+
+operation* operation_of(std::string_view field) {
+  using row = std::pair<std::string_view, operation*>;
+  static constexpr std::array all{
+      row{"fetch", fetch_content},
+      row{"config", get_config},
+      row{"configs", list_configs},
+      row{"version", get_version},
+      row{"versions", list_versions},
+      row{"releases", get_releases},
+      row{"resolve", resolve},
+      row{"proposal", get_proposal},
+      row{"proposals", list_proposals},
+      row{"createConfig", create_config},
+      row{"updateConfig", update_config},
+      row{"deleteConfig", delete_config},
+      row{"createVersion", create_version},
+      row{"setReleases", put_releases},
+      row{"publish", publish},
+      row{"rollback", rollback},
+      row{"approve", approve},
+      row{"reject", reject},
+      row{"cancel", cancel},
+  };
+  const auto* found = std::ranges::find(all, field, &row::first);
+  return found != all.end() ? found->second : nullptr;
+}
+
+/// Operations take the four parts of a key.
+result<void> split_key(json::object& given) {
+  const auto has = [&](std::string_view name) {
+    const auto* found = given.if_contains(name);
+    return found != nullptr && !found->is_null();
+  };
+  if (!has("key"))
+    return {};
+  if (has("id"))
+    return fail(errc::invalid_argument, "give an id or a key, not both");
+  const auto name = name_of_key(text_of(given["key"]));
+  if (!name)
+    return std::unexpected(name.error());
+  given.erase("key");
+  given["tenant"] = name->tenant();
+  given["app"] = name->app();
+  given["env"] = name->env();
+  given["name"] = name->name();
+  return {};
+}
+
+void add_failure(graphql::answer_maker& to, const graphql::field& root,
+                 const error& why) {
+  const bool is_open =
+      why.code == errc::unknown || why.code == errc::deadline_exceeded;
+  std::string code(is_open ? "outcome_unknown" : to_string(why.code));
+  for (char& c : code)
+    c = c == '_' ? c : static_cast<char>(c - 'a' + 'A');
+  to.add_failure(root, code, to_utf8(why.message));
+}
+
+void add_introspection(graphql::answer_maker& to, graphql::field& root,
+                       bool is_mutation) {
+  if (root.declared->name == "__schema")
+    to.add(root, graphql::described_schema());
+  else if (root.declared->name == "__type")
+    to.add(root, graphql::described_type(text_of(root.given["name"])));
+  else
+    to.add(root, is_mutation ? "Mutation" : "Query");
+}
+
+awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
+  graphql::answer_maker out;
+  auto meta = c.request.meta;
+  const auto key = c.request.header("X-Idempotency-Key");
+  std::size_t count = 0;
+  for (auto& root : wanted.roots) {
+    auto* does = operation_of(root.declared->name);
+    if (out.is_full()) {
+      out.add_failure(root, "RESOURCE_EXHAUSTED",
+                      "it was not carried out: the answer is too large");
+    } else if (does == nullptr) {
+      add_introspection(out, root, wanted.is_mutation);
+    } else if (const auto named = split_key(root.given); !named) {
+      add_failure(out, root, named.error());
+    } else {
+      meta.deadline = c.node.time().steady() + field_patience;
+      call by{c.node, door_of(c), meta, c.request.caller, std::string(key)};
+      // Each change needs a key of its own.
+      if (!key.empty() && count++ != 0)
+        by.idempotency_key += "#" + std::to_string(count);
+      const auto done = co_await does(by, std::move(root.given));
+      if (done)
+        out.add(root, done->body);
+      else
+        add_failure(out, root, done.error());
+    }
+  }
+  co_return out.finish();
+}
+
+http::response refuse_with(unsigned status, const graphql::fault& why) {
+  json::object out;
+  out["errors"].emplace_array().push_back(graphql::error_of(why));
+  return respond(status, std::move(out));
+}
+
+http::response refuse(const common::refusal& why,
+                      const http::request& /*request*/) {
+  return refuse_with(common::status_of(why.kind), {to_utf8(why.detail)});
+}
+
+bool has_type(const http::request& request, std::string_view wanted) {
+  const auto type = request.header("Content-Type");
+  return common::same_letters(common::trim(type.substr(0, type.find(';'))),
+                              wanted);
+}
+
+std::expected<graphql::plan, graphql::fault>
+plan_of(const http::request& request) {
+  const auto bad = [](std::string why) {
+    return std::unexpected(graphql::fault{std::move(why)});
+  };
+  json::object given;
+  if (request.verb != http::method::post) {
+    add_target(request, given);
+  } else if (has_type(request, "application/graphql")) {
+    add_target(request, given);
+    given["query"] = request.body;
+  } else if (auto read = given_of(request)) {
+    given = std::move(*read);
+  } else {
+    return bad(read.error().message);
+  }
+  auto variables = std::move(given["variables"]);
+  if (const auto* text = variables.if_string()) {
+    auto read = read_json(common::blank(*text) ? "{}" : text->subview());
+    if (!read)
+      return bad("'variables' is no JSON");
+    variables = std::move(*read);
+  }
+  if (variables.is_null())
+    variables.emplace_object();
+  const auto name = std::move(given["operationName"]);
+  const auto* query = given["query"].if_string();
+  if (query == nullptr || !variables.is_object()
+      || !(name.is_null() || name.is_string()))
+    return bad("a request has the text 'query', and may have the object "
+               "'variables' and the text 'operationName'");
+  return graphql::make_plan(*query, name.is_null() ? "" : text_of(name),
+                            variables.get_object());
+}
+
+awaitable<http::response> serve_graphql(common::context& c) {
+  const bool is_post = c.request.verb == http::method::post;
+  // Pages of other origins can send the other types without being asked.
+  if (is_post && !has_type(c.request, "application/json")
+      && !has_type(c.request, "application/graphql"))
+    co_return refuse_with(415, {"the Content-Type has to be application/json "
+                                "or application/graphql"});
+  auto wanted = plan_of(c.request);
+  if (!wanted)
+    co_return refuse_with(400, wanted.error());
+  if (wanted->is_mutation && !is_post) {
+    auto out = refuse_with(405, {"a mutation has to be sent by POST"});
+    out.headers.emplace_back("Allow", "POST");
+    co_return out;
+  }
+  auto done = co_await carry_out(c, std::move(*wanted));
+  co_return respond(200, std::move(done));
+}
+
+awaitable<http::response> serve_schema(common::context& /*request*/) {
+  co_return http::reply(200, "text/plain; charset=utf-8",
+                        std::string(graphql::schema_text()));
+}
+
+/// POST is `reads`, too: the audit log hears of each change by itself.
+constexpr std::array rows{
+    common::route{
+        http::method::get, "/api/v1/graphql", reads, {}, &serve_graphql},
+    common::route{http::method::post,
+                  "/api/v1/graphql",
+                  reads,
+                  {},
+                  &serve_graphql,
+                  body_bytes_max},
+    common::route{
+        http::method::get, "/api/v1/graphql/schema", reads, {}, &serve_schema},
+};
+
+} // namespace
+
+common::product graphql_product(std::shared_ptr<const door> shared) {
+  auto out = product_of("", rows, std::move(shared));
+  out.refuse = &refuse;
+  return out;
+}
+
+} // namespace muster::conflux

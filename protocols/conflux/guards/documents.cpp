@@ -1,0 +1,355 @@
+#include "protocols/conflux/guards/documents.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <limits>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <string>
+#include <utility>
+
+#include <boost/json/parse.hpp>
+#include <re2/re2.h>
+
+// Debian's shared library has the parser.
+#define TOML_SHARED_LIB 1
+#define TOML_HEADER_ONLY 0
+#include <toml++/toml.h>
+
+#include "actors/core/base/properties.hpp"
+#include "protocols/common/formats/syntax.hpp"
+#include "protocols/common/formats/yaml_reader.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::conflux {
+
+namespace {
+
+using common::nesting_max;
+using common::trim;
+
+std::unexpected<error> fault(std::size_t line, std::string cause) {
+  return fail(errc::invalid_argument,
+              common::syntax_fault{line, std::move(cause)}.text());
+}
+
+std::optional<json::value> yaml_number(std::string_view text) {
+  static const RE2 decimal(R"([-+]?(\.\d+|\d+(\.\d*)?)([eE][-+]?\d+)?)");
+  static const RE2 other_base("0x[0-9a-fA-F]+|0o[0-7]+");
+  static const RE2 endless(R"([-+]?\.(inf|Inf|INF))");
+  const re2::StringPiece all(text.data(), text.size());
+  const auto* end = text.data() + text.size();
+  std::int64_t whole = 0;
+  if (RE2::FullMatch(all, endless))
+    return std::numeric_limits<double>::infinity() * (text[0] == '-' ? -1 : 1);
+  if (RE2::FullMatch(all, other_base)
+      && std::from_chars(&text[2], end, whole, text[1] == 'x' ? 16 : 8).ec
+             == std::errc{})
+    return whole;
+  if (!RE2::FullMatch(all, decimal))
+    return std::nullopt;
+  text.remove_prefix(text[0] == '+' ? 1 : 0);
+  if (const auto read = std::from_chars(text.data(), end, whole);
+      read.ec == std::errc{} && read.ptr == end)
+    return whole;
+  double real = 0;
+  if (std::from_chars(text.data(), end, real).ec == std::errc{})
+    return real;
+  return std::nullopt;
+}
+
+/// By the core schema of YAML 1.2: `yes` and `on` are texts.
+json::value yaml_scalar(const common::yaml_reader& in) {
+  const auto text = in.scalar();
+  const auto& scalar = in.event().data.scalar;
+  const std::string_view tag =
+      scalar.tag ? reinterpret_cast<const char*>(scalar.tag) : "";
+  const bool is_typed = tag.empty()
+                            ? scalar.style == YAML_PLAIN_SCALAR_STYLE
+                            : tag.starts_with("tag:") && tag != YAML_STR_TAG;
+  if (!is_typed)
+    return json::string(text);
+  if (text.empty() || text == "~" || common::same_letters(text, "null"))
+    return nullptr;
+  if (common::same_letters(text, "true") || common::same_letters(text, "false"))
+    return common::same_letters(text, "true");
+  if (auto number = yaml_number(text))
+    return std::move(*number);
+  return json::string(text);
+}
+
+/// Builds values from events. A few lines of aliases can stand for gigabytes
+/// and for any depth, so every copy is paid for.
+class yaml_builder {
+public:
+  /// What is wrong with the reader's event; empty if nothing is.
+  std::string take(const common::yaml_reader& in) {
+    const auto& data = in.event().data;
+    switch (in.event().type) {
+    case YAML_SCALAR_EVENT: {
+      node made{yaml_scalar(in), node_bytes + in.scalar().size()};
+      if (is_at_key())
+        made.value = json::string(in.scalar());
+      return close(std::move(made), name_of(data.scalar.anchor));
+    }
+    case YAML_ALIAS_EVENT:
+      return repeat(name_of(data.alias.anchor));
+    case YAML_SEQUENCE_START_EVENT:
+      return open(json::array(), name_of(data.sequence_start.anchor));
+    case YAML_MAPPING_START_EVENT:
+      return open(json::object(), name_of(data.mapping_start.anchor));
+    case YAML_SEQUENCE_END_EVENT:
+    case YAML_MAPPING_END_EVENT: {
+      auto done = std::move(open_.back());
+      open_.pop_back();
+      return close(std::move(done.made), done.anchor);
+    }
+    default:
+      return {};
+    }
+  }
+
+  std::vector<json::value> documents;
+
+private:
+  static constexpr std::size_t node_bytes = 64;
+  static constexpr std::size_t copied_bytes_max = std::size_t{32} << 20U;
+  static constexpr const char* too_much = "aliases stand for more than 32 MiB";
+
+  struct node {
+    json::value value;
+    std::size_t bytes = node_bytes;
+    std::size_t levels = 0;
+  };
+  struct level {
+    node made;
+    std::string anchor;
+    std::optional<std::string> key = {};
+  };
+
+  static std::string name_of(const yaml_char_t* anchor) {
+    return anchor ? reinterpret_cast<const char*>(anchor) : "";
+  }
+
+  bool is_at_key() const {
+    return !open_.empty() && open_.back().made.value.is_object()
+           && !open_.back().key;
+  }
+
+  bool may_copy(const node& what) {
+    copied_bytes_ += what.bytes;
+    return copied_bytes_ <= copied_bytes_max;
+  }
+
+  std::string open(json::value empty, std::string anchor) {
+    anchors_.erase(anchor);
+    open_.push_back({{std::move(empty), node_bytes, 1}, std::move(anchor)});
+    return {};
+  }
+
+  std::string repeat(const std::string& anchor) {
+    const auto found = anchors_.find(anchor);
+    if (found == anchors_.end())
+      return "an alias stands for what it is part of";
+    if (open_.size() + found->second.levels > nesting_max)
+      return "aliases lead to too many levels";
+    return may_copy(found->second) ? close(found->second, {}) : too_much;
+  }
+
+  std::string close(node made, const std::string& anchor) {
+    if (!anchor.empty()) {
+      if (!may_copy(made))
+        return too_much;
+      anchors_.insert_or_assign(anchor, made);
+    }
+    if (open_.empty()) {
+      documents.push_back(std::move(made.value));
+      return {};
+    }
+    auto& into = open_.back();
+    into.made.bytes += made.bytes;
+    into.made.levels = std::max(into.made.levels, made.levels + 1);
+    if (auto* items = into.made.value.if_array()) {
+      items->push_back(std::move(made.value));
+      return {};
+    }
+    if (!into.key) {
+      if (!made.value.is_string())
+        return "a key that is no text cannot be checked against a schema";
+      into.key.emplace(made.value.get_string().subview());
+      return {};
+    }
+    auto& members = into.made.value.get_object();
+    const auto key = std::move(*into.key);
+    into.key.reset();
+    if (key == "<<")
+      return merge(members, made.value);
+    members[key] = std::move(made.value);
+    return {};
+  }
+
+  static std::string merge(json::object& into, json::value& from) {
+    if (auto* several = from.if_array()) {
+      for (auto& each : *several)
+        if (auto cause = merge(into, each); !cause.empty())
+          return cause;
+      return {};
+    }
+    if (!from.is_object())
+      return "only mappings can be merged";
+    for (auto& member : from.get_object())
+      into.emplace(member.key(), std::move(member.value()));
+    return {};
+  }
+
+  std::vector<level> open_;
+  std::map<std::string, node> anchors_;
+  std::size_t copied_bytes_ = 0;
+};
+
+/// False: it is too deep.
+bool convert(const toml::node& from, json::value& to, std::size_t depth) {
+  if (depth > nesting_max)
+    return false;
+  if (const auto* table = from.as_table()) {
+    auto& members = to.emplace_object();
+    for (const auto& [key, value] : *table)
+      if (!convert(value, members[key.str()], depth + 1))
+        return false;
+  } else if (const auto* array = from.as_array()) {
+    auto& items = to.emplace_array();
+    for (const auto& value : *array)
+      if (!convert(value, items.emplace_back(nullptr), depth + 1))
+        return false;
+  } else if (const auto* text = from.as_string()) {
+    to = json::string(text->get());
+  } else if (const auto* whole = from.as_integer()) {
+    to = whole->get();
+  } else if (const auto* flag = from.as_boolean()) {
+    to = flag->get();
+  } else if (const auto* real = from.as_floating_point()) {
+    // As a number it would be within all bounds.
+    to =
+        std::isnan(real->get()) ? json::value("nan") : json::value(real->get());
+  } else {
+    std::ostringstream written;
+    written << toml::node_view<const toml::node>(from);
+    to = json::string(written.str());
+  }
+  return true;
+}
+
+/// INI has no standard; this takes what the usual programs agree on.
+class ini_builder {
+public:
+  /// What is wrong with the line; empty if nothing is.
+  std::string_view take(std::string_view line) {
+    const auto said = trim(line);
+    if (said.empty() || said[0] == ';' || said[0] == '#' || said[0] == '!')
+      return {};
+    const bool is_indented = line[0] == ' ' || line[0] == '\t';
+    if (said[0] == '[')
+      return begin_section(said);
+    if (is_indented && value_ != nullptr && !said.contains('=')
+        && line.find_first_not_of(" \t") > indent_) {
+      value_->append("\n").append(said);
+      return {};
+    }
+    const auto mark = said.find_first_of("=:");
+    const auto key = trim(said.substr(0, mark));
+    if (key.empty())
+      return "a value has no key";
+    if (mark == said.npos && key.find_first_of(" \t]") != key.npos)
+      return "expected [section], key = value or a comment";
+    value_ = &(*section_)[key].emplace_string();
+    indent_ = line.find_first_not_of(" \t");
+    if (mark != said.npos)
+      value_->assign(unquoted(trim(said.substr(mark + 1))));
+    return {};
+  }
+
+  json::object all;
+
+private:
+  static std::string_view unquoted(std::string_view text) {
+    const bool is_quoted =
+        text.size() > 1 && text.front() == '"' && text.back() == '"';
+    return is_quoted ? text.substr(1, text.size() - 2) : text;
+  }
+
+  std::string_view begin_section(std::string_view said) {
+    const auto end = said.find(']');
+    if (end == said.npos)
+      return "a section's name lacks its ]";
+    const auto name = trim(said.substr(1, end - 1));
+    const auto rest = trim(said.substr(end + 1));
+    if (name.empty())
+      return "a section has no name";
+    if (!rest.empty() && rest[0] != ';' && rest[0] != '#')
+      return "only a comment may follow a section's name";
+    auto& found = all[name];
+    section_ =
+        found.is_object() ? &found.get_object() : &found.emplace_object();
+    value_ = nullptr;
+    return {};
+  }
+
+  json::object* section_ = &all;
+  json::string* value_ = nullptr; ///< which a further line would go on with
+  std::size_t indent_ = 0;
+};
+
+} // namespace
+
+json::value json_as_value(std::string_view text) {
+  json::parse_options options;
+  options.max_depth = nesting_max;
+  return json::parse(text, {}, options);
+}
+
+result<std::vector<json::value>> yaml_as_values(std::string_view text) {
+  common::yaml_reader in(text);
+  yaml_builder builder;
+  while (in.next() != YAML_NO_EVENT)
+    if (auto cause = builder.take(in); !cause.empty())
+      return fault(in.line(), std::move(cause));
+  // A `---` at the end begins no document that anybody meant.
+  while (builder.documents.size() > 1 && builder.documents.back().is_null())
+    builder.documents.pop_back();
+  if (builder.documents.empty())
+    builder.documents.emplace_back();
+  return std::move(builder.documents);
+}
+
+result<json::value> toml_as_value(std::string_view text) {
+  json::value out;
+  if (!convert(toml::parse(text), out, 0))
+    return fail(errc::invalid_argument,
+                "more than " + std::to_string(nesting_max) + " levels");
+  return out;
+}
+
+json::value properties_as_value(std::string_view text) {
+  json::object out;
+  read_properties(text, [&out](const property& one) {
+    out[one.key] = json::string(one.value);
+  });
+  return out;
+}
+
+result<json::value> ini_as_value(std::string_view text) {
+  ini_builder builder;
+  for (std::size_t number = 1; !text.empty(); ++number) {
+    const auto line = text.substr(0, text.find_first_of("\r\n"));
+    if (const auto cause = builder.take(line); !cause.empty())
+      return fault(number, std::string(cause));
+    text.remove_prefix(line.size());
+    text.remove_prefix(
+        std::min<std::size_t>(text.size(), text.starts_with("\r\n") ? 2 : 1));
+  }
+  return json::value(std::move(builder.all));
+}
+
+} // namespace muster::conflux

@@ -1,0 +1,12 @@
+#pragma once
+
+#include <memory>
+
+#include "protocols/conflux/door.hpp"
+
+namespace muster::conflux {
+
+/// `POST /_config/rewrap`. `shared` is null where routes are only listed.
+common::product rewrap_product(std::shared_ptr<const door> shared);
+
+} // namespace muster::conflux

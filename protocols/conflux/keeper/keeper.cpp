@@ -1,0 +1,361 @@
+#include "protocols/conflux/keeper/keeper.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/core/model/config/managed_write.hpp"
+#include "actors/core/model/releases/domain.hpp"
+#include "actors/core/model/releases/mirror.hpp"
+#include "actors/core/model/releases/rules.hpp"
+#include "protocols/common/calls/ask_each.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/node_calls.hpp"
+
+namespace muster::conflux {
+
+namespace {
+
+namespace releases = model::releases;
+using mirror_domain = model::release_mirror_domain;
+using command_ptr = std::shared_ptr<muster::pb::Command>;
+using outcomes = std::vector<result<model::outcome>>;
+
+constexpr milliseconds ask_timeout{5'000};
+constexpr std::size_t known_namespaces_max = 10'000;
+
+std::uint64_t now_ms(const api::node& node) {
+  return to_unix_ms(node.time().wall());
+}
+
+api::request_meta soon(const api::node& node) {
+  return {{}, node.time().steady() + ask_timeout};
+}
+
+command_ptr new_command(const api::node& node) {
+  auto command = std::make_shared<muster::pb::Command>();
+  command->set_time_ms(now_ms(node));
+  return command;
+}
+
+awaitable<result<pb::Found>> read_now(api::node& node, pb::Read what,
+                                      freshness how) {
+  const auto meta = soon(node);
+  co_return co_await read(node, meta, std::move(what), how);
+}
+
+awaitable<result<pb::Changed>> change_now(api::node& node, pb::Change what) {
+  const auto meta = soon(node);
+  what.set_actor("conflux");
+  co_return co_await change(node, meta, std::move(what));
+}
+
+/// Side by side. `all` outlives the coroutine.
+awaitable<outcomes>
+propose_all(api::node& node,
+            const std::vector<std::pair<partition_id, command_ptr>>& all) {
+  std::vector<api::replica_actor> replicas;
+  replicas.reserve(all.size());
+  for (const auto& [partition, _] : all)
+    replicas.push_back(node.replica(partition));
+  const auto make = [meta = soon(node), &all](std::size_t i) {
+    return api::propose{meta, all[i].second};
+  };
+  co_return co_await common::ask_each(std::move(replicas), make);
+}
+
+// -- mirrors ------------------------------------------------------------------
+
+awaitable<result<pb::Mirrors>> read_owed(api::node& node, std::string from) {
+  pb::MirrorsRead what;
+  what.set_from(std::move(from));
+  api::query query{soon(node), releases::home, {}};
+  model::pack(mirror_domain::number, what, query.what);
+  const auto answer =
+      co_await common::ask(node.tables(releases::home), std::move(query));
+  if (!answer)
+    co_return std::unexpected(answer.error());
+  auto owed = model::unpack<pb::Mirrors>(mirror_domain::number, *answer->what);
+  if (!owed)
+    co_return fail(errc::internal, "the mirrors that are owed do not parse");
+  co_return std::move(*owed);
+}
+
+std::pair<partition_id, command_ptr> command_of(const api::node& node,
+                                                const pb::Mirror& mirror) {
+  auto command = new_command(node);
+  model::pack(mirror_domain::number, mirror, *command);
+  const auto key = releases::nacos_key(mirror);
+  return {model::config_partition(key.namespace_id(), key.group(),
+                                  node.facts().partitions),
+          std::move(command)};
+}
+
+void note_mirrored(const pb::Mirror& mirror, const std::string& note,
+                   pb::Change::Mirrored& done) {
+  auto& one = *done.add_releases();
+  one.mutable_name()->set_tenant(mirror.tenant());
+  one.mutable_name()->set_app(mirror.app());
+  one.mutable_name()->set_env(mirror.env());
+  one.mutable_name()->set_name(mirror.name());
+  one.set_revision(mirror.revision());
+  one.set_mirror_note(note);
+  // Of all notes this one needs somebody to decide.
+  if (note == releases::name_is_taken && !mirror.is_deleted())
+    spdlog::warn("config {}/{}/{}/{} of Conflux is not shown to Nacos: {}",
+                 mirror.tenant(), mirror.app(), mirror.env(), mirror.name(),
+                 note);
+}
+
+/// Notes in `done` those that are. -> those that need more places for grays
+awaitable<std::vector<pb::Mirror*>> send(api::node& node,
+                                         std::vector<pb::Mirror*> all,
+                                         pb::Change::Mirrored& done) {
+  std::vector<std::pair<partition_id, command_ptr>> commands;
+  commands.reserve(all.size());
+  for (const auto* mirror : all)
+    commands.push_back(command_of(node, *mirror));
+  const auto said = co_await propose_all(node, commands);
+  std::vector<pb::Mirror*> again;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    if (said[i] && said[i]->code == errc::ok) {
+      note_mirrored(*all[i], said[i]->data, done);
+    } else if (said[i] && said[i]->code == errc::out_of_range) {
+      all[i]->set_gray_places(releases::rules_max);
+      again.push_back(all[i]);
+    }
+  }
+  co_return again;
+}
+
+/// Nacos serves configs of any namespace, but its console only listed ones.
+awaitable<bool> list_namespaces(api::node& node, const pb::Mirrors& owed,
+                                std::set<std::string>& known) {
+  if (known.size() > known_namespaces_max)
+    known.clear();
+  std::vector<std::pair<partition_id, command_ptr>> commands;
+  for (const auto& mirror : owed.mirrors()) {
+    if (mirror.is_deleted() || known.contains(mirror.tenant())
+        || model::why_unnameable(releases::nacos_key(mirror)))
+      continue;
+    known.insert(mirror.tenant());
+    auto command = new_command(node);
+    command->mutable_namespace_put()->set_id(mirror.tenant());
+    command->mutable_namespace_put()->set_name(mirror.tenant());
+    command->mutable_namespace_put()->set_description("A tenant of Conflux");
+    commands.emplace_back(releases::home, std::move(command));
+  }
+  const auto said = co_await propose_all(node, commands);
+  if (std::ranges::all_of(said, &result<model::outcome>::has_value))
+    co_return true;
+  known.clear();
+  co_return false;
+}
+
+awaitable<bool> mirror_page(api::node& node, pb::Mirrors& owed) {
+  pb::Change done;
+  auto& list = *done.mutable_mirrored();
+  std::vector<pb::Mirror*> left(owed.mutable_mirrors()->pointer_begin(),
+                                owed.mutable_mirrors()->pointer_end());
+  left = co_await send(node, std::move(left), list);
+  co_await send(node, std::move(left), list);
+  const bool is_all = list.releases_size() == owed.mirrors_size();
+  if (list.releases().empty())
+    co_return is_all;
+  const auto noted = co_await change_now(node, std::move(done));
+  co_return is_all&& noted.has_value();
+}
+
+// -- chores -------------------------------------------------------------------
+
+std::vector<std::pair<partition_id, command_ptr>>
+chores_due(const api::node& node, const pb::Found& owed) {
+  std::vector<std::pair<partition_id, command_ptr>> out;
+  pb::Change what;
+  what.set_actor("conflux");
+  const auto add = [&] {
+    model::pack(releases::domain_number, what,
+                *out.emplace_back(releases::home, new_command(node)).second);
+  };
+  for (const auto& proposal : owed.proposals()) {
+    what.mutable_decide()->set_proposal(proposal.id());
+    what.mutable_decide()->set_to(pb::Proposal::EXECUTED);
+    add();
+  }
+  for (const auto& config : owed.configs())
+    if (config.promote_at_ms() <= now_ms(node)) {
+      what.set_promote(config.id());
+      add();
+    }
+  return out;
+}
+
+// -- collection ---------------------------------------------------------------
+
+/// A config that was deleted meanwhile is no failure.
+result<void> unless_gone(const error& why) {
+  return why.code == errc::not_found ? result<void>{} : std::unexpected(why);
+}
+
+awaitable<result<void>> collect_in(api::node& node, const pb::Config& config,
+                                   pb::Collected& sum) {
+  pb::Change what;
+  // What stood in its way may be gone by now.
+  if (config.mirror_note() == releases::name_is_taken) {
+    what.set_mirror_again(config.id());
+    if (const auto done = co_await change_now(node, what); !done)
+      co_return unless_gone(done.error());
+  }
+  what.set_prune(config.id());
+  for (bool is_more =
+           config.versions() > 1 && !config.retention().rules().empty();
+       is_more;) {
+    const auto done = co_await change_now(node, what);
+    if (!done)
+      co_return unless_gone(done.error());
+    sum.set_versions(sum.versions() + done->pruned().versions());
+    sum.set_bytes(sum.bytes() + done->pruned().bytes());
+    is_more = done->pruned().versions() == model::releases_domain::rows_max;
+  }
+  co_return result<void>{};
+}
+
+awaitable<result<void>> collect_all(api::node& node,
+                                    const common::leader_job& job,
+                                    pb::Collected& sum) {
+  pb::Read what;
+  what.mutable_configs_below();
+  do {
+    const auto page = co_await read_now(node, what, freshness::latest);
+    if (!page)
+      co_return std::unexpected(page.error());
+    for (const auto& config : page->configs()) {
+      if (job.is_stopped())
+        co_return fail(errc::cancelled, "the node was stopped");
+      if (auto done = co_await collect_in(node, config, sum); !done)
+        co_return done;
+    }
+    what.set_from(page->next());
+  } while (!what.from().empty());
+  co_return result<void>{};
+}
+
+awaitable<bool> collect(api::node& node, const common::leader_job& job) {
+  pb::Change report;
+  auto& sum = *report.mutable_collected();
+  sum.set_time_ms(now_ms(node));
+  const auto began = node.time().steady();
+  if (const auto done = co_await collect_all(node, job, sum); !done)
+    sum.set_failure(done.error().message);
+  sum.set_duration_ms(static_cast<std::uint64_t>((node.time().steady() - began)
+                                                 / milliseconds{1}));
+  if (sum.versions() > 0)
+    spdlog::info("Conflux: {} old versions with {} bytes were deleted",
+                 sum.versions(), sum.bytes());
+  const auto noted = co_await change_now(node, std::move(report));
+  co_return noted.has_value();
+}
+
+} // namespace
+
+keeper::keeper(api::node& node, milliseconds collect_every)
+    : node_(node),
+      collect_every_ms_(static_cast<std::uint64_t>(collect_every.count())),
+      started_ms_(now_ms(node)), mirrors_(node), chores_(node),
+      collection_(node) {}
+
+void keeper::start(common::io_pool& pool,
+                   const common::listen_to_rows& listen) {
+  mirrors_.wake_on(listen, releases::release_table);
+  mirrors_.wake_on(listen, releases::chore_table);
+  chores_.wake_on(listen, releases::chore_table);
+  const auto thread = pool.next();
+  const auto self = shared_from_this();
+  mirrors_.start(pool, thread, [self](bool) { return self->mirror(); });
+  chores_.start(pool, thread, [self](bool) { return self->do_chores(); });
+  collection_.start(pool, thread,
+                    [self](bool) { return self->collect_if_due(); });
+}
+
+void keeper::stop() {
+  for (auto* job : {&mirrors_, &chores_, &collection_})
+    job->stop();
+}
+
+void keeper::collect_soon() {
+  ++collections_asked_;
+  collection_.wake_anywhere();
+}
+
+bool keeper::is_collecting() const {
+  return collections_served_ < collections_asked_ || is_collecting_;
+}
+
+std::uint64_t keeper::next_collection_ms(std::uint64_t last_ms) const {
+  if (collect_every_ms_ == 0)
+    return 0;
+  return (last_ms == 0 ? started_ms_ : last_ms) + collect_every_ms_;
+}
+
+/// What fails stays owed, and does not hold up the pages behind it.
+awaitable<bool> keeper::mirror() {
+  bool is_all = true;
+  std::string from;
+  do {
+    auto owed = co_await read_owed(node_, std::move(from));
+    if (!owed)
+      co_return false;
+    if (!co_await list_namespaces(node_, *owed, known_namespaces_))
+      co_return false;
+    if (!co_await mirror_page(node_, *owed))
+      is_all = false;
+    from = owed->next();
+  } while (!from.empty() && mirrors_.leads());
+  co_return is_all&& from.empty();
+}
+
+/// Each that is done changes the table of chores, and so calls for the next.
+awaitable<bool> keeper::do_chores() {
+  pb::Read what;
+  what.set_chores(true);
+  const auto owed = co_await read_now(node_, std::move(what), freshness::here);
+  if (!owed)
+    co_return false;
+  const auto due = chores_due(node_, *owed);
+  if (due.empty() && !owed->configs().empty())
+    chores_.wake_at(owed->configs(0).promote_at_ms());
+  const auto said = co_await propose_all(node_, due);
+  co_return std::ranges::all_of(said, [](const result<model::outcome>& one) {
+    return one && one->code == errc::ok;
+  });
+}
+
+awaitable<bool> keeper::collect_if_due() {
+  const std::uint64_t asked = collections_asked_;
+  if (asked == collections_served_) {
+    if (!collection_.leads() || collect_every_ms_ == 0)
+      co_return true;
+    pb::Read what;
+    what.set_collected(true);
+    const auto last =
+        co_await read_now(node_, std::move(what), freshness::latest);
+    if (!last)
+      co_return false;
+    const auto due_ms = next_collection_ms(last->collected().time_ms());
+    collection_.wake_at(due_ms);
+    if (due_ms > now_ms(node_))
+      co_return true;
+  }
+  if (collect_every_ms_ != 0)
+    collection_.wake_at(next_collection_ms(now_ms(node_)));
+  is_collecting_ = true;
+  const bool is_noted = co_await collect(node_, collection_);
+  is_collecting_ = false;
+  if (is_noted)
+    collections_served_ = asked;
+  // The schedule tries again in its own time.
+  co_return is_noted || asked == collections_served_;
+}
+
+} // namespace muster::conflux

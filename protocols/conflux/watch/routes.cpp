@@ -1,0 +1,299 @@
+#include "protocols/conflux/watch/routes.hpp"
+
+#include <array>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "protocols/common/requests/origin.hpp"
+#include "protocols/common/text/json.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/common/text/words.hpp"
+#include "protocols/conflux/http/answers.hpp"
+#include "protocols/conflux/operations/views.hpp"
+#include "protocols/conflux/watch/subscription.hpp"
+
+namespace muster::conflux {
+
+namespace {
+
+using key_list = std::vector<std::string>;
+
+/// So that clients, and proxies, can tell a quiet node from a dead one.
+constexpr milliseconds beat_every{15'000};
+/// Of a WebSocket's messages that wait for their answer.
+constexpr std::size_t orders_max = 1'024;
+constexpr std::size_t order_bytes_max = std::size_t{1} << 20;
+
+std::string render(const notice& told) {
+  constexpr std::array types{"UPSERT", "DELETE", "LAGGED"};
+  const auto name = name_of_key(told.key).value_or(pb::Name{});
+  std::string text;
+  common::json_out out(text);
+  out.object().member("event_type", types[std::to_underlying(told.what)]);
+  out.member("key", told.key).key("identifier").object();
+  out.member("tenant", name.tenant()).member("app", name.app());
+  out.member("env", name.env()).member("config_name", name.name()).end();
+  if (told.what != notice::kind::lagged)
+    out.member("new_version", told.version)
+        .member("description", told.description)
+        .member("timestamp", time_text(told.time_ms));
+  out.end();
+  return text;
+}
+
+/// A thread tells its watchers of one notice in a row: it is rendered once.
+/// Good until the next call.
+const std::string& event_of(const notice_ptr& told) {
+  thread_local notice_ptr last;
+  thread_local std::string text;
+  if (told != last) {
+    text = render(*told);
+    last = told;
+  }
+  return text;
+}
+
+std::string event_of(std::string_view type, const key_list& keys) {
+  std::string text;
+  common::json_out out(text);
+  out.object().member("event_type", type).key("keys").array();
+  for (const auto& key : keys)
+    out.value(key);
+  out.end().end();
+  return text;
+}
+
+std::string event_of(std::string_view type, const error& why) {
+  std::string text;
+  common::json_out(text)
+      .object()
+      .member("event_type", type)
+      .member("code", to_string(why.code))
+      .member("message", why.message)
+      .end();
+  return text;
+}
+
+std::string sent_event(std::string_view name, const std::string& data) {
+  constexpr std::size_t frame_bytes = 16;
+  std::string out;
+  out.reserve(name.size() + data.size() + frame_bytes);
+  out.append("event: ").append(name);
+  out.append("\ndata: ").append(data).append("\n\n");
+  return out;
+}
+
+/// What a client says on a WebSocket.
+struct order {
+  bool subscribes = true;
+  key_list keys;
+};
+
+result<order> order_of(std::string_view text) {
+  using common::json_kind;
+  const auto said =
+      common::parse_json(text, {.memory_bytes_max = 4 * order_bytes_max});
+  if (!said)
+    return std::unexpected(said.error());
+  const auto* type = (*said)->find("type");
+  const auto* keys = (*said)->find("keys");
+  const auto says = [&](std::string_view word) {
+    return type != nullptr && common::same_letters(type->text(), word);
+  };
+  if (keys == nullptr || !keys->is(json_kind::array)
+      || !(says("subscribe") || says("unsubscribe")))
+    return fail(errc::invalid_argument,
+                R"(a message has a "type", "subscribe" or "unsubscribe", )"
+                R"(and a list of "keys")");
+  order out{says("subscribe"), {}};
+  for (const auto& key : keys->items()) {
+    if (const auto name = name_of_key(key.text()); !name)
+      return std::unexpected(name.error());
+    out.keys.emplace_back(key.text());
+  }
+  return out;
+}
+
+/// One request that lasts. Used by the connection's thread.
+class http_watch {
+public:
+  http_watch(common::context& request, common::admitted who, key_list first)
+      : request_(request), first_(std::move(first)),
+        watches_(request.node, door_of(request), std::move(who)) {}
+
+  bool has_keys() const { return !first_.empty(); }
+  awaitable<result<void>> begin() { return watches_.add(first_); }
+  awaitable<void> send_events(http::body_writer& to);
+  awaitable<void> talk(http::websocket& with);
+
+  void hear(std::string_view message) {
+    order_bytes_ += message.size();
+    is_flooded_ = is_flooded_ || orders_.size() >= orders_max
+                  || order_bytes_ > order_bytes_max;
+    if (!is_flooded_)
+      orders_.emplace_back(message);
+    watches_.wake();
+  }
+
+private:
+  awaitable<std::string> obey(std::string message);
+
+  common::context& request_;
+  key_list first_;
+  subscription watches_;
+  std::vector<std::string> orders_;
+  std::size_t order_bytes_ = 0;
+  bool is_flooded_ = false;
+};
+
+awaitable<void> http_watch::send_events(http::body_writer& to) {
+  auto text = sent_event("subscribed",
+                         event_of("SUBSCRIBED", std::exchange(first_, {})));
+  for (auto last = request_.node.time().steady();;) {
+    const auto taken = watches_.take();
+    const auto allowed = watches_.may_go_on();
+    if (!allowed)
+      text += sent_event("closed", event_of("CLOSED", allowed.error()));
+    else
+      for (const auto& one : taken)
+        text +=
+            sent_event(one->what == notice::kind::lagged ? "lagged" : "change",
+                       event_of(one));
+    const auto now = request_.node.time().steady();
+    if (text.empty() && now - last >= beat_every)
+      text = ":\n\n";
+    if (!text.empty())
+      last = now;
+    const bool is_open = co_await to.write(text);
+    if (!is_open || !allowed || request_.client_gone())
+      co_return;
+    text.clear();
+    text.shrink_to_fit();
+    co_await watches_.wait(last + beat_every - now, &request_.client);
+  }
+}
+
+awaitable<std::string> http_watch::obey(std::string message) {
+  const auto wanted = order_of(message);
+  if (!wanted)
+    co_return event_of("REFUSED", wanted.error());
+  if (!wanted->subscribes) {
+    watches_.remove(wanted->keys);
+    co_return event_of("UNSUBSCRIBED", wanted->keys);
+  }
+  const auto added = co_await watches_.add(wanted->keys);
+  co_return added ? event_of("SUBSCRIBED", wanted->keys)
+                  : event_of("REFUSED", added.error());
+}
+
+awaitable<void> http_watch::talk(http::websocket& with) {
+  std::vector<std::string> said;
+  if (has_keys())
+    said.push_back(event_of("SUBSCRIBED", std::exchange(first_, {})));
+  for (;;) {
+    order_bytes_ = 0;
+    auto orders = std::exchange(orders_, {});
+    for (auto& message : orders) {
+      auto answered = co_await obey(std::move(message));
+      said.push_back(std::move(answered));
+    }
+    orders = {};
+    const auto taken = watches_.take();
+    auto allowed = watches_.may_go_on();
+    if (is_flooded_)
+      allowed = fail(errc::resource_exhausted, "too many messages at once");
+    if (!allowed)
+      said.push_back(event_of("CLOSED", allowed.error()));
+    else
+      for (const auto& one : taken)
+        said.push_back(event_of(one));
+    for (const auto& one : said) {
+      const bool is_open = co_await with.write(one);
+      if (!is_open)
+        co_return;
+    }
+    if (!allowed || request_.client_gone())
+      co_return;
+    said = std::vector<std::string>{};
+    co_await watches_.wait(beat_every, &request_.client);
+  }
+}
+
+/// Browsers cannot give these requests a header.
+common::shown_credentials read_token(const http::request& request) {
+  auto shown = common::read_bearer(request);
+  if (shown.empty())
+    shown.token = request.params().get("access_token");
+  return shown;
+}
+
+/// The listener has let the caller in; a stream has to know by what.
+result<common::admitted> caller_of(const common::context& c) {
+  const auto& shared = door_of(c);
+  if (c.request.caller.who == access::anybody())
+    return common::admitted{c.request.caller, {}};
+  return common::authorizer(shared.auth, c.node, shared.who_is)
+      .recognise(reads.where, access::door::http, c.request.peer_ip,
+                 read_token(c.request))
+      .value_or(fail(errc::unauthenticated, "a watch needs a token"));
+}
+
+http::response answer_of(const http::request& request, bool talks,
+                         const std::shared_ptr<http_watch>& one) {
+  if (talks)
+    return http::talk(request, [one](http::websocket& with) {
+      with.on_message = [one](std::string_view text) { one->hear(text); };
+      return one->talk(with);
+    });
+  auto out =
+      http::stream(200, "text/event-stream", [one](http::body_writer& to) {
+        return one->send_events(to);
+      });
+  out.headers.emplace_back("Cache-Control", "no-store");
+  // nginx would hold events back otherwise.
+  out.headers.emplace_back("X-Accel-Buffering", "no");
+  return out;
+}
+
+awaitable<http::response> watch(common::context& c) {
+  const bool talks =
+      common::same_letters(c.request.header("Upgrade"), "websocket");
+  if (talks && common::is_from_other_site(c.request))
+    co_return respond(error{errc::permission_denied,
+                            "pages of another origin may not watch"});
+  auto who = caller_of(c);
+  if (!who)
+    co_return respond(who.error());
+  key_list keys;
+  for (const auto& [name, value] : c.request.params().all())
+    if (name == "key")
+      keys.emplace_back(value);
+  if (keys.empty() && !talks)
+    co_return respond(error{errc::invalid_argument,
+                            "name what to watch: ?key=tenant/app/env/name"});
+  const auto one =
+      std::make_shared<http_watch>(c, std::move(*who), std::move(keys));
+  if (one->has_keys()) {
+    const auto begun = co_await one->begin();
+    if (!begun)
+      co_return respond(begun.error());
+  }
+  co_return answer_of(c.request, talks, one);
+}
+
+constexpr std::array rows{common::route{.verb = http::method::get,
+                                        .pattern = "/api/v1/watch",
+                                        .needs = reads,
+                                        .call = &watch,
+                                        .long_poll = true}};
+
+} // namespace
+
+common::product watch_product(std::shared_ptr<const door> shared) {
+  auto out = product_of("", rows, std::move(shared));
+  out.read_credentials = &read_token;
+  return out;
+}
+
+} // namespace muster::conflux
