@@ -1,9 +1,11 @@
 """Runs functions that check something, one after the other, and counts them."""
 
+import importlib
 import subprocess
 import sys
 import traceback
 from collections.abc import Callable, Sequence
+from pathlib import Path
 
 
 def run_checks(checks: Sequence[Callable[[], None]]) -> int:
@@ -21,3 +23,17 @@ def run_checks(checks: Sequence[Callable[[], None]]) -> int:
                   flush=True)
     print(f"{len(chosen) - failed} passed, {failed} failed, 0 skipped")
     return 1 if failed else 0
+
+
+def run_modules(folder: Path) -> int:
+    """The list CHECKS of every module there; or the modules and checks that are named."""
+    modules = sorted(file.stem for file in folder.glob("*.py") if file.stem != "run")
+    named = sys.argv[1:]
+    only_modules = bool(named) and set(named) <= set(modules)
+    checks = [check for module in (named if only_modules else modules)
+              for check in getattr(importlib.import_module(f"{folder.name}.{module}"), "CHECKS", [])
+              if not named or module in named or check.__name__ in named]
+    if unknown := set(named) - set(modules) - {check.__name__ for check in checks}:
+        sys.exit(f"no such module or check: {', '.join(sorted(unknown))}")
+    del sys.argv[1:]
+    return run_checks(checks)

@@ -1,0 +1,66 @@
+"""Nodes with the ports of Apollo, Conflux and MemQuorum, and plain requests to them."""
+
+import contextlib
+import dataclasses
+import http.client
+import json
+from collections.abc import Iterator, Mapping
+from typing import Any
+
+from support.consul_door import Answer
+from support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from support.trio import sees_all_up
+
+# For whatever has to happen soon; only a failure lasts that long.
+PATIENCE_S = 60
+Settings = Mapping[str, object]
+
+
+@dataclasses.dataclass(frozen=True)
+class Node:
+    server: Server
+    http_port: int
+    grpc_port: int
+
+    @property
+    def url(self) -> str:
+        return f"http://127.0.0.1:{self.http_port}"
+
+    def ask(self, method: str, target: str, body: Any = None, *, token: str = "",
+            headers: Mapping[str, str] | None = None) -> Answer:
+        """A body that is no bytes goes as JSON. OSError if the connection breaks."""
+        fields = {"Authorization": f"Bearer {token}"} if token else {}
+        if body is not None and not isinstance(body, bytes):
+            body = json.dumps(body).encode()
+            fields["Content-Type"] = "application/json"
+        with contextlib.closing(http.client.HTTPConnection(
+                "127.0.0.1", self.http_port, timeout=PATIENCE_S)) as line:
+            line.request(method, target, body, {**fields, **(headers or {})})
+            answer = line.getresponse()
+            return Answer(answer.status, answer.headers, answer.read())
+
+
+@contextlib.contextmanager
+def nodes(count: int, settings: Settings, env: Mapping[str, str] | None = None,
+          name: str = "doors") -> Iterator[list[Node]]:
+    """One that stands alone, or a cluster. `settings` switch the doors on."""
+    with contextlib.ExitStack() as stack:
+        made = []
+        for _ in range(count):
+            ports = PortFamily()
+            stack.callback(ports.release)
+            server = stack.enter_context(contextlib.closing(Server(
+                ready_s=PATIENCE_S, name=name, env=env,
+                settings={"shared.http-port": ports.port,
+                          "shared.grpc-port": ports.port + SDK_OFFSET, **settings})))
+            made.append(Node(server, ports.port, ports.port + SDK_OFFSET))
+        for node in made:
+            if count > 1:
+                node.server.args += ["--members", ",".join(each.server.address for each in made)]
+            node.server.start(wait=False)
+        for node in made:
+            node.server.wait_ready()
+        if count > 1 and "core.auth.enabled" not in settings:
+            wait_until(lambda: all(sees_all_up(node.server) for node in made), PATIENCE_S,
+                       "all see each other up")
+        yield made

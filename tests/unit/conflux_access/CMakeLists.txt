@@ -1,0 +1,1 @@
+muster_test(conflux_access_test DEPS muster_protocols_conflux LABELS fast)
