@@ -1,9 +1,11 @@
 #include "actors/core/mirror/backlog.hpp"
 
 #include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/releases/mirror.hpp"
 
 namespace muster::mirror {
 
@@ -104,6 +106,22 @@ bool backlog::note(const pb::Command& command, log_index index) {
     trims_ = true;
     return true;
   case Command::kPacked:
+    if (const auto shown = model::unpack<pb::conflux::Mirror>(
+            model::release_mirror_domain::number, command)) {
+      const auto key = model::releases::nacos_key(*shown);
+      for (std::uint32_t place = 0; place < shown->gray_places(); ++place)
+        touch(key, model::releases::gray_name(place), index);
+      return touch(key, {}, index);
+    }
+    if (const auto change = model::unpack<pb::apollo::nacos::Change>(
+            model::apollo_nacos_domain::number, command)) {
+      if (change->has_show())
+        return touch(model::apollo::nacos_key(change->show().config()), {},
+                     index);
+      if (change->has_claim())
+        widen();
+      return change->has_claim();
+    }
     return note_config_change(command, index);
   case Command::kImported:
     if (record one;

@@ -1,6 +1,13 @@
 #pragma once
 
 #include "actors/core/model/accounts/domain.hpp"
+#include "actors/core/model/apollo/access.hpp"
+#include "actors/core/model/apollo/clients.hpp"
+#include "actors/core/model/apollo/items.hpp"
+#include "actors/core/model/apollo/migration.hpp"
+#include "actors/core/model/apollo/nacos/domain.hpp"
+#include "actors/core/model/apollo/releasing.hpp"
+#include "actors/core/model/apollo/structure.hpp"
 #include "actors/core/model/catalog/domain.hpp"
 #include "actors/core/model/checks/domain.hpp"
 #include "actors/core/model/cluster/domain.hpp"
@@ -9,17 +16,25 @@
 #include "actors/core/model/config/values.hpp"
 #include "actors/core/model/import/domain.hpp"
 #include "actors/core/model/lock/domain.hpp"
+#include "actors/core/model/memory/domain.hpp"
 #include "actors/core/model/naming/domain.hpp"
+#include "actors/core/model/releases/domain.hpp"
+#include "actors/core/model/releases/mirror.hpp"
 
 namespace muster::model {
 
 /// All durable records there are. The most frequent commands come first.
 ///
 /// Tables that `table_id` does not name: 70 to 85 are the catalog's, 90 and 91
-/// capacities. The domain of `Packed` number N has the ten from 90 + 10 N on.
+/// capacities. The domain of `Packed` number N has the ten from 90 + 10 N on;
+/// Apollo's, 7 to 13, share 160 to 199.
 using domains =
-    domain_list<config_domain, naming_domain, catalog_domain, cluster_domain,
-                account_domain, config_value_domain, import_domain,
-                config_admin_domain, lock_domain, checks_domain>;
+    domain_list<config_domain, memory_domain, naming_domain, catalog_domain,
+                cluster_domain, account_domain, config_value_domain,
+                import_domain, config_admin_domain, lock_domain, checks_domain,
+                releases_domain, release_mirror_domain, apollo_clients_domain,
+                apollo_access_domain, apollo_structure_domain,
+                apollo_nacos_domain, apollo_migration_domain,
+                apollo_releases_domain, apollo_items_domain>;
 
 } // namespace muster::model

@@ -1,0 +1,59 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "actors/core/model/apollo/work.hpp"
+#include "actors/core/model/domain_list.hpp"
+#include "muster/apollo_access.pb.h"
+
+namespace muster::model {
+
+/// Who calls Apollo's Open API: consumers, users' tokens, and their roles.
+struct apollo_access_domain {
+  static constexpr std::uint32_t number = 11;
+  static constexpr std::uint32_t command_set = apollo::command_set;
+
+  static constexpr std::size_t text_bytes_max = 512;
+  /// Of a list in a change.
+  static constexpr int entries_max = 1'000;
+  static constexpr std::size_t user_tokens_max = 100; ///< of one user
+  static constexpr std::uint32_t rows_max = 5'000;    ///< of an answer
+
+  /// Users and their roles are those of Muster's accounts.
+  static constexpr std::array told_tables{table_id::user,
+                                          table_id::role_binding};
+  using change = pb::apollo::access::Change;
+  using changed = pb::apollo::access::Changed;
+  using read = pb::apollo::access::Read;
+  using found = pb::apollo::access::Found;
+  using commands = packed_command<number, change>;
+  using queries = packed_query<number, read, found>;
+
+  static result<void> check(const change& what);
+  static applied apply(const apply_step& step, const change& what);
+  static void query(const state_reader& state, const read& what, found& answer);
+};
+
+} // namespace muster::model
+
+namespace muster::model::apollo {
+
+/// The super administrator who needs no account.
+inline constexpr const char* built_in_user = "apollo";
+inline constexpr std::string_view user_token_front = "apollo_pat_";
+
+/// Checks it, refuses a name or a token that another has, and draws the id.
+/// Stamps that `wanted` has are kept. Of its roles those are left out that
+/// mean nothing here, or are of something that is not there.
+result<pb::apollo::access::Consumer>
+make_consumer(work& on, pb::apollo::access::Consumer wanted);
+
+/// By its application id.
+std::optional<pb::apollo::access::Consumer>
+consumer_named(const state_reader& state, std::string_view app);
+
+} // namespace muster::model::apollo

@@ -1,0 +1,272 @@
+#include <algorithm>
+#include <set>
+#include <utility>
+
+#include "actors/core/model/apollo/clients.hpp"
+#include "actors/core/model/apollo/clients/serving.hpp"
+#include "actors/core/model/apollo/instances.hpp"
+#include "actors/core/model/apollo/work.hpp"
+
+namespace muster::model {
+
+namespace apollo {
+
+namespace {
+
+namespace cl = pb::apollo::clients;
+using domain = apollo_clients_domain;
+
+std::string client_key(const cl::Client& of) {
+  return encode(lower(of.app()), lower(of.cluster()), lower(of.data_center()),
+                of.ip());
+}
+std::string visit_key(const cl::Visit& row) {
+  return encode(row.namespace_id()) + client_key(row.client());
+}
+/// A client has one release of a name, from whichever cluster or branch.
+std::string reader_key(const cl::Visit& row) {
+  return encode("reader", lower(row.place().app()), row.place().env(),
+                lower(row.place().name()))
+         + client_key(row.client());
+}
+index_keys ways_to_visit(std::string_view key, const cl::Visit& row) {
+  return {reader_key(row), encode("release", row.release()) + std::string(key),
+          encode("seen", row.seen_ms()) + std::string(key)};
+}
+using visit_index = lookup_index<table_id{181}, ways_to_visit>;
+
+constexpr table_id count_table{182};
+std::string in_all(std::string_view /*key*/, const cl::Visit& /*row*/) {
+  return encode("all");
+}
+std::string by_namespace(std::string_view /*key*/, const cl::Visit& row) {
+  return encode("of", row.namespace_id());
+}
+std::string by_app(std::string_view /*key*/, const cl::Visit& row) {
+  return encode("of", row.namespace_id(), lower(row.client().app()));
+}
+std::string by_release(std::string_view /*key*/, const cl::Visit& row) {
+  return encode("release", row.release());
+}
+template <auto Group>
+using counted = counting_index<count_table, Group>;
+
+using visits =
+    table<table_id{180}, cl::Visit, visit_index, counted<in_all>,
+          counted<by_namespace>, counted<by_app>, counted<by_release>>;
+using doors = table<door_table, cl::Door>;
+
+std::uint64_t count_at(const state_reader& state, std::string_view group) {
+  const auto stored = state.get(count_table, group);
+  return stored ? parse_count(*stored) : 0;
+}
+
+void forget_old(const apply_step& step) {
+  std::vector<std::string> old;
+  const auto front = encode("seen");
+  const auto young =
+      front + encode(step.time_ms - std::min(step.time_ms, domain::kept_ms));
+  scan_prefix(step.state, visit_index::id, front,
+              [&](std::string_view at, std::string_view key) {
+                if (at < young)
+                  old.emplace_back(key);
+                return at < young
+                       && std::cmp_less(old.size(), domain::batch_max);
+              });
+  for (const auto& key : old)
+    visits::erase(step.state, key);
+}
+
+/// False: there is no room.
+bool note(state_writer& state, cl::Visit row) {
+  auto was = row_by<visits, visit_index>(state, reader_key(row));
+  const bool is_same = was && was->release() == row.release();
+  // Another node may have written of a later read.
+  if (was && row.seen_ms() < was->seen_ms() + (is_same ? domain::quiet_ms : 0))
+    return true;
+  if (!was && count_at(state, encode("all")) >= domain::visits_max)
+    return false;
+  row.set_created_ms(was ? was->created_ms() : row.seen_ms());
+  row.set_delivered_ms(was && is_same ? was->delivered_ms() : row.seen_ms());
+  if (was && was->namespace_id() != row.namespace_id()) {
+    visits::erase(state, visit_key(*was), *was);
+    was.reset();
+  }
+  visits::put(state, visit_key(row), row, was);
+  return true;
+}
+
+void open_door(const apply_step& step, const cl::Change::Opening& what) {
+  const auto known = rows_of<doors>(step.state, {});
+  auto renewal = serving::renewals::get(step.state, serving::renewal_key);
+  if (!renewal) {
+    serving::renewals::put(step.state, serving::renewal_key, {});
+  } else if (known.empty()) {
+    // Restored. Clients have ids and values that are lost, and would keep them
+    // until the next release.
+    const ap::Author nobody;
+    work on{step.state, step.time_ms, nobody};
+    renewal->set_id(on.draw("notice", step.time_ms));
+    serving::renewals::put(step.state, serving::renewal_key, *renewal);
+  }
+  for (const auto& one : known)
+    if (std::ranges::count(what.members(), one.member()) == 0)
+      doors::erase(step.state, one.member());
+  doors::put(step.state, what.door().member(), what.door());
+}
+
+/// Gives `take` the values that the question's page shows.
+template <class Take>
+void scan_page(const state_reader& state, table_id in, std::string_view prefix,
+               const cl::Read::Instances& what, Take take) {
+  std::uint64_t at = 0;
+  if (what.limit() > 0)
+    scan_prefix(state, in, prefix,
+                [&](std::string_view /*key*/, std::string_view value) {
+                  if (at >= what.skip())
+                    take(value);
+                  return ++at < what.skip()
+                                    + std::min(what.limit(), domain::page_max);
+                });
+}
+
+/// False: the environment has none of that id.
+bool add_release(const state_reader& state, const std::string& env,
+                 std::uint64_t id, cl::Found& to) {
+  auto row = release_with(state, id);
+  if (!row || row->place().env() != env)
+    return false;
+  row->clear_values();
+  *to.add_releases() = std::move(*row);
+  return true;
+}
+
+void find_by_release(const state_reader& state, const cl::Read::Instances& what,
+                     cl::Found& answer) {
+  if (!add_release(state, what.place().env(), what.release(), answer))
+    return answer.set_lacks_release(true);
+  const auto group = encode("release", what.release());
+  answer.set_total(count_at(state, group));
+  scan_page(state, visit_index::id, group, what, [&](std::string_view key) {
+    *answer.add_visits() = visits::get(state, key).value_or(cl::Visit{});
+  });
+}
+
+void find_by_namespace(const state_reader& state,
+                       const cl::Read::Instances& what, cl::Found& answer) {
+  const auto row = namespaces::get(state, key_of(what.place()));
+  if (!row)
+    return;
+  auto prefix = encode(row->id());
+  if (!what.client_app().empty())
+    prefix += app_key(what.client_app());
+  answer.set_total(count_at(state, encode("of") + prefix));
+  scan_page(state, visits::id, prefix, what, [&](std::string_view raw) {
+    *answer.add_visits() = visits::parse(raw);
+  });
+}
+
+/// `total` says how many there are, up to one more than a page.
+void find_behind(const state_reader& state, const cl::Read::Instances& what,
+                 cl::Found& answer) {
+  const auto& env = what.place().env();
+  if (cl::Found named; std::ranges::none_of(what.not_releases(), [&](auto id) {
+        return add_release(state, env, id, named);
+      }))
+    return answer.set_lacks_release(true);
+  const auto row = namespaces::get(state, key_of(what.place()));
+  if (!row)
+    return;
+  const std::set<std::uint64_t> left_out(what.not_releases().begin(),
+                                         what.not_releases().end());
+  std::set<std::uint64_t> held;
+  scan_prefix(state, visits::id, encode(row->id()),
+              [&](std::string_view /*key*/, std::string_view raw) {
+                if (auto one = visits::parse(raw);
+                    !left_out.contains(one.release())) {
+                  held.insert(one.release());
+                  *answer.add_visits() = std::move(one);
+                  answer.set_total(answer.total() + 1);
+                }
+                return answer.total() <= domain::page_max;
+              });
+  for (const auto id : held)
+    add_release(state, env, id, answer);
+}
+
+void find_for_operators(const state_reader& state,
+                        const cl::Read::Instances& what, cl::Found& answer) {
+  if (what.release() != 0)
+    find_by_release(state, what, answer);
+  else if (what.not_releases().empty())
+    find_by_namespace(state, what, answer);
+  else
+    find_behind(state, what, answer);
+}
+
+} // namespace
+
+std::uint64_t count_instances(const state_reader& state,
+                              const ap::Place& place) {
+  const auto row = namespaces::get(state, key_of(place));
+  return row ? count_at(state, encode("of", row->id())) : 0;
+}
+
+} // namespace apollo
+
+bool apollo_clients_domain::fits(const pb::apollo::clients::Visit& visit) {
+  const auto& who = visit.client();
+  const auto& where = visit.place();
+  return std::max({who.app().size(), who.cluster().size(),
+                   who.data_center().size(), who.ip().size(),
+                   where.env().size(), where.app().size(),
+                   where.cluster().size(), where.name().size()})
+         <= word_bytes_max;
+}
+
+result<void> apollo_clients_domain::check(const change& what) {
+  constexpr std::size_t opening_bytes_max = std::size_t{1} << 20U;
+  if (what.has_visits() && what.visits().all_size() <= batch_max
+      && std::ranges::all_of(what.visits().all(), &fits))
+    return {};
+  if (what.has_opening() && !what.opening().door().member().empty()
+      && what.ByteSizeLong() <= opening_bytes_max)
+    return {};
+  return apollo::refuse("neither instances nor a door, or too much of them");
+}
+
+applied apollo_clients_domain::apply(const apply_step& step,
+                                     const change& what) {
+  changed out;
+  if (what.has_opening()) {
+    apollo::open_door(step, what.opening());
+  } else {
+    apollo::forget_old(step);
+    for (const auto& one : what.visits().all())
+      if (!apollo::note(step.state, one))
+        out.set_dropped(out.dropped() + 1);
+  }
+  auto outcome = step.done(0, false);
+  outcome.result.data = to_bytes(out);
+  return outcome;
+}
+
+void apollo_clients_domain::query(const state_reader& state, const read& what,
+                                  found& answer) {
+  if (what.has_config())
+    apollo::serving::find_config(state, what.config(), answer);
+  else if (what.has_news())
+    apollo::serving::find_news(state, what.news(), answer);
+  else if (what.has_instances())
+    apollo::find_for_operators(state, what.instances(), answer);
+  else if (what.doors())
+    for (auto& one : apollo::rows_of<apollo::doors>(state, {}))
+      *answer.add_doors() = std::move(one);
+  else if (what.oldest_visit())
+    for (auto& [key, one] : apollo::visits::read_by<apollo::visit_index>(
+                                state, key_codec::encode("seen"), {}, 1)
+                                .rows)
+      *answer.add_visits() = std::move(one);
+}
+
+} // namespace muster::model

@@ -1,0 +1,20 @@
+#pragma once
+
+#include "actors/core/model/apollo/clients/numbers.hpp"
+#include "actors/core/model/apollo/tables.hpp"
+#include "muster/apollo_clients.pb.h"
+
+/// Which releases and notices are a client's.
+namespace muster::model::apollo::serving {
+
+namespace cl = pb::apollo::clients;
+
+using renewals = table<renewal_table, cl::Renewal>;
+inline constexpr const char* renewal_key = "renewal";
+
+void find_config(const state_reader& state, const cl::Read::Config& what,
+                 cl::Found& answer);
+void find_news(const state_reader& state, const cl::Read::News& what,
+               cl::Found& answer);
+
+} // namespace muster::model::apollo::serving

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+
+#include "actors/core/model/apollo/numbers.hpp"
+#include "actors/core/model/domain_list.hpp"
+#include "muster/apollo_items.pb.h"
+
+namespace muster::model {
+
+/// The items of Apollo's namespaces, their commits, and archives of them.
+/// apollo_items.proto says what each change and question means.
+struct apollo_items_domain {
+  static constexpr std::uint32_t number = 8;
+  static constexpr std::uint32_t command_set = apollo::command_set;
+
+  using change = pb::apollo::items::Change;
+  using changed = pb::apollo::items::Changed;
+  using read = pb::apollo::items::Read;
+  using found = pb::apollo::items::Found;
+
+  /// Of a command, and of the items of an answer.
+  static constexpr std::size_t bytes_max = std::size_t{16} << 20U;
+  static constexpr int targets_max = 100; ///< of a sync
+  static constexpr int pieces_max = 200;  ///< of an import's command
+
+  static constexpr std::array told_tables{table_id::role_binding};
+  using commands = packed_command<number, change>;
+  using queries = packed_query<number, read, found>;
+
+  static result<void> check(const change& what);
+  static applied apply(const apply_step& step, const change& what);
+  static void query(const state_reader& state, const read& what, found& answer);
+};
+
+} // namespace muster::model

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+
+#include "actors/core/model/apollo/numbers.hpp"
+#include "actors/core/model/domain_list.hpp"
+#include "muster/apollo_migration.pb.h"
+
+namespace muster::model {
+
+/// Takes in what an Apollo has; apollo_migration.proto says how.
+struct apollo_migration_domain {
+  static constexpr std::uint32_t number = 13;
+  static constexpr std::uint32_t command_set = apollo::command_set;
+
+  /// Of one command. Senders stay far below, but for a single large row.
+  static constexpr std::size_t bytes_max = std::size_t{6} << 20U;
+  static constexpr int rows_max = 1'000;
+
+  using change = pb::apollo::migration::Change;
+  using changed = pb::apollo::migration::Answer;
+  using read = pb::apollo::migration::Read;
+  using found = changed;
+
+  static constexpr std::array told_tables{apollo::notice_table,
+                                          table_id::role_binding};
+  using commands = packed_command<number, change>;
+  using queries = packed_query<number, read, found>;
+
+  static result<void> check(const change& what);
+  static applied apply(const apply_step& step, const change& what);
+  static void query(const state_reader& state, const read& what, found& answer);
+};
+
+} // namespace muster::model

@@ -1,0 +1,140 @@
+#include "actors/core/model/apollo/nacos/domain.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/model/apollo/editing.hpp"
+#include "actors/core/model/apollo/nacos/links.hpp"
+#include "actors/core/model/apollo/nacos/mirror.hpp"
+
+namespace muster::model {
+
+namespace apollo {
+
+namespace {
+
+using domain = apollo_nacos_domain;
+
+constexpr std::size_t name_bytes_max = 256;
+constexpr int envs_max = 1'000;
+
+bool is_part(const std::string& name) {
+  return !name.empty() && name.size() <= name_bytes_max;
+}
+
+bool is_good(const ap::Link& config) {
+  return is_part(config.namespace_id()) && is_part(config.group())
+         && is_part(config.data_id());
+}
+
+bool is_good(const ap::Place& place) {
+  return is_part(place.env()) && is_part(place.app())
+         && is_part(place.cluster()) && is_part(place.name());
+}
+
+bool is_good(const nx::Target& target) {
+  return is_part(target.env()) && is_part(target.space());
+}
+
+bool is_good(const nx::Version& version) {
+  return version.md5().size() <= name_bytes_max
+         && version.problem().size() <= domain::problem_bytes_max
+         && version.content().empty()
+         && std::cmp_less_equal(version.values_size(), namespace_items_max)
+         && version.ByteSizeLong() <= 2 * namespace_bytes_max;
+}
+
+template <class Rows>
+bool are_good(const Rows& all, int count_max) {
+  return all.size() <= count_max
+         && std::all_of(all.begin(), all.end(),
+                        [](const auto& one) { return is_good(one); });
+}
+
+bool is_good(const nx::Change& what) {
+  switch (what.what_case()) {
+  case nx::Change::kAdopt:
+    return are_good(what.adopt().targets(), envs_max);
+  case nx::Change::kClaim:
+    return is_part(what.claim().space());
+  case nx::Change::kPassed:
+    return are_good(what.passed().spelled(), domain::page_rows_max);
+  case nx::Change::kShow:
+    return is_good(what.show().config());
+  case nx::Change::kLink:
+    return is_good(what.link().place()) && is_good(what.link().config())
+           && is_good(what.link().first())
+           && what.link().envs_size() <= envs_max;
+  case nx::Change::kUnlink:
+    return is_good(what.unlink());
+  case nx::Change::kFollow:
+    return is_good(what.follow().version());
+  case nx::Change::WHAT_NOT_SET:
+    break;
+  }
+  return false;
+}
+
+result<void> take(result<nx::Linked> link, nx::Changed& out) {
+  if (!link)
+    return std::unexpected(std::move(link.error()));
+  *out.mutable_link() = std::move(*link);
+  return {};
+}
+
+result<void> change_home(work& on, const apply_step& step,
+                         const nx::Change& what, nx::Changed& out) {
+  if (what.has_link())
+    return take(make_link(on, what.link()), out);
+  if (what.has_follow())
+    return take(follow_link(on, what.follow()), out);
+  if (what.has_unlink())
+    return remove_link(on, what.unlink());
+  if (what.has_adopt())
+    adopt_rules(on, what.adopt());
+  else if (what.has_passed())
+    pass_notices(on, what.passed());
+  else
+    out.set_is_taken(!claim_space(on, step, what.claim()));
+  return {};
+}
+
+} // namespace
+
+} // namespace apollo
+
+result<void> apollo_nacos_domain::check(const change& what) {
+  if (!apollo::is_good(what))
+    return fail(errc::invalid_argument,
+                "a name is empty or has more than 256 bytes, or the config is "
+                "too large for a namespace");
+  return {};
+}
+
+applied apollo_nacos_domain::apply(const apply_step& step, const change& what) {
+  if (what.has_show())
+    return apollo::show_config(step, what.show());
+  // Among `told_tables`, a snapshot would tell of Nacos' namespaces twice.
+  static constexpr std::array borrowed{table_id::name_space};
+  told_rows rows{step.state, borrowed};
+  changed out;
+  auto done =
+      apollo::apply_whole({step.time_ms, step.partition, step.index, rows},
+                          what.by(), out, [&](apollo::work& on) {
+                            return apollo::change_home(on, step, what, out);
+                          });
+  rows.tell(step, done);
+  return done;
+}
+
+void apollo_nacos_domain::query(const state_reader& state, const read& what,
+                                found& answer) {
+  if (what.has_owed())
+    *answer.mutable_owed() = apollo::owed_to_mirror(state, what.owed());
+  else if (what.has_links())
+    apollo::list_links(state, what.links(), answer);
+  else if (what.has_versions())
+    apollo::list_versions(state, what.versions(), answer);
+}
+
+} // namespace muster::model

@@ -1,0 +1,279 @@
+#include "actors/core/model/apollo/nacos/mirror.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/base/md5.hpp"
+#include "actors/core/model/apollo/making.hpp"
+#include "actors/core/model/apollo/text.hpp"
+#include "actors/core/model/config/managed_write.hpp"
+#include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/naming/domain.hpp"
+
+namespace muster::model::apollo {
+
+namespace {
+
+using domain = apollo_nacos_domain;
+using progress_row = table<domain::progress_table, nx::Progress>;
+/// Nacos minds the case of letters and Apollo does not, so a namespace that is
+/// made anew may have another config. Keys are those of the notices.
+using spellings = table<table_id{195}, ap::Place>;
+
+constexpr std::string_view progress_key = "mirror";
+
+nx::Progress progress_of(const state_reader& state) {
+  return progress_row::get(state, progress_key).value_or(nx::Progress{});
+}
+
+template <class Message>
+bool is_same(const Message& a, const Message& b) {
+  return to_bytes(a) == to_bytes(b);
+}
+
+template <class Texts>
+bool is_among(const Texts& all, const std::string& one) {
+  return std::find(all.begin(), all.end(), one) != all.end();
+}
+
+bool is_listed(const state_reader& state, const std::string& space) {
+  return space == public_namespace
+         || state.get(table_id::name_space, encode(space));
+}
+
+void begin_again(work& on, nx::Progress& progress) {
+  progress.set_epoch(on.draw("notice", on.time_ms));
+  progress.set_cursor(0);
+  progress_row::put(on.state, progress_key, progress);
+}
+
+/// A key that is off or only observes keeps nobody out of Apollo's door either.
+bool is_guarded(const state_reader& state, const ap::Place& place) {
+  return std::ranges::any_of(
+      rows_of<access_keys>(state, key_of(place_of(place.env(), place.app()))),
+      [](const ap::AccessKey& key) {
+        return key.is_enabled() && !key.only_observes();
+      });
+}
+
+std::string text_of(const ap::Release& release, std::string_view format) {
+  std::string text;
+  if (format == "properties")
+    text = properties_text(release.values());
+  else
+    for (const auto& one : release.values())
+      if (one.key() == content_key)
+        text = one.value();
+  // Nacos knows no blank config.
+  if (text.find_first_not_of(" \t\r\n") == std::string::npos)
+    return "# empty";
+  return text;
+}
+
+/// Fills a page.
+class owing {
+public:
+  owing(const state_reader& state, const nx::Progress& progress, nx::Owed& out)
+      : state_(state), progress_(progress), out_(out) {}
+
+  bool is_full() const {
+    return notices_ >= domain::page_rows_max
+           || bytes_ >= domain::page_bytes_max;
+  }
+
+  void add(const ap::Notice& notice) {
+    ++notices_;
+    const auto& place = notice.place();
+    add_everywhere(place);
+    const auto known = spellings::get(state_, key_of(place));
+    if (!known || !is_same(*known, place)) {
+      *out_.mutable_then()->add_spelled() = place;
+      if (known)
+        add_everywhere(*known);
+    }
+    out_.mutable_then()->set_epoch(progress_.epoch());
+    out_.mutable_then()->set_cursor(notice.id());
+  }
+
+private:
+  void add_everywhere(const ap::Place& place) {
+    for (const auto* all : {&progress_.rules().targets(), &progress_.former()})
+      for (const auto& target : *all)
+        if (target.env() == place.env())
+          add_in(target.space(), place);
+  }
+
+  void add_in(const std::string& space, const ap::Place& place) {
+    auto shown = config_in(space, place);
+    const bool is_ours = is_among(progress_.claimed(), space);
+    if (!shown.content().empty() && !is_listed(state_, space)
+        && !is_among(out_.wanted(), space))
+      out_.add_wanted(space);
+    if (!is_ours)
+      return;
+    bytes_ += shown.content().size();
+    *out_.add_configs() = std::move(shown);
+  }
+
+  /// By the environment that the space shows now, which may be another one.
+  nx::Shown config_in(const std::string& space, ap::Place place) const {
+    nx::Shown out;
+    auto& config = *out.mutable_config();
+    config.set_namespace_id(space);
+    config.set_group(place.app() + ":" + place.cluster());
+    config.set_data_id(format_of(place.name()) == "properties"
+                           ? place.name() + ".properties"
+                           : place.name());
+    out.set_revision(progress_.epoch());
+    const auto& targets = progress_.rules().targets();
+    const auto target =
+        std::find_if(targets.begin(), targets.end(),
+                     [&](const auto& one) { return one.space() == space; });
+    if (target == targets.end())
+      return out;
+    place.set_env(target->env());
+    if (const auto last = notices::get(state_, key_of(place)))
+      out.set_revision(std::max(out.revision(), last->id()));
+    fill(place, out);
+    return out;
+  }
+
+  void fill(const ap::Place& place, nx::Shown& out) const {
+    const auto row = namespaces::get(state_, key_of(place));
+    // What is linked is in Nacos already, under permissions of its own.
+    if (!row || !is_same(row->place(), place) || row->has_link()
+        || (!progress_.rules().shows_guarded() && is_guarded(state_, place)))
+      return;
+    const auto release = current_release(state_, *row);
+    if (!release)
+      return;
+    const auto kind = definition_for(state_, place.app(), place.name());
+    const auto format =
+        kind ? std::string_view(kind->format()) : format_of(place.name());
+    out.set_content(text_of(*release, format));
+    out.set_md5(plain_md5_hex(out.content()));
+    out.set_type(std::string(nacos_type(format)));
+    out.set_user(release->stamps().created_by());
+  }
+
+  const state_reader& state_;
+  const nx::Progress& progress_;
+  nx::Owed& out_;
+  int notices_ = 0;
+  std::size_t bytes_ = 0;
+};
+
+} // namespace
+
+void announce_keys(work& on, const ap::Place& of) {
+  const auto below = key_of(place_of(of.env(), of.app()));
+  for (const auto& row : rows_of<namespaces>(on.state, below))
+    if (row.release() != 0 && row.parent_cluster().empty())
+      announce(on, row);
+}
+
+nx::Owed owed_to_mirror(const state_reader& state, const nx::Rules& rules) {
+  nx::Owed out;
+  const auto progress = progress_of(state);
+  if (!is_same(progress.rules(), rules)) {
+    out.set_has_other_rules(true);
+    return out;
+  }
+  if (rules.targets().empty() && progress.former().empty())
+    return out;
+  for (const auto& target : rules.targets())
+    if (!is_among(progress.claimed(), target.space())
+        && is_listed(state, target.space()))
+      out.add_taken(target.space());
+  const auto behind =
+      read_page(state, notices_by_id::id, {}, encode(progress.cursor() + 1),
+                domain::page_rows_max);
+  owing page(state, progress, out);
+  for (const auto& [_, key] : behind.rows) {
+    if (page.is_full())
+      return out;
+    if (const auto notice = notices::get(state, key))
+      page.add(*notice);
+  }
+  if (out.has_then())
+    out.mutable_then()->set_is_end(behind.next.empty());
+  return out;
+}
+
+void adopt_rules(work& on, const nx::Rules& rules) {
+  auto progress = progress_of(on.state);
+  if (is_same(progress.rules(), rules))
+    return;
+  auto before = progress.former();
+  before.MergeFrom(progress.rules().targets());
+  progress.clear_former();
+  for (const auto& target : before)
+    if (is_among(progress.claimed(), target.space())
+        && std::none_of(rules.targets().begin(), rules.targets().end(),
+                        [&](const auto& one) { return is_same(one, target); }))
+      *progress.add_former() = target;
+  *progress.mutable_rules() = rules;
+  begin_again(on, progress);
+}
+
+bool claim_space(work& on, const apply_step& step,
+                 const nx::Change::Claim& claim) {
+  const auto& space = claim.space();
+  auto progress = progress_of(on.state);
+  const bool is_ours = is_among(progress.claimed(), space);
+  if (!is_ours && (claim.has_configs() || is_listed(on.state, space)))
+    return false;
+  pb::NamespacePut listing;
+  listing.set_id(space);
+  listing.set_name(space);
+  listing.set_description("Releases of Apollo");
+  naming_domain::apply({step.time_ms, step.partition, step.index, on.state},
+                       listing);
+  if (is_ours)
+    return true;
+  progress.add_claimed(space);
+  begin_again(on, progress);
+  return true;
+}
+
+void pass_notices(work& on, const nx::Passed& passed) {
+  auto progress = progress_of(on.state);
+  if (passed.epoch() != progress.epoch()
+      || passed.cursor() <= progress.cursor())
+    return;
+  for (const auto& place : passed.spelled())
+    spellings::put(on.state, key_of(place), place);
+  progress.set_cursor(passed.cursor());
+  if (passed.is_end())
+    progress.clear_former();
+  progress_row::put(on.state, progress_key, progress);
+}
+
+applied show_config(const apply_step& step, const nx::Shown& shown) {
+  managed_write write(step, apollo_manager, nacos_key(shown.config()),
+                      shown.user());
+  if (write.is_late(shown.revision()))
+    return step.done(0, false);
+  write.note(shown.revision());
+  if (write.is_foreign()) {
+    nx::Changed said;
+    said.set_is_taken(true);
+    auto out = step.done(0, false);
+    out.result.data = to_bytes(said);
+    return out;
+  }
+  if (!shown.content().empty()) {
+    pb::ConfigPublish formal;
+    formal.set_content(shown.content());
+    formal.set_md5(shown.md5());
+    formal.set_type(shown.type());
+    write.publish(std::move(formal));
+  } else if (manager_of(step.state, write.key())) {
+    write.run(pb::ConfigRemove{});
+    // Else an access key could be avoided by reading Nacos' history.
+    history_table::erase_prefix(step.state, write.key());
+  }
+  return write.finish(!shown.content().empty());
+}
+
+} // namespace muster::model::apollo

@@ -1,0 +1,273 @@
+#include "actors/core/model/apollo/releasing/ledger.hpp"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "actors/core/base/json_text.hpp"
+#include "actors/core/model/apollo/settings.hpp"
+
+namespace muster::model::apollo::releasing {
+
+namespace {
+
+/// A setting that is new meets a long history; it is shortened in steps.
+constexpr std::size_t forgotten_at_once_max = 100;
+
+std::string list_member(std::string_view name, const key_list& texts) {
+  std::string out;
+  append_json_string(out, name);
+  out += ":[";
+  for (const auto& text : texts) {
+    if (out.back() != '[')
+      out += ',';
+    append_json_string(out, text);
+  }
+  return out + ']';
+}
+
+std::string emergency_member(const rp::Note& note) {
+  return std::string(R"("isEmergencyPublish":)")
+         + (note.is_emergency() ? "true" : "false");
+}
+
+/// How many lines of that branch or cluster are kept; below 1: all.
+std::int64_t retention_of(const state_reader& state, const ap::Place& main,
+                          const std::string& branch) {
+  const std::string name = "apollo.release-history.retention.size";
+  const auto all = settings_of(state, main.env());
+  return override_in(text_in(all, name + ".override"),
+                     main.app() + '+' + main.cluster() + '+' + main.name() + '+'
+                         + branch)
+      .value_or(number_in(all, name, -1));
+}
+
+/// Releases go with the last line that names them.
+void forget_old(work& on, const ap::Namespace& main, const ap::Namespace& of) {
+  const auto& branch = of.place().cluster();
+  const auto room = retention_of(on.state, main.place(), branch);
+  if (room < 1)
+    return;
+  auto lines = rows_of<histories>(on.state, encode(main.id()));
+  std::erase_if(lines,
+                [&](const auto& line) { return line.branch() != branch; });
+  const auto kept =
+      std::max(static_cast<std::size_t>(room),
+               lines.size() - std::min(lines.size(), forgotten_at_once_max));
+  std::set<std::uint64_t> named{of.release()};
+  for (std::size_t i = 0; i < lines.size(); ++i) {
+    for (const auto id : {lines[i].release(), lines[i].previous_release()})
+      if (named.insert(id).second && i >= kept)
+        releases::erase(on.state, newest_first(of.id(), id));
+    if (i >= kept)
+      histories::erase(on.state, newest_first(main.id(), lines[i].id()));
+  }
+}
+
+/// `row` has its values, and becomes the release of `of`.
+result<ap::Release> add_release(work& on, const ap::Namespace& main,
+                                ap::Namespace& of, ap::Release row,
+                                const rp::Note& note, const deed& what) {
+  if (row.ByteSizeLong() > release_bytes_max)
+    return refuse("a release may have at most "
+                  + std::to_string(release_bytes_max >> 20U) + " MiB");
+  row.set_id(on.draw("release"));
+  row.set_key(on.draw_name());
+  *row.mutable_place() = of.place();
+  row.set_namespace_id(of.id());
+  row.set_title(note.title());
+  row.set_comment(note.comment());
+  on.stamp(*row.mutable_stamps());
+  releases::put(on.state, newest_first(of.id(), row.id()), row, std::nullopt);
+  const auto previous = of.release();
+  of.set_release(row.id());
+  put(on, of);
+  record(on, main, of, previous, what);
+  return row;
+}
+
+/// Keys of `main`'s release keep their places.
+ap::Release laid_over(const state_reader& state, const ap::Namespace& main,
+                      const value_list& own, const key_list& deleted) {
+  ap::Release out;
+  *out.mutable_deleted_keys() = deleted;
+  std::map<std::string_view, const ap::Value*> over;
+  for (const auto& one : own) {
+    over[one.key()] = &one;
+    out.add_branch_keys(one.key());
+  }
+  std::set<std::string_view> settled(deleted.begin(), deleted.end());
+  const auto base = current_release(state, main).value_or(ap::Release{});
+  for (const auto* list : {&base.values(), &own})
+    for (const auto& one : *list) {
+      const auto other = over.find(one.key());
+      if (settled.insert(one.key()).second)
+        *out.add_values() = other == over.end() ? one : *other->second;
+    }
+  return out;
+}
+
+std::string gray_context(const ap::Namespace& main, const ap::Namespace& branch,
+                         const ap::Release& row, const rp::Note& note) {
+  auto out = R"("baseReleaseId":)" + std::to_string(main.release()) + ','
+             + emergency_member(note) + ','
+             + list_member("branchReleaseKeys", row.branch_keys());
+  if (branch.has_rule_stamps())
+    out += ',' + json_member("rules", branch.rules());
+  return out;
+}
+
+} // namespace
+
+std::string json_member(std::string_view name, std::string_view text) {
+  std::string out;
+  append_json_string(out, name);
+  out += ':';
+  append_json_string(out, text);
+  return out;
+}
+
+std::string json_member(std::string_view name, const rule_list& rules) {
+  std::string out;
+  append_json_string(out, name);
+  out += ":[";
+  for (const auto& rule : rules) {
+    if (out.back() != '[')
+      out += ',';
+    out += '{' + json_member("clientAppId", rule.client_app()) + ','
+           + list_member("clientIpList", rule.ips()) + ','
+           + list_member("clientLabelList", rule.labels()) + '}';
+  }
+  return out + ']';
+}
+
+void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
+            std::uint64_t previous_release, const deed& what) {
+  ap::History line;
+  line.set_id(on.draw("history"));
+  line.set_branch(of.place().cluster());
+  line.set_release(of.release());
+  line.set_previous_release(previous_release);
+  line.set_operation(what.operation);
+  line.set_context('{' + what.context + '}');
+  on.stamp(*line.mutable_stamps());
+  histories::put(on.state, newest_first(main.id(), line.id()), line);
+  forget_old(on, main, of);
+}
+
+result<ap::Release> release_main(work& on, ap::Namespace& main,
+                                 value_list values, const rp::Note& note,
+                                 deed what) {
+  ap::Release row;
+  *row.mutable_values() = std::move(values);
+  what.context += (what.context.empty() ? "" : ",") + emergency_member(note);
+  main.clear_locked_by();
+  auto made = add_release(on, main, main, std::move(row), note, what);
+  if (!made)
+    return made;
+  if (auto done = rebase(on, main, note,
+                         ap::History::MASTER_NORMAL_RELEASE_MERGE_TO_GRAY);
+      !done)
+    return std::unexpected(std::move(done.error()));
+  announce(on, main);
+  return made;
+}
+
+result<ap::Release> release_branch(work& on, const ap::Namespace& main,
+                                   ap::Namespace& branch, const value_list& own,
+                                   const key_list& deleted,
+                                   const rp::Note& note) {
+  auto row = laid_over(on.state, main, own, deleted);
+  const deed what{ap::History::GRAY_RELEASE,
+                  gray_context(main, branch, row, note)};
+  branch.clear_locked_by();
+  return add_release(on, main, branch, std::move(row), note, what);
+}
+
+result<void> rebase(work& on, const ap::Namespace& main, const rp::Note& note,
+                    ap::History::Operation operation) {
+  auto branch = branch_of(on.state, main);
+  if (!branch)
+    return {};
+  const auto was = current_release(on.state, *branch);
+  if (!was)
+    return {};
+  const std::set<std::string_view> keys(was->branch_keys().begin(),
+                                        was->branch_keys().end());
+  value_list own;
+  for (const auto& one : was->values())
+    if (keys.contains(one.key()))
+      *own.Add() = one;
+  auto row = laid_over(on.state, main, own, was->deleted_keys());
+  if (are_alike(row.values(), was->values()))
+    return {};
+  // The branch's lock stays: what its editor has not released is not in here.
+  const deed what{operation, gray_context(main, *branch, row, note)};
+  if (auto made = add_release(on, main, *branch, std::move(row), note, what);
+      !made)
+    return std::unexpected(std::move(made.error()));
+  return {};
+}
+
+bool are_alike(const value_list& one, const value_list& other) {
+  const auto by_key = [](const value_list& values) {
+    std::map<std::string_view, std::string_view> out;
+    for (const auto& value : values)
+      out[value.key()] = value.value();
+    return out;
+  };
+  return by_key(one) == by_key(other);
+}
+
+void each_active(
+    const state_reader& state, const ap::Namespace& of,
+    const std::function<bool(std::uint64_t id, std::string_view raw)>& visit) {
+  const auto prefix = encode(of.id());
+  state.scan(releases::id, newest_first(of.id(), of.release()),
+             [&](std::string_view key, std::string_view raw) {
+               if (!key.starts_with(prefix))
+                 return false;
+               const auto row = table<releases::id, rp::Standing>::parse(raw);
+               return row.is_abandoned() || visit(row.id(), raw);
+             });
+}
+
+std::optional<ap::Namespace> branch_of(const state_reader& state,
+                                       const ap::Namespace& main) {
+  if (main.branch().empty())
+    return std::nullopt;
+  auto place = main.place();
+  place.set_cluster(main.branch());
+  return namespaces::get(state, key_of(place));
+}
+
+ap::Place main_place(const ap::Namespace& row) {
+  auto place = row.place();
+  if (!row.parent_cluster().empty())
+    place.set_cluster(row.parent_cluster());
+  return place;
+}
+
+std::string no_branch(const ap::Place& place, const std::string& name) {
+  return "Namespace's branch not exist. AppId = " + place.app()
+         + ", ClusterName = " + place.cluster()
+         + ", NamespaceName = " + place.name() + ", BranchName = " + name;
+}
+
+} // namespace muster::model::apollo::releasing
+
+namespace muster::model::apollo {
+
+result<ap::Release> publish(work& on, ap::Namespace& main, value_list values,
+                            const std::string& title,
+                            const std::string& comment) {
+  releasing::rp::Note note;
+  note.set_title(title);
+  note.set_comment(comment);
+  return releasing::release_main(on, main, std::move(values), note,
+                                 {ap::History::NORMAL_RELEASE});
+}
+
+} // namespace muster::model::apollo

@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "actors/core/base/text.hpp"
+#include "actors/core/model/apollo/tables.hpp"
+
+/// Apollo's settings that are stored, so that all nodes have the same.
+namespace muster::model::apollo {
+
+/// Of an environment; with an empty one the portal's.
+inline ap::Settings settings_of(const state_reader& state,
+                                std::string_view env) {
+  return stored_settings::get(state, encode(env)).value_or(ap::Settings{});
+}
+
+inline std::string text_in(const ap::Settings& all, const std::string& name,
+                           const char* otherwise = "") {
+  const auto found = all.by_name().find(name);
+  return found == all.by_name().end() ? otherwise : found->second.value();
+}
+
+inline bool flag_in(const ap::Settings& all, const std::string& name,
+                    bool otherwise = false) {
+  return lower(text_in(all, name, otherwise ? "true" : "false")) == "true";
+}
+
+inline std::int64_t number_in(const ap::Settings& all, const std::string& name,
+                              std::int64_t otherwise) {
+  return parse_number<std::int64_t>(text_in(all, name)).value_or(otherwise);
+}
+
+/// Of a setting like `{"a":200,"b":30}`; people leave the quotes out, too.
+inline std::optional<std::int64_t> override_in(std::string map,
+                                               std::string_view name) {
+  std::erase_if(
+      map, [](char c) { return std::string_view("{}\"' \t\r\n").contains(c); });
+  const auto entry = "," + lower(name) + ":";
+  map = "," + lower(map) + ",";
+  const auto at = map.find(entry);
+  if (at == std::string::npos)
+    return std::nullopt;
+  const auto rest = std::string_view(map).substr(at + entry.size());
+  const auto limit = parse_number<std::int64_t>(rest.substr(0, rest.find(',')));
+  return limit > 0 ? limit : std::nullopt;
+}
+
+} // namespace muster::model::apollo

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/core/model/apollo/work.hpp"
+
+/// What making, changing and reading the structure look up alike.
+namespace muster::model::apollo::structure {
+
+/// As `rows_of`, the oldest first.
+template <class Table>
+auto oldest_first(const state_reader& state, std::string_view prefix) {
+  auto rows = rows_of<Table>(state, prefix);
+  std::ranges::sort(rows, {}, &Table::value_type::id);
+  return rows;
+}
+
+inline ap::Place with_name(ap::Place cluster, const std::string& name) {
+  cluster.set_name(name);
+  return cluster;
+}
+
+inline std::string no_definition(const ap::Place& place) {
+  return "appNamespace not exist for appId:" + place.app()
+         + " namespaceName:" + place.name();
+}
+
+result<ap::App> app_named(const state_reader& state, const std::string& app);
+/// Of a place that has one; it may name a namespace, too.
+result<ap::Cluster> cluster_at(const state_reader& state, ap::Place place);
+
+/// Of all that is told of an application.
+result<void> check_app(const ap::App& wanted);
+
+/// The application's private definitions without a namespace there, sorted.
+std::vector<ap::Definition> missing_in(const state_reader& state,
+                                       const ap::Place& cluster);
+
+} // namespace muster::model::apollo::structure

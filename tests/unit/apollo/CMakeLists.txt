@@ -1,0 +1,1 @@
+muster_test(apollo_test DEPS muster_core LABELS fast)
