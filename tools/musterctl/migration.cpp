@@ -160,22 +160,9 @@ private:
 result<void> read_database(const migration_options& wanted,
                            const secret& password,
                            const imports::record_sink& take) {
-  auto url = parse_database_url(wanted.from);
+  const auto url = url_of("--from", wanted, password);
   if (!url)
-    return fail(errc::invalid_argument, "--from: " + url.error().message);
-  if (!url->password.text.empty())
-    return fail(errc::invalid_argument,
-                "--from: others can read a password on the command line; with "
-                "--from-user it is asked for");
-  url->password = password;
-  if (!wanted.user.empty())
-    url->user = wanted.user;
-  if (!wanted.time_zone.empty())
-    url->time_zone = wanted.time_zone;
-  if (!wanted.ca.empty()) {
-    url->tls_ca = wanted.ca;
-    url->tls_mode = "verify-full";
-  }
+    return std::unexpected(url.error());
   const auto source = url->kind == database_url::product::postgres
                           ? storage::postgres::open_snapshot(*url)
                           : storage::mysql::open_snapshot(*url);
@@ -186,14 +173,61 @@ result<void> read_database(const migration_options& wanted,
 
 } // namespace
 
-result<std::string> migrate(const migration_options& wanted) {
+result<secret> password_of(const std::string& user) {
   secret password;
-  if (!wanted.user.empty()) {
-    auto typed = read_password("Password of " + wanted.user + " there: ");
+  if (!user.empty()) {
+    auto typed = read_password("Password of " + user + " there: ");
     if (!typed)
       return std::unexpected(typed.error());
     password.text = std::move(*typed);
   }
+  return password;
+}
+
+result<database_url> url_of(const std::string& flag,
+                            const migration_options& wanted,
+                            const secret& password) {
+  auto url = parse_database_url(wanted.from);
+  if (!url)
+    return fail(errc::invalid_argument, flag + ": " + url.error().message);
+  if (!url->password.text.empty())
+    return fail(errc::invalid_argument,
+                flag + ": others can read a password on the command line; with "
+                    + flag + "-user it is asked for");
+  url->password = password;
+  if (!wanted.user.empty())
+    url->user = wanted.user;
+  if (!wanted.time_zone.empty())
+    url->time_zone = wanted.time_zone;
+  if (!wanted.ca.empty()) {
+    url->tls_ca = wanted.ca;
+    url->tls_mode = "verify-full";
+  }
+  return url;
+}
+
+std::unexpected<error> broken_off(const error& why, bool has_written) {
+  return fail(why.code,
+              printable(why.message)
+                  + (has_written
+                         ? "; a part may be in, and a new run does the rest"
+                         : ""));
+}
+
+result<std::string> summed_up(const std::string& sums, std::size_t refused,
+                              bool dry_run) {
+  std::printf("\n%s", sums.c_str());
+  std::fflush(stdout);
+  if (refused > 0)
+    return fail(errc::invalid_argument,
+                "records that Muster refuses: " + std::to_string(refused));
+  return dry_run ? "dry run: nothing was changed\n" : "";
+}
+
+result<std::string> migrate(const migration_options& wanted) {
+  const auto password = password_of(wanted.user);
+  if (!password)
+    return std::unexpected(password.error());
   const auto node = node_client::of_user(wanted.to);
   if (!node)
     return std::unexpected(node.error());
@@ -205,22 +239,12 @@ result<std::string> migrate(const migration_options& wanted) {
     return std::unexpected(answer.error());
   auto* const read =
       wanted.from.starts_with("http") ? &read_nacos : &read_database;
-  auto done = read(wanted, password, std::bind_front(&sender::add, &out));
+  auto done = read(wanted, *password, std::bind_front(&sender::add, &out));
   if (done)
     done = out.finish();
   if (!done)
-    return fail(
-        done.error().code,
-        printable(done.error().message)
-            + (out.sent() == 0 || wanted.dry_run
-                   ? ""
-                   : "; a part may be in, and a new run does the rest"));
-  std::printf("\n%s", out.sums().c_str());
-  std::fflush(stdout);
-  if (out.refused() > 0)
-    return fail(errc::invalid_argument, "records that Muster refuses: "
-                                            + std::to_string(out.refused()));
-  return wanted.dry_run ? "dry run: nothing was changed\n" : "";
+    return broken_off(done.error(), out.sent() > 0 && !wanted.dry_run);
+  return summed_up(out.sums(), out.refused(), wanted.dry_run);
 }
 
 } // namespace muster::ctl

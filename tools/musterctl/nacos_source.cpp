@@ -21,7 +21,7 @@ using storage::sql::must;
 using storage::sql::row;
 
 /// v1 lists configs with their contents.
-constexpr http_client::bounds within{milliseconds{60'000}, 256U << 20U};
+const http_client::bounds within{milliseconds{60'000}, 256U << 20U};
 constexpr const char* page_size = "100";
 
 /// Paths and names of parameters. Queries carry what only v1 needs, too.
