@@ -1,0 +1,314 @@
+#include "protocols/apollo/access/gate.hpp"
+
+#include <mutex>
+#include <utility>
+
+#include "actors/core/audit/text.hpp"
+#include "actors/core/base/base64.hpp"
+#include "actors/core/base/text.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "actors/core/model/apollo/access.hpp"
+#include "actors/trace/propagation.hpp"
+#include "protocols/apollo/access/rights.hpp"
+#include "protocols/apollo/access/secrets.hpp"
+#include "protocols/apollo/answers.hpp"
+#include "protocols/common/limits/rate_limiter.hpp"
+#include "protocols/common/requests/origin.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo {
+
+/// How often each token that has a limit came to this node. Any thread.
+class token_meter {
+public:
+  /// `grace` from its first request on, all pass.
+  bool take(const std::string& token, std::uint32_t per_second,
+            milliseconds grace, steady_time now) {
+    const std::lock_guard held(lock_);
+    if (uses_.size() >= tokens_max && !uses_.contains(token))
+      uses_.clear();
+    auto& one = uses_.try_emplace(token, use{now, {}}).first->second;
+    const bool has_room =
+        one.bucket.take({.count = per_second}, now) == milliseconds{0};
+    return has_room || (grace > milliseconds{0} && now < one.first + grace);
+  }
+
+private:
+  struct use {
+    steady_time first;
+    common::token_bucket bucket;
+  };
+  static constexpr std::size_t tokens_max = 100'000;
+  std::mutex lock_;
+  text_map<use> uses_;
+};
+
+namespace {
+
+using domain = model::apollo_access_domain;
+using model::apollo::built_in_user;
+using model::apollo::user_token_front;
+using who_asks = acc::Read::Who;
+
+std::unexpected<error> unknown() {
+  return fail(errc::unauthenticated, "Unauthorized");
+}
+
+/// With accounts off anybody can make users and give them roles at other doors,
+/// so no user counts here.
+bool has_accounts(const door& shared) {
+  return shared.auth.any() && shared.who_is;
+}
+
+bool is_open(const door& shared) {
+  return !shared.auth.any() && shared.admin_token.empty();
+}
+
+who_asks user_named(std::string name) {
+  who_asks out;
+  out.set_user(std::move(name));
+  return out;
+}
+
+/// A user of Muster's accounts, by a token of theirs or by RFC 7617.
+awaitable<result<who_asks>> log_in(const common::context& request,
+                                   std::string_view field) {
+  const auto& shared = door_of(request);
+  if (!has_accounts(shared))
+    co_return unknown();
+  common::shown_credentials shown{.token = common::bearer_token(field)};
+  std::string both;
+  if (shown.token.empty()) {
+    const auto letters = common::trim(field.substr(field.find(' ')));
+    both = decode(base64::plain, letters.substr(0, letters.find('=')))
+               .value_or(std::string{});
+    const auto colon = both.find(':');
+    if (colon == std::string::npos || !is_utf8(both))
+      co_return unknown();
+    shown.user = std::string_view(both).substr(0, colon);
+    shown.password = std::string_view(both).substr(colon + 1);
+  }
+  auto known = shared.who_is->recognise(shown);
+  if (!known)
+    known = co_await shared.who_is->log_in(
+        std::string(shown.user), std::string(shown.password),
+        std::string(request.request.peer_ip));
+  if (!*known)
+    co_return std::unexpected(known->error());
+  if (!(*known)->who || (*known)->who->name.empty())
+    co_return unknown();
+  co_return user_named((*known)->who->name);
+}
+
+/// None: that takes `log_in`.
+std::optional<result<who_asks>> shown_by(const common::context& request,
+                                         std::string_view field,
+                                         audience wanted) {
+  const auto& shared = door_of(request);
+  const auto& asked = request.request;
+  if (shared.is_consoles && asked.caller.who && !asked.caller.who->name.empty())
+    return user_named(asked.caller.who->name);
+  if (field.empty() || shared.is_consoles) {
+    const bool is_welcome = shared.is_consoles
+                                ? !shared.auth.any()
+                                : is_open(shared) && wanted == audience::people;
+    if (!is_welcome || common::is_from_other_site(asked))
+      return unknown();
+    return user_named({});
+  }
+  const auto bearer = common::bearer_token(field);
+  const auto token = bearer.empty() ? field : bearer;
+  if (!shared.admin_token.empty() && is_same_secret(token, shared.admin_token))
+    return user_named({});
+  who_asks out;
+  if (token.starts_with(user_token_front))
+    out.set_token_hash(sha256_of(token));
+  else if (!bearer.empty()
+           || common::same_letters(field.substr(0, 6), "Basic "))
+    return std::nullopt;
+  else
+    out.set_consumer_token(std::string(token));
+  return out;
+}
+
+ap::Place place_in(const http::request& asked) {
+  const auto part = [&](std::string_view name) {
+    return to_utf8(asked.path_value(name));
+  };
+  return model::apollo::place_of(model::apollo::env_named(part("env")),
+                                 part("appId"), part("clusterName"),
+                                 part("namespaceName"));
+}
+
+bool counts(const common::context& request, const acc::Standing& who) {
+  const auto& shared = door_of(request);
+  const auto now =
+      static_cast<std::uint64_t>(to_unix_ms(request.node.time().wall()));
+  if (who.has_consumer())
+    return who.consumer().expires_ms() > now;
+  if (who.user().profile().is_disabled())
+    return false;
+  if (!who.has_token())
+    return true;
+  // No longer than whom it stands for.
+  return is_active(who.token(), now)
+         && (who.has_user()
+                 ? has_accounts(shared)
+                 : !shared.auth.any() || !shared.admin_token.empty());
+}
+
+awaitable<result<acc::Standing>> standing_of(const common::context& request,
+                                             who_asks who) {
+  const auto& meta = request.request.meta;
+  const auto caught_up = co_await catch_up(request.node, meta);
+  if (!caught_up)
+    co_return std::unexpected(caught_up.error());
+  domain::read what;
+  *what.mutable_who() = std::move(who);
+  *what.mutable_who()->mutable_about() = place_in(request.request);
+  const auto bytes = co_await read(request.node, meta, domain::number,
+                                   what.SerializeAsString());
+  auto found = parsed<domain::found>(bytes);
+  if (!found)
+    co_return std::unexpected(found.error());
+  if (!found->has_standing() || !counts(request, found->standing()))
+    co_return unknown();
+  co_return std::move(*found->mutable_standing());
+}
+
+bool is_within_rate(const common::context& request, const acc::Standing& who) {
+  const bool is_consumer = who.has_consumer();
+  const auto limit =
+      is_consumer ? who.consumer().rate_limit() : who.token().rate_limit();
+  return limit == 0
+         || door_of(request).rates->take(
+             is_consumer ? "c" + std::to_string(who.consumer().id())
+                         : "u" + std::to_string(who.token().id()),
+             limit, milliseconds{is_consumer ? 1'000 : 0},
+             request.node.time().steady());
+}
+
+http::response too_often(std::string_view cause, const http::request& asked) {
+  auto out = framework_error(429, cause, asked);
+  out.headers.emplace_back("Retry-After", "1");
+  return out;
+}
+
+http::response turn_away(const error& why, std::string_view field,
+                         const http::request& asked) {
+  if (why.code == errc::resource_exhausted)
+    return too_often(why.message, asked);
+  // Nothing was done, whatever became of the question.
+  if (why.code != errc::unauthenticated)
+    return respond({errc::unavailable, why.message});
+  auto out = field.contains(user_token_front)
+                 ? ok(json::object{{"message", "Unauthorized user token"}})
+                 : ok();
+  out.status = 401;
+  return out;
+}
+
+} // namespace
+
+awaitable<std::variant<visitor, http::response>>
+identify(const common::context& request, audience wanted) {
+  auto& asked = request.request;
+  const auto field = common::trim(asked.header("Authorization"));
+  auto shown = shown_by(request, field, wanted);
+  if (!shown)
+    shown = co_await log_in(request, field);
+  if (!*shown)
+    co_return turn_away(shown->error(), field, asked);
+  auto standing = co_await standing_of(request, std::move(**shown));
+  if (!standing)
+    co_return turn_away(standing.error(), field, asked);
+  auto who = visitor_of(std::move(*standing));
+  who.caller.from = asked.peer_ip;
+  // With their rights at other doors, for what reaches over there.
+  if (const auto all = request.node.accounts();
+      all && who.more->standing.has_user())
+    if (auto account = all->find(who.name);
+        account && account->unbounded == who.caller.who->unbounded)
+      who.caller.who = std::move(account);
+  // For the access log, and for the audit log of refusals.
+  asked.caller = who.caller;
+  if (!is_within_rate(request, who.more->standing))
+    co_return too_often("Too Many Requests, the flow is limited", asked);
+  if (wanted == audience::people && who.is == visitor::kind::consumer)
+    co_return respond(
+        {errc::permission_denied,
+         "Access is denied: this is for users, not for consumers"});
+  co_return who;
+}
+
+bool is_user(const api::node& node, std::string_view name) {
+  if (name == built_in_user)
+    return true;
+  const auto book = node.account_book();
+  return !name.empty() && name.size() <= domain::text_bytes_max && is_utf8(name)
+         && (!book || book->users().empty() || book->users().find(name));
+}
+
+std::vector<std::string> audit_resources(const common::route& /*row*/,
+                                         const http::request& asked) {
+  std::string out = "apollo";
+  for (const auto& [name, value] : asked.path_values)
+    if (name != "token")
+      out.append("/").append(value);
+  return {audit::clip(out)};
+}
+
+void tell_audit(const common::context& request, const visitor& who,
+                std::string_view author, unsigned status) {
+  using record = pb::AuditRecord;
+  const auto& log = door_of(request).audit;
+  const auto& asked = request.request;
+  const auto pattern = request.row->pattern;
+  const bool posts_question = asked.verb == http::method::post
+                              && (asked.path.ends_with("/items/diff")
+                                  || asked.path.ends_with("/items/validation")
+                                  || pattern.ends_with("/comparison"));
+  const bool only_reads = asked.verb == http::method::get
+                          || asked.verb == http::method::head || posts_question;
+  // The listener tells of refusals.
+  if (!log || only_reads || status == 403)
+    return;
+  record out;
+  out.set_user(who.caller.who->name);
+  out.set_address(std::string(asked.peer_ip));
+  if (const auto from = asked.source_ip(); from != asked.peer_ip)
+    out.set_claimed_address(audit::clip(from));
+  out.set_door(door_of(request).is_consoles ? "console" : "http");
+  out.set_request(
+      std::string(to_string(asked.verb)).append(" ").append(pattern));
+  out.set_operation(asked.verb == http::method::post  ? record::CREATE
+                    : asked.verb == http::method::del ? record::DELETE
+                                                      : record::UPDATE);
+  const bool is_of_rights = pattern.contains("/role")
+                            || pattern.contains("/user")
+                            || pattern.contains("/consumers");
+  out.set_subject(is_of_rights ? record::ACCOUNTS : record::CONFIG);
+  out.set_resource(audit_resources(*request.row, asked).front());
+  std::string detail;
+  if (who.is == visitor::kind::consumer && !author.empty())
+    detail.append(" operator=").append(author);
+  if (who.is == visitor::kind::user_token)
+    detail.append(" token=").append(who.more->standing.token().prefix());
+  if (common::params query; query.parse(asked.query))
+    for (const auto* name : {"userId", "appId", "type", "envs", "key"})
+      if (const auto value = query.find(name))
+        detail.append(" ").append(name).append("=").append(*value);
+  if (!who.more->subject.empty())
+    detail.append(" ").append(who.more->subject);
+  out.set_detail(audit::clip(common::trim(detail)));
+  out.set_outcome(status < 400 ? record::DONE : record::FAILED);
+  out.set_code(status);
+  out.set_trace_id(trace::trace_id(asked.meta.trace));
+  log->add(std::move(out));
+}
+
+std::shared_ptr<token_meter> make_token_meter() {
+  return std::make_shared<token_meter>();
+}
+
+} // namespace muster::apollo

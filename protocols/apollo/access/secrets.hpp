@@ -1,0 +1,44 @@
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include <openssl/crypto.h>
+#include <openssl/sha.h>
+
+#include "actors/accounts/random.hpp"
+
+/// What tokens are made of.
+namespace muster::apollo {
+
+inline std::string sha256_of(std::string_view text) {
+  std::array<unsigned char, SHA256_DIGEST_LENGTH> sum{};
+  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(),
+         sum.data());
+  return {sum.begin(), sum.end()};
+}
+
+/// In a time that tells neither where they differ nor how long one is.
+inline bool is_same_secret(std::string_view a, std::string_view b) {
+  return CRYPTO_memcmp(sha256_of(a).data(), sha256_of(b).data(),
+                       SHA256_DIGEST_LENGTH)
+         == 0;
+}
+
+/// So many of these letters, which nobody can guess.
+inline std::string draw_letters(std::string_view letters, std::size_t count) {
+  std::string out;
+  const auto even = 256 / letters.size() * letters.size();
+  while (out.size() < count) {
+    std::array<unsigned char, 64> bytes{};
+    accounts::fill_with_chance(bytes);
+    for (const auto one : bytes)
+      if (one < even && out.size() < count)
+        out += letters[one % letters.size()];
+  }
+  return out;
+}
+
+} // namespace muster::apollo

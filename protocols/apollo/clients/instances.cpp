@@ -1,0 +1,169 @@
+#include <algorithm>
+#include <utility>
+
+#include "actors/core/base/hash.hpp"
+#include "actors/core/base/text.hpp"
+#include "protocols/apollo/clients/inquiry.hpp"
+#include "protocols/apollo/clients/routes.hpp"
+#include "protocols/apollo/open_api/operation.hpp"
+#include "protocols/apollo/open_api/views.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo {
+
+namespace {
+
+constexpr std::uint32_t usual_page_size = 20;
+constexpr int release_ids_max = 1'000;
+
+/// The same in all namespaces, and small enough for JavaScript.
+std::uint64_t id_of(const cl::Client& client) {
+  const auto names = model::apollo::lower(client.app() + "+" + client.cluster()
+                                          + "+" + client.data_center());
+  return stable_hash(client.ip(), stable_hash(names)) >> 11U;
+}
+
+/// With the release that it has, if that is among `found`'s and wanted.
+json::object instance_view(const cl::Visit& row, const cl::Found* found) {
+  json::object config{{"releaseDeliveryTime", date_text(row.delivered_ms())},
+                      {"dataChangeLastModifiedTime", date_text(row.seen_ms())}};
+  if (found != nullptr)
+    for (const auto& one : found->releases())
+      if (one.id() == row.release()) {
+        auto release = view_of(one);
+        release.erase("configurations");
+        config["release"] = std::move(release);
+      }
+  const auto& client = row.client();
+  json::object out{{"id", id_of(client)},
+                   {"appId", client.app()},
+                   {"clusterName", client.cluster()},
+                   {"dataCenter", client.data_center()},
+                   {"ip", client.ip()},
+                   {"dataChangeCreatedTime", date_text(row.created_ms())}};
+  out["configs"].emplace_array().emplace_back(std::move(config));
+  return out;
+}
+
+http::response page_of(const cl::Found& found, call::window shown) {
+  json::object out{
+      {"page", shown.page}, {"size", shown.size}, {"total", found.total()}};
+  auto& all = out["instances"].emplace_array();
+  for (const auto& one : found.visits())
+    all.push_back(instance_view(one, nullptr));
+  return ok(out);
+}
+
+call::window take_page(call& in, cl::Read::Instances& into) {
+  const auto shown = in.paging(usual_page_size);
+  in.require(shown.size <= clients_domain::page_max,
+             "size should be at most "
+                 + std::to_string(clients_domain::page_max));
+  into.set_skip(std::uint64_t{shown.page} * shown.size);
+  into.set_limit(shown.size);
+  return shown;
+}
+
+right right_to_look(const call& in) {
+  return in.who.is == visitor::kind::consumer ? right::release : right::read;
+}
+
+cl::Read of_named_namespace(call& in) {
+  cl::Read what;
+  auto& place = *what.mutable_instances()->mutable_place();
+  place.set_env(in.place.env());
+  place.set_app(in.required("appId"));
+  place.set_cluster(in.required("clusterName"));
+  place.set_name(in.required("namespaceName"));
+  in.need(right_to_look(in), place);
+  return what;
+}
+
+std::unexpected<error> no_release(const std::string& ids) {
+  return fail(errc::not_found, "release not found for releaseId:" + ids);
+}
+
+step count(call& in) {
+  in.need(right_to_look(in));
+  cl::Read what;
+  *what.mutable_instances()->mutable_place() = in.place;
+  return ask<clients_domain>(
+      what, [](call&, const cl::Found& found) { return ok(found.total()); });
+}
+
+step by_namespace(call& in) {
+  auto what = of_named_namespace(in);
+  what.mutable_instances()->set_client_app(in.query("instanceAppId"));
+  const auto shown = take_page(in, *what.mutable_instances());
+  return ask<clients_domain>(what, [shown](call&, const cl::Found& found) {
+    return page_of(found, shown);
+  });
+}
+
+step by_release(call& in) {
+  const auto id = in.number("releaseId", 0);
+  in.require(id > 0, "releaseId should be a positive number");
+  cl::Read what;
+  what.mutable_instances()->mutable_place()->set_env(in.place.env());
+  what.mutable_instances()->set_release(static_cast<std::uint64_t>(id));
+  const auto shown = take_page(in, *what.mutable_instances());
+  return ask<clients_domain>(
+      what, [id, shown](call& now, const cl::Found& found) -> step {
+        if (found.lacks_release())
+          return no_release(std::to_string(id));
+        now.need(right_to_look(now), found.releases(0).place());
+        return page_of(found, shown);
+      });
+}
+
+void take_release_ids(call& in, cl::Read::Instances& into) {
+  const auto list = in.query("releaseIds");
+  for (std::size_t from = 0; from <= list.size();) {
+    const auto to = std::min(list.find(',', from), list.size());
+    const auto text =
+        common::trim(std::string_view(list).substr(from, to - from));
+    from = to + 1;
+    if (text.empty())
+      continue;
+    const auto id = parse_number<std::uint64_t>(text);
+    in.require(id.has_value(), "releaseIds should be comma separated numbers");
+    into.add_not_releases(id.value_or(0));
+  }
+  in.require(!into.not_releases().empty(), "releaseIds should not be empty");
+  in.require(into.not_releases_size() <= release_ids_max,
+             "releaseIds should be at most " + std::to_string(release_ids_max));
+}
+
+step not_in_releases(call& in) {
+  auto what = of_named_namespace(in);
+  take_release_ids(in, *what.mutable_instances());
+  return ask<clients_domain>(
+      what, [](call& now, const cl::Found& found) -> step {
+        if (found.lacks_release())
+          return no_release(now.query("releaseIds"));
+        now.require(found.total() <= clients_domain::page_max,
+                    "more than " + std::to_string(clients_domain::page_max)
+                        + " instances have other releases: page by-release");
+        json::array out;
+        for (const auto& one : found.visits())
+          out.push_back(instance_view(one, &found));
+        return ok(out);
+      });
+}
+
+constexpr auto get = http::method::get;
+constexpr common::route rows[] = {
+    row<count>(get, APOLLO_NAMESPACE "/instances"),
+    row<by_release>(get, APOLLO_V1 "/envs/{env}/instances/by-release"),
+    row<by_namespace>(get, APOLLO_V1 "/envs/{env}/instances/by-namespace"),
+    row<not_in_releases>(
+        get,
+        APOLLO_V1 "/envs/{env}/instances/by-namespace-and-releases-not-in")};
+
+} // namespace
+
+std::span<const common::route> instance_routes() {
+  return rows;
+}
+
+} // namespace muster::apollo

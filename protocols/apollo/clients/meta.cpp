@@ -1,0 +1,137 @@
+#include <algorithm>
+#include <utility>
+
+#include "protocols/apollo/clients/inquiry.hpp"
+#include "protocols/apollo/clients/routes.hpp"
+
+namespace muster::apollo {
+
+namespace {
+
+/// Java's client gives the meta service a second.
+constexpr milliseconds doors_patience{500};
+
+/// Whether that can stand between `http://` and `/`.
+bool is_authority(std::string_view text) {
+  return !text.empty() && std::ranges::all_of(text, [](char c) {
+    return c == ':' || c == '[' || c == ']' || c == '.'
+           || model::apollo::is_name({&c, 1});
+  });
+}
+
+/// This node comes first, as the client has reached it.
+awaitable<std::vector<std::string>> find_urls(const common::context& c) {
+  const auto& shared = door_of(c);
+  if (!shared.service_urls.empty())
+    co_return shared.service_urls;
+  const std::string front = c.request.is_tls ? "https://" : "http://";
+  const auto host = c.request.header("Host");
+  std::vector<std::string> urls;
+  urls.push_back(front
+                 + std::string(is_authority(host) ? host : shared.own_address)
+                 + "/");
+  if (c.node.facts().standalone)
+    co_return urls;
+  cl::Read what;
+  what.set_doors(true);
+  const auto meta = within(c.node, doors_patience, c.request.meta.trace);
+  const auto bytes = co_await read(c.node, meta, clients_domain::number,
+                                   what.SerializeAsString());
+  const auto found = parsed<cl::Found>(bytes).value_or(cl::Found{});
+  const auto members = c.node.members();
+  for (const auto& member : members->all)
+    for (const auto& one : found.doors())
+      if (member.id != members->self && member.state == api::member_state::up
+          && one.boot() == member.boot && one.member() == member.address())
+        urls.push_back(front + one.address() + "/");
+  co_return urls;
+}
+
+enum services : std::uint8_t { config = 1, admin = 2 };
+
+/// What the admin service does, the Open API does at the same addresses.
+awaitable<http::response> list_services(common::context& c, unsigned wanted) {
+  auto env = env_of(c);
+  if (!env)
+    co_return std::move(env.error());
+  const auto urls = co_await find_urls(c);
+  const auto below =
+      c.request.path_value("env").empty() ? "" : "envs/" + *env + "/";
+  json::array out;
+  const auto add = [&](const char* name, const std::string& url) {
+    out.push_back(json::object{
+        {"appName", name}, {"instanceId", url}, {"homepageUrl", url}});
+  };
+  if ((wanted & config) != 0)
+    for (const auto& url : urls)
+      add("apollo-configservice", url + below);
+  if ((wanted & admin) != 0)
+    for (const auto& url : urls)
+      add("apollo-adminservice", url);
+  co_return ok(out);
+}
+
+template <unsigned Wanted>
+awaitable<http::response> list(common::context& c) {
+  return list_services(c, Wanted);
+}
+
+http::response tell(const common::context& c, std::string text) {
+  auto env = env_of(c);
+  return env ? http::reply(200, "text/plain;charset=UTF-8", std::move(text))
+             : std::move(env.error());
+}
+
+awaitable<http::response> tell_net(common::context& c) {
+  const auto& ip = c.node.facts().advertised_ip;
+  co_return tell(c, "hostName [" + ip + "] hostIP [" + ip + "]");
+}
+
+awaitable<http::response> tell_server(common::context& c) {
+  co_return tell(c, "environment [" + env_of(c).value_or("") + "] data center ["
+                        + c.node.members()->own().datacenter + "]");
+}
+
+awaitable<http::response> tell_version(common::context& c) {
+  co_return tell(c, "muster-" + c.node.facts().version);
+}
+
+/// Clients are served without a leader, so none is needed to be up.
+awaitable<http::response> health(common::context& c) {
+  const bool is_up =
+      !api::is_closed(c.node) && c.node.state() != api::node_state::draining;
+  co_return http::reply(
+      is_up ? 200 : 503,
+      "application/vnd.spring-boot.actuator.v3+json;charset=UTF-8",
+      is_up ? R"({"status":"UP"})" : R"({"status":"OUT_OF_SERVICE"})");
+}
+
+constexpr auto get = http::method::get;
+constexpr auto post = http::method::post;
+constexpr common::route rows[] = {
+    APOLLO_CLIENT_ROWS(get, "/", .call = &list<config | admin>),
+    APOLLO_CLIENT_ROWS(get, "/services/config", .call = &list<config>),
+    APOLLO_CLIENT_ROWS(post, "/services/config", .call = &list<config>),
+    // Java's client asks so if the meta address ends with a slash.
+    APOLLO_CLIENT_ROWS(get, "//services/config", .call = &list<config>),
+    APOLLO_CLIENT_ROWS(get, "/services/admin", .call = &list<admin>),
+    APOLLO_CLIENT_ROWS(post, "/services/admin", .call = &list<admin>),
+    APOLLO_CLIENT_ROWS(get, "/services/meta", .call = &list<0>),
+    APOLLO_CLIENT_ROWS(post, "/services/meta", .call = &list<0>),
+    APOLLO_CLIENT_ROWS(get, "/apollo/net", .call = &tell_net),
+    APOLLO_CLIENT_ROWS(get, "/apollo/server", .call = &tell_server),
+    APOLLO_CLIENT_ROWS(get, "/apollo/version", .call = &tell_version)};
+constexpr common::route health_rows[] = {
+    {.verb = get, .pattern = "/health", .needs = {}, .call = &health}};
+
+} // namespace
+
+std::span<const common::route> meta_routes() {
+  return rows;
+}
+
+std::span<const common::route> health_routes() {
+  return health_rows;
+}
+
+} // namespace muster::apollo

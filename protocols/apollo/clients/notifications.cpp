@@ -1,0 +1,252 @@
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+#include "actors/core/base/text.hpp"
+#include "protocols/apollo/clients/hub.hpp"
+#include "protocols/apollo/clients/inquiry.hpp"
+#include "protocols/apollo/clients/routes.hpp"
+#include "protocols/common/text/json.hpp"
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo {
+
+namespace {
+
+using std::chrono::seconds;
+
+constexpr seconds old_hold{30};
+constexpr std::size_t names_max = 1'000;
+
+using name_list = std::vector<hub::poll::name>;
+using notice_list = google::protobuf::RepeatedPtrField<ap::Notice>;
+
+/// `/notifications` has one name, and takes any other id for news.
+enum class version : std::uint8_t { old, v2 };
+
+std::optional<std::int64_t> id_in(std::string_view text) {
+  return text.empty() ? -1 : parse_number<std::int64_t>(common::trim(text));
+}
+
+result<name_list> old_name(const common::params& query) {
+  const auto known = id_in(query.get("notificationId"));
+  if (!known)
+    return fail(errc::invalid_argument, "notificationId must be a number");
+  const auto name = query.get("namespace");
+  return name_list{
+      {std::string(without_suffix(
+           name.empty() ? model::apollo::default_namespace : name)),
+       *known}};
+}
+
+/// Of two spellings of a name the one with the smaller id counts.
+result<name_list> v2_names(const common::params& query) {
+  const auto text = query.get("notifications");
+  const auto invalid = [text] {
+    return fail(errc::invalid_argument,
+                "invalid notifications format:" + std::string(text));
+  };
+  const auto document = common::parse_json(text);
+  if (!document)
+    return invalid();
+  name_list out;
+  std::map<std::string, std::size_t> places;
+  for (const auto& entry : (*document)->items()) {
+    const auto* name = entry.find("namespaceName");
+    const auto* id = entry.find("notificationId");
+    const auto known = id_in(id != nullptr ? id->text() : "");
+    if (!known)
+      return invalid();
+    if (name == nullptr || name->text().empty())
+      continue;
+    hub::poll::name one{std::string(without_suffix(name->text())), *known};
+    const auto [at, is_new] =
+        places.emplace(model::apollo::lower(one.asked), out.size());
+    if (is_new)
+      out.push_back(std::move(one));
+    else if (one.known <= out[at->second].known)
+      out[at->second] = std::move(one);
+  }
+  if (out.empty())
+    return invalid();
+  if (out.size() > names_max)
+    return fail(errc::invalid_argument, "one poll is for at most "
+                                            + std::to_string(names_max)
+                                            + " namespaces");
+  return out;
+}
+
+/// Keeps nothing of the parameters but what a held poll needs.
+unless_refused<std::unique_ptr<hub::poll>>
+enter(const common::context& c, version asked_by, cl::Read& what) {
+  common::params query;
+  if (const auto taken = query.parse(c.request.query); !taken)
+    return std::unexpected(respond(taken.error()));
+  auto who = inquire(c, query, query.get("appId"), query.get("cluster"));
+  if (!who)
+    return std::unexpected(std::move(who.error()));
+  if (!query.find("cluster"))
+    return std::unexpected(
+        respond({errc::invalid_argument, "cluster is required"}));
+  auto names = asked_by == version::v2 ? v2_names(query) : old_name(query);
+  if (!names)
+    return std::unexpected(respond(names.error()));
+  auto& asked = *what.mutable_news();
+  asked.set_env(who->env);
+  *asked.mutable_client() = who->client;
+  for (const auto& one : *names)
+    asked.add_names(one.asked);
+  const auto& client = who->client;
+  return std::make_unique<hub::poll>(*door_of(c).waiting, who->env,
+                                     client.app(), client.cluster(),
+                                     client.data_center(), std::move(*names));
+}
+
+std::uint64_t newest_of(const notice_list& notices) {
+  std::uint64_t newest = 0;
+  for (const auto& one : notices)
+    newest = std::max(newest, one.id());
+  return newest;
+}
+
+void add_entry(common::json_out& to, version asked_by, std::string_view name,
+               const notice_list& notices) {
+  to.object()
+      .member("namespaceName", name)
+      .member("notificationId", newest_of(notices));
+  if (asked_by == version::v2) {
+    to.key("messages").object().key("details").object();
+    for (const auto& one : notices) {
+      const auto& at = one.place();
+      to.member(at.app() + "+" + at.cluster() + "+" + at.name(), one.id());
+    }
+    to.end().end();
+  }
+  to.end();
+}
+
+http::response answer_with(version asked_by, const std::string& entries) {
+  return http::reply(200, json_type,
+                     asked_by == version::v2 ? "[" + entries + "]" : entries);
+}
+
+http::response answer_woken(version asked_by, const hub::poll& poll) {
+  notice_list notices;
+  *notices.Add() = *poll.news;
+  std::string entry;
+  common::json_out out(entry);
+  add_entry(out, asked_by,
+            asked_by == version::v2 ? poll.names[poll.news_of].asked
+                                    : poll.news->place().name(),
+            notices);
+  return answer_with(asked_by, entry);
+}
+
+/// All the news that the tables have, if any; and the poll learns what is none.
+std::optional<http::response> compare(version asked_by, const cl::Found& found,
+                                      std::uint64_t now_ms, hub::poll& poll) {
+  std::string entries;
+  common::json_out out(entries);
+  int at = 0;
+  for (auto& one : poll.names) {
+    const auto& watched = found.watched(at++);
+    const auto newest = newest_of(watched.notices());
+    if (newest != 0
+        && (asked_by == version::v2 ? std::cmp_greater(newest, one.known)
+                                    : std::cmp_not_equal(newest, one.known)))
+      add_entry(out, asked_by, one.asked, watched.notices());
+    one.public_owner = watched.public_owner();
+    one.above = found.last_notice();
+    // The client is ahead of a node that lags. But ids are times, so one that
+    // has not come yet is another server's, and must not hide our releases.
+    if (std::cmp_greater(one.known, one.above)
+        && std::cmp_less_equal(one.known, now_ms))
+      one.above = static_cast<std::uint64_t>(one.known);
+  }
+  if (entries.empty())
+    return std::nullopt;
+  return answer_with(asked_by, entries);
+}
+
+struct holding {
+  std::unique_ptr<hub::poll> poll;
+  std::string question; ///< a `cl::Read`, which is smaller so
+  steady_time until{};
+};
+
+/// Enters the hub first and reads the tables second, so no release is between.
+awaitable<std::optional<http::response>> look(common::context& c,
+                                              version asked_by, holding& held) {
+  const bool is_first = !held.poll;
+  cl::Read what;
+  if (is_first) {
+    auto entered = enter(c, asked_by, what);
+    if (!entered)
+      co_return std::move(entered.error());
+    held.poll = std::move(*entered);
+    held.question = what.SerializeAsString();
+  } else {
+    what.ParseFromString(held.question);
+    held.poll->is_rung = false;
+  }
+  const auto found = co_await look_up(c.node, what, c.request.meta.trace);
+  if (!found)
+    co_return not_ready(found.error());
+  // Only now is the signature fresh.
+  if (is_first) {
+    if (auto refusal = turn_away(c, found->guard()))
+      co_return refusal;
+    held.until =
+        c.node.time().steady()
+        + (asked_by == version::v2 ? seconds{found->hold_s()} : old_hold);
+  }
+  // What rang meanwhile may be old: the tables are asked again.
+  held.poll->news.reset();
+  co_return compare(asked_by, *found, to_unix_ms(c.node.time().wall()),
+                    *held.poll);
+}
+
+awaitable<http::response> hold(common::context& c, version asked_by) {
+  holding held;
+  do {
+    if (auto answer = co_await look(c, asked_by, held))
+      co_return std::move(*answer);
+    auto& poll = *held.poll;
+    // A port that stops says that all its clients have gone.
+    if (!poll.is_rung && !c.client_gone()) {
+      poll.bell.expires_after(held.until - c.node.time().steady());
+      c.client.on_gone([&poll] { poll.bell.cancel(); });
+      boost::system::error_code cancelled;
+      co_await poll.bell.async_wait(
+          boost::asio::redirect_error(boost::asio::use_awaitable, cancelled));
+      c.client.on_gone({});
+    }
+    if (poll.news)
+      co_return answer_woken(asked_by, poll);
+  } while (held.poll->is_rung && !c.client_gone()
+           && c.node.time().steady() < held.until);
+  co_return not_modified();
+}
+
+template <version AskedBy>
+awaitable<http::response> hold_as(common::context& c) {
+  return hold(c, AskedBy);
+}
+
+constexpr common::route rows[] = {
+    APOLLO_CLIENT_ROWS(http::method::get, "/notifications",
+                       .call = &hold_as<version::old>, .long_poll = true),
+    APOLLO_CLIENT_ROWS(http::method::get, "/notifications/v2",
+                       .call = &hold_as<version::v2>, .long_poll = true)};
+
+} // namespace
+
+std::span<const common::route> notification_routes() {
+  return rows;
+}
+
+} // namespace muster::apollo

@@ -1,0 +1,161 @@
+#include "protocols/apollo/clients/service.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "protocols/apollo/clients/hub.hpp"
+#include "protocols/apollo/clients/inquiry.hpp"
+#include "protocols/apollo/clients/visits.hpp"
+#include "protocols/apollo/lists.hpp"
+#include "protocols/common/metrics.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo {
+
+namespace {
+
+constexpr milliseconds start_every{100};
+constexpr milliseconds write_every{1'000};
+constexpr milliseconds look_every{60'000};
+
+result<std::vector<std::string>> urls_in(std::string_view list) {
+  std::vector<std::string> out;
+  for (const auto& url : words_in(list)) {
+    if (!url.starts_with("http://") && !url.starts_with("https://"))
+      return fail(errc::invalid_argument,
+                  "apollo.config-service.url must begin with http:// or "
+                  "https://, not '"
+                      + url + "'");
+    out.push_back(url.ends_with('/') ? url : url + '/');
+  }
+  return out;
+}
+
+awaitable<result<cl::Changed>> write(api::node& node, const cl::Change& what) {
+  const auto meta = within(node, usual_patience);
+  const auto bytes = co_await change(node, meta, clients_domain::number,
+                                     what.SerializeAsString());
+  co_return parsed<cl::Changed>(bytes);
+}
+
+/// False: the tables may not say where this run of the node is.
+awaitable<bool> show_door(api::node& node, const std::string& address) {
+  const auto members = node.members();
+  cl::Read question;
+  question.set_doors(true);
+  const auto found = co_await look_up(node, question);
+  if (!found)
+    co_return false;
+  const auto& own = members->own();
+  for (const auto& one : found->doors())
+    if (one.member() == own.address() && one.boot() == own.boot
+        && one.address() == address)
+      co_return true;
+  cl::Change what;
+  auto& mine = *what.mutable_opening()->mutable_door();
+  mine.set_member(own.address());
+  mine.set_boot(own.boot);
+  mine.set_address(address);
+  for (const auto& one : members->all)
+    what.mutable_opening()->add_members(one.address());
+  const auto done = co_await write(node, what);
+  co_return done.has_value();
+}
+
+awaitable<bool> has_old_visits(api::node& node) {
+  cl::Read question;
+  question.set_oldest_visit(true);
+  const auto found = co_await look_up(node, question);
+  co_return found && !found->visits().empty()
+      && found->visits(0).seen_ms() + clients_domain::kept_ms
+             < to_unix_ms(node.time().wall());
+}
+
+awaitable<void> write_visits(api::node& node, visit_log& visits) {
+  cl::Change what;
+  *what.mutable_visits() = visits.take();
+  const auto done = co_await write(node, what);
+  if (done)
+    visits.dropped += done->dropped();
+  else
+    visits.give_back(what.visits());
+}
+
+awaitable<void> do_chores(api::node& node, std::string address,
+                          std::shared_ptr<visit_log> visits,
+                          std::shared_ptr<const std::atomic<bool>> stops) {
+  const auto pause = common::actor_bridge::here().open_inbox();
+  steady_time look_at{};
+  while (!*stops) {
+    if (api::is_closed(node)) {
+      co_await pause->wait(node.time().steady() + start_every);
+      continue;
+    }
+    bool has_old = false;
+    if (node.time().steady() >= look_at) {
+      const bool is_shown = co_await show_door(node, address);
+      has_old = co_await has_old_visits(node);
+      if (is_shown && !has_old)
+        look_at = node.time().steady() + look_every;
+    }
+    if (has_old || visits->waiting() > 0)
+      co_await write_visits(node, *visits);
+    // In short waits, so that a stop is not held up.
+    const auto until = node.time().steady() + write_every;
+    while (!*stops && node.time().steady() < until)
+      co_await pause->wait(node.time().steady() + write_every / 4);
+  }
+}
+
+} // namespace
+
+result<void> config_service::start(api::node& node, common::io_pool& pool,
+                                   const common::listen_to_rows& listen,
+                                   const settings& chosen, door& shared) {
+  auto urls = urls_in(chosen.urls);
+  if (!urls)
+    return std::unexpected(urls.error());
+  shared.service_urls = std::move(*urls);
+  const bool takes_any =
+      chosen.address.find_first_not_of("0.:[]") == std::string::npos;
+  shared.own_address = cluster::address_text(
+      takes_any ? node.facts().advertised_ip : chosen.address, chosen.port);
+  std::vector<boost::asio::io_context*> threads(pool.size());
+  for (std::size_t at = 0; at < threads.size(); ++at)
+    threads[at] = &pool.io(at);
+  shared.waiting = std::make_shared<hub>(threads);
+  shared.visits = std::make_shared<visit_log>();
+  for (const auto table : clients_domain::told_tables)
+    news_.push_back(
+        listen(table, [to = shared.waiting](partition_id from,
+                                            const model::row_changed& row) {
+          if (from == model::apollo::home)
+            to->hear(row);
+        }));
+  pool.spawn(
+      [&node, address = shared.own_address, visits = shared.visits,
+       stops = stops_] { return do_chores(node, address, visits, stops); });
+  return {};
+}
+
+void config_service::stop() {
+  *stops_ = true;
+  news_.clear();
+}
+
+void add_client_metrics(common::metrics_registry& to, const door& shared) {
+  to.add_value(
+      "muster_apollo_held_polls", "Polls of Apollo's clients that wait",
+      "gauge",
+      [of = shared.waiting] { return static_cast<double>(of->held()); });
+  to.add_value(
+      "muster_apollo_instances_waiting",
+      "Reads of Apollo's clients that have yet to be noted", "gauge",
+      [of = shared.visits] { return static_cast<double>(of->waiting()); });
+  to.add_value(
+      "muster_apollo_instances_dropped_total",
+      "Reads of Apollo's clients that there was no room to note", "counter",
+      [of = shared.visits] { return static_cast<double>(of->dropped); });
+}
+
+} // namespace muster::apollo

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "protocols/apollo/door.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/row_news.hpp"
+
+namespace muster::apollo {
+
+/// What the config service does between requests: it hears notices, writes
+/// instances, and tells the other members where it is. Used by main's thread.
+class config_service {
+public:
+  struct settings {
+    std::string address; ///< that the port is bound to
+    std::uint16_t port = 0;
+    std::string urls; ///< between commas; empty: the members' own
+  };
+
+  /// Gives `shared` what the routes of this folder need.
+  result<void> start(api::node& node, common::io_pool& pool,
+                     const common::listen_to_rows& listen,
+                     const settings& chosen, door& shared);
+  void stop();
+
+private:
+  std::shared_ptr<std::atomic<bool>> stops_ =
+      std::make_shared<std::atomic<bool>>(false);
+  std::vector<std::shared_ptr<const void>> news_;
+};
+
+/// Once that has started.
+void add_client_metrics(common::metrics_registry& to, const door& shared);
+
+} // namespace muster::apollo

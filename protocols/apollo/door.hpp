@@ -1,0 +1,79 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/api/node.hpp"
+#include "actors/core/audit/ports.hpp"
+#include "actors/core/model/apollo/names.hpp"
+#include "protocols/common/access/authorizer.hpp"
+#include "protocols/common/requests/route.hpp"
+
+/// What all of Apollo's requests work with.
+namespace muster::apollo {
+
+namespace ap = muster::pb::apollo;
+using boost::asio::awaitable;
+
+class hub;         // clients/hub.hpp
+class visit_log;   // clients/visits.hpp
+class token_meter; // access/gate.cpp
+class keeper;      // nacos/keeper.hpp
+
+/// Shared by all threads.
+struct door : common::product_parts {
+  /// In upper case, at least one. Clients that name none have the first.
+  std::vector<std::string> envs;
+  std::string admin_token; ///< empty: there is none
+  /// What the meta service names in place of the members; each ends with `/`.
+  std::vector<std::string> service_urls;
+  std::string own_address; ///< `host:port`, as other hosts reach this door
+  common::auth_switches auth;
+  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
+  std::shared_ptr<hub> waiting;
+  std::shared_ptr<visit_log> visits;
+  std::shared_ptr<token_meter> rates;
+  std::shared_ptr<keeper> chores;
+  /// The console's copy. Its requests show no token: their `caller` is who is
+  /// logged in, and where there are no accounts they are the user `apollo`'s.
+  bool is_consoles = false;
+};
+
+inline const door& door_of(const common::context& request) {
+  return static_cast<const door&>(*request.parts);
+}
+
+/// Waits until this node has applied all that was acknowledged anywhere.
+awaitable<result<void>> catch_up(api::node& node,
+                                 const api::request_meta& meta);
+
+/// A domain's message to partition 0 and its answer, both serialised. Neither
+/// asks who may do it; a read sees what this node has applied.
+awaitable<result<std::string>> read(api::node& node,
+                                    const api::request_meta& meta,
+                                    std::uint32_t domain, std::string what);
+awaitable<result<std::string>> change(api::node& node,
+                                      const api::request_meta& meta,
+                                      std::uint32_t domain, std::string what);
+
+/// What one of those gave.
+template <class Message>
+result<Message> parsed(const result<std::string>& bytes) {
+  if (!bytes)
+    return std::unexpected(bytes.error());
+  Message out;
+  if (!out.ParseFromString(*bytes))
+    return fail(errc::internal, "the tables' answer does not parse");
+  return out;
+}
+
+/// With a nonce of its own.
+ap::Author author_named(std::string user);
+
+} // namespace muster::apollo

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <span>
+
+#include "protocols/common/requests/route.hpp"
+
+namespace muster::apollo {
+
+/// Items, the lock and commits.
+std::span<const common::route> item_routes();
+/// Export, import and the search through all items.
+std::span<const common::route> transfer_routes();
+
+} // namespace muster::apollo

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <functional>
+#include <utility>
+
+#include "actors/core/model/apollo/items.hpp"
+#include "protocols/apollo/open_api/operation.hpp"
+#include "protocols/common/calls/aside.hpp"
+
+/// Steps that the operations on items share.
+namespace muster::apollo::itemwork {
+
+using domain = model::apollo_items_domain;
+using ap::items::Change;
+using ap::items::Found;
+using ap::items::Read;
+
+/// As `ask`; what the tables refuse is the answer.
+template <class Then>
+step look(const Read& what, Then then) {
+  return ask<domain>(
+      what, [go_on = std::move(then)](call& in, const Found& found) -> step {
+        if (found.refusal().empty())
+          return go_on(in, found);
+        return fail(found.is_not_found() ? errc::not_found
+                                         : errc::invalid_argument,
+                    found.refusal());
+      });
+}
+
+template <class Value>
+awaitable<step> run_aside(call& in, std::function<result<Value>()> job,
+                          std::function<step(call&, Value&)> then) {
+  auto made = co_await common::aside(std::move(job));
+  if (!made)
+    co_return std::unexpected(std::move(made.error()));
+  co_return then(in, *made);
+}
+
+/// Runs `job` off the io thread. It may look at the request, which outlives it.
+template <class Value>
+step work_aside(std::function<result<Value>()> job,
+                std::function<step(call&, Value&)> then) {
+  return step::later(
+      [first = std::move(job), go_on = std::move(then)](call& in) mutable {
+        return run_aside<Value>(in, std::move(first), std::move(go_on));
+      });
+}
+
+} // namespace muster::apollo::itemwork

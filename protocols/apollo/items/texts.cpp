@@ -1,0 +1,190 @@
+#include "protocols/apollo/items/texts.hpp"
+
+#include <algorithm>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "actors/core/base/text.hpp"
+#include "actors/core/model/apollo/editing.hpp"
+#include "protocols/common/formats/syntax.hpp"
+#include "protocols/common/formats/yaml_reader.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo::itemwork {
+
+namespace {
+
+using common::json_kind;
+using model::apollo::namespace_items_max;
+using model::apollo::refuse;
+using pb::apollo::Item;
+
+std::unexpected<error> too_many_lines() {
+  return refuse("a namespace has at most " + std::to_string(namespace_items_max)
+                + " lines");
+}
+
+std::string with_newlines(std::string_view value) {
+  std::string out;
+  for (auto at = value.find("\\n"); at != std::string_view::npos;
+       at = value.find("\\n")) {
+    out.append(value.substr(0, at)).push_back('\n');
+    value.remove_prefix(at + 2);
+  }
+  return out.append(value);
+}
+
+result<void> check_repeats(const item_list& items) {
+  constexpr std::size_t named_max = 20;
+  std::set<std::string> seen;
+  std::set<std::string> repeated;
+  for (const auto& one : items) {
+    auto key = model::apollo::lower(one.key());
+    if (!key.empty() && !seen.insert(key).second && repeated.size() < named_max)
+      repeated.insert(std::move(key));
+  }
+  std::string list;
+  for (const auto& key : repeated)
+    list.append(list.empty() ? "" : ", ").append(key);
+  if (!list.empty())
+    return refuse("Config text has repeated keys: [" + list
+                  + "], please check your input.");
+  return {};
+}
+
+result<item_list> lines_of(std::string_view text) {
+  item_list out;
+  text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+  for (std::size_t from = 0; from < text.size();) {
+    const auto to = std::min(text.find('\n', from), text.size());
+    const auto line = common::trim(text.substr(from, to - from));
+    from = to + 1;
+    auto& item = *out.Add();
+    if (std::cmp_greater(out.size(), namespace_items_max))
+      return too_many_lines();
+    if (line.empty() || line.front() == '#' || line.front() == '!') {
+      item.set_comment(std::string(line));
+      continue;
+    }
+    const auto sign = line.find('=');
+    if (sign == 0 || sign == std::string_view::npos)
+      return refuse("line:" + std::to_string(out.size())
+                    + (sign == 0 ? " has no key before '='"
+                                 : " key value must separate by '='"));
+    item.set_key(std::string(common::trim(line.substr(0, sign))));
+    item.set_value(with_newlines(common::trim(line.substr(sign + 1))));
+  }
+  return out;
+}
+
+std::optional<common::syntax_fault> second_document(std::string_view yaml) {
+  common::yaml_reader in(common::without_byte_order_mark(yaml));
+  for (int begun = 0; in.next() != YAML_NO_EVENT;)
+    if (in.event().type == YAML_DOCUMENT_START_EVENT && ++begun > 1)
+      return common::syntax_fault{in.line(), "a second document begins"};
+  return std::nullopt;
+}
+
+std::string_view text_in(const common::json_value& object,
+                         std::string_view name) {
+  const auto* member = object.find(name);
+  return member == nullptr ? std::string_view() : member->text();
+}
+
+} // namespace
+
+bool has_syntax(std::string_view format, const Item& item) {
+  return item.key() == model::apollo::content_key && format != "properties"
+         && format != "txt";
+}
+
+result<void> check_contents(std::string_view format, const item_list& items) {
+  const auto syntax = common::syntax_named(format);
+  for (const auto& one : items) {
+    if (!syntax || !has_syntax(format, one) || common::blank(one.value()))
+      continue;
+    auto fault = common::check_syntax(*syntax, one.value());
+    if (!fault && syntax == common::syntax::yaml)
+      fault = second_document(one.value());
+    if (fault)
+      return refuse("invalid " + std::string(format)
+                    + " content: " + fault->text());
+  }
+  return {};
+}
+
+result<item_list> items_of_text(std::string_view format,
+                                std::string_view text) {
+  text = common::without_byte_order_mark(text);
+  result<item_list> out;
+  if (format == "properties") {
+    out = lines_of(text);
+    if (!out)
+      return out;
+  } else {
+    auto& content = *out->Add();
+    content.set_key(model::apollo::content_key);
+    content.set_value(std::string(text));
+  }
+  auto good = check_repeats(*out);
+  if (good)
+    good = check_contents(format, *out);
+  if (!good)
+    return std::unexpected(std::move(good.error()));
+  return out;
+}
+
+result<Item> item_of(const common::json_value& object) {
+  if (!object.is(json_kind::object))
+    return refuse("item payload can not be empty, and is an object");
+  for (const std::string name : {"key", "value", "comment", "type"})
+    if (const auto* one = object.find(name); one && one->is_structure())
+      return refuse(name + " must be a text");
+  Item out;
+  if (const auto key = text_in(object, "key"); !common::blank(key))
+    out.set_key(std::string(key));
+  const auto* value = object.find("value");
+  if (!out.key().empty() && (value == nullptr || value->is(json_kind::null)))
+    return refuse("value should not be null");
+  out.set_value(std::string(text_in(object, "value")));
+  out.set_comment(std::string(text_in(object, "comment")));
+  if (const auto written = text_in(object, "type"); !written.empty()) {
+    const auto type = parse_number<std::uint32_t>(written);
+    if (!type || *type > 3)
+      return refuse("type is invalid. type should be in [0, 3]. ");
+    out.set_type(*type);
+  }
+  out.set_line(
+      parse_number<std::uint32_t>(text_in(object, "lineNum")).value_or(0));
+  return out;
+}
+
+result<item_list> items_of_list(const common::json_value& array) {
+  if (!array.is(json_kind::array))
+    return refuse("the items are no JSON array");
+  if (array.items().size() > namespace_items_max)
+    return too_many_lines();
+  item_list out;
+  std::set<std::string> keys;
+  for (const auto& object : array.items()) {
+    auto one = item_of(object);
+    const auto refused = [&](const std::string& cause) {
+      return refuse("item " + std::to_string(out.size() + 1) + ": " + cause);
+    };
+    if (!one)
+      return refused(one.error().message);
+    if (one->key().empty() && !one->value().empty())
+      return refused("it has a value, but no key");
+    if (!one->key().empty() && !keys.insert(one->key()).second)
+      return refused("the key " + one->key() + " is there twice");
+    out.Add(std::move(*one));
+  }
+  if (std::ranges::all_of(out, [](const Item& one) { return one.line() > 0; }))
+    std::stable_sort(
+        out.pointer_begin(), out.pointer_end(),
+        [](const Item* a, const Item* b) { return a->line() < b->line(); });
+  return out;
+}
+
+} // namespace muster::apollo::itemwork

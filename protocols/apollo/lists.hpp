@@ -1,0 +1,21 @@
+#pragma once
+
+#include <ranges>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo {
+
+/// What stands between commas, without blanks and empty ones.
+inline std::vector<std::string> words_in(std::string_view list) {
+  std::vector<std::string> out;
+  for (const auto one : std::views::split(list, ','))
+    if (const auto word = common::trim({one.begin(), one.end()}); !word.empty())
+      out.emplace_back(word);
+  return out;
+}
+
+} // namespace muster::apollo

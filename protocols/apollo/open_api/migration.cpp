@@ -1,0 +1,58 @@
+#include "protocols/apollo/open_api/migration.hpp"
+
+#include <array>
+
+#include "actors/core/model/apollo/migration.hpp"
+#include "protocols/apollo/open_api/operation.hpp"
+
+namespace muster::apollo {
+
+namespace {
+
+using domain = model::apollo_migration_domain;
+
+template <class Message>
+Message message_in(call& in) {
+  in.need(right::super_admin);
+  Message what;
+  in.require(what.ParseFromString(std::string(in.request.body)),
+             "the body is no message of a migration");
+  in.require(what.units_size() <= domain::rows_max, "too many units");
+  what.set_env(in.place.env());
+  what.DiscardUnknownFields();
+  return what;
+}
+
+step answer_with(call& /*in*/, const domain::found& answer) {
+  return http::reply(200, "application/octet-stream",
+                     answer.SerializeAsString());
+}
+
+step take(call& in) {
+  const auto what = message_in<domain::change>(in);
+  // The tables have no reader of JSON.
+  for (const auto& line : what.piece().histories()) {
+    const auto context = common::parse_json(line.context());
+    in.require(context && (*context)->is(common::json_kind::object),
+               "the context of a line of history is no JSON object");
+  }
+  return propose<domain>(what, answer_with);
+}
+
+step compare(call& in) {
+  return ask<domain>(message_in<domain::read>(in), answer_with);
+}
+
+constexpr std::array rows{
+    row<take, audience::people, body_is::anything>(http::method::post, APOLLO_V1
+                                                   "/envs/{env}/migration"),
+    row<compare, audience::people, body_is::anything>(
+        http::method::post, APOLLO_V1 "/envs/{env}/migration/comparison")};
+
+} // namespace
+
+std::span<const common::route> migration_routes() {
+  return rows;
+}
+
+} // namespace muster::apollo

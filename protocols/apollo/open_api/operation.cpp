@@ -1,0 +1,212 @@
+#include "protocols/apollo/open_api/operation.hpp"
+
+#include <algorithm>
+#include <limits>
+
+#include "actors/core/base/text.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "protocols/apollo/access/rights.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo {
+
+namespace {
+
+std::optional<bool> parse_flag(std::string_view text) {
+  if (common::same_letters(text, "true") || text == "1")
+    return true;
+  if (common::same_letters(text, "false") || text == "0")
+    return false;
+  return std::nullopt;
+}
+
+awaitable<step> go(call& in, decltype(&read) there, std::uint32_t domain,
+                   std::string what, sequel then) {
+  const auto bytes =
+      co_await there(in.node, in.request.meta, domain, std::move(what));
+  co_return then(in, bytes);
+}
+
+step trip(decltype(&read) there, std::uint32_t domain, std::string what,
+          sequel then) {
+  return step::later([there, domain, bytes = std::move(what),
+                      go_on = std::move(then)](call& in) mutable {
+    return go(in, there, domain, std::move(bytes), std::move(go_on));
+  });
+}
+
+} // namespace
+
+call::call(common::context& from, visitor by)
+    : node(from.node), shared(door_of(from)), request(from.request),
+      who(std::move(by)),
+      place(model::apollo::place_of({}, path("appId"), path("clusterName"),
+                                    path("namespaceName"))) {
+  if (auto taken = query_.parse(request.query); !taken)
+    refuse(std::move(taken.error()));
+  if (const auto written = path("env"); !written.empty())
+    place.set_env(env(written));
+}
+
+void call::read_body() {
+  if (common::blank(request.body))
+    return;
+  if (!is_utf8(request.body))
+    return require(false, "the body is not UTF-8");
+  auto document = common::parse_json(request.body);
+  if (document)
+    body_ = std::move(*document);
+  else
+    require(false, "the body is no JSON: " + document.error().message);
+}
+
+std::string call::path(std::string_view name) const {
+  return to_utf8(request.path_value(name));
+}
+
+std::string call::query(std::string_view name) const {
+  return std::string(query_.get(name));
+}
+
+std::string call::required(std::string_view name) {
+  auto value = query(name);
+  require(!common::blank(value), std::string(name) + " is required");
+  return value;
+}
+
+template <class Value>
+Value call::converted(std::string_view name, std::optional<Value> value,
+                      const char* kind) {
+  require(value.has_value(), std::string(name) + " must be " + kind);
+  return value.value_or(Value{});
+}
+
+bool call::flag(std::string_view name, bool otherwise) {
+  const auto written = common::trim(query_.get(name));
+  return written.empty()
+             ? otherwise
+             : converted(name, parse_flag(written), "true or false");
+}
+
+std::int64_t call::number(std::string_view name, std::int64_t otherwise) {
+  const auto written = common::trim(query_.get(name));
+  return written.empty() ? otherwise
+                         : converted(name, parse_number<std::int64_t>(written),
+                                     "a whole number");
+}
+
+call::window call::paging(std::uint32_t usual_size) {
+  constexpr std::int64_t most = std::numeric_limits<std::int32_t>::max();
+  const auto page = number("page", 0);
+  const auto size = number("size", usual_size);
+  require(page >= 0 && page <= most, "page should be positive or 0");
+  require(size > 0 && size <= most, "size should be positive number");
+  return {static_cast<std::uint32_t>(page), static_cast<std::uint32_t>(size)};
+}
+
+std::string call::text(const json_value& of, std::string_view name) {
+  const auto* member = of.find(name);
+  if (member == nullptr)
+    return {};
+  require(!member->is_structure(), std::string(name) + " must be a text");
+  return std::string(member->text());
+}
+
+bool call::flag(const json_value& of, std::string_view name, bool otherwise) {
+  const auto written = text(of, name);
+  return written.empty()
+             ? otherwise
+             : converted(name, parse_flag(written), "true or false");
+}
+
+std::int64_t call::number(const json_value& of, std::string_view name) {
+  const auto written = text(of, name);
+  return written.empty() ? 0
+                         : converted(name, parse_number<std::int64_t>(written),
+                                     "a whole number");
+}
+
+std::vector<std::string> call::texts(const json_value& of,
+                                     std::string_view name) {
+  std::vector<std::string> out;
+  const auto* member = of.find(name);
+  if (member == nullptr || member->is(common::json_kind::null))
+    return out;
+  require(
+      member->is(common::json_kind::array)
+          && std::ranges::none_of(member->items(), &json_value::is_structure),
+      std::string(name) + " must be a list of texts");
+  for (const auto& item : member->items())
+    out.emplace_back(item.text());
+  return out;
+}
+
+std::uint64_t call::id(std::string_view name) {
+  return converted(name, parse_number<std::uint64_t>(path(name)),
+                   "a whole number");
+}
+
+std::string call::env(std::string_view written) {
+  auto name = model::apollo::env_named(written);
+  require(std::ranges::find(shared.envs, name) != shared.envs.end(),
+          "invalid env format:" + std::string(written));
+  return name;
+}
+
+void call::need(right wants, const ap::Place& where) {
+  if (place.app().empty() && !where.app().empty())
+    who.more->subject = "appId=" + where.app();
+  if (!who.may(wants, where))
+    refuse({errc::permission_denied, "Access is denied"});
+}
+
+void call::require(bool holds, std::string_view message) {
+  if (!holds)
+    refuse({errc::invalid_argument, std::string(message)});
+}
+
+void call::refuse(error why) {
+  if (!fault_)
+    fault_ = std::move(why);
+}
+
+ap::Author call::author(std::string_view named) {
+  author_ = who.name;
+  if (who.is == visitor::kind::consumer) {
+    const auto asked = common::trim(query_.get("operator"));
+    author_ = asked.empty() ? common::trim(named) : asked;
+    require(!author_.empty(), "operator should not be null or empty");
+    require(is_user(node, author_), "user not exists for userName:" + author_);
+  }
+  return author_named(author_);
+}
+
+step read_step(std::uint32_t domain, std::string what, sequel then) {
+  return trip(&read, domain, std::move(what), std::move(then));
+}
+
+step change_step(std::uint32_t domain, std::string what, sequel then) {
+  return trip(&change, domain, std::move(what), std::move(then));
+}
+
+awaitable<http::response> run(operation& what, common::context& request,
+                              audience wanted, body_is body) {
+  auto seen = co_await identify(request, wanted);
+  if (auto* turned_away = std::get_if<http::response>(&seen))
+    co_return std::move(*turned_away);
+  call in(request, std::get<visitor>(std::move(seen)));
+  if (body == body_is::json)
+    in.read_body();
+  auto now = what(in);
+  while (!in.fault() && std::holds_alternative<step::later>(now.next)) {
+    const auto then = std::get<step::later>(std::move(now.next));
+    now = co_await then(in);
+  }
+  const auto& fault = in.fault();
+  auto answer =
+      fault ? respond(*fault) : std::get<http::response>(std::move(now.next));
+  tell_audit(request, in.who, in.last_author(), answer.status);
+  co_return answer;
+}
+
+} // namespace muster::apollo

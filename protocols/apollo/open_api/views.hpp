@@ -1,0 +1,28 @@
+#pragma once
+
+#include <boost/json/array.hpp>
+#include <boost/json/object.hpp>
+
+#include "protocols/apollo/answers.hpp"
+
+/// Records as the Open API shows them. What Apollo would have as null is left
+/// out.
+namespace muster::apollo {
+
+/// dataChangeCreatedBy and the other three.
+void add_stamps(json::object& to, const ap::Stamps& stamps);
+
+json::object view_of(const ap::Item& row);
+json::object view_of(const ap::Release& row);
+/// Without `items`. `kind` is its application's definition or the public one.
+json::object view_of(const ap::Namespace& row, const ap::Definition& kind);
+
+template <class Rows>
+json::array views_of(const Rows& rows) {
+  json::array out;
+  for (const auto& row : rows)
+    out.push_back(view_of(row));
+  return out;
+}
+
+} // namespace muster::apollo

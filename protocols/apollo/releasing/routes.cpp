@@ -1,0 +1,379 @@
+#include "protocols/apollo/releasing/routes.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include <boost/json/parse.hpp>
+
+#include "actors/core/model/apollo/releasing.hpp"
+#include "protocols/apollo/open_api/operation.hpp"
+#include "protocols/apollo/open_api/views.hpp"
+#include "protocols/apollo/structure/asking.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo {
+
+namespace {
+
+namespace rp = pb::apollo::releasing;
+using domain = model::apollo_releases_domain;
+using common::json_kind;
+
+bool is_consumer(const call& in) {
+  return in.who.is == visitor::kind::consumer;
+}
+
+void need_to_read_releases(call& in, const ap::Place& where) {
+  in.need(is_consumer(in) ? right::release : right::read, where);
+}
+
+template <class Then>
+step find(const call& in, rp::Read what, Then then) {
+  *what.mutable_place() = in.place;
+  return ask<domain>(
+      what,
+      [go_on = std::move(then)](call& same, const rp::Found& found) -> step {
+        if (!found.refusal().empty())
+          return fail(errc::invalid_argument, found.refusal());
+        return go_on(same, found);
+      });
+}
+
+void set_page(rp::Read::Page& to, call::window from) {
+  to.set_page(from.page);
+  to.set_size(from.size);
+}
+
+rp::Change change_of(call& in, std::string_view named_author = {}) {
+  rp::Change out;
+  *out.mutable_by() = in.author(named_author);
+  *out.mutable_place() = in.place;
+  out.set_branch(in.path("branchName"));
+  return out;
+}
+
+/// Of the body of a request that releases something.
+std::pair<rp::Change, rp::Note> release_of(call& in) {
+  in.need(right::release);
+  const auto& body = in.body();
+  in.require(body.is(json_kind::object), "release payload can not be empty");
+  rp::Note note;
+  note.set_title(in.text(body, "releaseTitle"));
+  note.set_comment(in.text(body, "releaseComment"));
+  note.set_is_emergency(in.flag(body, "isEmergencyPublish"));
+  note.set_is_by_person(!is_consumer(in));
+  const auto by = in.text(body, "releasedBy");
+  const bool has_author = !is_consumer(in) || !common::blank(by)
+                          || !common::blank(in.query("operator"));
+  in.require(has_author && !common::blank(note.title()),
+             "Params(releaseTitle and releasedBy) can not be empty");
+  return {change_of(in, by), std::move(note)};
+}
+
+step propose_release(const rp::Change& what) {
+  return propose<domain>(what, [](call&, const rp::Changed& done) {
+    return ok(view_of(done.release()));
+  });
+}
+
+step publish(call& in) {
+  auto [what, note] = release_of(in);
+  *what.mutable_publish()->mutable_note() = std::move(note);
+  return propose_release(what);
+}
+
+step publish_without_keys(call& in) {
+  auto [what, note] = release_of(in);
+  *what.mutable_publish()->mutable_note() = std::move(note);
+  const auto* keys = in.body().find("grayDelKeys");
+  in.require(keys != nullptr && !keys->is(json_kind::null),
+             "Params(grayDelKeys) can not be null");
+  for (auto& key : in.texts(in.body(), "grayDelKeys"))
+    what.mutable_publish()->add_deleted_keys(std::move(key));
+  return propose_release(what);
+}
+
+step merge(call& in) {
+  auto [what, note] = release_of(in);
+  *what.mutable_merge()->mutable_note() = std::move(note);
+  what.mutable_merge()->set_keeps_branch(!in.flag("deleteBranch", true));
+  return propose_release(what);
+}
+
+step show_latest(call& in) {
+  need_to_read_releases(in, in.place);
+  rp::Read what;
+  what.mutable_active()->set_size(1);
+  return find(in, what, [](call&, const rp::Found& found) {
+    return found.releases().empty() ? ok() : ok(view_of(found.releases(0)));
+  });
+}
+
+step list_active(call& in) {
+  need_to_read_releases(in, in.place);
+  rp::Read what;
+  set_page(*what.mutable_active(), in.paging(5));
+  return find(in, what, [](call&, const rp::Found& found) {
+    return ok(views_of(found.releases()));
+  });
+}
+
+/// Goes on with those releases if all are there, and the visitor may read them.
+template <class Then>
+step with_releases(const call& in, const std::vector<std::uint64_t>& ids,
+                   Then then) {
+  rp::Read what;
+  what.mutable_by_id()->mutable_ids()->Add(ids.begin(), ids.end());
+  return find(
+      in, what,
+      [ids, go_on = std::move(then)](call& same,
+                                     const rp::Found& found) -> step {
+        for (const auto& owner : found.owners())
+          need_to_read_releases(same, owner);
+        if (const auto count = static_cast<std::size_t>(found.releases_size());
+            count < ids.size())
+          return fail(errc::not_found, "release not found for releaseId:"
+                                           + std::to_string(ids[count]));
+        return go_on(found);
+      });
+}
+
+step show_release(call& in) {
+  return with_releases(in, {in.id("releaseId")}, [](const rp::Found& found) {
+    return ok(view_of(found.releases(0)));
+  });
+}
+
+json::array changes_between(const ap::Release& from, const ap::Release& to) {
+  struct both {
+    const std::string* was = nullptr;
+    const std::string* is = nullptr;
+  };
+  std::map<std::string_view, both> by_key;
+  for (const auto& one : from.values())
+    by_key[one.key()].was = &one.value();
+  for (const auto& one : to.values())
+    by_key[one.key()].is = &one.value();
+  json::array out;
+  for (const auto& [key, values] : by_key) {
+    const auto [was, is] = values;
+    if (was != nullptr && is != nullptr && *was == *is)
+      continue;
+    const auto* type = was == nullptr  ? "ADDED"
+                       : is == nullptr ? "DELETED"
+                                       : "MODIFIED";
+    json::object change{{"changeType", type},
+                        {"key", key},
+                        {"oldValue", was != nullptr ? *was : ""}};
+    if (is != nullptr)
+      change["newValue"] = *is;
+    out.push_back(std::move(change));
+  }
+  return out;
+}
+
+/// The id 0 stands for nothing.
+step compare(call& in) {
+  std::vector<std::uint64_t> ids;
+  const auto take = [&](const char* name) {
+    const auto id = in.number(name, -1);
+    in.require(id >= 0, std::string(name) + " is required: an id, or 0");
+    if (id > 0)
+      ids.push_back(static_cast<std::uint64_t>(id));
+    return id > 0;
+  };
+  const bool has_base = take("baseReleaseId");
+  const bool has_other = take("toCompareReleaseId");
+  return with_releases(in, ids, [has_base, has_other](const rp::Found& found) {
+    const auto& none = ap::Release::default_instance();
+    const auto& all = found.releases();
+    return ok(json::object{
+        {"changes", changes_between(has_base ? *all.begin() : none,
+                                    has_other ? *all.rbegin() : none)}});
+  });
+}
+
+step roll_back(call& in) {
+  auto what = change_of(in);
+  auto& how = *what.mutable_rollback();
+  how.set_release(in.id("releaseId"));
+  if (const auto to = in.number("toReleaseId", -1); to >= 0)
+    how.set_to(static_cast<std::uint64_t>(to));
+  rp::Read which;
+  which.mutable_by_id()->add_ids(how.release());
+  return find(in, which, [what](call& same, const rp::Found& found) -> step {
+    if (found.releases().empty())
+      return fail(errc::invalid_argument, "release not found");
+    same.place = found.owners(0);
+    same.need(right::release);
+    auto placed = what;
+    *placed.mutable_place() = found.releases(0).place();
+    return propose<domain>(placed);
+  });
+}
+
+json::object history_view(const ap::History& line, const rp::Found& found) {
+  const auto& place = found.main().place();
+  const auto& by = line.stamps().created_by();
+  const auto when = date_text(line.stamps().created_ms());
+  boost::system::error_code unreadable;
+  auto context = json::parse(line.context(), unreadable);
+  json::object out{{"id", line.id()},
+                   {"appId", place.app()},
+                   {"clusterName", place.cluster()},
+                   {"namespaceName", place.name()},
+                   {"branchName", line.branch()},
+                   {"operator", by},
+                   {"operatorDisplayName", by},
+                   {"releaseId", line.release()},
+                   {"previousReleaseId", line.previous_release()},
+                   {"operation", static_cast<int>(line.operation())},
+                   {"releaseTime", when},
+                   {"releaseTimeFormatted", when.substr(0, 10)},
+                   {"releaseTitle", "no release information"},
+                   {"isReleaseAbandoned", false}};
+  out["operationContext"] = unreadable ? json::object{} : std::move(context);
+  const auto release =
+      std::ranges::find(found.releases(), line.release(), &ap::Release::id);
+  if (release == found.releases().end())
+    return out;
+  out["releaseTitle"] = release->title();
+  out["releaseComment"] = release->comment();
+  out["isReleaseAbandoned"] = release->is_abandoned();
+  auto& values = out["configuration"].emplace_array();
+  for (const auto& one : release->values())
+    values.push_back(json::object{{"firstEntity", one.key()},
+                                  {"secondEntity", one.value()}});
+  return out;
+}
+
+step list_history(call& in) {
+  need_to_read_releases(in, in.place);
+  rp::Read what;
+  set_page(*what.mutable_history(), in.paging(10));
+  return find(in, what, [](call&, const rp::Found& found) {
+    json::array out;
+    for (const auto& line : found.history())
+      out.push_back(history_view(line, found));
+    return ok(out);
+  });
+}
+
+rp::Read branch_in(call& in) {
+  in.need(right::read);
+  rp::Read what;
+  what.set_branch(in.path("branchName"));
+  return what;
+}
+
+step show_branch(call& in) {
+  return find(in, branch_in(in),
+              [](call& same, const rp::Found& found) -> step {
+                if (!found.has_branch())
+                  return ok();
+                return structure::show_namespace(same, found.branch().place());
+              });
+}
+
+step make_branch(call& in) {
+  in.need(is_consumer(in) ? right::create_namespace : right::modify);
+  auto what = change_of(in);
+  what.mutable_make_branch();
+  return propose<domain>(what, [](call&, const rp::Changed& done) {
+    // Apollo does not look at the definition for this answer.
+    auto out = view_of(done.branch(), {});
+    out.erase("format");
+    return ok(out);
+  });
+}
+
+step drop_branch(call& in) {
+  const bool may_release = in.who.may(right::release, in.place);
+  if (!may_release)
+    in.need(right::modify);
+  auto what = change_of(in);
+  what.mutable_drop_branch()->set_only_unreleased(!may_release);
+  return propose<domain>(what);
+}
+
+step show_rules(call& in) {
+  return find(in, branch_in(in), [](call&, const rp::Found& found) {
+    const auto& branch = found.branch();
+    if (!branch.has_rule_stamps())
+      return ok();
+    json::array rules;
+    for (const auto& rule : branch.rules())
+      rules.push_back(json::object{
+          {"clientAppId", rule.client_app()},
+          {"clientIpList", json::array(rule.ips().begin(), rule.ips().end())},
+          {"clientLabelList",
+           json::array(rule.labels().begin(), rule.labels().end())}});
+    return ok(json::object{{"appId", branch.place().app()},
+                           {"clusterName", branch.parent_cluster()},
+                           {"namespaceName", branch.place().name()},
+                           {"branchName", branch.place().cluster()},
+                           {"ruleItems", std::move(rules)}});
+  });
+}
+
+/// Blanks around an address or a label would keep it from ever matching.
+void add_trimmed(google::protobuf::RepeatedPtrField<std::string>& to,
+                 const std::vector<std::string>& texts) {
+  for (const auto& text : texts)
+    if (!common::blank(text))
+      to.Add(std::string(common::trim(text)));
+}
+
+step set_rules(call& in) {
+  if (in.who.is != visitor::kind::user || !in.who.may(right::release, in.place))
+    in.need(right::modify);
+  in.require(in.body().is(json_kind::object),
+             "gray release rule payload can not be empty");
+  auto what = change_of(in);
+  auto& rules = *what.mutable_set_rules();
+  const auto* list = in.body().find("ruleItems");
+  // A misspelt name must not take all rules away.
+  in.require(list != nullptr && list->is(json_kind::array),
+             "ruleItems must be a list; an empty one takes all rules away");
+  if (list != nullptr)
+    for (const auto& item : list->items()) {
+      auto& rule = *rules.add_rules();
+      rule.set_client_app(
+          std::string(common::trim(in.text(item, "clientAppId"))));
+      add_trimmed(*rule.mutable_ips(), in.texts(item, "clientIpList"));
+      add_trimmed(*rule.mutable_labels(), in.texts(item, "clientLabelList"));
+    }
+  return propose<domain>(what);
+}
+
+#define BRANCH APOLLO_NAMESPACE "/branches/{branchName}"
+#define RELEASES APOLLO_V1 "/envs/{env}/releases"
+using enum http::method;
+
+constexpr common::route rows[] = {
+    row<publish>(post, APOLLO_NAMESPACE "/releases"),
+    row<show_latest>(get, APOLLO_NAMESPACE "/releases/latest"),
+    row<list_active>(get, APOLLO_NAMESPACE "/releases/active"),
+    row<list_history>(get, APOLLO_APP_NAMESPACE "/releases/histories"),
+    row<compare>(get, RELEASES "/comparison"),
+    row<show_release>(get, RELEASES "/{releaseId}"),
+    row<roll_back>(put, RELEASES "/{releaseId}/rollback"),
+    row<show_branch>(get, APOLLO_NAMESPACE "/branches"),
+    row<make_branch>(post, APOLLO_NAMESPACE "/branches"),
+    row<drop_branch>(del, BRANCH),
+    row<merge>(post, BRANCH),
+    row<merge>(post, BRANCH "/merge"),
+    row<publish>(post, BRANCH "/releases"),
+    row<publish_without_keys>(post, BRANCH "/gray-del-releases"),
+    row<show_rules>(get, BRANCH "/rules"),
+    row<set_rules>(put, BRANCH "/rules"),
+};
+
+} // namespace
+
+std::span<const common::route> release_routes() {
+  return rows;
+}
+
+} // namespace muster::apollo

@@ -1,0 +1,12 @@
+#pragma once
+
+#include <span>
+
+#include "protocols/common/requests/route.hpp"
+
+namespace muster::apollo {
+
+/// The Open API's releases, gray branches and release history.
+std::span<const common::route> release_routes();
+
+} // namespace muster::apollo

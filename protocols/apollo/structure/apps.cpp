@@ -1,0 +1,393 @@
+#include <algorithm>
+#include <array>
+
+#include "actors/accounts/random.hpp"
+#include "protocols/apollo/lists.hpp"
+#include "protocols/apollo/open_api/views.hpp"
+#include "protocols/apollo/structure/asking.hpp"
+#include "protocols/apollo/structure/known_settings.hpp"
+#include "protocols/apollo/structure/routes.hpp"
+#include "protocols/common/text/digest.hpp"
+
+namespace muster::apollo::structure {
+
+namespace {
+
+using model::apollo::place_of;
+
+std::string new_secret() {
+  std::array<unsigned char, 16> bytes{};
+  accounts::fill_with_chance(bytes);
+  std::string out;
+  common::append_hex(out, bytes.data(), bytes.size());
+  return out;
+}
+
+json::object app_view(const ap::App& row) {
+  json::object out{{"name", row.name()},
+                   {"appId", row.app()},
+                   {"orgId", row.org_id()},
+                   {"orgName", row.org_name()},
+                   {"ownerName", row.owner_name()},
+                   {"ownerEmail", row.owner_email()}};
+  add_stamps(out, row.stamps());
+  return out;
+}
+
+json::object cluster_view(const ap::Cluster& row) {
+  json::object out{{"name", row.place().cluster()},
+                   {"appId", row.place().app()}};
+  if (!row.comment().empty())
+    out["comment"] = row.comment();
+  add_stamps(out, row.stamps());
+  if (row.stamps().modified_by().empty())
+    out.erase("dataChangeLastModifiedBy");
+  return out;
+}
+
+json::object key_view(const ap::AccessKey& row) {
+  json::object out{{"id", row.id()},
+                   {"secret", row.secret()},
+                   {"appId", row.place().app()},
+                   {"mode", row.only_observes() ? 1 : 0},
+                   {"enabled", row.is_enabled()}};
+  add_stamps(out, row.stamps());
+  return out;
+}
+
+bool may_read(const call& in, const std::string& app) {
+  return in.who.may(right::read, place_of({}, app));
+}
+
+ap::App app_in(call& in, const json_value& from) {
+  ap::App out;
+  out.set_app(word(in, from, "appId"));
+  out.set_name(word(in, from, "name"));
+  out.set_org_id(word(in, from, "orgId"));
+  out.set_org_name(word(in, from, "orgName"));
+  out.set_owner_name(word(in, from, "ownerName"));
+  out.set_owner_email(word(in, from, "ownerEmail"));
+  return out;
+}
+
+st::Change new_app(call& in, const json_value& from,
+                   std::span<const std::string> envs) {
+  in.require(from.is(common::json_kind::object), "App is null");
+  const auto app = app_in(in, from);
+  in.require(!app.app().empty(), "AppId is null or blank");
+  in.need(right::create_app, place_of({}, app.app()));
+  const bool is_owner_known = is_user(in.node, app.owner_name());
+  auto named = word(in, from, "dataChangeCreatedBy");
+  if (named.empty() && is_owner_known) // older clients name only the owner
+    named = app.owner_name();
+  in.require(can_name_author(in, named), "Application's owner not exist.");
+  auto asked = change_by(in, named);
+  auto& wanted = *asked.mutable_create_app();
+  *wanted.mutable_app() = app;
+  wanted.set_is_owner_known(is_owner_known);
+  wanted.add_masters(app.owner_name());
+  if (in.who.is != visitor::kind::consumer)
+    wanted.add_masters(in.who.name);
+  for (const auto& env : envs) {
+    asked.add_envs(env);
+    wanted.add_secrets(new_secret());
+  }
+  return asked;
+}
+
+step create_app(call& in) {
+  in.need(right::create_app);
+  const json_value none{};
+  const auto* from = in.body().find("app");
+  auto asked = new_app(in, from != nullptr ? *from : none, in.shared.envs);
+  auto& wanted = *asked.mutable_create_app();
+  for (const auto& admin : in.texts(in.body(), "admins")) {
+    in.require(is_user(in.node, admin),
+               "user not exists for userName:" + admin);
+    wanted.add_masters(admin);
+  }
+  if (in.flag(in.body(), "assignAppRoleToSelf")
+      && in.who.is == visitor::kind::consumer)
+    wanted.set_consumer(in.who.name);
+  return propose<domain>(asked);
+}
+
+step create_app_in_env(call& in) {
+  in.need(right::create_app);
+  auto asked = new_app(in, in.body(), {&in.place.env(), 1});
+  asked.mutable_create_app()->set_may_exist(true);
+  return propose<domain>(asked);
+}
+
+step update_app(call& in) {
+  in.need(right::app_admin);
+  const auto app = app_in(in, in.body());
+  in.require(common::same_letters(app.app(), in.place.app()),
+             "The App Id of path variable and request body is different");
+  auto asked = change_by(in, in.text(in.body(), "dataChangeLastModifiedBy"));
+  in.require(is_user(in.node, app.owner_name()),
+             "App's owner not exists. owner = " + app.owner_name());
+  *asked.mutable_update_app() = app;
+  return propose<domain>(asked);
+}
+
+step delete_app(call& in) {
+  in.need(right::super_admin);
+  auto asked = change_by(in);
+  *asked.mutable_delete_app() = in.place;
+  return propose<domain>(asked);
+}
+
+step tell_apps(call& in, const st::Found& found) {
+  json::array out;
+  for (const auto& row : found.apps())
+    if (may_read(in, row.app()))
+      out.push_back(app_view(row));
+  return ok(out);
+}
+
+step list_apps(call& in, std::span<const std::string> names) {
+  if (names.empty())
+    return ok(json::array{});
+  auto what = question(in, st::Read::APPS);
+  what.mutable_names()->Add(names.begin(), names.end());
+  return look(what, &tell_apps);
+}
+
+step find_apps(call& in) {
+  const auto list = in.query("appIds");
+  if (common::blank(list))
+    return look(question(in, st::Read::APPS), &tell_apps);
+  const auto names = words_in(list);
+  for (const auto& app : names)
+    in.need(right::read, place_of({}, app));
+  return list_apps(in, names);
+}
+
+step get_app(call& in) {
+  in.need(right::read);
+  auto what = question(in, st::Read::APPS);
+  what.add_names(in.place.app());
+  return look(what, [](call& by, const st::Found& found) -> step {
+    if (found.apps().empty())
+      return fail(errc::invalid_argument, "App not found: " + by.place.app());
+    return ok(app_view(found.apps(0)));
+  });
+}
+
+step find_authorized(call& in) {
+  return list_apps(in, in.who.own_apps());
+}
+
+step find_by_self(call& in) {
+  const auto [page, size] = in.paging(20);
+  const auto own = in.who.own_apps();
+  const auto from = std::min(std::size_t{page} * size, own.size());
+  return list_apps(in,
+                   std::span(own).subspan(
+                       from, std::min<std::size_t>(size, own.size() - from)));
+}
+
+/// Apollo's portal makes a link to the namespace of these members.
+json::object hit_view(const ap::Place& place, const std::string& key) {
+  const auto joined = [&](const char* by) {
+    return place.env() + by + place.cluster() + by + place.name();
+  };
+  return {{"appId", place.app()},
+          {"name", joined(" / ")},
+          {"orgId", joined("+")},
+          {"orgName", "SearchByItem+" + key}};
+}
+
+step search_apps(call& in) {
+  auto what = question(in, st::Read::SEARCH);
+  what.set_text(std::string(common::trim(in.query("query"))));
+  set_window(what, in.paging(20));
+  return look(what, [what](call& by, const st::Found& found) {
+    json::array content;
+    for (const auto& row : found.apps())
+      if (may_read(by, row.app()))
+        content.push_back(app_view(row));
+    for (const auto& hit : found.shown())
+      if (by.who.may(right::read, hit.row().place()))
+        content.push_back(hit_view(hit.row().place(), what.text()));
+    return ok(json::object{{"total", found.total()},
+                           {"content", std::move(content)},
+                           {"page", what.page()},
+                           {"size", what.size()}});
+  });
+}
+
+using env_writer = void (*)(json::array& to, const std::string& env,
+                            const std::vector<ap::Cluster>& clusters);
+
+step list_by_env(call& in, env_writer write) {
+  in.need(right::read);
+  return look(question(in, st::Read::CLUSTERS),
+              [write](call& by, const st::Found& found) {
+                json::array out;
+                for (const auto& env : by.shared.envs) {
+                  std::vector<ap::Cluster> there;
+                  for (const auto& row : found.clusters())
+                    if (row.place().env() == env)
+                      there.push_back(row);
+                  write(out, env, there);
+                }
+                return ok(out);
+              });
+}
+
+step env_clusters(call& in) {
+  return list_by_env(in, [](json::array& to, const std::string& env,
+                            const std::vector<ap::Cluster>& clusters) {
+    json::array names;
+    for (const auto& row : clusters)
+      names.emplace_back(row.place().cluster());
+    to.push_back(json::object{{"env", env}, {"clusters", std::move(names)}});
+  });
+}
+
+step env_cluster_info(call& in) {
+  return list_by_env(in, [](json::array& to, const std::string& env,
+                            const std::vector<ap::Cluster>& clusters) {
+    json::array views;
+    for (const auto& row : clusters) {
+      auto view = cluster_view(row);
+      view["id"] = row.id();
+      view["parentClusterId"] = 0;
+      views.push_back(std::move(view));
+    }
+    to.push_back(json::object{{"code", 200},
+                              {"message", "OK"},
+                              {"env", env},
+                              {"clusters", std::move(views)}});
+  });
+}
+
+step miss_envs(call& in) {
+  return list_by_env(in, [](json::array& to, const std::string& env,
+                            const std::vector<ap::Cluster>& clusters) {
+    if (clusters.empty())
+      to.push_back(json::object{{"code", 200}, {"message", env}});
+  });
+}
+
+step get_cluster(call& in) {
+  in.need(right::read);
+  return look(question(in, st::Read::CLUSTERS),
+              [](call&, const st::Found& found) {
+                return ok(cluster_view(found.clusters(0)));
+              });
+}
+
+step create_cluster(call& in) {
+  auto place = in.place;
+  place.set_cluster(word(in, in.body(), "name"));
+  in.need(right::create_cluster, place);
+  require_same_app(in);
+  const auto named = word(in, in.body(), "dataChangeCreatedBy");
+  in.require(!place.cluster().empty() && can_name_author(in, named),
+             "name and dataChangeCreatedBy should not be null or empty");
+  auto asked = change_by(in, named);
+  *asked.mutable_create_cluster()->mutable_place() = place;
+  asked.mutable_create_cluster()->set_comment(in.text(in.body(), "comment"));
+  return propose<domain>(asked, [](call&, const st::Changed& done) {
+    return ok(cluster_view(done.cluster()));
+  });
+}
+
+step delete_cluster(call& in) {
+  in.need(in.who.is == visitor::kind::consumer ? right::app_admin
+                                               : right::super_admin);
+  auto asked = change_by(in);
+  *asked.mutable_delete_cluster() = in.place;
+  return propose<domain>(asked);
+}
+
+step create_key(call& in) {
+  in.need(right::app_admin);
+  auto asked = change_by(in);
+  *asked.mutable_create_key()->mutable_place() = in.place;
+  asked.mutable_create_key()->set_secret(new_secret());
+  return propose<domain>(asked, [](call&, const st::Changed& done) {
+    return ok(key_view(done.key()));
+  });
+}
+
+step find_keys(call& in) {
+  in.need(right::app_admin);
+  return look(question(in, st::Read::KEYS), [](call&, const st::Found& found) {
+    json::array out;
+    for (const auto& row : found.keys())
+      out.push_back(key_view(row));
+    return ok(out);
+  });
+}
+
+ap::AccessKey key_in_path(call& in) {
+  in.need(right::app_admin);
+  ap::AccessKey out;
+  *out.mutable_place() = in.place;
+  out.set_id(in.id("accessKeyId"));
+  return out;
+}
+
+step enable_key(call& in) {
+  auto key = key_in_path(in);
+  const auto mode = in.number("mode", 0);
+  in.require(mode == 0 || mode == 1, "mode must be 0 (filter) or 1 (observe)");
+  key.set_is_enabled(true);
+  key.set_only_observes(mode == 1);
+  auto asked = change_by(in);
+  *asked.mutable_switch_key() = std::move(key);
+  return propose<domain>(asked);
+}
+
+step disable_key(call& in) {
+  auto key = key_in_path(in);
+  auto asked = change_by(in);
+  *asked.mutable_switch_key() = std::move(key);
+  return propose<domain>(asked);
+}
+
+step delete_key(call& in) {
+  auto key = key_in_path(in);
+  auto asked = change_by(in);
+  *asked.mutable_delete_key() = std::move(key);
+  return propose<domain>(asked);
+}
+
+using enum http::method;
+
+#define APOLLO_KEYS APOLLO_APP "/envs/{env}/accesskeys"
+
+constexpr std::array rows{
+    row<create_app>(post, APOLLO_V1 "/apps"),
+    row<find_apps>(get, APOLLO_V1 "/apps"),
+    row<find_authorized>(get, APOLLO_V1 "/apps/authorized"),
+    row<find_by_self>(get, APOLLO_V1 "/apps/by-self"),
+    row<search_apps, audience::people>(get, APOLLO_V1
+                                       "/apps/search/by-appid-or-name"),
+    row<get_app>(get, APOLLO_APP),
+    row<update_app>(put, APOLLO_APP),
+    row<delete_app>(del, APOLLO_APP),
+    row<env_clusters>(get, APOLLO_APP "/envclusters"),
+    row<env_cluster_info>(get, APOLLO_APP "/env-cluster-info"),
+    row<miss_envs>(get, APOLLO_APP "/miss-envs"),
+    row<create_app_in_env>(post, APOLLO_V1 "/apps/envs/{env}"),
+    row<create_cluster>(post, APOLLO_V1 "/envs/{env}/apps/{appId}/clusters"),
+    row<get_cluster>(get, APOLLO_CLUSTER),
+    row<delete_cluster>(del, APOLLO_CLUSTER),
+    row<create_key>(post, APOLLO_KEYS),
+    row<find_keys>(get, APOLLO_KEYS),
+    row<delete_key>(del, APOLLO_KEYS "/{accessKeyId}"),
+    row<enable_key>(put, APOLLO_KEYS "/{accessKeyId}/activation"),
+    row<disable_key>(put, APOLLO_KEYS "/{accessKeyId}/deactivation")};
+
+} // namespace
+
+} // namespace muster::apollo::structure
+
+std::span<const muster::common::route> muster::apollo::app_routes() {
+  return structure::rows;
+}

@@ -1,0 +1,169 @@
+#include "protocols/apollo/structure/known_settings.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <limits>
+#include <span>
+
+#include "actors/core/base/text.hpp"
+#include "actors/core/model/apollo/names.hpp"
+#include "protocols/apollo/lists.hpp"
+#include "protocols/common/text/json.hpp"
+#include "protocols/common/text/words.hpp"
+
+namespace muster::apollo::structure {
+
+namespace {
+
+enum class takes : std::uint8_t {
+  flag,
+  number,
+  number_or_none, ///< -1
+  numbers_by_name,
+  names,
+  organizations
+};
+
+struct known {
+  std::string_view name;
+  takes value;
+  std::int64_t least = 1;
+  std::int64_t most = std::numeric_limits<std::int32_t>::max();
+};
+
+constexpr known of_an_environment[] = {
+    {"apollo.access-key.auth-time-diff-tolerance", takes::number},
+    {"apollo.access-key.auto-provision.enabled", takes::flag},
+    {"apollo.release-history.retention.size", takes::number_or_none},
+    {"apollo.release-history.retention.size.override", takes::numbers_by_name},
+    {"appid.value.length.limit.override", takes::numbers_by_name},
+    {"config-service.incremental.change.enabled", takes::flag},
+    {"item.key.length.limit", takes::number, 5},
+    {"item.num.limit", takes::number},
+    {"item.num.limit.enabled", takes::flag},
+    {"item.value.length.limit", takes::number, 5},
+    {"long.polling.timeout", takes::number, 1, 90},
+    {"namespace.lock.switch", takes::flag},
+    {"namespace.num.limit", takes::number},
+    {"namespace.num.limit.enabled", takes::flag},
+    {"namespace.num.limit.white", takes::names},
+    {"namespace.value.length.limit.override", takes::numbers_by_name}};
+
+constexpr known of_the_portal[] = {
+    {"admin.createPrivateNamespace.switch", takes::flag},
+    {"apollo.portal.search.perEnvMaxResults", takes::number},
+    {"configView.memberOnly.envs", takes::names},
+    {"emergencyPublish.supported.envs", takes::names},
+    {"namespace.publish.tips.supported.envs", takes::names},
+    {"organizations", takes::organizations},
+    {"role.create-application.enabled", takes::flag},
+    {"role.manage-app-master.enabled", takes::flag},
+    {"searchByItem.switch", takes::flag},
+    {"user.token.defaultExpireDays", takes::number},
+    {"user.token.maxExpireDays", takes::number}};
+
+std::span<const known> settings_of(bool is_portals) {
+  if (is_portals)
+    return of_the_portal;
+  return of_an_environment;
+}
+
+const known* find(bool is_portals, std::string_view name) {
+  const auto all = settings_of(is_portals);
+  const auto at = std::ranges::find(all, name, &known::name);
+  return at == all.end() ? nullptr : &*at;
+}
+
+std::string why_unknown(bool is_portals, std::string_view name) {
+  std::string out(name);
+  if (find(!is_portals, name) != nullptr)
+    return out + " is a setting of "
+           + (is_portals ? "an environment (config-db)"
+                         : "the portal (portal-db)");
+  out += " has no effect in Muster. These have one:";
+  for (const auto& one : settings_of(is_portals))
+    out.append(" ").append(one.name);
+  return out;
+}
+
+bool is_in_range(const known& of, std::string_view text) {
+  const auto number = parse_number<std::int64_t>(text);
+  return number && *number >= of.least && *number <= of.most;
+}
+
+bool is_numbers_by_name(const known& of, std::string_view text) {
+  // Apollo's manual writes ids without quotes: `{1:200,3:20}`.
+  std::string quoted(text);
+  if (!text.contains('"') && text.contains(':')
+      && text.find_first_not_of("{}0123456789:, ") == std::string_view::npos) {
+    quoted.clear();
+    for (const auto c : text)
+      quoted.append(c == ':' ? "\"" : "")
+          .append(1, c)
+          .append(c == '{' || c == ',' ? "\"" : "");
+  }
+  const auto read = common::parse_json(quoted);
+  return read && (*read)->is(common::json_kind::object)
+         && std::ranges::all_of((*read)->members(), [&](const auto& member) {
+              return is_in_range(of, member.value.text());
+            });
+}
+
+bool is_organizations(std::string_view text) {
+  const auto says = [](const common::json_value& one, std::string_view name) {
+    const auto* member = one.find(name);
+    return member != nullptr && !common::blank(member->text());
+  };
+  const auto read = common::parse_json(text);
+  return read && (*read)->is(common::json_kind::array)
+         && std::ranges::all_of((*read)->items(), [&](const auto& one) {
+              return says(one, "orgId") && says(one, "orgName");
+            });
+}
+
+/// Empty if the value fits.
+std::string wish_of(const known& one, std::string_view value) {
+  const auto unless = [](bool fits, const std::string& wish) {
+    return fits ? std::string() : wish;
+  };
+  const auto range =
+      " from " + std::to_string(one.least) + " to " + std::to_string(one.most);
+  switch (one.value) {
+  case takes::flag:
+    return unless(common::same_letters(value, "true")
+                      || common::same_letters(value, "false"),
+                  "true or false");
+  case takes::number:
+    return unless(is_in_range(one, value), "a whole number" + range);
+  case takes::number_or_none:
+    return unless(value == "-1" || is_in_range(one, value),
+                  "-1 or a whole number" + range);
+  case takes::numbers_by_name:
+    return unless(is_numbers_by_name(one, value),
+                  "a JSON object of whole numbers" + range);
+  case takes::names:
+    return unless(std::ranges::all_of(words_in(value), &model::apollo::is_name),
+                  "names with commas between them");
+  case takes::organizations:
+    return unless(is_organizations(value),
+                  "a JSON list of objects with orgId and orgName");
+  }
+  return {};
+}
+
+} // namespace
+
+result<std::string> checked_setting(bool is_portals, std::string_view name,
+                                    std::string_view value) {
+  const auto* one = find(is_portals, name);
+  if (one == nullptr)
+    return fail(errc::invalid_argument, why_unknown(is_portals, name));
+  if (constexpr std::string_view mark = "\xEF\xBB\xBF"; value.starts_with(mark))
+    value.remove_prefix(mark.size());
+  value = common::trim(value);
+  if (const auto wish = wish_of(*one, value); !wish.empty())
+    return fail(errc::invalid_argument, std::string(name) + " must be " + wish);
+  return std::string(value);
+}
+
+} // namespace muster::apollo::structure
