@@ -1,0 +1,37 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>muster.clients</groupId>
+    <artifactId>parent</artifactId>
+    <version>1</version>
+    <relativePath>../java</relativePath>
+  </parent>
+  <artifactId>apollo</artifactId>
+  <packaging>pom</packaging>
+  <modules>
+    <module>client</module>
+    <module>openapi</module>
+  </modules>
+  <dependencies>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>2.19.2</version>
+    </dependency>
+  </dependencies>
+  <build>
+    <sourceDirectory>${project.basedir}/../..</sourceDirectory>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <includes>
+            <include>apps/shared/*.java</include>
+            <include>apollo/${project.artifactId}/*.java</include>
+          </includes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>
