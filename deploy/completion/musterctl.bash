@@ -19,6 +19,8 @@ _musterctl() {
   done <<<"$known"
   case $before in
     --output) offers='table json yaml' ;;
+    api) [[ $typed == -* || $COMP_CWORD != 2 ]] || offers='GET POST PUT PATCH DELETE' ;;
+    --enabled) offers='true false' ;;
     --policy) offers='abort skip overwrite' ;;
     --type) offers='text json yaml xml toml properties html' ;;
   esac

@@ -1,5 +1,6 @@
-"""musterctl for configs and services; its progress and completion."""
+"""musterctl for configs, services, namespaces and any request; its progress and completion."""
 
+import contextlib
 import difflib
 import http.server
 import json
@@ -17,7 +18,8 @@ from clients.harness.accounts import ask
 from operations.command_line import ACCOUNTS, MUSTERCTL, operator
 from support.archives import unzipped, zipped
 from support.checks import run_checks
-from support.server import ROOT
+from support.consul_door import Door
+from support.server import ROOT, wait_until
 
 PATIENCE_S = 60
 COMPLETION = ROOT / "deploy/completion"
@@ -53,6 +55,9 @@ def a_config_and_its_versions() -> None:
         assert at.does("config", "diff", *version) == ""
         at.fails("config", "get", "a.yml", "--version", "1", says="no version")
         assert at.tries("config", "diff", "a.yml").returncode == 2
+        at.fails("config", "remove", "a.y", says="there is no config")
+        at.does("config", "remove", "a.yml")
+        at.fails("config", "get", "a.yml", says="not exist")
 
 
 def archives_in_and_out() -> None:
@@ -103,6 +108,80 @@ def services_and_instances() -> None:
         assert member["address"] == at.node.address
 
 
+def an_instance_keeps_what_is_not_given() -> None:
+    with operator() as at:
+        for name, ip, is_ephemeral in (("short", "127.0.0.1", "true"), ("long", "::1", "false")):
+            ask(at.node, "POST", "/v1/ns/instance", serviceName=name, groupName="G", ip=ip,
+                port="1", clusterName="east", weight="2", metadata="v=1", ephemeral=is_ephemeral)
+            which = ["instance", "set", name, "[::1]:1" if ":" in ip else f"{ip}:1", "-g", "G"]
+            at.fails(*which, "--weight", "3", says="no matched ip")
+            which += ["--cluster", "east"]
+            assert at.tries(*which).returncode == 2
+            for words, wanted in ((("--weight", "0.5"), (0.5, True, "1")),
+                                  (("--metadata", '{"v":"2"}'), (0.5, True, "2")),
+                                  (("--enabled", "false"), (0.5, False, "2"))):
+                at.does(*which, *words)
+                row, = json.loads(at.does("instance", "list", name, "-g", "G", "--output", "json"))
+                assert (row["weight"], row["enabled"], row["metadata"]["v"]) == wanted, row
+
+
+def namespaces_come_and_go() -> None:
+    with operator() as at:
+        at.does("namespace", "add", "prod", "--name", "Live", "--description", "a, b")
+        at.fails("namespace", "add", "prod", "--name", "Again", says="already exist")
+        at.does("config", "put", "c", "-n", "prod", typed="1")
+        assert json.loads(at.does("namespace", "list", "--output", "json"))[1:] == [
+            {"id": "prod", "name": "Live", "configCount": 1, "description": "a, b"}]
+        at.fails("namespace", "remove", "public", says="always stays")
+        at.does("namespace", "remove", "prod")
+        at.fails("namespace", "remove", "prod", says="not exist")
+
+
+def any_request() -> None:
+    publish = ("api", "POST", "/nacos/v3/admin/cs/config", "-d", "dataId=a", "-d", "groupName=G")
+    read = ("api", "GET", "/nacos/v1/cs/configs?dataId=a&group=G")
+    with operator(ACCOUNTS) as at:
+        at.fails(*publish, says="musterctl login")
+        at.does("login", typed=at.does("user", "add", "--first-admin"))
+        for content in ("[a, b]", "x=1&y@2%41+\r\n值\x1b", "false", '{"code":1,"message":"no"}'):
+            at.does(*publish, "-d", f"content={content}", "-d", "desc=")
+            assert at.does(*read) == content
+        (at.home / "file").write_text("of a file\n")
+        at.does(*publish, "-d", f"content@{at.home / 'file'}")
+        at.fails(*publish, "-d", "content=2", "-H", f"casMd5: {'0' * 32}", says="md5")
+        assert at.does(*read) == "of a file\n"
+        at.fails("api", "POST", "/nacos/v3/admin/cs/config/import", "--body", "x", says="refused")
+        at.fails(*read, "-H", "A: b\r\nC: d", says="in one line")
+        at.fails("api", "GET", "/a b", says="percent-encoded")
+        at.fails(*publish, "-d", "content", says="NAME=VALUE")
+        assert at.tries(*publish, "--body", "x").returncode == 2
+
+
+def any_request_of_consuls() -> None:
+    secret = "5b1f0c52-3d7e-4a19-8c60-2e94d7a1b3f8"
+    acls = {"consul.acl.enabled": "true", "consul.acl.default-policy": "allow",
+            "consul.acl.tokens.initial-management": secret}
+    with (contextlib.closing(Door()) as door,
+          operator(*(f"--{name}={value}" for name, value in (door.settings | acls).items())) as at):
+        wait_until(door.api.has_leader, PATIENCE_S, "Consul's port")
+
+        def asks(*words: str) -> tuple[int, bytes]:
+            done = subprocess.run(
+                [MUSTERCTL, "api", *words, "--node", f"127.0.0.1:{door.api.port}"], input=b"\0\xff",
+                capture_output=True, timeout=PATIENCE_S, check=False,
+                env={**at.environment, "MUSTER_TOKEN": "of-an-account"})
+            return done.returncode, done.stdout
+
+        for body in ("{}", "[1, 2]", "--", "-x", "%%", "false"):
+            assert asks("PUT", "/v1/kv/a%20b", "--body", body)[0] == 0, body
+            assert asks("GET", "/v1/kv/a%20b?raw") == (0, body.encode())
+        assert asks("PUT", "/v1/kv/a%20b", "--body-file", "-")[0] == 0
+        assert asks("PUT", "/v1/kv/a%20b?cas=0", "--body", "late") == (1, b"")
+        assert asks("GET", "/v1/kv/a%20b?raw") == (0, b"\0\xff")
+        assert asks("GET", "/v1/acl/tokens")[0] == 1
+        assert asks("GET", "/v1/acl/tokens", "-H", f"X-Consul-Token: {secret}")[0] == 0
+
+
 def long_work_shows_progress() -> None:
     seen = threading.Event()
 
@@ -149,6 +228,8 @@ def check_completion(shell: list[str], set_up: str) -> None:
             os.write(keyboard, b"musterctl con\t--name\tdev imp\tmust\t--pol\to\t--output=y\t"
                                b"\x01printf %s, \n")
             expect("config,--namespace,dev,import,musterctl.bash,--policy,overwrite,--output=yaml,")
+            os.write(keyboard, b"musterctl api\tDEL\t--body-f\t\x01printf %s, \n")
+            expect("api,DELETE,--body-file,")
         finally:
             running.kill()
             os.close(keyboard)
@@ -162,4 +243,5 @@ def shells_complete() -> None:
 
 if __name__ == "__main__":
     sys.exit(run_checks([a_config_and_its_versions, archives_in_and_out, services_and_instances,
-                         long_work_shows_progress, shells_complete]))
+                         an_instance_keeps_what_is_not_given, namespaces_come_and_go, any_request,
+                         any_request_of_consuls, long_work_shows_progress, shells_complete]))

@@ -4,6 +4,11 @@ muster_library(muster_ctl DEPS muster_core muster_accounts muster_http_client
   muster_version CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres
   muster_storage_mysql)
+file(GLOB conflux_sources CONFIGURE_DEPENDS "conflux/*.cpp")
+target_sources(muster_ctl PRIVATE ${conflux_sources})
+target_link_libraries(muster_ctl PRIVATE yaml-cpp)
+file(GLOB apollo_sources CONFIGURE_DEPENDS "apollo/*.cpp")
+target_sources(muster_ctl PRIVATE ${apollo_sources})
 add_subdirectory(archive)
 target_link_libraries(muster_ctl PRIVATE muster_ctl_archive)
 add_executable(musterctl tool/main.cpp)

@@ -25,6 +25,8 @@ void add_login(CLI::App& app, action& chosen);
 void add_user(CLI::App& app, action& chosen);
 void add_config(CLI::App& app, action& chosen);
 void add_naming(CLI::App& app, action& chosen);
+void add_namespace(CLI::App& app, action& chosen);
+void add_api(CLI::App& app, action& chosen);
 void add_role(CLI::App& app, action& chosen);
 void add_permission(CLI::App& app, action& chosen);
 

@@ -59,7 +59,13 @@ void add_reading(config_commands& to) {
       "get", "Prints the content; with --output, its metadata too",
       &get_config);
   get.add_option("--version", wanted.version, "As it was in this version");
-  add_output_option(get, wanted.format);
+  get.add_option_function<std::string>(
+         "--output",
+         [&wanted](const auto& word) {
+           wanted.format = word == "raw" ? "" : word;
+         },
+         "raw: only the content; table, json or yaml")
+      ->check(CLI::IsMember({"raw", "table", "json", "yaml"}));
   add_output_option(to.add_for_one("history",
                                    "Shows the versions, the newest first",
                                    &list_history),
@@ -100,6 +106,7 @@ void add_writing(config_commands& to) {
   put.add_option("--tags", wanted.tags, "TAG,TAG");
   put.add_option("--if-md5", wanted.cas_md5,
                  "Only if the present content has this MD5");
+  to.add_for_one("remove", "Deletes it; its history stays", &remove_config);
   to.add_for_one("rollback", "Publishes an earlier version again", &roll_back)
       .add_option("--version", wanted.version, "As history shows it")
       ->required();

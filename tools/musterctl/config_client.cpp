@@ -1,16 +1,14 @@
 #include "tools/musterctl/config_client.hpp"
 
-#include <array>
 #include <cstdio>
 
-#include <fcntl.h>
 #include <unistd.h>
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/nacos/codec/config_type.hpp"
-#include "tools/musterctl/archive/frames.hpp"
+#include "tools/musterctl/contents.hpp"
 #include "tools/musterctl/json_fields.hpp"
 #include "tools/musterctl/nacos_api.hpp"
 #include "tools/musterctl/options.hpp"
@@ -22,60 +20,10 @@ namespace muster::ctl {
 namespace {
 
 namespace json = boost::json;
-using archive::open_file;
-using archive::system_failure;
 
 constexpr const char* config_path = "/v3/admin/cs/config";
 constexpr const char* history_path = "/v3/admin/cs/history";
-constexpr std::size_t file_bytes_max = 256U << 20U;
 constexpr milliseconds long_work{900'000};
-
-result<std::string> read_file(const std::string& path) {
-  const auto is_input = path.empty() || path == "-";
-  const open_file opened(is_input ? nullptr : std::fopen(path.c_str(), "rbe"));
-  auto* from = is_input ? stdin : opened.get();
-  if (from == nullptr)
-    return system_failure(path, "cannot be opened");
-  std::string out;
-  std::array<char, 64U << 10U> part{};
-  while (const auto got = std::fread(part.data(), 1, part.size(), from)) {
-    out.append(part.data(), got);
-    if (out.size() > file_bytes_max)
-      return fail(errc::out_of_range, path + " has more than 256 MiB");
-  }
-  if (std::ferror(from) != 0)
-    return system_failure(path, "cannot be read");
-  return out;
-}
-
-/// For its owner only, since configs hold passwords; never over another file.
-result<void> write_file(const std::string& path, const std::string& bytes) {
-  const auto made =
-      ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-  if (made < 0)
-    return system_failure(path, "cannot be made");
-  const open_file to(fdopen(made, "wb"));
-  if (to && std::fwrite(bytes.data(), 1, bytes.size(), to.get()) == bytes.size()
-      && std::fflush(to.get()) == 0 && fsync(made) == 0)
-    return {};
-  const auto why = system_failure(path, "cannot be written");
-  unlink(path.c_str());
-  return why;
-}
-
-/// Files and pipes get the very bytes, terminals nothing that would steer them.
-std::string for_output(std::string_view text) {
-  if (isatty(STDOUT_FILENO) == 0)
-    return std::string{text};
-  std::string out;
-  while (!text.empty()) {
-    const auto piece = text.substr(0, text.find_first_of("\t\n"));
-    out += printable(piece.substr(0, piece.find_last_not_of('\r') + 1));
-    out += piece.size() < text.size() ? text[piece.size()] : '\n';
-    text.remove_prefix(std::min(piece.size() + 1, text.size()));
-  }
-  return out;
-}
 
 std::string group_of(const config_request& wanted) {
   return wanted.group.empty() ? "DEFAULT_GROUP" : wanted.group;
@@ -140,12 +88,18 @@ result<std::int64_t> count_configs(const node_client& node, parameters query) {
   return number_in(*page, "totalCount");
 }
 
-/// What a publish would wipe unless it is sent again.
-result<json::object> kept_fields(const node_client& node,
+/// 1 if that very config is there, else 0.
+result<std::int64_t> count_named(const node_client& node,
                                  const config_request& wanted) {
   auto query = key_of(wanted);
   query.emplace_back("search", "accurate");
-  const auto count = count_configs(node, query);
+  return count_configs(node, query);
+}
+
+/// What a publish would wipe unless it is sent again.
+result<json::object> kept_fields(const node_client& node,
+                                 const config_request& wanted) {
+  const auto count = count_named(node, wanted);
   if (!count && count.error().code != errc::permission_denied)
     return std::unexpected(count.error());
   if (count.value_or(0) > 0)
@@ -251,6 +205,20 @@ result<std::string> put_config(const node_client& node,
   if (!wanted.cas_md5.empty())
     sent.headers.emplace_back("casMd5", printable(wanted.cas_md5));
   if (const auto done = ask_data(node, sent); !done)
+    return std::unexpected(done.error());
+  return name_of(wanted) + ": done\n";
+}
+
+result<std::string> remove_config(const node_client& node,
+                                  const config_request& wanted) {
+  // The API takes any name, and one that is misspelt is still there.
+  const auto count = count_named(node, wanted);
+  if (!count && count.error().code != errc::permission_denied)
+    return std::unexpected(count.error());
+  if (count == 0)
+    return fail(errc::not_found, "there is no config " + name_of(wanted));
+  if (const auto done = change(node, "DELETE", config_path, key_of(wanted));
+      !done)
     return std::unexpected(done.error());
   return name_of(wanted) + ": done\n";
 }

@@ -33,6 +33,7 @@ using config_command = result<std::string>(const node_client& node,
 config_command list_configs;
 config_command get_config;
 config_command put_config;
+config_command remove_config;
 config_command list_history;
 config_command roll_back;
 config_command diff_config;

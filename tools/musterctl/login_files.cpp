@@ -109,6 +109,7 @@ login_files::find(const host_port& node) const {
                   text_in(*fields, "accessToken")};
   if (fields->contains("ca"))
     out.ca = text_in(*fields, "ca");
+  out.refresh_token = text_in(*fields, "refreshToken");
   return out;
 }
 
@@ -119,6 +120,8 @@ result<void> login_files::save(const host_port& node,
   json::object fields{{"username", login.user}, {"accessToken", login.token}};
   if (login.ca)
     fields["ca"] = *login.ca;
+  if (!login.refresh_token.empty())
+    fields["refreshToken"] = login.refresh_token;
   const auto path = file_of(node);
   const auto written = write_beside(path, json::serialize(fields) + '\n');
   if (!written)

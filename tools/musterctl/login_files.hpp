@@ -17,6 +17,7 @@ struct saved_login {
   /// None: it went without TLS. Else the file of the CAs that counted, empty
   /// for those of the system.
   std::optional<std::string> ca = std::nullopt;
+  std::string refresh_token = {}; ///< only Conflux' door gives one
   bool operator==(const saved_login&) const = default;
 };
 

@@ -193,7 +193,6 @@ result<std::string> node_client::ask(const node_request& what) const {
                             .port = where_.port,
                             .method = what.method,
                             .target = what.path,
-                            .headers = what.headers,
                             .trusted = trusted_};
   if (!what.query.empty())
     sent.target += '?' + encoded(what.query);
@@ -207,6 +206,9 @@ result<std::string> node_client::ask(const node_request& what) const {
   }
   if (!login_.token.empty())
     sent.headers.emplace_back("Authorization", "Bearer " + login_.token);
+  // The last of a name counts.
+  sent.headers.insert(sent.headers.end(), what.headers.begin(),
+                      what.headers.end());
   auto answer = http_client::fetch(
       sent, {.at_most = what.at_most, .body_bytes_max = what.answer_bytes_max});
   if (!answer)

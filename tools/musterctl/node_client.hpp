@@ -36,7 +36,7 @@ struct node_request {
   std::string bytes = {};  ///< the body, if that is no form
   parameters query = {};   ///< no secrets: servers write it into logs
   parameters form = {};    ///< the body
-  parameters headers = {}; ///< sent as they are
+  parameters headers = {}; ///< sent as they are, in place of the usual
   milliseconds at_most{30'000};
   /// Enough for a page of a list with the longest names there can be.
   std::size_t answer_bytes_max = 16U << 20;

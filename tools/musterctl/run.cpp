@@ -5,6 +5,7 @@
 #include "actors/node/settings/command_list.hpp"
 #include "actors/node/version/version.hpp"
 #include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/conflux/command_line.hpp"
 
 namespace muster::ctl {
 
@@ -28,10 +29,13 @@ int run(int argc, const char* const* argv) {
   add_backup(app, chosen);
   add_config(app, chosen);
   add_naming(app, chosen);
+  add_namespace(app, chosen);
+  add_api(app, chosen);
   add_login(app, chosen);
   add_user(app, chosen);
   add_role(app, chosen);
   add_permission(app, chosen);
+  conflux::add_commands(app, chosen);
   app.add_flag_callback(
       "--list-interfaces",
       [&app] {

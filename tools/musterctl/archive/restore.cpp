@@ -6,6 +6,7 @@
 
 #include <sys/stat.h>
 
+#include "actors/core/model/apollo/clients/numbers.hpp"
 #include "actors/core/model/table.hpp"
 #include "storage/rocksdb/engine.hpp"
 
@@ -21,7 +22,7 @@ constexpr const char* unfinished = "unfinished-restore";
 /// Who the members were, and what tied them to their SQL mirror.
 bool is_of_old_cluster(table_id table, std::string_view key) {
   std::string name;
-  return table == table_id::cluster
+  return table == table_id::cluster || table == model::apollo::door_table
          || (table == table_id::secret && key_codec::decode(key, name)
              && name.starts_with("sql."));
 }
