@@ -1,0 +1,87 @@
+// Shows the page that the address names, and another one when that changes.
+import { messageOf } from "./lib/api.js";
+import { fill, h } from "./lib/dom.js";
+import { refresh } from "./lib/live.js";
+import { Page } from "./lib/page.js";
+import { may } from "./lib/rights.js";
+import { loadSession, mustLogIn, session, sessionEvents } from "./lib/session.js";
+import { t, useWords } from "./lib/words.js";
+import { areas, drawFrame, main, markArea } from "./shell/frame.js";
+
+let leave = new AbortController();
+/** @type {Page | null} */
+let current = null;
+/** @type {Map<string, Promise<unknown>>} */
+const styles = new Map();
+
+/** @param {string} href */
+function loadStyle(href) {
+  if (!styles.has(href)) {
+    const link = document.head.appendChild(h("link", { rel: "stylesheet", href }));
+    styles.set(href, new Promise((done) => (link.onload = link.onerror = done)));
+  }
+  return styles.get(href);
+}
+
+/**
+ * @param {Page} page
+ * @returns {Promise<{show: (page: Page) => unknown}>}
+ */
+async function moduleOf(page) {
+  if (mustLogIn()) return import("./shell/login.js");
+  const area = areas().find((one) => one.name === page.area && !one.isAbsent);
+  if (!area) return { show: () => page.head(t("No such page")) };
+  if (session.asksWho && area.need && !(await may(area.need))) {
+    if (area.name === "overview") return { show: () => location.replace("#/configs") };
+    return { show: () => page.head(t("You may not do that.")) };
+  }
+  const folder = `pages/${area.name}`;
+  const style = area.hasStyle && loadStyle(`ui/${folder}/style.css`);
+  const [module] = await Promise.all([import(`./${folder}/index.js`), useWords(folder), style]);
+  return module;
+}
+
+async function showPage() {
+  const isFirst = current === null;
+  leave.abort();
+  leave = new AbortController();
+  for (const open of document.querySelectorAll("dialog")) open.close();
+  const page = (current = new Page(location.hash, leave.signal));
+  markArea(page.area);
+  try {
+    const module = await moduleOf(page);
+    if (page.signal.aborted) return;
+    fill(main, page.element);
+    await module.show(page);
+  } catch (error) {
+    if (page.signal.aborted) return;
+    page.head(t("This page cannot be shown"));
+    fill(page.body, h("p", { class: "notice bad", role: "alert" }, messageOf(error)));
+    fill(main, page.element);
+  }
+  // Screen readers go on at the new heading.
+  if (!isFirst && !page.signal.aborted && !main.contains(document.activeElement)) page.focus();
+}
+
+addEventListener("hashchange", (event) => {
+  if (current?.hasDraft() && !confirm(t("What you have typed is not saved. Leave anyway?")))
+    history.pushState(null, "", event.oldURL);
+  else showPage();
+});
+addEventListener("beforeunload", (event) => current?.hasDraft() && event.preventDefault());
+
+let shownFor = "";
+
+/** Other rights alone leave the page as it is: `gate` sees to them. */
+function followSession() {
+  const who = JSON.stringify([session.asksWho, session.user, session.hasAdmin, session.consul]);
+  if (who === shownFor) return;
+  shownFor = who;
+  drawFrame();
+  showPage().then(refresh);
+}
+
+// A node that does not answer yet tells its session once the stream is open.
+await Promise.all([useWords(), loadSession().catch(refresh)]);
+sessionEvents.addEventListener("change", followSession);
+if (session.address) followSession();

@@ -1,0 +1,118 @@
+// Whatever changes something is a dialog: what is needed, what will happen, and
+// the command lines that do the same.
+import { call, messageOf } from "./api.js";
+import { commandBox } from "./commands.js";
+import { button, fill, h, toast } from "./dom.js";
+import { field, valuesOf } from "./form.js";
+import { refresh } from "./live.js";
+import { gate } from "./rights.js";
+import { t } from "./words.js";
+
+/** @typedef {import("./dom.js").Child} Child */
+/** @typedef {Record<string, string>} Entered */
+
+/**
+ * @typedef {object} Action
+ * @property {string} title
+ * @property {string} confirm the button that does it
+ * @property {boolean} [isDangerous]
+ * @property {boolean} [isWide]
+ * @property {Child} [about] what will happen; fields in it count as entered, too
+ * @property {import("./form.js").Field[]} [fields]
+ * @property {(entered: Entered) => import("./api.js").Call} request may throw what is wrong
+ * @property {(entered: Entered) => import("./commands.js").Command | undefined} [musterctl]
+ * @property {(request: import("./api.js").Call, entered: Entered) => Promise<any>} [perform]
+ *   instead of `call`
+ * @property {string} success told afterwards
+ * @property {(data: any, entered: Entered) => unknown} [onDone]
+ */
+
+let dialogs = 0;
+
+/**
+ * A modal dialog, which goes when it is closed or the page is left.
+ * @param {string} title
+ * @param {Child[]} content
+ */
+export function dialog(title, ...content) {
+  const id = `dialog-${++dialogs}`;
+  const box = h("dialog", { "aria-labelledby": id }, h("h2", { id }, title), ...content);
+  box.addEventListener("close", () => box.remove());
+  document.body.appendChild(box).showModal();
+  return box;
+}
+
+/**
+ * One that only shows something.
+ * @param {string} title
+ * @param {Child[]} content
+ */
+export function inform(title, ...content) {
+  const close = h(
+    "div",
+    { class: "buttons" },
+    button(t("Close"), () => box.close()),
+  );
+  const box = dialog(title, h("div", { class: "stack" }, ...content, close));
+  return box;
+}
+
+/** @param {Action} action */
+export function openAction(action) {
+  const commands = commandBox();
+  const problem = h("div", { role: "alert" });
+  const confirm = h("button", { class: action.isDangerous ? "danger" : "primary" }, action.confirm);
+  // Enter alone must not delete anything.
+  const cancel = button(t("Cancel"), () => box.close(), { autofocus: !action.fields?.length });
+  const buttons = h("div", { class: "buttons" }, cancel, confirm);
+  const parts = [action.about, action.fields?.map(field), commands.element, problem, buttons];
+  const form = h("form", { class: "stack" }, ...parts);
+  const showCommands = () => {
+    try {
+      commands.show(action.request(valuesOf(form)), action.musterctl?.(valuesOf(form)));
+      commands.element.hidden = false;
+    } catch {
+      // What is wrong is said when the form is sent, not while it is typed.
+      commands.element.hidden = true;
+    }
+  };
+  form.addEventListener("input", showCommands);
+  form.addEventListener("submit", async (event) => {
+    event.preventDefault();
+    if (confirm.ariaDisabled === "true") return;
+    confirm.ariaDisabled = "true";
+    fill(problem);
+    const entered = valuesOf(form);
+    try {
+      const request = action.request(entered);
+      const data = await (action.perform?.(request, entered) ?? call(request));
+      // Consul and some of Nacos' routes say so with status 200.
+      if (data === false)
+        throw new Error(t("It was not done: somebody else may have been faster."));
+      box.close();
+      toast(action.success);
+      refresh();
+      action.onDone?.(data, entered);
+    } catch (error) {
+      fill(problem, h("p", { class: "notice bad" }, messageOf(error)));
+    }
+    confirm.ariaDisabled = null;
+  });
+  showCommands();
+  const box = dialog(action.title, form);
+  box.classList.toggle("wide", action.isWide === true);
+  return box;
+}
+
+/**
+ * A button that opens an action, for those who may do it.
+ * @param {string} label
+ * @param {import("./rights.js").Need} need
+ * @param {() => Action} make
+ * @param {Record<string, import("./dom.js").Attribute>} [attributes]
+ */
+export const actionButton = (label, need, make, attributes) =>
+  gate(
+    button(label, () => openAction(make()), attributes),
+    need,
+  );

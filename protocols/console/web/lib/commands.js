@@ -1,0 +1,168 @@
+// The command lines that do what a request does, for bash and zsh.
+import { given, targetOf } from "./api.js";
+import { button, fill, h, toast } from "./dom.js";
+import { session } from "./session.js";
+import { t } from "./words.js";
+
+/** @typedef {import("./api.js").Call} Call */
+/**
+ * A word for the shell. `{shell}` is written as it is: a variable, a pipe. False is left out.
+ * @typedef {string | {shell: string} | false} Word
+ */
+
+/** Longer texts are named as a file: Linux takes no argument over 128 KiB. */
+const inlineMax = 20000;
+/** Would be lost in copying, act in a terminal, or turn the line around. */
+const unseen = /[\0-\x1f\x7f-\x9f\u200b-\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
+
+/** @param {string} sign */
+const escaped = (sign) =>
+  ({ "\n": "\\n", "\r": "\\r", "\t": "\\t" })[sign] ??
+  [...new TextEncoder().encode(sign)]
+    .map((byte) => `\\x${byte.toString(16).padStart(2, "0")}`)
+    .join("");
+
+/** @param {Exclude<Word, false>} word */
+function quote(word) {
+  if (typeof word !== "string") return word.shell;
+  if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word)) return word;
+  if (word.search(unseen) < 0) return `'${word.replaceAll("'", "'\\''")}'`;
+  return `$'${word.replace(/[\\']/g, "\\$&").replace(unseen, escaped)}'`;
+}
+
+/** @param {Word[]} words */
+const line = (words) => words.flatMap((word) => (word === false ? [] : quote(word))).join(" ");
+
+/** @param {Call} call */
+const isConsuls = (call) => call.path.startsWith("/v1/");
+/** @param {Call} call */
+const isApollos = (call) => call.path.startsWith("/openapi/");
+
+/**
+ * The node as this browser reaches it.
+ * @param {Call} call
+ */
+function originOf(call) {
+  const other = isConsuls(call) ? session.consul?.port : isApollos(call) && session.apolloPort;
+  const port = other || session.address.split(":").pop();
+  return `${session.isTls ? "https" : "http"}://${location.hostname}:${port}`;
+}
+
+/** @param {Call} call */
+const publicTarget = (call) => targetOf(call).replace(/^\/nacos/, () => session.contextPath);
+
+/**
+ * @param {Call} call
+ * @returns {Word[]}
+ */
+function headersOf(call) {
+  const words = given(call.headers).flatMap(([name, value]) => ["-H", `${name}: ${value}`]);
+  if (isApollos(call) && !session.asksWho)
+    return [...words, "-H", { shell: '"Authorization: $APOLLO_TOKEN"' }];
+  if (!isConsuls(call) || !session.consul?.token) return words;
+  return [...words, "-H", { shell: '"X-Consul-Token: $CONSUL_HTTP_TOKEN"' }];
+}
+
+/**
+ * In curl's forms, which `musterctl api` takes too.
+ * @param {Call} call
+ * @param {string} flag
+ * @returns {Word[]}
+ */
+const fieldsOf = (call, flag) =>
+  given(call.form).flatMap(([name, value]) => {
+    if (call.secrets?.includes(name)) return [flag, { shell: `"${name}=$${name.toUpperCase()}"` }];
+    return [flag, value.length > inlineMax ? `${name}@FILE` : `${name}=${value}`];
+  });
+
+/** @param {Call} call */
+export function curlLine(call) {
+  const { method = "GET", body, upload, saveAs } = call;
+  const file = upload?.name.replace(/[\\"]/g, "\\$&");
+  return line([
+    "curl",
+    ...(method === "GET" ? [] : ["-X", method]),
+    originOf(call) + publicTarget(call),
+    ...(session.asksWho && !isConsuls(call)
+      ? ["-H", { shell: '"Authorization: Bearer $MUSTER_TOKEN"' }]
+      : []),
+    ...headersOf(call),
+    ...fieldsOf(call, "--data-urlencode"),
+    ...(!body ? [] : body.length > inlineMax ? ["--data-binary", "@FILE"] : ["--data-raw", body]),
+    ...(file ? ["-F", `file=@"${file}"`] : []),
+    ...(saveAs ? ["-o", saveAs] : []),
+  ]);
+}
+
+/**
+ * @param {Call} call
+ * @returns {Word[]}
+ */
+function apiWords(call) {
+  const { method = "GET", body, saveAs } = call;
+  return [
+    ...["api", method, publicTarget(call), ...headersOf(call), ...fieldsOf(call, "-d")],
+    ...(!body ? [] : body.length > inlineMax ? ["--body-file", "FILE"] : ["--body", body]),
+    ...(saveAs ? [{ shell: ">" }, saveAs] : []),
+  ];
+}
+
+/**
+ * musterctl's own command for a request, and what it reads from standard input.
+ * @typedef {{words: Word[], input?: Exclude<Word, false>}} Command
+ */
+
+/**
+ * @param {Call} call
+ * @param {Command} [command] without one it is `musterctl api`
+ */
+export function musterctlLine(call, command) {
+  const { words, input } = command ?? { words: apiWords(call) };
+  const node = ["--node", originOf(call).replace(/^http:\/\//, "")];
+  const whole = ["musterctl", ...words, ...node];
+  if (input === undefined) return line(whole);
+  if (typeof input === "string" && input.length > inlineMax) return `${line(whole)} < FILE`;
+  return `${line(whole)} < <(${line(["printf", "%s", input])})`;
+}
+
+/** @param {HTMLElement} source */
+export async function copy(source) {
+  getSelection()?.selectAllChildren(source);
+  // Only pages that came by TLS or from loopback have a clipboard.
+  if (navigator.clipboard) await navigator.clipboard.writeText(source.textContent ?? "");
+  else document.execCommand("copy");
+  toast(t("Copied."));
+}
+
+/** Both lines, each with a button that copies it. */
+export function commandBox() {
+  /** @param {string} tool */
+  const one = (tool) => {
+    const code = h("pre", { tabindex: 0, dir: "ltr", "data-tool": tool });
+    const label = t("Copy the line of {tool}", { tool });
+    return {
+      code,
+      row: h(
+        "div",
+        {},
+        code,
+        button(t("Copy"), () => copy(code), { "aria-label": label }),
+      ),
+    };
+  };
+  const [musterctl, curl] = [one("musterctl"), one("curl")];
+  const title = h("p", { class: "dim" }, t("The same from a shell"));
+  return {
+    element: h("div", { class: "commands" }, title, musterctl.row, curl.row),
+    /**
+     * @param {Call} call
+     * @param {Command} [command]
+     */
+    show(call, command) {
+      // musterctl does not speak to Apollo's port.
+      musterctl.row.hidden = isApollos(call);
+      fill(musterctl.code, musterctlLine(call, command));
+      fill(curl.code, curlLine(call));
+    },
+  };
+}

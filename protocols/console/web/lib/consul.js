@@ -1,0 +1,35 @@
+// Where Consul's ACLs are on, its data need a token of their own beside the log-in.
+import { messageOf } from "./api.js";
+import { button, fill, h } from "./dom.js";
+import { field, valuesOf } from "./form.js";
+import { changeCookie, session } from "./session.js";
+import { t } from "./words.js";
+
+/** Takes a token, or forgets it; the frame shows the page anew then. Null without ACLs. */
+export function consulTokenBar() {
+  if (!session.consul?.hasAcl) return null;
+  if (session.consul.token) {
+    const forget = button(t("Forget it"), () => changeCookie("DELETE", "consul-token"));
+    return h(
+      "p",
+      { class: "notice row" },
+      t("Consul's data are shown as your token allows."),
+      forget,
+    );
+  }
+  const problem = h("span", { role: "alert" });
+  const form = h(
+    "form",
+    { class: "notice filters" },
+    field({ name: "token", label: t("Consul token"), type: "password", required: true }),
+    h("button", {}, t("Use this token")),
+    problem,
+  );
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    changeCookie("POST", "consul-token", { token: valuesOf(form).token.trim() }).catch((error) =>
+      fill(problem, messageOf(error)),
+    );
+  });
+  return form;
+}

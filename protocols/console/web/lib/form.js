@@ -1,0 +1,79 @@
+// Fields with their labels.
+import { debounce, dress, h } from "./dom.js";
+
+/**
+ * @typedef {object} Field
+ * @property {string} name
+ * @property {string} label
+ * @property {"text" | "search" | "password" | "number" | "datetime-local" | "checkbox" | "file" | "textarea"} [type]
+ * @property {string} [value] of a checkbox "true" or "false"
+ * @property {[value: string, label: string][]} [options] makes it a choice
+ * @property {string} [hint]
+ * @property {boolean} [required]
+ * @property {Record<string, import("./dom.js").Attribute>} [attributes]
+ */
+
+let fields = 0;
+
+/** @param {Field} wanted */
+function controlOf({ type = "text", value, options }) {
+  const control = options
+    ? h(
+        "select",
+        {},
+        options.map(([key, label]) => h("option", { value: key }, label)),
+      )
+    : type === "textarea"
+      ? h("textarea", { rows: 6, spellcheck: "false", dir: "auto" })
+      : h("input", { type, spellcheck: "false", autocomplete: "off", dir: "auto" });
+  if (control instanceof HTMLInputElement && type === "checkbox")
+    control.checked = value === "true";
+  else if (value !== undefined) control.value = value;
+  return control;
+}
+
+/** @param {Field} wanted */
+export function field(wanted) {
+  const control = controlOf(wanted);
+  control.id = `field-${++fields}`;
+  control.name = wanted.name;
+  control.required = wanted.required === true;
+  dress(control, wanted.attributes ?? {});
+  const hint = wanted.hint && h("small", { id: `${control.id}-hint` }, wanted.hint);
+  if (hint) control.setAttribute("aria-describedby", hint.id);
+  const label = h("label", { for: control.id }, wanted.label);
+  return h("div", { class: `field ${wanted.type ?? ""}` }, label, control, hint);
+}
+
+/**
+ * What all fields in an element hold, by name.
+ * @param {Element} form
+ * @returns {Record<string, string>}
+ */
+export function valuesOf(form) {
+  /** @type {NodeListOf<HTMLInputElement>} */
+  const controls = form.querySelectorAll("input[name], select[name], textarea[name]");
+  return Object.fromEntries(
+    [...controls].map((one) => [one.name, one.type === "checkbox" ? `${one.checked}` : one.value]),
+  );
+}
+
+/**
+ * Filters above a list. They stand in the page's address; `onChange` is called now, too.
+ * @param {import("./page.js").Page} page
+ * @param {Field[]} wanted
+ * @param {(values: Record<string, string>) => void} onChange
+ */
+export function filters(page, wanted, onChange) {
+  const all = wanted.map((one) => field({ ...one, value: page.param(one.name) || one.value }));
+  const form = h("form", { class: "filters", role: "search" }, all);
+  const changed = debounce(200, () => {
+    if (page.signal.aborted) return;
+    page.remember(valuesOf(form));
+    onChange(valuesOf(form));
+  });
+  form.addEventListener("input", changed);
+  form.addEventListener("submit", (event) => event.preventDefault());
+  onChange(valuesOf(form));
+  return form;
+}

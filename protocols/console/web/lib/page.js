@@ -1,0 +1,122 @@
+// What the frame gives the module of a page. An address is `#/area/sub?name=value`.
+import { given } from "./api.js";
+import { fill, h } from "./dom.js";
+import { watch } from "./live.js";
+import { gate } from "./rights.js";
+
+/** @typedef {import("./dom.js").Child} Child */
+
+/**
+ * @param {string} path `configs`, `configs/edit`
+ * @param {import("./api.js").Values} [params] empty ones are left out
+ */
+export function href(path, params) {
+  const query = new URLSearchParams(given(params).filter(([, value]) => value)).toString();
+  return query ? `#/${path}?${query}` : `#/${path}`;
+}
+
+export class Page {
+  #address = location.hash;
+  #heading = h("h1", { tabindex: -1 });
+  #tools = h("div", { class: "tools" });
+  #problems = h("div", { role: "alert" });
+  /** For the module to fill. */
+  body = h("div", { class: "stack" });
+  element = h(
+    "div",
+    {},
+    h("div", { class: "head" }, this.#heading, this.#tools),
+    this.#problems,
+    this.body,
+  );
+  /** Whether leaving would lose what was typed; the frame asks first then. */
+  hasDraft = () => false;
+
+  /**
+   * @param {string} address
+   * @param {AbortSignal} signal ends when the page is left
+   */
+  constructor(address, signal) {
+    const [path, ...query] = address.replace(/^#\/?/, "").split("?");
+    const [area, sub = ""] = path.split("/");
+    this.area = area || "overview";
+    this.sub = sub;
+    this.params = new URLSearchParams(query.join("?"));
+    this.signal = signal;
+  }
+
+  /**
+   * @param {string} name
+   * @param {string} [otherwise]
+   */
+  param(name, otherwise = "") {
+    return this.params.get(name) || otherwise;
+  }
+
+  /**
+   * @param {Child} title
+   * @param {Child[]} tools buttons beside it
+   */
+  head(title, ...tools) {
+    fill(this.#heading, title);
+    fill(this.#tools, ...tools);
+    document.title = `${this.#heading.textContent} · Muster`;
+  }
+
+  focus() {
+    this.#heading.focus();
+  }
+
+  /**
+   * Puts filters into the address, so that it can be passed on, without a new page.
+   * @param {Record<string, string>} changes
+   */
+  remember(changes) {
+    for (const [name, value] of Object.entries(changes)) this.params.set(name, value);
+    const path = this.sub ? `${this.area}/${this.sub}` : this.area;
+    // A link that was just followed has changed the address, but not yet ended the page.
+    if (this.signal.aborted || location.hash !== this.#address) return;
+    history.replaceState(null, "", href(path, Object.fromEntries(this.params)));
+    this.#address = location.hash;
+  }
+
+  /**
+   * Keeps showing the data of a GET; a page may have 32. A refusal stands above the page for as
+   * long as it lasts, unless `onRefusal` returns true.
+   * @param {import("./api.js").Call} call
+   * @param {(data: any) => void} onData
+   * @param {{signal?: AbortSignal, onRefusal?: (why: import("./api.js").Refusal) => unknown}} [how]
+   */
+  watch(call, onData, { signal, onRefusal } = {}) {
+    const until = signal ? AbortSignal.any([signal, this.signal]) : this.signal;
+    const problem = h("p", { class: "notice bad" });
+    until.addEventListener("abort", () => problem.remove());
+    watch(
+      call,
+      until,
+      (data) => {
+        problem.remove();
+        onData(data);
+      },
+      (why) => {
+        if (onRefusal?.(why) === true) problem.remove();
+        else this.#problems.append(fill(problem, why.message));
+      },
+    );
+  }
+}
+
+/**
+ * Links between the parts of one subject.
+ * @param {string} label for screen readers
+ * @param {{label: string, href: string, isCurrent: boolean, need?: import("./rights.js").Need}[]} all
+ */
+export const tabs = (label, all) =>
+  h(
+    "nav",
+    { class: "tabs", "aria-label": label },
+    all.map((one) => {
+      const link = h("a", { href: one.href, "aria-current": one.isCurrent && "page" }, one.label);
+      return one.need ? gate(link, one.need) : link;
+    }),
+  );

@@ -1,0 +1,49 @@
+// Who is logged in, and what this node has.
+import { read, send } from "./api.js";
+
+/**
+ * @typedef {object} Session
+ * @property {boolean} asksWho accounts are on
+ * @property {boolean} hasAdmin
+ * @property {string} providerUrl where a log-in by OpenID Connect begins; empty: there is none
+ * @property {string} user empty: nobody is logged in
+ * @property {boolean} isAdmin
+ * @property {{resource: string, action: string}[]} permissions of the user's roles
+ * @property {string} address of this node's main port
+ * @property {string} contextPath of Nacos' APIs
+ * @property {boolean} isTls
+ * @property {boolean} isStandalone
+ * @property {boolean} hasAudit
+ * @property {number} apolloPort 0: that door is off
+ * @property {{port: number, hasAcl: boolean, configPrefix: string, token: string} | null} consul
+ *   null: not offered here. `token` is a fingerprint of the one given; empty: none was
+ */
+
+export const session = /** @type {Session} */ ({});
+
+export const mustLogIn = () => session.asksWho && !session.user;
+
+/** Fires `change` when `session` has. */
+export const sessionEvents = new EventTarget();
+let last = "";
+
+/** @param {Session} now */
+export function takeSession(now) {
+  const told = JSON.stringify(now);
+  if (told === last) return;
+  last = told;
+  Object.assign(session, now);
+  sessionEvents.dispatchEvent(new Event("change"));
+}
+
+export const loadSession = async () => takeSession(await read(await send("GET", "session")));
+
+/**
+ * @param {"POST" | "DELETE"} method
+ * @param {"session" | "consul-token"} cookie
+ * @param {object} [json]
+ */
+export async function changeCookie(method, cookie, json = {}) {
+  await read(await send(method, cookie, json));
+  await loadSession();
+}

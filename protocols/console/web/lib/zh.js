@@ -1,0 +1,17 @@
+export default {
+  "You may not do that.": "您没有权限执行此操作。",
+  "The node does not answer.": "节点没有响应。",
+  "Copied.": "已复制。",
+  Copy: "复制",
+  "Copy the line of {tool}": "复制 {tool} 命令",
+  "The same from a shell": "等效的命令行",
+  Close: "关闭",
+  Cancel: "取消",
+  "It was not done: somebody else may have been faster.": "操作未执行：可能已被他人抢先修改。",
+  "Loading…": "加载中…",
+  "Rows: {count}": "共 {count} 行",
+  "Forget it": "清除令牌",
+  "Consul's data are shown as your token allows.": "按您的令牌权限显示 Consul 数据。",
+  "Consul token": "Consul 令牌",
+  "Use this token": "使用此令牌",
+};

@@ -1,0 +1,60 @@
+// What the lists of Consul's tokens and policies share.
+import { consulTokenBar } from "../../lib/consul.js";
+import { h } from "../../lib/dom.js";
+import { filters } from "../../lib/form.js";
+import { may } from "../../lib/rights.js";
+import { t } from "../../lib/words.js";
+
+/**
+ * @param {"GET" | "PUT" | "DELETE"} method
+ * @param {string} path
+ * @returns {import("../../lib/rights.js").Need}
+ */
+export const writing = (method, path) => ({
+  method,
+  path,
+  acl: { Resource: "acl", Access: "write" },
+});
+
+/**
+ * Nobody else can make an id that begins so.
+ * @param {string} id
+ */
+export const isBuiltIn = (id) => id.startsWith("00000000-0000-0000-0000-0000000000");
+
+/**
+ * Asks for Consul's token. False if that may not read ACLs, which the page then says.
+ * @param {import("../../lib/page.js").Page} page
+ * @param {string} path
+ */
+export async function admit(page, path) {
+  page.body.append(consulTokenBar() ?? "");
+  if (await may({ path, acl: { Resource: "acl", Access: "read" } })) return true;
+  page.body.append(h("p", { class: "dim" }, t("This needs a Consul token that may read ACLs.")));
+  return false;
+}
+
+/**
+ * Puts a table on the page, below a field that searches it.
+ * @template Row
+ * @param {import("../../lib/page.js").Page} page
+ * @param {import("../../lib/table.js").LongTable<Row>} table
+ * @param {(row: Row) => string[]} textsOf
+ * @returns {(rows: Row[]) => void} takes all rows
+ */
+export function searchable(page, table, textsOf) {
+  /** @type {Row[] | null} */
+  let all = null;
+  let wanted = "";
+  const fits = (/** @type {Row} */ row) => textsOf(row).join("\n").toLowerCase().includes(wanted);
+  const draw = () => all && table.show(all.filter(fits));
+  const search = filters(page, [{ name: "search", label: t("Search"), type: "search" }], (now) => {
+    wanted = now.search.toLowerCase();
+    draw();
+  });
+  page.body.append(search, table.element);
+  return (rows) => {
+    all = rows;
+    draw();
+  };
+}

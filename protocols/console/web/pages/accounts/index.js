@@ -1,0 +1,98 @@
+// Accounts: one's own, those of others, and Consul's tokens.
+import { actionButton } from "../../lib/action.js";
+import { fill, h } from "../../lib/dom.js";
+import { href, tabs } from "../../lib/page.js";
+import { may } from "../../lib/rights.js";
+import { loadSession, session } from "../../lib/session.js";
+import { t } from "../../lib/words.js";
+import { showOwn } from "./own.js";
+import { auth, passwordAction } from "./passwords.js";
+import { showPermissions } from "./permissions.js";
+import { showPolicies } from "./policies.js";
+import { showRoles } from "./roles.js";
+import { showTokens } from "./tokens.js";
+import { showUsers } from "./users.js";
+
+/**
+ * @typedef {object} Part
+ * @property {string} sub
+ * @property {string} label
+ * @property {string} [path] what one has to be allowed to read
+ * @property {(page: import("../../lib/page.js").Page) => unknown} show adds to the page's body
+ */
+
+/** @returns {Part[]} */
+function parts() {
+  const own = [{ sub: "own", label: t("My account"), show: showOwn }];
+  const consuls = [
+    { sub: "tokens", label: t("Consul tokens"), path: "/v1/acl/tokens", show: showTokens },
+    { sub: "policies", label: t("Consul policies"), path: "/v1/acl/policies", show: showPolicies },
+  ];
+  return [
+    ...(session.user ? own : []),
+    { sub: "users", label: t("Users"), path: `${auth}/user/list`, show: showUsers },
+    { sub: "roles", label: t("Roles"), path: `${auth}/role/list`, show: showRoles },
+    {
+      sub: "permissions",
+      label: t("Permissions"),
+      path: `${auth}/permission/list`,
+      show: showPermissions,
+    },
+    ...(session.consul?.hasAcl ? consuls : []),
+  ];
+}
+
+const firstAdmin = () =>
+  passwordAction({
+    title: t("Make the administrator"),
+    confirm: t("Make the administrator"),
+    about: h(
+      "p",
+      {},
+      t("There is no account yet. Choose the password of the administrator, nacos."),
+    ),
+    request: () => ({ method: "POST", path: `${auth}/user/admin` }),
+    words: () => ["user", "add", "--first-admin", "--ask-password"],
+    success: t("The administrator was made."),
+    onDone: loadSession,
+  });
+
+function switchedOff() {
+  const need = /** @type {const} */ ({ method: "POST", path: `${auth}/user/admin` });
+  return h(
+    "div",
+    { class: "notice warn stack tight" },
+    h("p", {}, t("Accounts are off: everybody may do everything here. To switch them on:")),
+    h(
+      "ol",
+      { class: "stack tight" },
+      !session.hasAdmin && h("li", {}, actionButton(t("Make the administrator"), need, firstAdmin)),
+      h("li", {}, t("Give each client a user, a role and permissions. You can do so now.")),
+      h(
+        "li",
+        {},
+        t("Set core.auth.enabled=true on all nodes, and restart them one after the other."),
+      ),
+    ),
+  );
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export async function show(page) {
+  const all = parts();
+  const current = page.sub ? all.find((one) => one.sub === page.sub) : all[0];
+  if (!current) return page.head(t("No such page"));
+  if (session.asksWho && current.path && !(await may({ path: current.path })))
+    return page.head(t("You may not do that."));
+  if (page.signal.aborted) return;
+  page.head(t("Accounts"));
+  const links = all.map(({ sub, label, path }) => ({
+    label,
+    href: href(`accounts/${sub}`),
+    isCurrent: sub === current.sub,
+    need: path ? { path } : undefined,
+  }));
+  const isOff = !session.asksWho && current.path?.startsWith(auth);
+  fill(page.body, tabs(t("Accounts"), links), isOff && switchedOff());
+  await current.show(page);
+}

@@ -1,0 +1,49 @@
+// What the lists of users, roles and permissions share.
+import { call } from "../../lib/api.js";
+import { fill, h } from "../../lib/dom.js";
+import { auth } from "./passwords.js";
+
+/** The server neither gives it, nor takes or changes it. */
+export const adminRole = "ROLE_ADMIN";
+
+/**
+ * @param {"user" | "role" | "permission"} kind
+ * @param {Record<string, string>} filter parts of names
+ * @returns {(pageNo: number, pageSize: number) => import("../../lib/api.js").Call}
+ */
+export const pagesOf = (kind, filter) => (pageNo, pageSize) => ({
+  path: `${auth}/${kind}/list`,
+  query: { ...filter, search: "blur", pageNo, pageSize },
+});
+
+/**
+ * A user's text in a cell that may cut it short.
+ * @param {string} value
+ */
+export const whole = (value) => h("bdi", { title: value }, value);
+
+/**
+ * A field that offers the names which there are. `list` has to be put beside it.
+ * @param {"user" | "role"} kind
+ * @param {string} label
+ */
+export function nameField(kind, label) {
+  const name = kind === "user" ? "username" : "role";
+  const list = h("datalist", { id: `known-${kind}s` });
+  let latest = "";
+  /** @param {{target: HTMLInputElement}} event */
+  const offer = async ({ target: { value } }) => {
+    latest = value;
+    // Without offers the name can still be typed.
+    const found = await call(pagesOf(kind, { [name]: value })(1, 50)).catch(() => null);
+    if (!found || value !== latest) return;
+    const names = new Set(found.pageItems.map((/** @type {any} */ row) => row[name]));
+    names.delete(adminRole);
+    fill(
+      list,
+      [...names].map((one) => h("option", { value: one })),
+    );
+  };
+  const attributes = { list: list.id, autocapitalize: "none", onfocus: offer, oninput: offer };
+  return { list, field: { name, label, required: true, attributes } };
+}

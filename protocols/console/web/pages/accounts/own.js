@@ -1,0 +1,85 @@
+// The account of who is logged in.
+import { actionButton, inform } from "../../lib/action.js";
+import { call } from "../../lib/api.js";
+import { badge, card, facts, h, text } from "../../lib/dom.js";
+import { session, sessionEvents } from "../../lib/session.js";
+import { table } from "../../lib/table.js";
+import { moment, t } from "../../lib/words.js";
+import { auth, isFromElsewhere, newPassword } from "./passwords.js";
+import { accessName } from "./permissions.js";
+import { secretBox, shellAdvice } from "./secret.js";
+
+const logIn = /** @type {const} */ ({ method: "POST", path: `${auth}/user/login` });
+
+/** @returns {import("../../lib/action.js").Action} */
+function issueToken() {
+  // The directory knows its users without the prefix.
+  const username = session.user.replace(/^LDAP_/, "");
+  const attributes = { autocomplete: "current-password" };
+  return {
+    title: t("Token for scripts"),
+    confirm: t("Issue a token"),
+    about: h(
+      "p",
+      {},
+      t("It may do all that you may, until it expires or you change your password."),
+    ),
+    fields: [
+      { name: "password", label: t("Password"), type: "password", required: true, attributes },
+    ],
+    request: ({ password }) => ({ ...logIn, form: { username, password }, secrets: ["password"] }),
+    musterctl: () => ({ words: ["login", "--user", username], input: { shell: '"$PASSWORD"' } }),
+    perform: (wanted) =>
+      call(wanted).catch((why) => {
+        throw why.status === 403 ? new Error(t("Wrong user or password.")) : why;
+      }),
+    success: t("The token was issued."),
+    onDone: ({ accessToken, tokenTtl }) =>
+      inform(
+        t("Token for scripts"),
+        facts([[t("Expires"), moment(Date.now() + tokenTtl * 1000)]]),
+        secretBox(() => accessToken),
+        shellAdvice("MUSTER_TOKEN"),
+      ),
+  };
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export function showOwn(page) {
+  const { user } = session;
+  /** @type {import("../../lib/table.js").Column<{resource: string, action: string}>[]} */
+  const columns = [
+    { title: t("Resource"), cell: (row) => row.resource },
+    { title: t("Access"), width: "130px", cell: (row) => accessName(row.action) },
+  ];
+  const empty = t("You have no permissions yet. An administrator can give you some.");
+  const permissions = table({ label: t("My permissions"), empty, columns });
+  const everything = h(
+    "p",
+    {},
+    badge(t("Administrator"), "good"),
+    " ",
+    t("You may do everything."),
+  );
+  const draw = () => {
+    permissions.show(session.permissions);
+    permissions.element.hidden = session.isAdmin;
+    everything.hidden = !session.isAdmin;
+  };
+  draw();
+  sessionEvents.addEventListener("change", draw, { signal: page.signal });
+  const change = /** @type {const} */ ({ method: "PUT", path: `${auth}/user` });
+  const buttons = [
+    !isFromElsewhere(user) &&
+      actionButton(t("Change my password"), change, () => newPassword(user)),
+    !user.startsWith("oauth_") && actionButton(t("Token for scripts"), logIn, issueToken),
+  ];
+  page.body.append(
+    card(
+      text(user),
+      isFromElsewhere(user) && h("p", {}, t("Your password is kept by your company, not here.")),
+      h("div", { class: "row" }, buttons),
+    ),
+    card(t("My permissions"), everything, permissions.element),
+  );
+}

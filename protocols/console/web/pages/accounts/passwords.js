@@ -1,0 +1,91 @@
+// Actions that set a password. Their command lines name a variable in its place.
+import { call } from "../../lib/api.js";
+import { h, toast } from "../../lib/dom.js";
+import { changeCookie, session } from "../../lib/session.js";
+import { t } from "../../lib/words.js";
+
+/** @typedef {import("../../lib/action.js").Action} Action */
+/** @typedef {import("../../lib/action.js").Entered} Entered */
+
+export const auth = "/nacos/v3/auth";
+
+/**
+ * Users of a directory or an OpenID Connect provider: they have no password here.
+ * @param {string} user
+ */
+export const isFromElsewhere = (user) => /^(LDAP_|oauth_)/.test(user);
+
+/**
+ * False for a name that musterctl's own commands would take for a flag.
+ * @param {string} name
+ */
+export const isArgument = (name) => !/^[-+]/.test(name);
+
+/**
+ * @param {Action & {parameter?: string, words: (entered: Entered) => string[] | false}} action
+ *   `parameter` is the password's name in the request; `words` are musterctl's
+ * @returns {Action}
+ */
+export function passwordAction({ parameter = "password", words, ...action }) {
+  const secret = /** @type {const} */ ({
+    type: "password",
+    required: true,
+    attributes: { autocomplete: "new-password" },
+  });
+  const hint = t(
+    "Unless set otherwise: 8 characters or more, of three of these: a–z, A–Z, digits, others.",
+  );
+  /** @param {Entered} entered */
+  const request = (entered) => {
+    const plain = action.request(entered);
+    const form = { ...plain.form, [parameter]: entered.password };
+    return { ...plain, form, secrets: [parameter] };
+  };
+  return {
+    ...action,
+    fields: [
+      ...(action.fields ?? []),
+      { name: "password", label: t("Password"), hint, ...secret },
+      { name: "again", label: t("The password again"), ...secret },
+    ],
+    request,
+    musterctl(entered) {
+      const own = words(entered);
+      return own ? { words: own, input: { shell: `"$${parameter.toUpperCase()}"` } } : undefined;
+    },
+    // Not in `request`, which would hide the command lines while the password is typed.
+    async perform(wanted, entered) {
+      if (entered.password !== entered.again) throw new Error(t("The passwords differ."));
+      // The server would draw one for the first administrator.
+      if (!entered.password.trim()) throw new Error(t("Blanks alone are no password."));
+      return action.perform ? action.perform(wanted, entered) : call(wanted);
+    },
+  };
+}
+
+/** @param {string} username */
+export function newPassword(username) {
+  const isOwn = username === session.user;
+  return passwordAction({
+    title: t("New password for {user}", { user: username }),
+    confirm: t("Set the password"),
+    about: h(
+      "p",
+      {},
+      isOwn
+        ? t("All your tokens end, in scripts and other browsers too. Here you stay logged in.")
+        : t("All tokens of this user end. Clients that log in with the old password are refused."),
+    ),
+    parameter: "newPassword",
+    request: () => ({ method: "PUT", path: `${auth}/user`, form: { username } }),
+    words: () => isArgument(username) && ["user", "password", username],
+    async perform(wanted, { password }) {
+      await call(wanted);
+      if (!isOwn) return;
+      await changeCookie("POST", "session", { username, password }).catch(() =>
+        toast(t("Log in again, with the new password.")),
+      );
+    },
+    success: t("The password was changed."),
+  });
+}

@@ -1,0 +1,44 @@
+// A secret is not in the document until somebody asks for it.
+import { messageOf } from "../../lib/api.js";
+import { copy } from "../../lib/commands.js";
+import { button, fill, h } from "../../lib/dom.js";
+import { t } from "../../lib/words.js";
+
+/** @param {() => string | Promise<string>} get */
+export function secretBox(get) {
+  const code = h("pre", { tabindex: 0, dir: "ltr", "data-secret": "" });
+  const shown = h(
+    "div",
+    { hidden: true },
+    code,
+    button(t("Copy"), () => copy(code)),
+  );
+  const problem = h("div", { role: "alert" });
+  const toggle = button(t("Show the secret"), async () => {
+    fill(problem);
+    try {
+      const secret = shown.hidden && (await get());
+      fill(code, secret);
+      shown.hidden = secret === false;
+      fill(toggle, shown.hidden ? t("Show the secret") : t("Hide the secret"));
+    } catch (error) {
+      fill(problem, h("p", { class: "notice bad" }, messageOf(error)));
+    }
+  });
+  return h("div", { class: "commands" }, h("div", {}, toggle), shown, problem);
+}
+
+/**
+ * How a shell gets a token, without its history getting it too.
+ * @param {string} variable
+ */
+export const shellAdvice = (variable) => [
+  h(
+    "p",
+    {},
+    t("The command lines shown here read it from {variable}. Run this, and paste it:", {
+      variable,
+    }),
+  ),
+  h("p", {}, h("code", {}, `read -rs ${variable} && export ${variable}`)),
+];

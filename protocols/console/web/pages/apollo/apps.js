@@ -1,0 +1,112 @@
+// All applications; and of one its environments, clusters and namespaces.
+import { badge, fill, h, text } from "../../lib/dom.js";
+import { filters } from "../../lib/form.js";
+import { href, tabs } from "../../lib/page.js";
+import { LongTable, table } from "../../lib/table.js";
+import { t } from "../../lib/words.js";
+import { pathOf, trail } from "./place.js";
+
+/** @typedef {import("../../lib/page.js").Page} Page */
+/** @typedef {{appId: string, name: string, orgName?: string, ownerName?: string}} App */
+
+/** @param {Page} page */
+export function showApps(page) {
+  /** @param {App} one */
+  const link = (one) => h("a", { href: href("apollo/app", { app: one.appId }) }, text(one.appId));
+  /** @type {LongTable<App>} */
+  const list = new LongTable(page, {
+    label: t("Apollo apps"),
+    empty: t("No application fits. New ones are made by Apollo's Open API."),
+    columns: [
+      { title: t("App ID"), cell: link },
+      { title: t("Name"), cell: (one) => one.name },
+      { title: t("Department"), cell: (one) => one.orgName, isMinor: true },
+      { title: t("Owner"), cell: (one) => one.ownerName, isMinor: true },
+    ],
+  });
+  /** @type {App[] | undefined} */
+  let all;
+  let wanted = "";
+  /** @param {App} one */
+  const fits = (one) => `${one.appId}\n${one.name}`.toLowerCase().includes(wanted);
+  const draw = () => all && list.show(all.filter(fits));
+  /** @type {import("../../lib/form.js").Field} */
+  const search = { name: "search", label: t("App ID or name contains"), type: "search" };
+  const form = filters(page, [search], (values) => {
+    wanted = values.search.trim().toLowerCase();
+    draw();
+  });
+  page.head(t("Apollo apps"));
+  fill(page.body, form, list.element);
+  page.watch({ path: pathOf("apps") }, (now) => ((all = now), draw()));
+}
+
+/**
+ * @param {Page} page
+ * @param {{app: string, env: string, cluster: string}} where
+ * @param {AbortSignal} signal
+ */
+function namespacesOf(page, where, signal) {
+  /** @typedef {import("./items.js").Namespace} Row */
+  /** @param {Row} row */
+  const link = ({ namespaceName: name }) =>
+    h("a", { href: href("apollo/items", { ...where, name }) }, text(name));
+  /** @param {Row} row */
+  const kindOf = ({ isPublic, extendInfo }) => {
+    if (!isPublic) return t("Private");
+    const isOwn = extendInfo.parentAppId?.toLowerCase() === where.app.toLowerCase();
+    return isOwn ? t("Public") : t("Associated");
+  };
+  /** @param {Row} row */
+  const stateOf = ({ extendInfo: { itemModifiedCnt: count } }) =>
+    count > 0 && badge(t("Unreleased: {count}", { count }), "warn");
+  const list = table({
+    label: t("Namespaces"),
+    empty: t("This cluster has no namespace that you may read."),
+    columns: [
+      { title: t("Namespace"), cell: link },
+      { title: t("Format"), cell: (row) => row.format, width: "120px", isMinor: true },
+      { title: t("Kind"), cell: kindOf, width: "100px" },
+      { title: t("Changes"), cell: stateOf, width: "130px" },
+    ],
+  });
+  const { app, env, cluster } = where;
+  const path = pathOf("envs", env, "apps", app, "clusters", cluster, "namespaces");
+  page.watch({ path, query: { extendInfo: true } }, list.show, { signal });
+  return list.element;
+}
+
+/** @param {Page} page */
+export function showApp(page) {
+  const app = page.param("app");
+  const about = h("div", { class: "stack" });
+  let until = new AbortController();
+  /** @param {{env: string, clusters: string[]}[]} envs */
+  function take(envs) {
+    until.abort();
+    until = new AbortController();
+    const all = envs.flatMap(({ env, clusters }) =>
+      clusters.map((cluster) => ({ app, env, cluster })),
+    );
+    const inEnv = all.filter((one) => one.env === page.param("env"));
+    const shown = inEnv.find((one) => one.cluster === page.param("cluster")) ?? inEnv[0] ?? all[0];
+    if (!shown)
+      return fill(
+        about,
+        h("p", { class: "notice warn" }, t("No environment has this application.")),
+      );
+    const links = all.map((one) => ({
+      label: `${one.env} · ${one.cluster}`,
+      href: href("apollo/app", one),
+      isCurrent: one === shown,
+    }));
+    fill(
+      about,
+      tabs(t("Environments and clusters"), links),
+      namespacesOf(page, shown, until.signal),
+    );
+  }
+  page.head(text(app));
+  fill(page.body, trail(), about);
+  page.watch({ path: pathOf("apps", app, "envclusters") }, take);
+}

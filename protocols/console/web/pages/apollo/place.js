@@ -1,0 +1,61 @@
+// Where a namespace is: in the page's address, and in the Open API.
+import { h, text } from "../../lib/dom.js";
+import { href, tabs } from "../../lib/page.js";
+import { session } from "../../lib/session.js";
+import { t } from "../../lib/words.js";
+
+/** @typedef {{app: string, env: string, cluster: string, name: string}} Place */
+
+/**
+ * @param {import("../../lib/page.js").Page} page
+ * @returns {Place}
+ */
+export const placeOf = (page) => ({
+  app: page.param("app"),
+  env: page.param("env"),
+  cluster: page.param("cluster", "default"),
+  name: page.param("name", "application"),
+});
+
+/** @param {(string | number)[]} parts */
+export const pathOf = (...parts) => `/openapi/v1/${parts.map(encodeURIComponent).join("/")}`;
+
+/**
+ * @param {Place} place
+ * @param {string[]} below
+ */
+export const pathAt = ({ app, env, cluster, name }, ...below) =>
+  pathOf("envs", env, "apps", app, "clusters", cluster, "namespaces", name, ...below);
+
+/** For the command line: Apollo's own tokens have to name who acts. */
+export const operator = () => (session.asksWho ? null : "apollo");
+
+/** @param {import("../../lib/dom.js").Child[]} steps */
+export const trail = (...steps) =>
+  h(
+    "nav",
+    { class: "row dim", "aria-label": t("Where you are") },
+    h("a", { href: href("apollo") }, t("Apollo apps")),
+    steps.flat(2).flatMap((step) => ["›", step]),
+  );
+
+/**
+ * The way to a namespace, and its pages.
+ * @param {import("../../lib/page.js").Page} page
+ * @param {Place} place
+ */
+export function around(page, place) {
+  const { app, env, cluster } = place;
+  const all = [
+    ["items", t("Items")],
+    ["releases", t("Releases")],
+    ["gray", t("Gray branch")],
+    ["instances", t("Instances")],
+  ].map(([sub, label]) => ({
+    label,
+    href: href(`apollo/${sub}`, place),
+    isCurrent: sub === page.sub,
+  }));
+  const up = h("a", { href: href("apollo/app", { app, env, cluster }) }, text(app));
+  return [trail(up, text(env), text(cluster)), tabs(t("Pages of this namespace"), all)];
+}

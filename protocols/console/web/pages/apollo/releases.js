@@ -1,0 +1,150 @@
+// The history of a namespace's releases: what each changed, and the way back.
+import { inform, openAction } from "../../lib/action.js";
+import { call, messageOf } from "../../lib/api.js";
+import { badge, button, fill, h, text, toast } from "../../lib/dom.js";
+import { href } from "../../lib/page.js";
+import { table } from "../../lib/table.js";
+import { moment, t } from "../../lib/words.js";
+import { changesView } from "./changes.js";
+import { around, operator, pathAt, pathOf, placeOf } from "./place.js";
+
+/** @typedef {import("./place.js").Place} Place */
+/**
+ * @typedef {object} Line
+ * @property {string} clusterName
+ * @property {string} branchName
+ * @property {number} releaseId
+ * @property {number} previousReleaseId
+ * @property {number} operation
+ * @property {{baseReleaseId?: number}} operationContext
+ * @property {string} operator
+ * @property {string} releaseTitle
+ * @property {string} [releaseComment]
+ * @property {string} releaseTime
+ * @property {boolean} isReleaseAbandoned
+ * @property {unknown} [configuration] absent: the release is gone
+ * @typedef {Line & {inEffect: number}} Row with the release that clients get now
+ */
+
+const size = 10;
+
+/** By Apollo's numbers. */
+const operations = () => [
+  t("Normal release"),
+  t("Rollback"),
+  t("Gray release"),
+  t("Gray rules set"),
+  t("Branch merged"),
+  t("Release passed on to the branch"),
+  t("Rollback passed on to the branch"),
+  t("Branch abandoned"),
+  t("Merged branch deleted"),
+];
+
+/** @type {(place: Place, from: number, to: number) => Promise<HTMLElement>} */
+async function difference({ env }, baseReleaseId, toCompareReleaseId) {
+  const path = pathOf("envs", env, "releases", "comparison");
+  return changesView((await call({ path, query: { baseReleaseId, toCompareReleaseId } })).changes);
+}
+
+/** @type {(place: Place, row: Row) => Promise<unknown>} */
+async function compare(place, row) {
+  // A branch's first release is told by what it changes of its namespace's.
+  const base = row.branchName === row.clusterName ? 0 : row.operationContext.baseReleaseId;
+  const shown = await difference(place, row.previousReleaseId || base || 0, row.releaseId);
+  const comment = row.releaseComment ? h("p", {}, text(row.releaseComment)) : null;
+  return inform(row.releaseTitle, comment, shown).classList.add("wide");
+}
+
+/** @type {(place: Place, row: Row) => Promise<unknown>} */
+async function rollBack(place, row) {
+  const effect = t("Clients get this release again, and all newer ones are abandoned for good.");
+  const items = t("The items stay as they are, and show as unreleased changes.");
+  return openAction({
+    title: t("Roll back to {title}", { title: row.releaseTitle }),
+    confirm: t("Roll back"),
+    isDangerous: true,
+    isWide: true,
+    about: [h("p", {}, effect, " ", items), await difference(place, row.inEffect, row.releaseId)],
+    // The server refuses it if another release has come meanwhile.
+    request: () => ({
+      method: "PUT",
+      path: pathOf("envs", place.env, "releases", row.inEffect, "rollback"),
+      query: { toReleaseId: row.releaseId, operator: operator() },
+    }),
+    success: t("Rolled back."),
+  });
+}
+
+/** @type {(place: Place, row: Row) => HTMLElement} */
+function buttonsOf(place, row) {
+  /** @type {(label: string, work: typeof compare) => HTMLElement} */
+  const one = (label, work) =>
+    button(label, () => work(place, row).catch((error) => toast(messageOf(error))));
+  const isThere = row.configuration !== undefined;
+  const isEarlier = row.branchName === row.clusterName && row.releaseId < row.inEffect;
+  return h(
+    "div",
+    { class: "row" },
+    isThere && row.releaseId !== row.previousReleaseId && one(t("Compare"), compare),
+    isThere && isEarlier && !row.isReleaseAbandoned && one(t("Roll back to this"), rollBack),
+  );
+}
+
+/** @param {Row} row */
+const releaseOf = (row) =>
+  h(
+    "div",
+    {},
+    h(
+      "div",
+      { class: "row" },
+      row.configuration !== undefined && text(row.releaseTitle),
+      row.releaseId > 0 && row.releaseId === row.inEffect && badge(t("In effect"), "good"),
+      row.isReleaseAbandoned && badge(t("Abandoned"), "bad"),
+    ),
+    h("small", {}, operations()[row.operation], " · ", moment(row.releaseTime)),
+  );
+
+/** @param {import("../../lib/page.js").Page} page */
+export function showReleases(page) {
+  const place = placeOf(page);
+  const at = Math.max(0, Number.parseInt(page.param("page")) || 0);
+  const list = table({
+    label: t("Releases"),
+    empty: t("No release is on record."),
+    columns: [
+      { title: t("Release"), cell: releaseOf },
+      { title: t("Changed by"), cell: (row) => row.operator, width: "20%", isMinor: true },
+      { title: t("Actions"), cell: (row) => buttonsOf(place, row), width: "40%" },
+    ],
+  });
+  const turns = h("div", { class: "row" });
+  /** @type {(to: number, label: string) => HTMLElement} */
+  const turn = (to, label) =>
+    h("a", { class: "button", href: href("apollo/releases", { ...place, page: to }) }, label);
+  /** @type {Line[] | undefined} */
+  let lines;
+  let inEffect = 0;
+  function draw() {
+    if (!lines) return;
+    list.show(lines.map((line) => ({ ...line, inEffect })));
+    fill(
+      turns,
+      at > 0 && turn(at - 1, t("Newer")),
+      lines.length === size && turn(at + 1, t("Older")),
+    );
+  }
+  page.head(text(place.name));
+  fill(page.body, around(page, place), list.element, turns);
+  const { app, env, cluster, name } = place;
+  const path = pathOf("apps", app, "envs", env, "clusters", cluster, "namespaces", name);
+  page.watch({ path: `${path}/releases/histories`, query: { page: at, size } }, (now) => {
+    lines = now;
+    draw();
+  });
+  page.watch({ path: pathAt(place, "releases", "latest") }, (latest) => {
+    inEffect = latest.id ?? 0;
+    draw();
+  });
+}

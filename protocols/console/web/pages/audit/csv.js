@@ -1,0 +1,77 @@
+// The records that fit the filters, as a file.
+import { inform } from "../../lib/action.js";
+import { call } from "../../lib/api.js";
+import { h } from "../../lib/dom.js";
+import { downloadCsv } from "../../lib/download.js";
+import { t } from "../../lib/words.js";
+import { isoTimeOf, path } from "./records.js";
+
+/** @typedef {import("./records.js").Entry} Entry */
+/** @typedef {import("../../lib/api.js").Values} Values */
+
+const recordsMax = 10000;
+const pageSize = 1000;
+/** As the API names them, whatever the language: programs read such files too. */
+const columns = [
+  "operationType",
+  "result",
+  "code",
+  "count",
+  "operator",
+  "operatorIp",
+  "claimedAddress",
+  "resourceType",
+  "resourceName",
+  "request",
+  "detail",
+  "requestId",
+  "traceId",
+];
+
+/** @param {Values} query */
+async function collect(query) {
+  // New records push others onto the next page, where they come again.
+  /** @type {Map<number, Entry>} */
+  const found = new Map();
+  for (let pageNo = 1; ; pageNo++) {
+    const data = await call({ path, query: { ...query, pageNo, pageSize } });
+    for (const record of data.pageItems) found.set(record.id, record);
+    const isLast = pageNo >= data.pagesAvailable;
+    if (isLast || found.size >= recordsMax) {
+      const isCut = !isLast || !data.complete || found.size > recordsMax;
+      return { records: [...found.values()].slice(0, recordsMax), isCut };
+    }
+  }
+}
+
+/**
+ * @param {Values} query
+ * @returns {import("../../lib/action.js").Action}
+ */
+export const downloadRecords = (query) => ({
+  title: t("Download as CSV"),
+  confirm: t("Download"),
+  about: h(
+    "p",
+    {},
+    t(
+      "The newest records that fit the filters, {most} at most, with times in UTC. The command lines give them as JSON, {size} for each pageNo.",
+      { most: recordsMax, size: pageSize },
+    ),
+  ),
+  request: () => ({ path, query: { ...query, pageNo: 1, pageSize }, saveAs: "audit.json" }),
+  async perform() {
+    const { records, isCut } = await collect(query);
+    const rows = records.map((one) => [isoTimeOf(one), ...columns.map((name) => one[name])]);
+    downloadCsv("audit.csv", [["time", ...columns], ...rows]);
+    return { isCut, written: rows.length };
+  },
+  success: t("The file was made."),
+  onDone({ isCut, written }) {
+    if (!isCut) return;
+    const said = t("It has the newest {written} records. For older ones, choose an earlier end.", {
+      written,
+    });
+    inform(t("The file is not complete"), h("p", {}, said));
+  },
+});

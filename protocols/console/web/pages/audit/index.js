@@ -1,0 +1,115 @@
+// The audit log of the node that serves the page.
+import { actionButton } from "../../lib/action.js";
+import { button, fill, h, text } from "../../lib/dom.js";
+import { filters } from "../../lib/form.js";
+import { session } from "../../lib/session.js";
+import { LongTable } from "../../lib/table.js";
+import { moment, t } from "../../lib/words.js";
+import { downloadRecords } from "./csv.js";
+import { isoTimeOf, operationOf, operations, outcomeOf, path, showRecord } from "./records.js";
+
+/** @typedef {import("./records.js").Entry} Entry */
+
+/** @returns {import("../../lib/form.js").Field[]} */
+function fields() {
+  const time = /** @type {const} */ ({ type: "datetime-local", attributes: { step: 1 } });
+  return [
+    { name: "operation", label: t("Operation"), options: [["", t("All")], ...operations()] },
+    {
+      name: "user",
+      label: t("User"),
+      type: "search",
+      attributes: { placeholder: t("The whole name") },
+    },
+    {
+      name: "resource",
+      label: t("Resource"),
+      type: "search",
+      attributes: { placeholder: t("A part of the name") },
+    },
+    { name: "from", label: t("Start time"), ...time },
+    { name: "to", label: t("End time"), ...time },
+  ];
+}
+
+/**
+ * A time without a zone is the reader's.
+ * @param {Record<string, string>} entered
+ */
+const queryOf = ({ operation, user, resource, from, to }) => ({
+  operationType: operation || null,
+  operator: user || null,
+  resource: resource || null,
+  startTime: from ? new Date(from).getTime() : null,
+  // All of that second.
+  endTime: to ? new Date(to).getTime() + 999 : null,
+});
+
+/** @param {Entry} record */
+function timeOf(record) {
+  const [day, time] = moment(isoTimeOf(record)).split(" ");
+  const label = [h("span", { class: "minor" }, `${day} `), time];
+  return button(label, () => showRecord(record), {
+    "aria-haspopup": "dialog",
+    title: t("Details"),
+  });
+}
+
+/**
+ * Of accounts and the like only the detail says which one it was.
+ * @param {Entry} record
+ */
+const resourceOf = ({ resourceName, detail }) => [
+  text(resourceName),
+  " ",
+  h("bdi", { class: "dim" }, detail),
+];
+
+/** @returns {import("../../lib/table.js").Column<Entry>[]} */
+const columns = () => [
+  { title: t("Time"), cell: timeOf },
+  { title: t("User"), cell: (row) => row.operator },
+  { title: t("Operation"), isMinor: true, cell: operationOf },
+  { title: t("Resource"), cell: resourceOf },
+  { title: t("Request"), isMinor: true, cell: (row) => row.request },
+  { title: t("Outcome"), cell: outcomeOf },
+];
+
+/** @param {import("../../lib/page.js").Page} page */
+export function show(page) {
+  let query = queryOf({});
+  page.head(
+    t("Audit log"),
+    actionButton(t("Download as CSV"), { path }, () => downloadRecords(query)),
+  );
+  const records = new LongTable(page, {
+    label: t("Audit log"),
+    empty: t("No records found."),
+    columns: columns(),
+  });
+  const cut = h(
+    "p",
+    { class: "notice warn", hidden: true },
+    t("There are older records than were searched. An earlier end time finds them."),
+  );
+  /** @param {any} data */
+  const read = (data) => {
+    cut.hidden = data.complete;
+    return { total: data.totalCount, rows: data.pageItems };
+  };
+  const search = filters(page, fields(), (entered) => {
+    const asked = (query = queryOf(entered));
+    records.load({
+      request: (pageNo, pageSize) => ({ path, query: { ...asked, pageNo, pageSize } }),
+      read,
+    });
+  });
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const whose = t(
+    "What came in through {node}; each node keeps a log of its own. Times are in {zone}.",
+    { node: session.address, zone },
+  );
+  records.element.classList.add("audit");
+  search.classList.add("audit");
+  fill(page.body, h("p", { class: "dim" }, whose), search, cut, records.element);
+}

@@ -1,0 +1,54 @@
+// Records of the audit log, as they are asked for and shown.
+import { inform } from "../../lib/action.js";
+import { badge, facts } from "../../lib/dom.js";
+import { count, moment, t } from "../../lib/words.js";
+
+/** @typedef {Record<string, any>} Entry as the API has it */
+
+export const path = "/nacos/v3/console/audit/logs";
+
+/** @returns {[string, string][]} */
+export const operations = () => [
+  ["CREATE", t("Creation")],
+  ["UPDATE", t("Update")],
+  ["DELETE", t("Deletion")],
+  ["LOGIN", t("Log-in")],
+  ["READ", t("Reading")],
+];
+
+/** @param {Entry} record */
+export const operationOf = (record) =>
+  new Map(operations()).get(record.operationType) ?? record.operationType;
+
+/**
+ * The API has it in UTC, without saying so.
+ * @param {Entry} record
+ */
+export const isoTimeOf = (record) => `${record.createdTime.replace(" ", "T")}Z`;
+
+/** @param {Entry} record */
+export function outcomeOf({ result }) {
+  if (result === "SUCCESS") return badge(t("Succeeded"), "good");
+  return result === "DENIED" ? badge(t("Refused"), "bad") : badge(t("Failed"), "warn");
+}
+
+/** @param {Entry} record */
+export function showRecord(record) {
+  /** @type {[string, import("../../lib/dom.js").Child][]} */
+  const all = [
+    [t("Time"), moment(isoTimeOf(record))],
+    [t("Operation"), operationOf(record)],
+    [t("Outcome"), outcomeOf(record)],
+    [t("Status code"), String(record.code)],
+    [t("Repetitions"), record.count > 1 && count(record.count)],
+    [t("User"), record.operator],
+    [t("Connected from"), record.operatorIp],
+    [t("Claimed address"), record.claimedAddress],
+    [t("Resource"), record.resourceName],
+    [t("Request"), record.request],
+    [t("Details"), record.detail],
+    [t("Request ID"), record.requestId],
+    [t("Trace ID"), record.traceId],
+  ];
+  inform(t("Audit record"), facts(all.filter(([, value]) => value)));
+}

@@ -1,0 +1,164 @@
+// The members of the cluster.
+import { actionButton } from "../../lib/action.js";
+import { badge, card, fill, h, text } from "../../lib/dom.js";
+import { session } from "../../lib/session.js";
+import { table } from "../../lib/table.js";
+import { count, moment, t } from "../../lib/words.js";
+import { add, drain, mayGo, remove, requests, takeBack } from "./changes.js";
+import { remarker } from "./course.js";
+
+/** @typedef {import("./changes.js").Member} Member */
+/** @typedef {Member & {isChangeable: boolean, mayGo: boolean}} Row */
+
+/** @param {Member} member */
+function stateOf({ state, wish, entered, since }) {
+  if (!entered) return badge(t("Expected"));
+  // It sends its clients away: as it was told to, or else because it is stopping.
+  if (state === "UP" || (state === "ISOLATION" && wish !== "active")) return badge(t("Up"), "good");
+  /** @type {Record<string, string>} */
+  const names = {
+    STARTING: t("Starting"),
+    SUSPICIOUS: t("Suspicious"),
+    DOWN: t("Down"),
+    ISOLATION: t("Isolated"),
+  };
+  return [
+    badge(names[state] ?? state, state === "DOWN" ? "bad" : "warn"),
+    since > 0 && h("small", {}, t("since {since}", { since: moment(since) })),
+  ];
+}
+
+/** @param {Member} member */
+function wishOf({ wish, drained }) {
+  if (wish === "active") return badge(t("Takes part"));
+  if (wish === "leaving") return badge(t("Leaving"), "warn");
+  return badge(drained ? t("Drained") : t("Draining"), "warn");
+}
+
+/**
+ * @param {Row} row
+ * @param {() => Member[]} all
+ */
+function buttonsOf(row, all) {
+  if (!row.isChangeable || row.wish === "leaving") return null;
+  return h(
+    "div",
+    { class: "row" },
+    row.wish === "draining" && actionButton(t("Take back"), requests.add, () => takeBack(row)),
+    row.wish === "active" &&
+      row.entered &&
+      row.mayGo &&
+      actionButton(t("Drain"), requests.drain, () => drain(row, all())),
+    row.mayGo && actionButton(t("Remove"), requests.remove, () => remove(row, all())),
+  );
+}
+
+/** @param {Row} row */
+const nameOf = (row) => [
+  h(
+    "div",
+    { class: "row" },
+    text(row.address),
+    row.address === session.address && badge(t("Serves this page")),
+  ),
+  h("div", { class: "row narrow" }, stateOf(row), wishOf(row)),
+  h(
+    "small",
+    { class: "narrow" },
+    t("Holds {held}, votes in {votes}, leads {leads}", {
+      held: row.held,
+      votes: row.votes,
+      leads: row.leads,
+    }),
+  ),
+];
+
+/**
+ * @param {() => Member[]} all
+ * @returns {import("../../lib/table.js").Column<Row>[]}
+ */
+const columns = (all) => [
+  { title: t("Member"), cell: nameOf },
+  {
+    title: t("State"),
+    isMinor: true,
+    width: "15%",
+    cell: (row) => h("div", { class: "row" }, stateOf(row)),
+  },
+  { title: t("Wish"), isMinor: true, width: "12%", cell: wishOf },
+  { title: t("Holds"), isMinor: true, width: "8%", cell: (row) => count(row.held) },
+  { title: t("Votes in"), isMinor: true, width: "8%", cell: (row) => count(row.votes) },
+  { title: t("Leads"), isMinor: true, width: "8%", cell: (row) => count(row.leads) },
+  { title: t("Actions"), cell: (row) => buttonsOf(row, all) },
+];
+
+function alone() {
+  const own = session.address;
+  /** @type {(said: string, line: string) => HTMLElement} */
+  const step = (said, line) => h("li", {}, h("p", {}, said), h("code", {}, line));
+  return card(
+    t("This node stands alone"),
+    h(
+      "p",
+      {},
+      t(
+        "It keeps its data as the first member of a cluster. All members need TLS between nodes (musterctl tls init), or cluster.plaintext=true in a trusted network.",
+      ),
+    ),
+    h(
+      "ol",
+      { class: "stack" },
+      step(
+        t(
+          "Restart it, without standalone, with a list that names only itself, as the others will reach it:",
+        ),
+        `musterd … --members ${own}`,
+      ),
+      step(
+        t("Start each further node with an empty data directory:"),
+        `musterd … --members ${own},HOST:PORT`,
+      ),
+      step(
+        t("Add it on this page, or from a shell:"),
+        `musterctl member add HOST:PORT --node ${own} --wait`,
+      ),
+    ),
+  );
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export function show(page) {
+  page.head(t("Cluster"));
+  if (session.isStandalone) return void fill(page.body, alone());
+  /** @type {Member[]} */
+  let members = [];
+  const list = table({ label: t("Members"), empty: "", columns: columns(() => members) });
+  list.element.classList.add("members");
+  const remarks = h("div", { class: "stack tight", role: "status" });
+  const summary = h("p", { class: "dim" });
+  const tools = h(
+    "div",
+    { hidden: true },
+    actionButton(t("Add a node"), requests.add, () => add(members), { class: "primary" }),
+  );
+  const remarksOf = remarker();
+  page.head(t("Cluster"), tools);
+  // Below the table, whose buttons would move otherwise.
+  fill(page.body, summary, list.element, remarks);
+  page.watch({ path: requests.add.path }, (/** @type {import("./course.js").Survey} */ survey) => {
+    const isChangeable = survey.confirmed;
+    members = survey.members;
+    tools.hidden = !isChangeable;
+    fill(
+      summary,
+      t(
+        "The data are in {groups} partitions. For each member: how many it holds, votes in and leads.",
+        { groups: survey.groups },
+      ),
+    );
+    list.show(members.map((one) => ({ ...one, isChangeable, mayGo: mayGo(one, members) })));
+    const now = remarksOf(survey).map(([tone, said]) => h("p", { class: `notice ${tone}` }, said));
+    // A screen reader would say it all again.
+    if (now.map((one) => one.textContent).join("") !== remarks.textContent) fill(remarks, now);
+  });
+}

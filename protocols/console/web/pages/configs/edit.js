@@ -1,0 +1,256 @@
+// The formal version of a config, and the draft of its next one.
+import { inform } from "../../lib/action.js";
+import { badge, button, facts, fill, h, text } from "../../lib/dom.js";
+import { field } from "../../lib/form.js";
+import { gate } from "../../lib/rights.js";
+import { moment, t } from "../../lib/words.js";
+import { Bench } from "./bench.js";
+import { changes } from "./changes.js";
+import { keepDraft } from "./drafts.js";
+import { cloneButton, deleteButton } from "./manage.js";
+import { isEncrypted, keyOf, linkTo, writing } from "./names.js";
+import { publishing, remarkFields, remarksOf, setValues } from "./publish.js";
+import { around, formalOf, graysOf, isAllowed, lateAction, withRights } from "./subject.js";
+
+/** @typedef {import("./names.js").Config} Config */
+/** @typedef {import("./publish.js").Remarks} Remarks */
+
+/**
+ * @param {Remarks} before
+ * @param {Remarks} after
+ */
+function changedRemarks(before, after) {
+  const changed = remarkFields().filter(({ name }) => before[name] !== after[name]);
+  const shown = (/** @type {string} */ value) => text(value || t("(empty)"));
+  return (
+    changed.length > 0 &&
+    facts(
+      changed.map(({ name, label }) => [label, [shown(before[name]), " → ", shown(after[name])]]),
+    )
+  );
+}
+
+class Workplace {
+  /** @type {Config | null} what the server has */
+  #live = null;
+  /** @type {Config | null} what the draft began with */
+  #base = null;
+  /** @type {Partial<Remarks>} the others follow the server */
+  #edited = {};
+  /** @type {string | null | undefined} belongs to the content in the editor */
+  #dataKey;
+  /** @type {{content: string, remarks: Remarks} | null} published here, and not yet told back */
+  #sent = null;
+  #mayWrite = false;
+  #bench = new Bench();
+  #remarks = h("div", { class: "remarks" }, remarkFields().map(field));
+  #facts = h("div");
+  #alert = h("div", { role: "alert" });
+  #alerted = "";
+  #buttons = h("div", { class: "row" });
+  #sheet = h(
+    "div",
+    { class: "stack", hidden: true },
+    this.#remarks,
+    this.#bench.element,
+    this.#buttons,
+    this.#facts,
+  );
+  element = h("div", { class: "stack" }, this.#alert, this.#sheet);
+  #key;
+  #publish;
+
+  /** @param {import("../../lib/page.js").Page} page */
+  constructor(page) {
+    const key = (this.#key = keyOf(page));
+    const publish = lateAction(t("Review and publish"), writing(key), () => this.#publishing(), {
+      class: "primary",
+    });
+    this.#publish = h("span", {}, publish);
+    const discard = button(t("Discard my changes"), () => this.#reset());
+    fill(this.#buttons, this.#publish, discard, badge(t("Not published yet"), "warn"));
+    this.#remarks.addEventListener("input", (event) => {
+      const { name, value } = /** @type {HTMLInputElement} */ (event.target);
+      this.#edited = { ...this.#edited, [name]: value };
+    });
+    this.element.addEventListener("input", () => this.#draw());
+    const kept = keepDraft(page, () =>
+      this.#hasDraft() ? { base: this.#base, edited: this.#edited, ...this.#version() } : null,
+    );
+    if (!kept) return;
+    this.#live = this.#base = kept.base;
+    this.#edited = kept.edited;
+    this.#dataKey = kept.encryptedDataKey;
+    this.#bench.content = kept.content;
+  }
+
+  /** @param {boolean} mayWrite */
+  allow(mayWrite) {
+    this.#mayWrite = mayWrite;
+    this.#bench.allowTyping(mayWrite);
+    for (const one of this.#remarks.querySelectorAll("input")) one.readOnly = !mayWrite;
+    for (const one of this.#remarks.querySelectorAll("select")) one.disabled = !mayWrite;
+    if (this.#base) this.#draw();
+  }
+
+  /** @param {Config | null} live */
+  take(live) {
+    const { content } = this.#bench;
+    this.#live = live;
+    if (!this.#isContentEdited() || content === live?.content) {
+      this.#follow();
+    } else if (live?.md5 === this.#base?.md5 || (live && live.content === this.#sent?.content))
+      this.#base = live;
+    this.#sent = null;
+    const theirs = remarksOf(live);
+    for (const { name } of remarkFields())
+      if (!this.#base || this.#edited[name] === theirs[name]) delete this.#edited[name];
+    this.#draw();
+  }
+
+  #isContentEdited() {
+    return this.#bench.content !== (this.#base?.content ?? "");
+  }
+
+  #remarksNow() {
+    return { ...remarksOf(this.#live ?? this.#base), ...this.#edited };
+  }
+
+  #hasDraft() {
+    const now = this.#remarksNow();
+    const saved = this.#sent ?? {
+      content: this.#base?.content ?? "",
+      remarks: remarksOf(this.#live),
+    };
+    return (
+      this.#bench.content !== saved.content ||
+      remarkFields().some(({ name }) => now[name] !== saved.remarks[name])
+    );
+  }
+
+  #follow() {
+    this.#base = this.#live;
+    this.#dataKey = this.#live?.encryptedDataKey;
+    this.#bench.content = this.#live?.content ?? "";
+  }
+
+  #version() {
+    return { content: this.#bench.content, encryptedDataKey: this.#dataKey };
+  }
+
+  #reset() {
+    this.#edited = {};
+    this.#follow();
+    this.#draw();
+  }
+
+  #draw() {
+    const live = this.#live;
+    const remarks = this.#remarksNow();
+    const isOvertaken = live?.md5 !== this.#base?.md5;
+    const hasDraft = this.#hasDraft();
+    setValues(this.#remarks, remarks);
+    this.#bench.about({
+      key: this.#key,
+      type: remarks.type,
+      isEncrypted: isEncrypted(this.#key, this.#version()),
+    });
+    this.#sheet.hidden = !live && !hasDraft;
+    this.#buttons.hidden = !hasDraft || !this.#mayWrite;
+    this.#publish.hidden = isOvertaken;
+    fill(
+      this.#facts,
+      live &&
+        facts([
+          [t("Last change"), moment(live.modifyTime)],
+          [t("Changed by"), live.createUser ?? "–"],
+          ["MD5", h("code", {}, live.md5)],
+        ]),
+    );
+    const state = isOvertaken ? `overtaken ${!live}` : this.#sheet.hidden ? "absent" : "";
+    if (state === this.#alerted) return;
+    this.#alerted = state;
+    const absent = t("There is no such config. If it was deleted, its history can bring it back.");
+    fill(
+      this.#alert,
+      isOvertaken ? this.#overtaken() : state !== "" && h("p", { class: "notice" }, absent),
+    );
+  }
+
+  #overtaken() {
+    const words = this.#live
+      ? t("Somebody else has published another content while you were editing.")
+      : t("Somebody else has deleted this config while you were editing.");
+    const compare = () => {
+      const theirs = changes(
+        this.#key,
+        t("From the version that you began with to the present one"),
+        this.#base,
+        this.#live,
+      );
+      inform(t("Their change"), theirs).classList.add("wide");
+    };
+    const goOn = () => {
+      this.#edited = this.#live ? this.#edited : this.#remarksNow();
+      this.#base = this.#live;
+      this.#draw();
+    };
+    return h(
+      "div",
+      { class: "notice warn row" },
+      h("span", {}, words),
+      button(t("Their change"), compare),
+      button(t("Go on with my draft"), goOn),
+    );
+  }
+
+  /** @returns {Promise<import("../../lib/action.js").Action>} */
+  async #publishing() {
+    const base = this.#base;
+    const remarks = this.#remarksNow();
+    const version = this.#version();
+    const { notice, ...judged } = await this.#bench.judgement();
+    return {
+      ...publishing(this.#key, base, version, remarks),
+      ...judged,
+      title: t("Publish {name}", { name: this.#key.dataId }),
+      about: [
+        notice,
+        changedRemarks(remarksOf(base), remarks),
+        changes(this.#key, t("From the present version to your draft"), base, version),
+      ],
+      onDone: () => {
+        if (this.#live === base) this.#sent = { content: version.content, remarks };
+        this.#draw();
+      },
+    };
+  }
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export function show(page) {
+  const key = keyOf(page);
+  const workplace = new Workplace(page);
+  const tools = h("div", { class: "tools" });
+  const grays = h("p", { class: "notice", hidden: true });
+  const asGray = gate(
+    h("a", { class: "button", href: linkTo("gray", key) }, t("New gray release")),
+    writing(key),
+  );
+  page.head(text(key.dataId), tools);
+  fill(page.body, around(key, "edit"), grays, workplace.element);
+  workplace.allow(false);
+  withRights(page, async () => workplace.allow(await isAllowed(writing(key))));
+  let id = "";
+  const ofPresent = [asGray, cloneButton(page, key, () => id), deleteButton(key)];
+  fill(tools, ofPresent).hidden = true;
+  page.watch(formalOf(key), (config) => {
+    id = config?.id ?? "";
+    tools.hidden = !config;
+    workplace.take(config);
+  });
+  const withGrays = t("This config has gray releases. Their clients do not get the content below.");
+  page.watch(graysOf(key), (all) => (fill(grays, withGrays).hidden = all.length === 0), {
+    onRefusal: () => true,
+  });
+}

@@ -1,0 +1,149 @@
+// The draft of a gray release: a new one, or the next content or rule of one that runs.
+import { call } from "../../lib/api.js";
+import { facts, fill, h, text } from "../../lib/dom.js";
+import { field, valuesOf } from "../../lib/form.js";
+import { t } from "../../lib/words.js";
+import { Bench } from "./bench.js";
+import { changes } from "./changes.js";
+import { keepDraft } from "./drafts.js";
+import { ruleForm, ruleKinds, ruleOf } from "./gray_rules.js";
+import { configPath, isEncrypted, keyOf, linkTo, writing } from "./names.js";
+import { secretFields, setValues } from "./publish.js";
+import { around, formalOf, grayOf, isAllowed, lateAction } from "./subject.js";
+
+/** @typedef {import("./names.js").Key} Key */
+/** @typedef {import("./names.js").Config} Config */
+
+/** @param {import("./gray_rules.js").Gray | null} gray */
+function ruleFields(gray) {
+  const kinds = ruleKinds();
+  const rule = gray && ruleOf(gray);
+  // What makes the name cannot change: that would be another gray.
+  const expression = field({
+    name: "grayRuleExp",
+    label: t("Rule"),
+    value: rule?.expr,
+    required: true,
+    attributes: { readonly: rule?.type === "tag" },
+  });
+  const ofLabels = [
+    field({
+      name: "grayName",
+      label: t("Name"),
+      value: gray?.grayName,
+      required: true,
+      attributes: { readonly: !!gray },
+    }),
+    field({
+      name: "grayPriority",
+      label: t("Priority (the greatest first)"),
+      type: "number",
+      value: String(rule?.priority ?? 0),
+    }),
+  ];
+  const kind = field({
+    name: "grayType",
+    label: t("Clients are chosen"),
+    value: rule?.type,
+    options: Object.entries(kinds).map(([type, { label }]) => [type, label]),
+    attributes: { disabled: !!gray },
+  });
+  const form = h("div", { class: "remarks" }, kind, expression, ofLabels);
+  const adapt = () => {
+    const { grayType } = valuesOf(form);
+    for (const one of ofLabels) one.hidden = grayType !== "tagv2";
+    expression.querySelector("input")?.setAttribute("placeholder", kinds[grayType]?.example ?? "");
+  };
+  form.addEventListener("input", adapt);
+  return { form, adapt };
+}
+
+/**
+ * @param {Key} key
+ * @param {Config | null} origin whose content the draft began with
+ * @param {Bench} bench
+ * @param {Record<string, string>} entered
+ * @returns {Promise<import("../../lib/action.js").Action>}
+ */
+async function releasing(key, origin, bench, entered) {
+  const rule = ruleForm(entered);
+  if (!rule.grayRuleExp || !rule.grayName) throw new Error(t("Fill in the rule first."));
+  const version = { content: bench.content, encryptedDataKey: origin?.encryptedDataKey || null };
+  const [{ notice, ...judged }, formal, running] = await Promise.all([
+    bench.judgement(),
+    call(formalOf(key)),
+    call(grayOf(key, rule.grayName)),
+  ]);
+  const replaces =
+    running &&
+    t("This replaces the running gray release of that name, whose rule is {rule}.", {
+      rule: ruleOf(running).expr,
+    });
+  return {
+    ...judged,
+    title: t("Publish the gray release {name}", { name: rule.grayName }),
+    isWide: true,
+    about: [
+      notice,
+      replaces && h("p", { class: "notice warn" }, replaces),
+      facts([[ruleKinds()[rule.grayType].label, rule.grayRuleExp]]),
+      running
+        ? changes(key, t("From the running gray version to your draft"), running, version)
+        : changes(key, t("From the formal version to the gray one"), formal, version),
+    ],
+    request: () => ({
+      method: "POST",
+      path: `${configPath}/gray`,
+      form: { ...key, ...rule, type: origin?.type, appName: origin?.appName || null, ...version },
+      secrets: isEncrypted(key, version) ? secretFields : [],
+    }),
+    success: t("Published."),
+  };
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export async function show(page) {
+  const key = keyOf(page);
+  const name = page.param("name");
+  page.head(text(key.dataId));
+  if (!(await isAllowed(writing(key)))) throw new Error(t("You may not do that."));
+  const present = await call(name ? grayOf(key, name) : formalOf(key));
+  if (page.signal.aborted) return;
+  const { form, adapt } = ruleFields(name ? present : null);
+  const bench = new Bench();
+  let origin = /** @type {Config | null} */ (present);
+  const draft = () => ({ origin, values: valuesOf(form), content: bench.content });
+  bench.content = origin?.content ?? "";
+  const untouched = JSON.stringify(draft());
+  const kept = keepDraft(page, () => (JSON.stringify(draft()) === untouched ? null : draft()));
+  if (kept) {
+    origin = kept.origin;
+    bench.content = kept.content;
+    setValues(form, kept.values);
+  } else if (name && !present) throw new Error(t("This gray release was stopped."));
+  adapt();
+  bench.about({ key, type: origin?.type ?? "text", isEncrypted: isEncrypted(key, origin) });
+  const onDone = () => {
+    page.hasDraft = () => false;
+    location.assign(linkTo("grays", key));
+  };
+  const make = async () => ({ ...(await releasing(key, origin, bench, valuesOf(form))), onDone });
+  const overtaken = h("div", { role: "alert" });
+  const words = t("The version that this draft began with has changed meanwhile.");
+  page.watch(name ? grayOf(key, name) : formalOf(key), (now) =>
+    fill(overtaken, now?.md5 !== origin?.md5 && h("p", { class: "notice warn" }, words)),
+  );
+  fill(
+    page.body,
+    around(key, "grays"),
+    h("h2", {}, name ? t("Gray {name}", { name }) : t("New gray release")),
+    overtaken,
+    form,
+    bench.element,
+    h(
+      "div",
+      { class: "row" },
+      lateAction(t("Review and publish"), writing(key), make, { class: "primary" }),
+    ),
+  );
+}

@@ -1,0 +1,146 @@
+// The gray releases of a config, in the order in which they are tried for a client.
+import { actionButton, inform, openAction } from "../../lib/action.js";
+import { call } from "../../lib/api.js";
+import { badge, fill, h, text } from "../../lib/dom.js";
+import { gate } from "../../lib/rights.js";
+import { table } from "../../lib/table.js";
+import { moment, t } from "../../lib/words.js";
+import { changes } from "./changes.js";
+import { ruleKinds, ruleOf } from "./gray_rules.js";
+import { whoGetsWhat } from "./listeners.js";
+import { keyOf, linkTo, writing } from "./names.js";
+import { publishing, remarksOf } from "./publish.js";
+import { around, formalOf, grayOf, graysOf, lateAction, lateButton } from "./subject.js";
+
+/** @typedef {import("./names.js").Key} Key */
+/** @typedef {import("./gray_rules.js").Gray} Gray */
+/** @typedef {import("../../lib/action.js").Action} Action */
+
+/**
+ * @param {Key} key
+ * @param {string} name
+ */
+async function besideFormal(key, name) {
+  const [formal, gray] = await Promise.all([call(formalOf(key)), call(grayOf(key, name))]);
+  if (!gray) throw new Error(t("This gray release was stopped."));
+  return {
+    formal,
+    gray,
+    shown: changes(key, t("From the formal version to the gray one"), formal, gray),
+  };
+}
+
+/**
+ * @param {Key} key
+ * @param {string} name
+ * @param {string} [first] said first
+ * @returns {Action}
+ */
+const stopping = (key, name, first = "") => ({
+  title: t("Stop the gray release {name}", { name }),
+  confirm: t("Stop"),
+  isDangerous: true,
+  about: h(
+    "p",
+    {},
+    first,
+    " ",
+    t("Its clients get the next gray version that fits them, or the formal one."),
+  ),
+  request: () => ({ method: "DELETE", ...grayOf(key, name) }),
+  success: t("The gray release is stopped."),
+});
+
+/**
+ * Two requests, so two dialogs. In this order no client falls back to the old content.
+ * @param {Key} key
+ * @param {string} name
+ * @returns {Promise<Action>}
+ */
+async function promoting(key, name) {
+  const { formal, gray, shown } = await besideFormal(key, name);
+  return {
+    ...publishing(key, formal, gray, remarksOf(formal ?? gray)),
+    title: t("Promote the gray release {name}", { name }),
+    confirm: t("Publish"),
+    about: [
+      h("p", {}, t("Step 1 of 2: its content becomes the formal version. Then you can stop it.")),
+      shown,
+    ],
+    onDone: () =>
+      openAction(stopping(key, name, t("Step 2 of 2: the formal version has its content now."))),
+  };
+}
+
+/**
+ * @param {Key} key
+ * @param {Gray} gray
+ */
+function buttonsOf(key, { grayName: name }) {
+  const compare = async () => {
+    const { shown } = await besideFormal(key, name);
+    return () => inform(t("Gray {name}", { name }), shown).classList.add("wide");
+  };
+  return h(
+    "div",
+    { class: "row" },
+    lateButton(t("Compare"), compare),
+    gate(h("a", { class: "button", href: linkTo("gray", key, { name }) }, t("Edit")), writing(key)),
+    lateAction(t("Promote"), writing(key), () => promoting(key, name)),
+    actionButton(t("Stop"), writing(key), () => stopping(key, name)),
+  );
+}
+
+/** @param {Gray} gray */
+function ruleCell(gray) {
+  const { type, expr, priority } = ruleOf(gray);
+  return h(
+    "div",
+    { class: "row" },
+    badge(ruleKinds()[type]?.label ?? type),
+    h("code", {}, text(expr)),
+    type === "tagv2" && h("small", {}, t("priority {priority}", { priority })),
+  );
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export function show(page) {
+  const key = keyOf(page);
+  const grays = table({
+    label: t("Gray releases"),
+    empty: t("There is no gray release: all clients get the formal version."),
+    /** @type {import("../../lib/table.js").Column<Gray & {place: number}>[]} */
+    columns: [
+      { title: t("Name"), cell: (gray) => `${gray.place}. ${gray.grayName}`, width: "22%" },
+      { title: t("Rule"), cell: ruleCell },
+      {
+        title: t("Last change"),
+        cell: (gray) => moment(gray.modifyTime),
+        width: "184px",
+        isMinor: true,
+      },
+      { title: t("Actions"), cell: (gray) => buttonsOf(key, gray), width: "30%" },
+    ],
+  });
+  const create = h(
+    "a",
+    { class: "button primary", href: linkTo("gray", key) },
+    t("New gray release"),
+  );
+  page.head(text(key.dataId), gate(create, writing(key)));
+  fill(
+    page.body,
+    around(key, "grays"),
+    h(
+      "p",
+      { class: "dim" },
+      t("A client gets the first version whose rule fits it, else the formal one."),
+    ),
+    h("div", { class: "grays" }, grays.element),
+    h("h2", {}, t("Who gets what")),
+    whoGetsWhat(page, key),
+  );
+  page.watch(graysOf(key), (/** @type {Gray[]} */ all) =>
+    grays.show(all.map((gray, at) => ({ ...gray, place: at + 1 }))),
+  );
+}

@@ -1,0 +1,114 @@
+// The publishing of a formal version.
+import { call } from "../../lib/api.js";
+import { t } from "../../lib/words.js";
+import { configCommand, configPath, isEncrypted, options, types } from "./names.js";
+
+/** @typedef {import("./names.js").Config} Config */
+/** @typedef {Record<"type" | "desc" | "configTags" | "appName", string>} Remarks */
+
+/** As `casMd5` it lets only a new config pass. */
+export const nobodysMd5 = "absent";
+/** Command lines name a variable instead. */
+export const secretFields = ["content", "encryptedDataKey"];
+
+/** @returns {(import("../../lib/form.js").Field & {name: keyof Remarks})[]} */
+export const remarkFields = () => [
+  { name: "type", label: t("Format"), options: types.map((one) => [one, one]) },
+  { name: "appName", label: t("Application") },
+  {
+    name: "configTags",
+    label: t("Tags"),
+    attributes: { placeholder: t("up to 5, between commas") },
+  },
+  { name: "desc", label: t("Description"), attributes: { maxlength: 128 } },
+];
+
+/**
+ * @param {Config | null} config
+ * @returns {Remarks}
+ */
+export const remarksOf = (config) => ({
+  type: config?.type || "text",
+  desc: config?.desc ?? "",
+  configTags: config?.configTags ?? "",
+  appName: config?.appName ?? "",
+});
+
+/**
+ * Makes a request that has a `casMd5`, and says in plain words if that has stopped it.
+ * @param {import("../../lib/api.js").Call} request
+ */
+export const callGuarded = (request) =>
+  call(request).catch((why) => {
+    if (!why.message.includes("Cas publish fail")) throw why;
+    throw new Error(
+      request.headers?.casMd5 === nobodysMd5
+        ? t("A config of this name is there already. Nothing was overwritten.")
+        : t("Somebody else has changed this config meanwhile. Nothing was overwritten."),
+    );
+  });
+
+/**
+ * The part of an action that publishes `version` in the place of `replaced`, and of nothing else.
+ * @param {import("./names.js").Key} key
+ * @param {Config | null} replaced
+ * @param {import("./names.js").Version} version
+ * @param {Remarks} remarks
+ */
+export function publishing(key, replaced, version, remarks) {
+  const { content, encryptedDataKey } = version;
+  const casMd5 = replaced?.md5 ?? nobodysMd5;
+  const isSecret = isEncrypted(key, version, replaced);
+  // A publish wipes these unless they are sent again.
+  const { use, effect, schema } = replaced ?? {};
+  const form = {
+    ...key,
+    ...remarks,
+    use,
+    effect,
+    schema,
+    encryptedDataKey: encryptedDataKey || null,
+    content,
+  };
+  // musterctl keeps what is not given, so it cannot empty a field.
+  const empties = remarkFields().some(({ name }) => replaced?.[name] && !remarks[name]);
+  const flags = options({
+    "--type": remarks.type,
+    "--description": remarks.desc,
+    "--app": remarks.appName,
+    "--tags": remarks.configTags,
+    "--if-md5": casMd5,
+  });
+  const put =
+    !isSecret && !empties && types.includes(remarks.type) && configCommand("put", key, ...flags);
+  return {
+    isWide: true,
+    /** @returns {import("../../lib/api.js").Call} */
+    request: () => ({
+      method: "POST",
+      path: configPath,
+      form,
+      headers: { casMd5 },
+      secrets: isSecret ? secretFields : [],
+    }),
+    musterctl: () => (put ? { ...put, input: content } : undefined),
+    perform: callGuarded,
+    success: t("Published."),
+  };
+}
+
+/**
+ * @param {Element} form
+ * @param {Record<string, string>} values by the names of its fields
+ */
+export function setValues(form, values) {
+  for (const [name, value] of Object.entries(values)) {
+    const control = /** @type {HTMLInputElement | null} */ (form.querySelector(`[name=${name}]`));
+    if (
+      control instanceof HTMLSelectElement &&
+      ![...control.options].some((one) => one.value === value)
+    )
+      control.add(new Option(value, value));
+    if (control && control.value !== value) control.value = value;
+  }
+}

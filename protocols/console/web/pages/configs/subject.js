@@ -1,0 +1,99 @@
+// What the pages of one config share.
+import { inform, openAction } from "../../lib/action.js";
+import { messageOf } from "../../lib/api.js";
+import { button, h, text } from "../../lib/dom.js";
+import { href, tabs } from "../../lib/page.js";
+import { gate, may } from "../../lib/rights.js";
+import { session, sessionEvents } from "../../lib/session.js";
+import { t } from "../../lib/words.js";
+import { configPath, linkTo } from "./names.js";
+
+/** @typedef {import("./names.js").Key} Key */
+/** @typedef {import("../../lib/page.js").Page} Page */
+
+/**
+ * The way back to the list, and the tabs.
+ * @param {Key} key
+ * @param {string} current
+ */
+export function around(key, current) {
+  const { namespaceId: namespace, groupName } = key;
+  const trail = h(
+    "nav",
+    { class: "trail", "aria-label": t("Namespace and group") },
+    h("a", { href: href("configs", { namespace }) }, text(namespace)),
+    h("span", { class: "dim", "aria-hidden": "true" }, "/"),
+    h("a", { href: href("configs", { namespace, in: groupName }) }, text(groupName)),
+  );
+  const parts = [
+    ["edit", t("Details")],
+    ["history", t("History")],
+    ["grays", t("Gray releases")],
+    ["listeners", t("Listeners")],
+  ].map(([sub, label]) => ({ label, href: linkTo(sub, key), isCurrent: sub === current }));
+  return [trail, tabs(t("Pages of this config"), parts)];
+}
+
+/**
+ * Gives null while there is no formal version.
+ * @param {Key} key
+ */
+export const formalOf = (key) => ({ path: configPath, query: key });
+
+/** @param {Key} key */
+export const graysOf = (key) => ({ path: `${configPath}/gray/list`, query: key });
+
+/**
+ * @param {Key} key
+ * @param {string} grayName
+ */
+export const grayOf = (key, grayName) => ({
+  path: `${configPath}/gray`,
+  query: { ...key, grayName },
+});
+
+/** @param {import("../../lib/rights.js").Need} need */
+export const isAllowed = async (need) => !session.asksWho || may(need);
+
+/**
+ * Now, and whenever the user's rights may have changed.
+ * @param {Page} page
+ * @param {() => unknown} work
+ */
+export function withRights(page, work) {
+  sessionEvents.addEventListener("change", work, { signal: page.signal });
+  work();
+}
+
+/**
+ * A button whose dialog needs something from the server first.
+ * @param {string} label
+ * @param {() => Promise<() => unknown>} prepare gives what opens the dialog
+ * @param {Record<string, import("../../lib/dom.js").Attribute>} [attributes]
+ */
+export function lateButton(label, prepare, attributes) {
+  const press = async () => {
+    if (made.ariaDisabled) return;
+    made.ariaDisabled = "true";
+    const address = location.hash;
+    const open = await prepare().catch(
+      (why) => () => inform(label, h("p", { class: "notice bad" }, messageOf(why))),
+    );
+    made.ariaDisabled = null;
+    if (location.hash === address) open();
+  };
+  const made = button(label, press, attributes);
+  return made;
+}
+
+/**
+ * As `actionButton`.
+ * @param {string} label
+ * @param {import("../../lib/rights.js").Need} need
+ * @param {() => Promise<import("../../lib/action.js").Action>} make
+ * @param {Record<string, import("../../lib/dom.js").Attribute>} [attributes]
+ */
+export function lateAction(label, need, make, attributes) {
+  const prepare = () => make().then((action) => () => openAction(action));
+  return gate(lateButton(label, prepare, attributes), need);
+}

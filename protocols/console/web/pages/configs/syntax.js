@@ -1,0 +1,67 @@
+// Colours by type. They only help the eye: whether a content is valid is the server's word.
+
+/** @typedef {{kind: string, from: number, to: number}} Token */
+
+const quoted = String.raw`"(?:[^"\\\n]|\\.)*"`;
+const eitherQuoted = `${quoted}|'[^'\\n]*'`;
+const number = String.raw`[-+]?\d[\d_]*(?:\.\d+)?(?:[eE][-+]?\d+)?`;
+
+const markup = {
+  comment: String.raw`<!--[^]*?(?:-->|(?![^]))`,
+  string: String.raw`<!\[CDATA\[[^]*?(?:\]\]>|(?![^]))|(?<==)(?:"[^"<]*"|'[^'<]*')`,
+  key: String.raw`<[/?!]?[\w:.-]+|[/?]?>`,
+  value: String.raw`(?<=\s)[\w:.-]+(?==["'])|&#?\w+;`,
+};
+
+/**
+ * By type and kind; the first that fits counts.
+ * @type {Record<string, Record<string, string>>}
+ */
+const rules = {
+  json: {
+    key: `${quoted}(?=[ \\t]*:)`,
+    string: quoted,
+    value: String.raw`${number}|\b(?:true|false|null)\b`,
+  },
+  yaml: {
+    comment: String.raw`(?<!\S)#.*|^(?:---|\.\.\.)$`,
+    key: String.raw`(?=[^\s#-])(?<=^[ -]*)(?:${eitherQuoted}|[^\s"'[{][^\n#]*?)(?=:(?:\s|$))`,
+    string: String.raw`(?<![^\s[{,])(?:${eitherQuoted})`,
+    value: String.raw`(?<=[:,-] |\[)(?:${number}|true|false|null|~)(?= *(?:$|[#,\]}]))|(?<!\S)[&*!][\w!-]+`,
+  },
+  properties: {
+    comment: String.raw`^[ \t]*[#!].*`,
+    key: String.raw`^(?<!\\\n)[ \t]*(?:[^\s=:\\]|\\.)+`,
+    value: String.raw`\$\{[^}\n]*\}|(?<=[=:] ?)(?:${number}|true|false)$`,
+  },
+  toml: {
+    comment: "#.*",
+    key: String.raw`^[ \t]*(?:\[\[?[\w."' -]+\]\]?(?=[ \t]*(?:#|$))|(?:[\w.-]+|${eitherQuoted})(?=[ \t]*=))`,
+    string: String.raw`"""[^]*?"""|'''[^]*?'''|${eitherQuoted}`,
+    value: String.raw`[-+]?\b\d[\w:.+-]*|\b(?:true|false)\b`,
+  },
+  xml: markup,
+  html: markup,
+};
+
+/** Beyond these typing would lag: some rules take the square of a line's length. */
+const lengthMax = 200000;
+const longLine = /^.{2000}/m;
+
+/**
+ * In their order; none for plain text and very large contents.
+ * @param {string} type
+ * @param {string} content
+ * @returns {Token[]}
+ */
+export function tokensOf(type, content) {
+  if (!Object.hasOwn(rules, type) || content.length > lengthMax || longLine.test(content))
+    return [];
+  const kinds = Object.keys(rules[type]);
+  const any = new RegExp(kinds.map((kind) => `(${rules[type][kind]})`).join("|"), "gm");
+  return Array.from(content.matchAll(any), (match) => ({
+    kind: kinds[match.indexOf(match[0], 1) - 1],
+    from: match.index,
+    to: match.index + match[0].length,
+  }));
+}

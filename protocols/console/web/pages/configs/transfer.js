@@ -1,0 +1,235 @@
+// Archives in and out.
+import { inform, openAction } from "../../lib/action.js";
+import { Refusal, transfer, unwrap } from "../../lib/api.js";
+import { facts, fill, h, text } from "../../lib/dom.js";
+import { download } from "../../lib/download.js";
+import { field } from "../../lib/form.js";
+import { may } from "../../lib/rights.js";
+import { session } from "../../lib/session.js";
+import { bytes, count, t } from "../../lib/words.js";
+import { configPath, options } from "./names.js";
+
+/** @typedef {import("./names.js").Key & {configDetail?: string, configTags?: string, type?: string}} Search */
+/**
+ * @typedef {{group: string, dataId: string, itemName?: string}} Item
+ * @typedef {{succCount: number, skipCount?: number, failData?: Item[], skipData?: Item[], unrecognizedData?: Item[]}} Receipt
+ */
+
+/** In base64 this fits the 32 MiB that a request may have. */
+const uploadMax = 23 * 2 ** 20;
+const namesShown = 200;
+
+function meter() {
+  const bar = h("progress", { "aria-label": t("Progress") });
+  const words = h("p", { class: "dim" });
+  const element = h("div", { hidden: true }, bar, words);
+  return {
+    element,
+    /**
+     * @param {string} what
+     * @param {number} [share] none: the node does not tell how far it is
+     */
+    show(what, share) {
+      element.hidden = false;
+      fill(words, what);
+      if (share === undefined) bar.removeAttribute("value");
+      else bar.value = share;
+    },
+    hide: () => (element.hidden = true),
+  };
+}
+
+/** @param {Search} search */
+export function openExport(search) {
+  const { namespaceId, groupName, dataId, configTags, configDetail, type } = search;
+  const saveAs = `configs-${namespaceId.replace(/[^\w-]/g, "_")}.zip`;
+  const progress = meter();
+  /** @type {[string, string | undefined][]} */
+  const conditions = [
+    [t("Namespace"), namespaceId],
+    [t("Group"), groupName],
+    [t("Data ID"), dataId],
+    [t("Content"), configDetail],
+    [t("Tags"), configTags],
+    [t("Format"), type],
+  ];
+  const flags = options({
+    "-n": namespaceId,
+    "-g": groupName,
+    "--data-id": dataId,
+    "--tags": configTags,
+  });
+  openAction({
+    title: t("Export configs"),
+    confirm: t("Export"),
+    about: [
+      h("p", {}, t("The formal versions of all configs that the search finds go into a ZIP.")),
+      facts(conditions.filter(([, value]) => value)),
+      progress.element,
+    ],
+    request: () => ({ path: `${configPath}/export2`, query: search, saveAs }),
+    musterctl: () =>
+      configDetail || type ? undefined : { words: ["config", "export", saveAs, ...flags] },
+    async perform(request) {
+      progress.show(t("The node packs the archive…"));
+      const { status, content } = await transfer(request, (direction, done, total) => {
+        if (direction === "down")
+          progress.show(
+            t("Received: {size}", { size: bytes(done) }),
+            total ? done / total : undefined,
+          );
+      }).finally(progress.hide);
+      if (status === 200 && (await content.slice(0, 2).text()) === "PK")
+        return download(saveAs, content);
+      unwrap(status, await content.text());
+      throw new Error(t("The answer is no archive."));
+    },
+    success: t("Exported."),
+  });
+}
+
+/**
+ * @param {File} file
+ * @returns {Promise<string>}
+ */
+const base64Of = (file) =>
+  new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(String(reader.result).split(",")[1] ?? "");
+    reader.onerror = () => reject(reader.error);
+    reader.readAsDataURL(file);
+  });
+
+/**
+ * @param {string} title
+ * @param {Item[]} [items]
+ */
+function nameList(title, items = []) {
+  const names = items
+    .slice(0, namesShown)
+    .map((one) => one.itemName ?? `${one.group}/${one.dataId}`);
+  const more = items.length - names.length;
+  const list = h(
+    "ul",
+    { class: "names", tabindex: 0, "aria-label": title },
+    names.map((name) => h("li", {}, text(name))),
+    more > 0 && h("li", { class: "dim" }, t("and {count} more", { count: more })),
+  );
+  return items.length > 0 && h("section", {}, h("h3", {}, title), list);
+}
+
+/** @param {Receipt} receipt */
+const outcome = (receipt) => [
+  facts([
+    [t("Imported"), count(receipt.succCount)],
+    [t("Skipped"), count(receipt.skipCount ?? 0)],
+  ]),
+  nameList(t("Stopped at"), receipt.failData),
+  nameList(t("Skipped"), receipt.skipData),
+  nameList(t("Files that are no configs"), receipt.unrecognizedData),
+];
+
+/**
+ * @param {import("../../lib/api.js").Call} request
+ * @param {File} file
+ * @param {ReturnType<meter>} progress
+ * @returns {Promise<Receipt>}
+ */
+async function upload(request, file, progress) {
+  if (file.size > uploadMax)
+    throw new Error(
+      t("The page takes archives of up to {size}. Use the line of musterctl for this one.", {
+        size: bytes(uploadMax),
+      }),
+    );
+  progress.show(t("Sending the archive…"), 0);
+  const whole = { ...request, upload: { name: file.name, base64: await base64Of(file) } };
+  const { status, content } = await transfer(whole, (direction, done, total) => {
+    if (direction === "up" && done < total) progress.show(t("Sending the archive…"), done / total);
+    else progress.show(t("The node checks and publishes the configs…"));
+  });
+  const receipt = unwrap(status, await content.text());
+  if (!receipt.failData) return receipt;
+  throw new Refusal(
+    status,
+    t("The import has stopped at a config that is there already."),
+    receipt,
+  );
+}
+
+/** @returns {import("../../lib/form.js").Field[]} */
+const importChoices = () => [
+  {
+    name: "policy",
+    label: t("At a config that is there already"),
+    options: [
+      ["ABORT", t("Stop the import")],
+      ["SKIP", t("Skip it")],
+      ["OVERWRITE", t("Overwrite it")],
+    ],
+  },
+  {
+    name: "validate",
+    label: t("Import nothing if a content has a syntax error"),
+    type: "checkbox",
+  },
+];
+
+/** @param {{namespaceId: string, groupName: string}} place */
+export async function openImport({ namespaceId, groupName: group }) {
+  const path = `${configPath}/import`;
+  // Who has rights for one group only has to name it.
+  const isFree = !session.asksWho || (await may({ method: "POST", path, query: { namespaceId } }));
+  const groupName = isFree ? undefined : group;
+  const chooser = field({
+    name: "file",
+    label: t("ZIP archive"),
+    type: "file",
+    required: true,
+    attributes: { accept: ".zip" },
+  });
+  const chosen = () => chooser.querySelector("input")?.files?.[0];
+  const name = () => chosen()?.name.replace(/^-/, "./-") ?? "configs.zip";
+  const progress = meter();
+  const partial = h("div", { class: "stack", hidden: true });
+  /** @param {Record<string, string>} entered */
+  const queryOf = ({ policy, validate }) => ({
+    namespaceId,
+    ...(groupName && { groupName }),
+    policy,
+    validate,
+  });
+  openAction({
+    title: t("Import into {namespace}", { namespace: namespaceId }),
+    confirm: t("Import"),
+    about: [chooser, ...importChoices().map(field), progress.element, partial],
+    request: (entered) => ({
+      method: "POST",
+      path,
+      query: queryOf(entered),
+      upload: { name: name(), base64: "" },
+    }),
+    musterctl(entered) {
+      const target = `${path.replace("/nacos", () => session.contextPath)}?${new URLSearchParams(queryOf(entered))}`;
+      if (groupName) return { words: ["api", "POST", target, "--body-file", name()] };
+      const flags = [
+        "--policy",
+        entered.policy.toLowerCase(),
+        entered.validate === "true" && "--validate",
+      ];
+      return { words: ["config", "import", name(), "-n", namespaceId, ...flags] };
+    },
+    perform(request) {
+      partial.hidden = true;
+      return upload(request, /** @type {File} */ (chosen()), progress)
+        .catch((why) => {
+          if (why.data?.failData || why.data?.succCount)
+            fill(partial, outcome(why.data)).hidden = false;
+          throw why;
+        })
+        .finally(progress.hide);
+    },
+    success: t("The import is done."),
+    onDone: (receipt) => inform(t("Result of the import"), outcome(receipt)),
+  });
+}

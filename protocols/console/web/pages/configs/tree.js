@@ -1,0 +1,104 @@
+// Namespaces, and the groups of the one that is chosen.
+import { button, fill, h, text } from "../../lib/dom.js";
+import { count, t } from "../../lib/words.js";
+import { configPath } from "./names.js";
+import { fits } from "./scopes.js";
+
+/** @typedef {{id: string, name: string, count: number | null}} Branch null: not for this user */
+/** @typedef {{namespace: string, group: string, groupPattern: string}} Place */
+
+const groupsShown = 200;
+
+export class Tree {
+  element = h("nav", { class: "card tree", "aria-label": t("Namespaces and groups") });
+  /** @type {Branch[]} */
+  #spaces = [];
+  /** @type {{groupName: string, configCount: number}[]} */
+  #groups = [];
+  /** @type {Place} */
+  #place = { namespace: "", group: "", groupPattern: "*" };
+  #until = new AbortController();
+  /**
+   * Buttons outlive new data, and with them the focus and a click that is under way.
+   * @type {Map<string, HTMLElement>}
+   */
+  #buttons = new Map();
+  #shape = "";
+  #page;
+  #onChoice;
+
+  /**
+   * @param {import("../../lib/page.js").Page} page
+   * @param {(namespace: string, group: string) => void} onChoice `*`: all namespaces
+   */
+  constructor(page, onChoice) {
+    this.#page = page;
+    this.#onChoice = onChoice;
+  }
+
+  /**
+   * @param {Branch[]} spaces
+   * @param {Place} place
+   */
+  show(spaces, place) {
+    if (place.namespace !== this.#place.namespace) this.#watchGroups(place.namespace);
+    this.#spaces = spaces;
+    this.#place = place;
+    this.#draw();
+  }
+
+  /** @param {string} namespaceId */
+  #watchGroups(namespaceId) {
+    this.#until.abort();
+    const { signal } = (this.#until = new AbortController());
+    this.#groups = [];
+    if (namespaceId === "*") return;
+    const take = (/** @type {any} */ groups) => {
+      this.#groups = groups;
+      this.#draw();
+    };
+    this.#page.watch({ path: `${configPath}/groups`, query: { namespaceId } }, take, { signal });
+  }
+
+  #draw() {
+    const { namespace: chosen, group: chosenGroup, groupPattern } = this.#place;
+    const before = this.#buttons;
+    this.#buttons = new Map();
+    /** @type {(namespace: string, group: string, label: string, size: number | null) => HTMLElement} */
+    const node = (namespace, group, label, size) => {
+      const key = JSON.stringify([namespace, group, label]);
+      const one =
+        before.get(key) ??
+        button([text(label), " ", h("small")], () => this.#onChoice(namespace, group), {
+          title: group || namespace,
+        });
+      one.ariaCurrent = namespace === chosen && group === chosenGroup ? "true" : null;
+      fill(one.children[1], size !== null && count(size));
+      this.#buttons.set(key, one);
+      return one;
+    };
+    const fitting = this.#groups.filter((one) => fits(groupPattern, one.groupName));
+    const groups = fitting
+      .filter((one, at) => at < groupsShown || one.groupName === chosenGroup)
+      .map((one) => node(chosen, one.groupName, one.groupName, one.configCount));
+    const all = node("*", "", t("All namespaces"), null);
+    const spaces = this.#spaces.map((one) => node(one.id, "", one.name, one.count));
+    const more = fitting.length - groups.length;
+    const shape = JSON.stringify([more, ...this.#buttons.keys()]);
+    if (shape === this.#shape) return;
+    this.#shape = shape;
+    const below = h(
+      "ul",
+      {},
+      groups.map((one) => h("li", {}, one)),
+      more > 0 && h("li", { class: "dim" }, t("{count} more: search by group", { count: more })),
+    );
+    const isOpen = (/** @type {number} */ at) =>
+      this.#spaces[at].id === chosen && groups.length > 0;
+    const focused = document.activeElement;
+    const items = spaces.map((one, at) => h("li", {}, one, isOpen(at) && below));
+    fill(this.element, h("ul", {}, h("li", {}, all), items));
+    if (focused instanceof HTMLElement && this.element.contains(focused))
+      focused.focus({ preventScroll: true });
+  }
+}

@@ -1,0 +1,125 @@
+// What can be done to keys. Every write names the version that it means (`cas`).
+import { actionButton } from "../../lib/action.js";
+import { call } from "../../lib/api.js";
+import { h } from "../../lib/dom.js";
+import { t } from "../../lib/words.js";
+import { folderHref, folderOf, isReachable, keyHref, pathOf, ruleFor } from "./names.js";
+import { bytesOf, textOf, withLineEnds } from "./values.js";
+
+/**
+ * @typedef {object} Entry
+ * @property {string} Key
+ * @property {string | null} Value in base64
+ * @property {number | string} Flags long ones as digits
+ * @property {string} [Session] that holds its lock
+ * @property {number} ModifyIndex
+ */
+
+/**
+ * @param {"PUT" | "DELETE"} method
+ * @param {string} key
+ * @returns {import("../../lib/rights.js").Need}
+ */
+const needFor = (method, key) => ({ method, path: pathOf(key), acl: ruleFor(key) });
+
+/**
+ * Consul answers `false` if the version is another one.
+ * @param {string} meaning
+ */
+const orElse = (meaning) => async (/** @type {import("../../lib/api.js").Call} */ request) => {
+  if ((await call(request)) !== true) throw new Error(meaning);
+};
+
+/**
+ * @param {string} value
+ * @returns {import("../../lib/form.js").Field}
+ */
+const valueField = (value) => ({
+  name: "value",
+  label: t("Value"),
+  type: "textarea",
+  value,
+  attributes: { rows: 12 },
+});
+
+/** @param {string} begun the front of its name */
+export const createButton = (begun) =>
+  actionButton(
+    t("New key"),
+    needFor("PUT", begun),
+    () => ({
+      title: t("New key"),
+      confirm: t("Create"),
+      isWide: true,
+      fields: [{ name: "key", label: t("Name"), value: begun, required: true }, valueField("")],
+      request({ key, value }) {
+        if (!key || !isReachable(key))
+          throw new Error(t("No part of a key's name may be empty, a dot or two dots."));
+        return { method: "PUT", path: pathOf(key), query: { cas: 0 }, body: value };
+      },
+      perform: orElse(t("There is such a key already.")),
+      success: t("The key was created."),
+      onDone: (_, { key }) => location.assign(keyHref(key)),
+    }),
+    { class: "primary" },
+  );
+
+/**
+ * @param {string} key
+ * @param {() => Entry} current
+ */
+export const editButton = (key, current) =>
+  actionButton(t("Edit"), needFor("PUT", key), () => {
+    const entry = current();
+    const before = textOf(bytesOf(entry.Value)) ?? "";
+    return {
+      title: t("Edit {name}", { name: key }),
+      confirm: t("Save"),
+      isWide: true,
+      about: entry.Session && h("p", {}, t("A session holds this key's lock, and keeps it.")),
+      fields: [valueField(before)],
+      request: ({ value }) => ({
+        method: "PUT",
+        path: pathOf(key),
+        // A write without flags clears them.
+        query: { cas: entry.ModifyIndex, flags: entry.Flags || null },
+        body: withLineEnds(value, before),
+      }),
+      perform: orElse(t("The key was changed meanwhile. Copy what you typed, and open it anew.")),
+      success: t("The key was saved."),
+    };
+  });
+
+/**
+ * @param {string} key
+ * @param {() => Entry} current
+ */
+export const deleteButton = (key, current) =>
+  actionButton(t("Delete the key"), needFor("DELETE", key), () => {
+    const { ModifyIndex: cas, Session } = current();
+    return {
+      title: t("Delete {name}", { name: key }),
+      confirm: t("Delete"),
+      isDangerous: true,
+      about: Session && h("p", {}, t("A session holds this key's lock, and loses it.")),
+      request: () => ({ method: "DELETE", path: pathOf(key), query: { cas } }),
+      success: t("The key was deleted."),
+      onDone: () => location.assign(folderHref(folderOf(key))),
+    };
+  });
+
+/** @param {string} folder not the topmost */
+export function deleteFolderButton(folder) {
+  /** @type {import("../../lib/api.js").Call} */
+  const request = { method: "DELETE", path: pathOf(folder), query: { recurse: true } };
+  const need = { ...request, acl: ruleFor(folder, "write-prefix") };
+  return actionButton(t("Delete the folder"), need, () => ({
+    title: t("Delete {name}", { name: folder }),
+    confirm: t("Delete"),
+    isDangerous: true,
+    about: h("p", {}, t("All keys in it and in its folders go, also those that a search hides.")),
+    request: () => request,
+    success: t("The folder was deleted."),
+    onDone: () => location.assign(folderHref(folderOf(folder))),
+  }));
+}

@@ -1,0 +1,86 @@
+// The keys and folders in a folder.
+import { consulTokenBar } from "../../lib/consul.js";
+import { fill, h, text } from "../../lib/dom.js";
+import { filters } from "../../lib/form.js";
+import { LongTable } from "../../lib/table.js";
+import { t } from "../../lib/words.js";
+import { createButton, deleteFolderButton } from "./actions.js";
+import { configOf, folderHref, isReachable, keyHref, pathOf, reachOf, trail } from "./names.js";
+
+/**
+ * @param {string} folder
+ * @returns {import("../../lib/table.js").Column<string>[]}
+ */
+function columns(folder) {
+  // A key may end with a slash: it stands in the folder of its name.
+  const isFolder = (/** @type {string} */ name) => name.endsWith("/") && name !== folder;
+  /** @param {string} name */
+  const kindOf = (name) => (isFolder(name) ? t("Folder") : configOf(name) ? t("Config") : t("Key"));
+  /** @param {string} name */
+  const link = (name) =>
+    h(
+      "a",
+      { href: isFolder(name) ? folderHref(name) : keyHref(name) },
+      name === folder ? t("(the folder's own key)") : text(name.slice(folder.length)),
+    );
+  return [
+    { title: t("Name"), cell: link },
+    { title: t("Kind"), cell: kindOf, width: "90px" },
+  ];
+}
+
+/**
+ * What the server would list for a prefix that no path can name.
+ * @param {string[]} all
+ * @param {string} prefix
+ */
+function below(all, prefix) {
+  const cut = (/** @type {string} */ key) => key.slice(0, key.indexOf("/", prefix.length) + 1);
+  return [...new Set(all.filter((key) => key.startsWith(prefix)).map((key) => cut(key) || key))];
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export function showFolder(page) {
+  const folder = page.param("folder").replace(/[^/]$/, "$&/");
+  const empty = t("No key fits.");
+  const list = new LongTable(page, { label: t("Keys"), empty, columns: columns(folder) });
+  const canDelete = folder !== "" && isReachable(folder) && !configOf(folder);
+  const deletion = h("span", { hidden: true }, canDelete && deleteFolderButton(folder));
+  let until = new AbortController();
+  /** @param {string[]} names */
+  const take = (names) => {
+    list.show(names);
+    deletion.hidden = !canDelete || names.length === 0;
+  };
+  /** @type {import("../../lib/form.js").Field} */
+  const search = { name: "search", label: t("Name begins with"), type: "search" };
+  const form = filters(page, [search], (values) => {
+    const prefix = folder + values.search;
+    const isPlain = isReachable(prefix);
+    const canCreate = isPlain && (configOf(prefix)?.length ?? 3) === 3;
+    page.head(folder ? text(folder) : t("Keys"), deletion, canCreate && createButton(prefix));
+    until.abort();
+    until = new AbortController();
+    const isFlat = prefix.slice(reachOf(prefix).length).includes("/");
+    page.watch(
+      { path: pathOf(reachOf(prefix)), query: { keys: true, separator: isFlat ? null : "/" } },
+      (names) => take(isPlain ? names : below(names, prefix)),
+      {
+        signal: until.signal,
+        onRefusal(why) {
+          take([]);
+          return why.status === 404;
+        },
+      },
+    );
+  });
+  const ofConfigs = t("These keys are Nacos' configs, by namespace, group and data ID.");
+  fill(
+    page.body,
+    folder && trail(folder),
+    consulTokenBar(),
+    configOf(folder) && h("p", { class: "notice" }, ofConfigs),
+    form,
+    list.element,
+  );
+}

@@ -1,0 +1,108 @@
+// One key: its value, and who holds its lock.
+import { consulTokenBar } from "../../lib/consul.js";
+import { button, card, facts, fill, h, text } from "../../lib/dom.js";
+import { download } from "../../lib/download.js";
+import { href } from "../../lib/page.js";
+import { bytes, t } from "../../lib/words.js";
+import { deleteButton, editButton } from "./actions.js";
+import { isEncrypted, isReachable, pathOf, reachOf, trail } from "./names.js";
+import { bytesOf, textOf } from "./values.js";
+
+/** @typedef {import("./actions.js").Entry} Entry */
+/** @typedef {import("../../lib/page.js").Page} Page */
+
+/**
+ * Names the session that holds a lock; by its ID alone to who may not read it.
+ * @param {Page} page
+ */
+function lockHolder(page) {
+  const element = h("span", {}, t("Not locked"));
+  let [shown, until] = ["", new AbortController()];
+  /** @param {string} id empty: none */
+  function follow(id) {
+    if (id === shown) return;
+    until.abort();
+    [shown, until] = [id, new AbortController()];
+    fill(element, id || t("Not locked"));
+    /** @param {{Name: string, Node: string}[]} found */
+    const name = ([one]) => {
+      const link = one && h("a", { href: href("sessions/one", { id }) }, text(one.Name || id));
+      fill(element, link ? [link, " · ", text(one.Node)] : id);
+    };
+    const how = { signal: until.signal, onRefusal: () => true };
+    if (id) page.watch({ path: `/v1/session/info/${id}` }, name, how);
+  }
+  return { element, follow };
+}
+
+/**
+ * @param {Uint8Array} value
+ * @param {boolean} isHidden
+ */
+function valueView(value, isHidden) {
+  const shown = textOf(value);
+  if (isHidden) return h("p", { class: "dim" }, t("This value is encrypted, and hidden."));
+  if (shown === null) return h("p", { class: "dim" }, t("This value is no text. Download it."));
+  if (shown === "") return h("p", { class: "dim" }, t("This value is empty."));
+  return h("pre", { dir: "auto", "data-value": true }, shown);
+}
+
+/** @param {Page} page */
+export function showKey(page) {
+  const key = page.param("key");
+  const canChange = isReachable(key);
+  /** @type {Entry | undefined} */
+  let entry;
+  let isHidden = isEncrypted(key);
+  const current = () => /** @type {Entry} */ (entry);
+  // With its own ending a spreadsheet or the system would act on what a user wrote.
+  const file = `${key.split("/").findLast(Boolean) ?? "value"}.bin`;
+  const [reveal, save, edit, deletion] = [
+    button(t("Show the value"), () => ((isHidden = false), take(entry), page.focus())),
+    button(t("Download"), () => download(file, new Blob([bytesOf(current().Value)]))),
+    canChange && editButton(key, current),
+    canChange && deleteButton(key, current),
+  ].map((control) => h("span", { hidden: true }, control));
+  const lock = lockHolder(page);
+  const about = h("div", { class: "stack" });
+
+  /** @param {Entry | undefined} now */
+  function take(now) {
+    entry = now;
+    const value = bytesOf(entry?.Value ?? null);
+    reveal.hidden = !entry || !isHidden;
+    save.hidden = !entry || isHidden;
+    edit.hidden = !entry || isEncrypted(key) || textOf(value) === null;
+    deletion.hidden = !entry;
+    lock.follow(entry?.Session ?? "");
+    if (!entry) return fill(about, h("p", { class: "notice warn" }, t("There is no such key.")));
+    const all = facts([
+      [t("Size"), bytes(value.length)],
+      [t("Flags"), String(entry.Flags)],
+      [t("Modify index"), String(entry.ModifyIndex)],
+      [t("Lock held by"), lock.element],
+    ]);
+    fill(about, h("div", { class: "card" }, all), card(t("Value"), valueView(value, isHidden)));
+  }
+
+  page.head(text(key), reveal, save, edit, deletion);
+  const odd = t("No path can name this key: only a transaction can change it.");
+  fill(
+    page.body,
+    trail(key),
+    consulTokenBar(),
+    !canChange && h("p", { class: "notice" }, odd),
+    about,
+  );
+  page.watch(
+    { path: pathOf(reachOf(key)), query: { recurse: canChange ? null : true } },
+    (/** @type {Entry[]} */ all) => take(all.find((one) => one.Key === key)),
+    {
+      onRefusal(why) {
+        take(undefined);
+        if (why.status !== 404) fill(about);
+        return why.status === 404;
+      },
+    },
+  );
+}

@@ -1,0 +1,124 @@
+// Namespaces: they keep the configs and services of environments or teams apart.
+import { actionButton } from "../../lib/action.js";
+import { count, t } from "../../lib/words.js";
+import { fill, h, text } from "../../lib/dom.js";
+import { href } from "../../lib/page.js";
+import { table } from "../../lib/table.js";
+
+/** @typedef {import("../../lib/action.js").Action} Action */
+/**
+ * @typedef {object} Namespace
+ * @property {string} namespace
+ * @property {string} namespaceShowName
+ * @property {string} namespaceDesc
+ * @property {number} configCount
+ */
+
+const path = "/nacos/v3/console/core/namespace";
+
+/**
+ * @param {Namespace} [space]
+ * @returns {import("../../lib/form.js").Field[]}
+ */
+const fieldsOf = (space) => [
+  { name: "namespaceName", label: t("Name"), value: space?.namespaceShowName, required: true },
+  { name: "namespaceDesc", label: t("Description"), value: space?.namespaceDesc },
+];
+
+/** @returns {Action} */
+const creating = () => ({
+  title: t("New namespace"),
+  confirm: t("Create"),
+  fields: [
+    {
+      name: "customNamespaceId",
+      label: t("Namespace ID"),
+      hint: t(
+        "Clients name it in their settings, and it cannot be changed. If it is empty, one is made up.",
+      ),
+    },
+    ...fieldsOf(),
+  ],
+  request: (form) => ({ method: "POST", path, form }),
+  musterctl({ customNamespaceId: id, namespaceName, namespaceDesc }) {
+    if (!/^\w/.test(id)) return undefined;
+    const description = namespaceDesc ? ["--description", namespaceDesc] : [];
+    return { words: ["namespace", "add", id, "--name", namespaceName, ...description] };
+  },
+  success: t("The namespace is created."),
+});
+
+/**
+ * @param {Namespace} space
+ * @returns {Action}
+ */
+const editing = (space) => ({
+  title: t("Edit the namespace {id}", { id: space.namespace }),
+  confirm: t("Save"),
+  fields: fieldsOf(space),
+  request: (entered) => ({
+    method: "PUT",
+    path,
+    form: { namespaceId: space.namespace, ...entered },
+  }),
+  success: t("The namespace is changed."),
+});
+
+/**
+ * @param {Namespace} space
+ * @returns {Action}
+ */
+const deleting = ({ namespace: id, configCount }) => ({
+  title: t("Delete the namespace {id}", { id }),
+  confirm: t("Delete"),
+  isDangerous: true,
+  about: [
+    h(
+      "p",
+      {},
+      t(
+        "It goes from the lists. Its configs and services are not deleted, and clients still get them.",
+      ),
+    ),
+    configCount > 0 &&
+      h("p", { class: "notice warn" }, t("Configs in it: {count}", { count: configCount })),
+  ],
+  request: () => ({ method: "DELETE", path, query: { namespaceId: id } }),
+  musterctl: () => (id.startsWith("-") ? undefined : { words: ["namespace", "remove", id] }),
+  success: t("The namespace is deleted."),
+});
+
+/** @param {Namespace} space */
+const buttonsOf = (space) =>
+  space.namespace !== "public" &&
+  h(
+    "div",
+    { class: "row" },
+    actionButton(t("Edit"), { method: "PUT", path }, () => editing(space)),
+    actionButton(t("Delete"), { method: "DELETE", path }, () => deleting(space)),
+  );
+
+/** @param {import("../../lib/page.js").Page} page */
+export function show(page) {
+  const spaces = table({
+    label: t("Namespaces"),
+    empty: "",
+    /** @type {import("../../lib/table.js").Column<Namespace>[]} */
+    columns: [
+      { title: t("Name"), cell: (one) => one.namespaceShowName },
+      {
+        title: t("Namespace ID"),
+        cell: ({ namespace }) => h("a", { href: href("configs", { namespace }) }, text(namespace)),
+      },
+      { title: t("Description"), cell: (one) => one.namespaceDesc, isMinor: true },
+      { title: t("Configs"), cell: (one) => count(one.configCount), width: "84px" },
+      { title: t("Actions"), cell: buttonsOf, width: "22%" },
+    ],
+  });
+  const create = actionButton(t("New namespace"), { method: "POST", path }, creating, {
+    class: "primary",
+  });
+  page.head(t("Namespaces"), create);
+  fill(page.body, spaces.element);
+  page.watch({ path: `${path}/list` }, spaces.show);
+}

@@ -1,0 +1,97 @@
+// What `/muster/v1/cluster/status` says, and what of it is wrong.
+import { bytes, t } from "../../lib/words.js";
+
+/**
+ * @typedef {object} Member
+ * @property {string} address
+ * @property {string} state
+ * @property {string} version
+ * @property {boolean} isSelf
+ * @property {boolean} isLeader of partition 0
+ */
+
+/**
+ * Counts run from the start of a node's process.
+ * @typedef {Record<Figure, number> & {address: string, leads: number[], leaderless: number[]}} Figures
+ * @typedef {"uptimeSeconds" | "cpuSeconds" | "memoryBytes" | "memoryLimitBytes" | "freeBytes"
+ *   | "clients" | "httpRequests" | "httpErrors" | "grpcRequests" | "dnsAnswers" | "pushes"
+ *   | "logEntries" | "serving" | "storageStopped" | "rebuilding" | "tablesUndecided"
+ *   | "auditLost" | "mirrorLagSeconds"} Figure
+ */
+
+/**
+ * What could not be counted in time is missing.
+ * @typedef {object} Status
+ * @property {number} partitions
+ * @property {Member[]} members
+ * @property {Figures[]} figures of those that answered
+ * @property {number} [configs]
+ * @property {number} [services]
+ * @property {number} [servicesDown]
+ * @property {number} [instances]
+ * @property {number} [instancesUnhealthy]
+ */
+
+/** @typedef {{tone: "bad" | "warn", text: string}} Problem */
+
+/** @param {string} text @returns {Problem} */
+const bad = (text) => ({ tone: "bad", text });
+/** @param {string} text @returns {Problem} */
+const warn = (text) => ({ tone: "warn", text });
+
+/**
+ * The bounds are those of deploy/monitoring/alerts.yml.
+ * @param {Member} member
+ * @param {Figures | undefined} own
+ */
+function problemsOfNode({ address: node, state }, own) {
+  if (state === "DOWN") return [bad(t("{node} is down.", { node }))];
+  if (!own) return [warn(t("{node} does not tell its figures.", { node }))];
+  return [
+    own.storageStopped > 0 && bad(t("{node} cannot store anything. Its log says why.", { node })),
+    !own.serving && !own.storageStopped && warn(t("{node} is starting or stopping.", { node })),
+    own.tablesUndecided > 0 &&
+      bad(t("{node} found members with different data, and no majority.", { node })),
+    own.rebuilding > 0 && warn(t("{node} learns partitions anew from the others.", { node })),
+    own.freeBytes < 2 ** 30 &&
+      warn(t("{node} has only {room} left for its data.", { node, room: bytes(own.freeBytes) })),
+    own.memoryLimitBytes > 0 &&
+      own.memoryBytes > 0.9 * own.memoryLimitBytes &&
+      warn(t("{node} uses over 90 % of its memory.", { node })),
+    own.auditLost > 0 && warn(t("{node} has lost records of its audit log.", { node })),
+    own.mirrorLagSeconds > 60 &&
+      warn(t("The SQL mirror is over a minute behind {node}.", { node })),
+  ];
+}
+
+/**
+ * The worst first.
+ * @param {Status} status
+ * @param {number} failingShare of recent HTTP requests
+ * @returns {Problem[]}
+ */
+export function problemsOf(
+  { members, figures, servicesDown = 0, instancesUnhealthy = 0 },
+  failingShare,
+) {
+  const lacking = new Set(figures.flatMap((own) => own.leaderless));
+  for (const own of figures) for (const partition of own.leads) lacking.delete(partition);
+  const list = [...lacking].sort((a, b) => a - b).join(", ");
+  const versions = new Set(members.map((member) => member.version).filter(Boolean));
+  const all = [
+    lacking.size > 0 && bad(t("Writes fail: these partitions have no leader: {list}", { list })),
+    ...members.flatMap((member) =>
+      problemsOfNode(
+        member,
+        figures.find((own) => own.address === member.address),
+      ),
+    ),
+    failingShare > 0.05 && warn(t("Over 5 % of HTTP requests fail.")),
+    servicesDown > 0 &&
+      warn(t("Services without a healthy instance: {count}", { count: servicesDown })),
+    instancesUnhealthy > 0 &&
+      warn(t("Unhealthy instances: {count}", { count: instancesUnhealthy })),
+    versions.size > 1 && warn(t("The nodes run different versions.")),
+  ].filter((one) => one !== false);
+  return all.sort((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));
+}

@@ -1,0 +1,140 @@
+// Why an instance has its health: Nacos' last probe, or Consul's checks with their output.
+import { consulTokenBar } from "../../lib/consul.js";
+import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
+import { session } from "../../lib/session.js";
+import { moment, t } from "../../lib/words.js";
+import { api, inRow, placeOf } from "./parts.js";
+
+/** @typedef {import("./parts.js").Instance} Instance */
+/** @typedef {import("../../lib/dom.js").Child} Child */
+/** @typedef {{time: number, type: string, port: number, passed: boolean, cause: string, number: number}} Probe */
+/** @typedef {{Name: string, CheckID: string, Status: string, Type: string, Interval: string, Notes: string, Output: string}} Check */
+
+/** @param {string} message */
+const note = (message) => h("p", { class: "dim" }, message);
+
+/** @param {Probe} probe */
+function causeOf(probe) {
+  const number = String(probe.number);
+  /** @type {Record<string, string>} */
+  const known = {
+    refused: t("The connection was refused: nothing listens at that port."),
+    timeout: t("There was no answer within 3 seconds."),
+    unreachable: t("The address cannot be reached (system error {number}).", { number }),
+    closed: t("The connection was closed before an answer came."),
+    "not-http": t("The answer is not HTTP."),
+    status: t("The answer has the status {number}, which is not the expected one.", { number }),
+    mysql: t("Log-in or statement failed with MySQL's error {number}.", { number }),
+    replica: t("The database is read-only."),
+    "unknown-name": t("The host's name does not resolve."),
+    "slow-look-up": t("Not probed: looking up the host's name took too long."),
+    "not-allowed": t("Not probed: the address is outside of naming.healthcheck.networks."),
+    shortage: t("Not probed: the node is short of sockets or memory."),
+  };
+  return known[probe.cause] ?? probe.cause;
+}
+
+/**
+ * @param {{checker: string, last: Probe | null, silentMembers: string[]}} said
+ * @returns {Child}
+ */
+function probeView({ checker, last, silentMembers }) {
+  if (checker === "NONE") return note(t("It is not probed: its health is set by hand."));
+  if (!last && silentMembers.length > 0)
+    return note(t("No result: {members} did not answer.", { members: silentMembers.join(", ") }));
+  if (!last)
+    return note(t("No probe has ended yet, or probes are off or may not go to this address."));
+  return [
+    facts([
+      [t("Last probe"), last.passed ? badge(t("Passing"), "good") : badge(t("Not passing"), "bad")],
+      [t("Checker"), last.type],
+      [t("Port"), String(last.port)],
+      [t("Time"), moment(last.time)],
+    ]),
+    !last.passed && h("p", { class: "notice bad" }, causeOf(last)),
+  ];
+}
+
+/** @param {Check} check */
+function checkView(check) {
+  const status =
+    check.Status === "passing"
+      ? badge(t("Passing"), "good")
+      : check.Status === "warning"
+        ? badge(t("Warns"), "warn")
+        : badge(t("Not passing"), "bad");
+  const how = h("span", { class: "dim" }, `${check.Type} ${check.Interval}`);
+  return h(
+    "div",
+    { class: "stack tight" },
+    inRow(status, h("h3", {}, text(check.Name || check.CheckID)), how),
+    check.Notes && h("p", { class: "dim" }, text(check.Notes)),
+    check.Output ? h("pre", { dir: "auto" }, check.Output) : note(t("No output.")),
+  );
+}
+
+/**
+ * A text in Consul's filters, where a quote cannot stand behind a backslash.
+ * @param {string} word
+ */
+function literal(word) {
+  const escaped = (/** @type {string} */ sign) =>
+    `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  return `"${word.replace(/[\0-\x1f"\\/]/g, escaped)}"`;
+}
+
+/**
+ * Only that instance, of thousands. Both parts of `node/id` may have slashes.
+ * @param {string} id
+ */
+const filterFor = (id) =>
+  [...id.matchAll(/\//g)]
+    .map(({ index }) => [literal(id.slice(0, index)), literal(id.slice(index + 1))])
+    .map(([node, service]) => `(Node.Node == ${node} and Service.ID == ${service})`)
+    .join(" or ");
+
+/** @param {Instance} one */
+function whyUnlisted(one) {
+  if (!one.enabled) return t("Consul does not list an instance that was taken offline.");
+  if (one.weight === 0) return t("Consul does not list an instance with the weight 0.");
+  return session.consul?.hasAcl
+    ? t("To see its checks, give a Consul token that may read this service and its node.")
+    : t("Consul does not list this instance.");
+}
+
+/**
+ * @param {import("../../lib/page.js").Page} page
+ * @param {import("./parts.js").Key} key
+ * @param {Instance} one
+ * @param {AbortSignal} signal ends the watch
+ */
+export function checksCard(page, key, one, signal) {
+  const body = h("div", { class: "stack" }, note(t("Loading…")));
+  /** @param {import("../../lib/api.js").Refusal} why */
+  const onRefusal = (why) => {
+    const lacksRight = why.status === 403 && one.door === "consul";
+    const needed = t("To see its checks, your account needs to read consul/health.");
+    fill(body, note(lacksRight ? needed : why.message));
+    return true;
+  };
+  if (one.kind === "persistent") {
+    const probe = { path: `${api}/instance/probe`, query: placeOf(key, one) };
+    page.watch(probe, (said) => fill(body, probeView(said)), { signal, onRefusal });
+  } else if (one.kind === "beats") {
+    fill(body, note(t("It is not probed: it is healthy while its heartbeats come.")));
+  } else if (one.kind === "connection") {
+    fill(body, note(t("It is not probed: it lives as long as its SDK's connection.")));
+  } else if (!session.consul) {
+    fill(body, note(t("Its checks are Consul's, which this node does not show here.")));
+  } else {
+    const path = `/v1/health/service/${encodeURIComponent(one.consulService ?? "")}`;
+    /** @param {{Checks: Check[]}[]} found */
+    const onData = ([entry]) => {
+      if (!entry) fill(body, note(whyUnlisted(one)));
+      else if (entry.Checks.length === 0) fill(body, note(t("It has no checks.")));
+      else fill(body, entry.Checks.map(checkView));
+    };
+    page.watch({ path, query: { filter: filterFor(one.clientId) } }, onData, { signal, onRefusal });
+  }
+  return card(t("Checks"), one.door === "consul" && consulTokenBar(), body);
+}

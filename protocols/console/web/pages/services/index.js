@@ -1,0 +1,11 @@
+// Services: the list, one service, one instance.
+import { showInstance } from "./instance.js";
+import { showList } from "./list.js";
+import { showService } from "./service.js";
+
+/** @param {import("../../lib/page.js").Page} page */
+export function show(page) {
+  if (page.sub === "instance") showInstance(page);
+  else if (page.sub === "service" || page.sub === "subscribers") showService(page);
+  else showList(page);
+}

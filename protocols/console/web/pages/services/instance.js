@@ -1,0 +1,72 @@
+// One instance: its state, why that is so, and its metadata.
+import { facts, fill, h, text } from "../../lib/dom.js";
+import { t } from "../../lib/words.js";
+import { editInstanceButton, isRemovable, removeButton, trafficButton } from "./actions.js";
+import { checksCard } from "./checks.js";
+import { metadataCard } from "./metadata.js";
+import { api, doorBadges, keyOf, kindOf, stateBadges, trail } from "./parts.js";
+
+/** @typedef {import("./parts.js").Instance} Instance */
+
+/** @param {Instance} one */
+function summary(one) {
+  /** @type {[string, import("../../lib/dom.js").Child][]} */
+  const all = [
+    [t("State"), stateBadges(one)],
+    [t("Weight"), String(one.weight)],
+    [t("Cluster"), one.clusterName],
+    [t("Door"), doorBadges([one.door])],
+    [t("Kind"), kindOf(one)],
+  ];
+  if (one.kind === "catalog") all.push([t("Node and service ID"), one.clientId]);
+  if (one.kind === "connection") all.push([t("Client"), one.clientId]);
+  return h("div", { class: "card" }, facts(all));
+}
+
+/** @param {import("../../lib/page.js").Page} page */
+export function showInstance(page) {
+  const key = keyOf(page);
+  const address = page.param("address");
+  /** @type {Instance | undefined} */
+  let one;
+  const current = () => /** @type {Instance} */ (one);
+  // Made once, so that new data take the focus from none of them.
+  const [edit, disable, enable, remove] = [
+    editInstanceButton(key, current),
+    trafficButton(key, current, false),
+    trafficButton(key, current, true),
+    removeButton(key, current),
+  ].map((button) => h("span", { hidden: true }, button));
+  const [about, checks, metadata] = [h("div"), h("div"), h("div")];
+  let checked = { of: "", until: new AbortController() };
+
+  /** @param {Instance | undefined} now */
+  function take(now) {
+    one = now;
+    edit.hidden = !one;
+    disable.hidden = one?.enabled !== true;
+    enable.hidden = one?.enabled !== false || one.inMaintenance === true;
+    remove.hidden = !one || !isRemovable(one);
+    fill(
+      about,
+      one ? summary(one) : h("p", { class: "notice warn" }, t("There is no such instance.")),
+    );
+    fill(metadata, one && metadataCard(one.metadata));
+    const of = one ? `${one.kind} ${one.clientId} ${one.enabled} ${one.weight === 0}` : "";
+    if (of === checked.of) return;
+    checked.until.abort();
+    checked = { of, until: new AbortController() };
+    fill(checks, one && checksCard(page, key, one, checked.until.signal));
+  }
+
+  page.head(text(address), edit, disable, enable, remove);
+  fill(page.body, trail(key, true), about, checks, metadata);
+  const query = { ...key, clusterName: page.param("cluster"), address, overview: true };
+  page.watch({ path: `${api}/instance/list`, query }, (data) => take(data.pageItems[0]), {
+    onRefusal(why) {
+      take(undefined);
+      if (why.status !== 404) fill(about);
+      return why.status === 404;
+    },
+  });
+}

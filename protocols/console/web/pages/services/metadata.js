@@ -1,0 +1,90 @@
+// Metadata as people type them: a line `name=value` each. What a line cannot hold stands in
+// quotes, as in JSON.
+import { card, facts, h, text } from "../../lib/dom.js";
+import { t } from "../../lib/words.js";
+
+/** @typedef {import("./parts.js").Metadata} Metadata */
+
+const quoted = /"(?:[^"\\]|\\.)*"/.source;
+const linePattern = new RegExp(`^(${quoted}|[^=]*?)\\s*=\\s*(.*)$`, "s");
+
+/** @param {string} word */
+const isAwkward = (word) => word !== word.trim() || /^"|[\0-\x1f]/.test(word);
+
+/** @param {Metadata} metadata */
+export const linesOf = (metadata) =>
+  Object.entries(metadata)
+    .map(([name, value]) => [
+      isAwkward(name) || /^$|^\{|=/.test(name) ? JSON.stringify(name) : name,
+      isAwkward(value) ? JSON.stringify(value) : value,
+    ])
+    .map((pair) => pair.join("="))
+    .join("\n");
+
+/**
+ * @param {string} word
+ * @returns {string}
+ */
+function unquoted(word) {
+  try {
+    return word.startsWith('"') ? JSON.parse(word) : word;
+  } catch {
+    // `"a" or "b"` is meant as it stands.
+    return word;
+  }
+}
+
+/**
+ * Nacos' own console takes a JSON object, so people paste one.
+ * @param {string} typed
+ * @returns {Metadata}
+ */
+function readJson(typed) {
+  try {
+    const all = JSON.parse(typed);
+    if (Object.values(all).every((value) => typeof value === "string")) return all;
+  } catch {
+    // Said below.
+  }
+  throw new Error(t("Metadata that begin with a brace have to be a JSON object of texts."));
+}
+
+/**
+ * Throws what is wrong.
+ * @param {string} typed
+ * @returns {Metadata}
+ */
+export function readMetadata(typed) {
+  if (typed.trim().startsWith("{")) return readJson(typed);
+  /** @type {Map<string, string>} */
+  const all = new Map();
+  typed.split(/\r\n?|\n/).forEach((whole, at) => {
+    if (!whole.trim()) return;
+    const [, name, value] = linePattern.exec(whole.trim()) ?? [];
+    if (!name)
+      throw new Error(t("Line {line} of the metadata is no name=value.", { line: at + 1 }));
+    if (all.has(unquoted(name))) throw new Error(t("The metadata have {name} twice.", { name }));
+    all.set(unquoted(name), unquoted(value));
+  });
+  return Object.fromEntries(all);
+}
+
+/**
+ * @param {Metadata} metadata
+ * @returns {import("../../lib/form.js").Field}
+ */
+export const metadataField = (metadata) => ({
+  name: "metadata",
+  label: t("Metadata"),
+  type: "textarea",
+  value: linesOf(metadata),
+  hint: t('One name=value a line. A value in quotes may have line breaks: "a\\nb".'),
+});
+
+/** @param {Metadata} metadata */
+export function metadataCard(metadata) {
+  const pairs = Object.entries(metadata);
+  if (pairs.length === 0) return null;
+  const list = facts(pairs.map(([name, value]) => [name, h("pre", {}, text(value))]));
+  return card(t("Metadata"), list);
+}

@@ -1,0 +1,174 @@
+// One service: what it is, its instances, and who subscribes to it.
+import { facts, fill, h, text } from "../../lib/dom.js";
+import { filters } from "../../lib/form.js";
+import { tabs } from "../../lib/page.js";
+import { LongTable } from "../../lib/table.js";
+import { t } from "../../lib/words.js";
+import {
+  deleteServiceButton,
+  editInstanceButton,
+  editServiceButton,
+  trafficButton,
+} from "./actions.js";
+import { linesOf, metadataCard } from "./metadata.js";
+import {
+  addressOf,
+  api,
+  doorBadges,
+  healthBadge,
+  hrefOf,
+  inRow,
+  keyOf,
+  kindOf,
+  stateBadges,
+  trail,
+} from "./parts.js";
+
+/** @typedef {import("../../lib/page.js").Page} Page */
+/** @typedef {import("./parts.js").Key} Key */
+/** @typedef {import("./parts.js").Summary & import("./parts.js").Definition} Service */
+
+/**
+ * @param {Key} key
+ * @returns {import("../../lib/table.js").Column<import("./parts.js").Instance>[]}
+ */
+const instanceColumns = (key) => [
+  {
+    title: t("Address"),
+    cell(one) {
+      const place = { cluster: one.clusterName, address: addressOf(one) };
+      return h("a", { href: hrefOf("instance", key, place) }, text(place.address));
+    },
+  },
+  { title: t("State"), cell: stateBadges, width: "clamp(150px, 13vw, 170px)" },
+  { title: t("Weight"), cell: (one) => String(one.weight), width: "72px", isMinor: true },
+  { title: t("Cluster"), cell: (one) => one.clusterName, width: "8vw", isMinor: true },
+  { title: t("Door"), cell: (one) => doorBadges([one.door]), width: "clamp(72px, 7vw, 90px)" },
+  { title: t("Kind"), cell: kindOf, width: "10vw", isMinor: true },
+  {
+    title: t("Metadata"),
+    cell: (one) => linesOf(one.metadata).replaceAll("\n", ", "),
+    isMinor: true,
+  },
+  {
+    title: t("Actions"),
+    cell: (one) =>
+      inRow(
+        editInstanceButton(key, () => one),
+        (one.enabled || !one.inMaintenance) && trafficButton(key, () => one, !one.enabled),
+      ),
+    width: "176px",
+    isMinor: true,
+  },
+];
+
+/**
+ * @param {Page} page
+ * @param {Key} key
+ */
+function instances(page, key) {
+  const what = { label: t("Instances"), empty: t("No instance fits.") };
+  const list = new LongTable(page, { ...what, columns: instanceColumns(key) });
+  /** @type {import("../../lib/form.js").Field[]} */
+  const fields = [
+    { name: "search", label: t("Address or cluster"), type: "search" },
+    { name: "unhealthy", label: t("Only unhealthy ones"), type: "checkbox" },
+  ];
+  const form = filters(page, fields, ({ search, unhealthy }) =>
+    list.load({
+      request: (pageNo, pageSize) => ({
+        path: `${api}/instance/list`,
+        query: { ...key, search, unhealthyOnly: unhealthy, overview: true, pageNo, pageSize },
+      }),
+      // The watch of the service itself says these.
+      onRefusal: (why) => [400, 403, 404].includes(why.status),
+    }),
+  );
+  return [form, list.element];
+}
+
+/**
+ * @param {Page} page
+ * @param {Key} key
+ */
+function subscribers(page, key) {
+  /** @type {LongTable<{ip: string, port: number, appName: string, agent: string}>} */
+  const list = new LongTable(page, {
+    label: t("Subscribers"),
+    empty: t("Nobody subscribes. Clients that only poll are not known."),
+    columns: [
+      { title: t("Address"), cell: (one) => (one.port ? addressOf(one) : one.ip) },
+      { title: t("Application"), cell: (one) => one.appName },
+      { title: t("Client"), cell: (one) => one.agent },
+    ],
+  });
+  list.load({
+    request: (pageNo, pageSize) => ({
+      path: `${api}/service/subscribers`,
+      query: { ...key, pageNo, pageSize },
+    }),
+    onRefusal: (why) => [400, 403].includes(why.status),
+  });
+  return [list.element];
+}
+
+/** @param {Service} service */
+function summary(service) {
+  const protects = t("The protect threshold is reached: clients get unhealthy instances, too.");
+  const all = facts([
+    [t("Healthy"), healthBadge(service)],
+    [t("Door"), doorBadges(service.doors)],
+    [t("Kind of its instances"), service.ephemeral ? t("Ephemeral") : t("Persistent")],
+    [t("Protect threshold"), String(service.protectThreshold)],
+  ]);
+  return [
+    service.triggerFlag === "true" && h("p", { class: "notice warn" }, protects),
+    h("div", { class: "card" }, all),
+  ];
+}
+
+/** @param {Page} page */
+export function showService(page) {
+  const key = keyOf(page);
+  /** @type {Service} */
+  let service;
+  const deletion = h("span", {}, deleteServiceButton(key));
+  const edit = editServiceButton(key, () => service);
+  const tools = h("span", { class: "row", hidden: true }, edit, deletion);
+  const about = h("div", { class: "stack" });
+  const metadata = h("div");
+  const ofInstances = page.sub === "service";
+  const links = tabs(t("Parts of the service"), [
+    { label: t("Instances"), href: hrefOf("service", key), isCurrent: ofInstances },
+    { label: t("Subscribers"), href: hrefOf("subscribers", key), isCurrent: !ofInstances },
+  ]);
+  const lists = h(
+    "div",
+    { class: "stack" },
+    links,
+    (ofInstances ? instances : subscribers)(page, key),
+  );
+  page.head(text(key.serviceName), tools);
+  fill(page.body, trail(key, false), about, lists, metadata);
+  page.watch(
+    { path: `${api}/service`, query: { ...key, overview: true } },
+    (data) => {
+      service = data;
+      tools.hidden = lists.hidden = false;
+      deletion.hidden = service.ipCount > 0;
+      fill(about, summary(service));
+      fill(metadata, metadataCard(service.metadata));
+    },
+    {
+      onRefusal(why) {
+        const isGone = why.status === 404;
+        tools.hidden = true;
+        fill(metadata);
+        // Clients subscribe before there is anything to find.
+        lists.hidden = ofInstances || !isGone;
+        fill(about, isGone && h("p", { class: "notice warn" }, t("There is no such service.")));
+        return isGone;
+      },
+    },
+  );
+}

@@ -1,0 +1,79 @@
+// The log-in, and before it the making of the first administrator.
+import { call, messageOf } from "../lib/api.js";
+import { commandBox } from "../lib/commands.js";
+import { fill, h } from "../lib/dom.js";
+import { field, valuesOf } from "../lib/form.js";
+import { changeCookie, session } from "../lib/session.js";
+import { t } from "../lib/words.js";
+
+/**
+ * @param {string} label
+ * @param {(entered: Record<string, string>) => Promise<unknown>} work
+ * @param {import("../lib/dom.js").Child[]} parts
+ */
+function formFor(label, work, ...parts) {
+  const problem = h("div", { role: "alert" });
+  const send = h("button", { class: "primary" }, label);
+  const form = h("form", { class: "card stack login" }, ...parts, problem, send);
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    fill(problem);
+    work(valuesOf(form)).catch((error) => {
+      const said = error.status === 403 ? t("Wrong user or password.") : messageOf(error);
+      fill(problem, h("p", { class: "notice bad" }, said));
+    });
+  });
+  return form;
+}
+
+/**
+ * @param {string} name
+ * @param {string} label
+ * @param {string} autocomplete
+ */
+const password = (name, label, autocomplete) =>
+  field({ name, label, type: "password", required: true, attributes: { autocomplete } });
+
+/**
+ * @param {string} chosen
+ * @returns {import("../lib/api.js").Call}
+ */
+const firstAdmin = (chosen) => ({
+  method: "POST",
+  path: "/nacos/v3/auth/user/admin",
+  form: { password: chosen },
+  secrets: ["password"],
+});
+
+function firstAdminForm() {
+  const commands = commandBox();
+  commands.show(firstAdmin(""), { words: ["user", "add", "--first-admin", "--ask-password"] });
+  return formFor(
+    t("Make the administrator"),
+    async (entered) => {
+      if (entered.password !== entered.again) throw new Error(t("The passwords differ."));
+      const { username } = await call(firstAdmin(entered.password));
+      await changeCookie("POST", "session", { username, password: entered.password });
+    },
+    h("p", {}, t("There is no account yet. Choose the password of the administrator, nacos.")),
+    password("password", t("Password"), "new-password"),
+    password("again", t("The password again"), "new-password"),
+    commands.element,
+  );
+}
+
+/** @param {import("../lib/page.js").Page} page */
+export function show(page) {
+  page.head(t("Log in"));
+  if (!session.hasAdmin) return fill(page.body, firstAdminForm());
+  const attributes = { autocomplete: "username", autocapitalize: "none" };
+  const form = formFor(
+    t("Log in"),
+    (entered) => changeCookie("POST", "session", { ...entered, username: entered.username.trim() }),
+    field({ name: "username", label: t("User"), required: true, attributes }),
+    password("password", t("Password"), "current-password"),
+  );
+  if (session.providerUrl)
+    form.append(h("a", { href: session.providerUrl }, t("Log in with your company's account")));
+  return fill(page.body, form);
+}
