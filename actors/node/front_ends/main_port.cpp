@@ -5,6 +5,7 @@
 
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/backup_parts.hpp"
+#include "actors/node/front_ends/console_parts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
@@ -12,9 +13,13 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/node_metrics.hpp"
 #include "protocols/common/calls/lock_calls.hpp"
+#include "protocols/common/calls/questions.hpp"
+#include "protocols/console/routes.hpp"
+#include "protocols/console/session.hpp"
 #include "protocols/http/server.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/routes.hpp"
+#include "protocols/muster/status.hpp"
 #include "protocols/nacos/clients/survey.hpp"
 #include "protocols/nacos/core/routes.hpp"
 #include "protocols/nacos/http/audit.hpp"
@@ -24,6 +29,7 @@
 #include "protocols/nacos/http/topology.hpp"
 #include "protocols/nacos/http/watchers.hpp"
 #include "protocols/nacos/naming/check_runner.hpp"
+#include "protocols/nacos/naming/probe_routes.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
 
 namespace muster {
@@ -43,6 +49,7 @@ topology_of(const front_end_parts& from) {
 std::vector<common::product>
 products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
             std::shared_ptr<nacos::naming_switches> switches,
+            const std::shared_ptr<nacos::last_probes>& probes,
             std::shared_ptr<const admin::backup_parts> backup) {
   const auto& s = from.chosen;
   auto parts = std::make_shared<nacos::http_parts>();
@@ -59,11 +66,21 @@ products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
   auto oauth = std::make_shared<nacos::oauth_parts>();
   oauth->oidc = from.oidc;
   oauth->who_is = from.who_is;
-  from.node.serve_questions(std::make_shared<api::question_handler>(
-      nacos::clients::surveyed(from.node, from.pool, parts)));
+  oauth->enter_console = [path = s.console.context_path](
+                             const http::request& asked, std::string_view token,
+                             std::chrono::seconds lasts) {
+    return console::enter(asked, path, token, lasts);
+  };
+  from.node.serve_questions(
+      std::make_shared<api::question_handler>(common::by_topic(
+          {{std::string(admin::status_topic),
+            admin::status_teller(from.node, from.pool, from.metrics)},
+           {std::string(nacos::probes_topic), nacos::tells_of_probes(probes)}},
+          nacos::clients::surveyed(from.node, from.pool, parts))));
   auto all =
       http_products(parts, topology_of(from), std::move(audit),
                     std::move(oauth), std::move(backup), s.server.context_path);
+  all.push_back(nacos::probes_product(parts, probes, s.server.context_path));
   nacos::add_core(all, std::move(parts), s.server.context_path);
   return all;
 }
@@ -77,6 +94,8 @@ void add_monitoring(std::vector<common::product>& to,
     return count_leaderless(node, at_least);
   };
   admin::add_health(to, {&from.pool, leaderless}, s.server.context_path);
+  to.push_back(
+      admin::status_product([&node = from.node] { return node.balancer(); }));
 }
 
 class main_port final : public front_end {
@@ -100,13 +119,22 @@ public:
       return std::unexpected(checks.error());
     checks_ = std::move(*checks);
     parts_.metrics->add(checks_);
-    products_ = products_of(parts_, *pushes_, switches, backup_);
+    products_ =
+        products_of(parts_, *pushes_, switches, checks_->results(), backup_);
     add_monitoring(products_, parts_);
+    const auto signpost = std::make_shared<console::signpost_parts>();
+    signpost->context_path = s.console.context_path;
+    products_.push_back(console::signpost_product(signpost));
     http_ = std::make_unique<http::server>(
         http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
     if (auto started = http_->start(); !started)
       return started;
-    console_.open(parts_, products_);
+    if (s.console.has_page) {
+      console_.open(parts_, products_, console_page(parts_, products_));
+      signpost->port = console_.port();
+    } else {
+      console_.open(parts_, products_);
+    }
     mcp_registry_.open(parts_, products_);
     return {};
   }

@@ -21,6 +21,15 @@ bool is_another_doors(std::uint16_t port, const settings& s) {
          || (s.dns.enabled && port == s.dns.port);
 }
 
+bool is_for_console(const common::route& row) {
+  return row.pattern.contains("/console/") || row.pattern.contains("/auth/");
+}
+
+/// MemQuorum's users look for an engine's health on port 8081.
+bool is_for_console_or_engine(const common::route& row) {
+  return is_for_console(row) || row.pattern == "/actuator/health";
+}
+
 } // namespace
 
 side_port::plan side_port::for_console(const settings& s) {
@@ -29,10 +38,8 @@ side_port::plan side_port::for_console(const settings& s) {
   return {
       "console", "console.port",
       s.console.port.value_or(is_usual ? usual_console_port : std::uint16_t{0}),
-      s.console.context_path, [](const common::route& row) {
-        return row.pattern.contains("/console/")
-               || row.pattern.contains("/auth/");
-      }};
+      s.console.context_path,
+      s.memquorum.enabled ? is_for_console_or_engine : is_for_console};
 }
 
 side_port::plan side_port::for_mcp_registry(const settings& s) {
@@ -43,7 +50,8 @@ side_port::plan side_port::for_mcp_registry(const settings& s) {
 }
 
 void side_port::open(const front_end_parts& parts,
-                     std::span<const common::product> of_main_port) {
+                     std::span<const common::product> of_main_port,
+                     std::optional<common::product> own) {
   const auto& s = parts.chosen;
   auto wanted = http_of(parts);
   wanted.label = plan_.label;
@@ -62,6 +70,8 @@ void side_port::open(const front_end_parts& parts,
     if (!rows.empty())
       products_.push_back(std::move(product));
   }
+  if (own)
+    products_.emplace_back(std::move(*own)).context_path = plan_.context_path;
   auto server = std::make_unique<http::server>(wanted, parts.node, parts.pool,
                                                products_, parts.metrics);
   const auto started = is_another_doors(wanted.port, s)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -28,9 +29,13 @@ public:
   explicit side_port(plan what) : plan_(std::move(what)) {}
 
   /// A port that cannot be had is only a warning: the main port has the same
-  /// routes, and the first release started whatever these settings said.
+  /// APIs, and the first release started whatever these settings said. `own`
+  /// is served here alone.
   void open(const front_end_parts& parts,
-            std::span<const common::product> of_main_port);
+            std::span<const common::product> of_main_port,
+            std::optional<common::product> own = {});
+  /// 0 if it is not open.
+  std::uint16_t port() const { return http_ ? http_->port() : 0; }
   /// What goes behind the main port's words in the log; empty if it is not
   /// open.
   std::string where() const;

@@ -1,11 +1,10 @@
 #include "protocols/nacos/http/oauth.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
+#include "protocols/common/requests/cookies.hpp"
 #include "protocols/common/text/json_out.hpp"
-#include "protocols/common/text/words.hpp"
 #include "protocols/nacos/http/answers.hpp"
 #include "protocols/nacos/http/routes.hpp"
 
@@ -17,6 +16,10 @@ using boost::asio::awaitable;
 using common::context;
 using common::oidc_log_in;
 using http::response;
+
+/// Before the sealed cookie of a log-in that the console has begun. It chooses
+/// only between two ways to give the same browser its token.
+constexpr std::string_view console_mark = "console~";
 
 const oauth_parts& oauth_of(const context& c) noexcept {
   static const oauth_parts none;
@@ -55,22 +58,6 @@ response no_such_provider() {
   return refuse_log_in(400, "there is no such provider");
 }
 
-/// HTTP/2 may bring each cookie in a header of its own (RFC 9113, 8.2.3).
-std::string cookie_of(const http::request& request, std::string_view name) {
-  for (const auto& [header, value] : request.headers) {
-    if (!http::equal_ignoring_case(header, "Cookie"))
-      continue;
-    for (auto rest = value; !rest.empty();) {
-      const auto end = std::min(rest.find(';'), rest.size());
-      const auto one = common::trim(rest.substr(0, end));
-      if (one.starts_with(name) && one.substr(name.size()).starts_with('='))
-        return std::string(one.substr(name.size() + 1));
-      rest.remove_prefix(std::min(end + 1, rest.size()));
-    }
-  }
-  return {};
-}
-
 awaitable<response> oauth_providers(context& c) {
   const auto& oidc = oauth_of(c).oidc;
   std::string body;
@@ -89,9 +76,11 @@ awaitable<response> oauth_login(context& c) {
   auto* const oidc = asked_for(c);
   if (!oidc)
     co_return no_such_provider();
-  const auto to = co_await oidc->begin();
+  auto to = co_await oidc->begin();
   if (!to)
     co_return failed(to.error());
+  if (c.request.params().get("then") == "console")
+    to->cookie.insert(oidc->cookie_name().size() + 1, console_mark);
   http::response answer;
   answer.status = 302;
   answer.headers = {{"Location", to->location},
@@ -112,7 +101,9 @@ awaitable<response> oauth_callback(context& c) {
                       .code = text("code"),
                       .error = text("error"),
                       .issuer = text("iss")};
-  auto cookie = cookie_of(c.request, oidc->cookie_name());
+  std::string cookie(http::cookie_of(c.request, oidc->cookie_name()));
+  const bool is_for_console = cookie.starts_with(console_mark);
+  cookie.erase(0, is_for_console ? console_mark.size() : 0);
   const auto who = co_await oidc->finish(std::move(with), std::move(cookie));
   if (!who)
     co_return failed(who.error());
@@ -121,6 +112,12 @@ awaitable<response> oauth_callback(context& c) {
   const auto token = co_await who_is.make_token(*who);
   if (!token)
     co_return failed(token.error());
+  if (const auto& enter = oauth_of(c).enter_console; enter && is_for_console) {
+    auto answer = enter(c.request, *token, who_is.token_ttl());
+    answer.headers.emplace_back("Set-Cookie", oidc->no_cookie());
+    answer.headers.emplace_back("Cache-Control", "no-store");
+    co_return answer;
+  }
   std::string body;
   common::json_out(body)
       .object()
@@ -151,6 +148,10 @@ constexpr common::route table[] = {
 };
 
 } // namespace
+
+std::string console_login_url(const common::oidc_log_in& by) {
+  return by.settings().login_url() + "?then=console";
+}
 
 common::product oauth_product(std::shared_ptr<const oauth_parts> parts,
                               std::string context_path) {

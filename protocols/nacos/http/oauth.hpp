@@ -1,5 +1,7 @@
 #pragma once
 
+#include <chrono>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -16,7 +18,14 @@ struct oauth_parts final : common::product_parts {
   /// Null: there is no provider, and nobody logs in like that.
   std::shared_ptr<common::oidc_log_in> oidc;
   std::shared_ptr<common::authenticator> who_is;
+  /// Ends a log-in that the console has begun, instead of showing the token.
+  std::function<http::response(const http::request&, std::string_view token,
+                               std::chrono::seconds lasts)>
+      enter_console;
 };
+
+/// Where such a log-in begins.
+std::string console_login_url(const common::oidc_log_in& by);
 
 /// Refusals as of `http_product`, which has the same context path, comes first
 /// and takes what has no row here either.

@@ -1,0 +1,14 @@
+#pragma once
+
+#include <span>
+
+#include "actors/node/front_ends/front_end.hpp"
+#include "protocols/common/requests/route.hpp"
+
+namespace muster {
+
+/// The web page, with its ways into the main port's products and Consul's.
+common::product console_page(const front_end_parts& from,
+                             std::span<const common::product> of_main_port);
+
+} // namespace muster

@@ -1,0 +1,16 @@
+#pragma once
+
+#include <span>
+#include <string_view>
+
+namespace muster::console {
+
+struct embedded_file {
+  std::string_view name; ///< below `web/`
+  std::string_view bytes;
+};
+
+/// Defined by `tools/cmake/Embed.cmake`.
+std::span<const embedded_file> embedded();
+
+} // namespace muster::console

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "protocols/common/limits/limits.hpp"
+#include "protocols/console/relay.hpp"
+
+namespace muster::console {
+
+/// What the console's requests share. Made by the wiring, immutable then.
+struct parts final : common::product_parts {
+  std::unique_ptr<const relay> to_apis;
+
+  // What the page needs for its command lines, and to know what there is.
+  std::string context_path; ///< of Nacos' APIs
+  bool is_tls = false;
+  bool has_audit = false;
+  std::string provider_url; ///< where a log-in by OpenID Connect begins
+  struct consul_door {
+    std::uint16_t port = 0;
+    bool has_acl = false;
+    std::string config_prefix; ///< of keys that are configs; empty: none is
+  };
+  std::optional<consul_door> consul;
+  std::uint16_t apollo_port = 0; ///< 0: that door is off
+
+  /// One for each page that is in sight somewhere.
+  mutable common::permits streams{128};
+};
+
+inline const parts& parts_of(const common::context& c) noexcept {
+  return static_cast<const parts&>(*c.parts);
+}
+
+/// `{"message":…}`
+http::response refuse(unsigned status, std::string_view why);
+http::response json_reply(std::string json);
+
+} // namespace muster::console

@@ -1,0 +1,186 @@
+#include "protocols/console/relay.hpp"
+
+#include <utility>
+
+#include "protocols/common/requests/cookies.hpp"
+#include "protocols/common/requests/request_id.hpp"
+#include "protocols/common/requests/response_writer.hpp"
+#include "protocols/http/request_audit.hpp"
+#include "protocols/http/request_call.hpp"
+
+namespace muster::console {
+
+namespace {
+
+using common::refusal;
+using common::refusal_kind;
+
+/// Not `Authorization`, in which Consul's handlers would look for their own.
+constexpr std::string_view token_header = "X-Console-Session";
+constexpr std::string_view headers_passed_on[] = {"X-Forwarded-For",
+                                                  "X-Real-IP", "User-Agent"};
+
+common::shown_credentials read_session(const http::request& request) {
+  return {.token = request.header(token_header)};
+}
+
+common::auth_switches all_or_none(bool asks_who) {
+  return {asks_who, asks_who, asks_who, asks_who};
+}
+
+answer told(http::response made) {
+  if (made.live)
+    return {501, "the console does not pass on answers that last"};
+  if (!made.rendered)
+    return {made.status, std::string(made.body_view())};
+  const auto body = made.rendered->find("\r\n\r\n") + 4;
+  return {http::status_of(made), made.rendered->substr(body)};
+}
+
+} // namespace
+
+/// The request that a call describes, and where it leads.
+class relay::attempt {
+public:
+  attempt(const relay& by, const http::request& page, const call& wanted)
+      : consul_token_(
+          common::url_decode(http::cookie_of(page, consul_cookie))) {
+    request.verb = wanted.verb;
+    request.target = wanted.target;
+    request.body = wanted.body;
+    request.peer_ip = page.peer_ip;
+    request.is_tls = page.is_tls;
+    request.meta.trace = page.meta.trace;
+    request.headers.assign(wanted.headers.begin(), wanted.headers.end());
+    request.headers.emplace_back(token_header,
+                                 http::cookie_of(page, session_cookie));
+    request.headers.emplace_back("X-Consul-Token", consul_token_);
+    for (const auto name : headers_passed_on)
+      if (page.has_header(name))
+        request.headers.emplace_back(name, page.header(name));
+    refused = find(by);
+  }
+  attempt(const attempt&) = delete;
+
+  http::request request;
+  /// Null if it is refused at once.
+  const common::bound_route* to = nullptr;
+  std::optional<refusal> refused;
+
+private:
+  std::optional<refusal> find(const relay& by) {
+    const auto no = [](refusal_kind kind, std::string why) {
+      return refusal{kind, std::move(why), nullptr, {}};
+    };
+    if (!http::set_path(request, request.target, path_))
+      return no(refusal_kind::malformed, "request target is malformed");
+    if (auto fine = request.check_params(); !fine)
+      return no(refusal_kind::malformed, std::move(fine.error().message));
+    const auto found = by.unlimited_.find(request);
+    if (found.route == nullptr
+        || (request.has_encoded_slash && !found.owner->paths.slashes_in_values))
+      return no(refusal_kind::not_found, "the console has no way there");
+    const auto& row = *found.route->row;
+    if (row.long_poll && request.params().find("index"))
+      return no(refusal_kind::malformed, "a call does not wait");
+    const auto own = row.body_bytes_max;
+    if (request.body.size() > (own != 0 ? own : by.limits_.body_bytes_default))
+      return no(refusal_kind::body_too_large, "the call's body is too large");
+    to = found.route;
+    return std::nullopt;
+  }
+
+  const std::string consul_token_;
+  std::string path_;
+};
+
+relay::tables relay::reachable(std::span<const common::product> products,
+                               const reach& reach_of) {
+  tables out;
+  out.owners.assign(products.begin(), products.end());
+  for (const auto& owner : out.owners) {
+    auto& rows = out.rows.emplace_back();
+    for (const auto& row : owner.routes)
+      if (const auto needs = reach_of(owner, row)) {
+        rows.emplace_back(row).needs = *needs;
+        out.originals.push_back({&row, &owner});
+      }
+    auto& product = out.products.emplace_back(owner);
+    product.routes = rows;
+    product.read_credentials = &read_session;
+    // The page need not know what the settings put before a path.
+    if (owner.name == "nacos")
+      product.context_path = "/nacos";
+  }
+  return out;
+}
+
+relay::relay(std::span<const common::product> products, const reach& reach_of,
+             const http::server_settings& like, const api::node& node)
+    : asks_who_(like.auth.any()), limits_(like.limits), audit_(like.audit),
+      tables_(reachable(products, reach_of)),
+      auth_(all_or_none(asks_who_), node, like.who_is),
+      limited_(tables_.products, auth_, like.compat_switches, node,
+               like.traffic),
+      unlimited_(tables_.products, auth_, like.compat_switches, node) {
+  // nop
+}
+
+boost::asio::awaitable<answer>
+relay::make(common::context& page, const call& wanted, purpose why) const {
+  attempt one(*this, page.request, wanted);
+  auto& request = one.request;
+  if (one.refused)
+    co_return told(common::plain_refusal(*one.refused, request));
+  const auto& original = tables_.originals[one.to->index];
+  const auto& checks = why == purpose::first ? limited_ : unlimited_;
+  // A token is known at once, so no log-in is ever left to do.
+  const auto admission = checks.check(*one.to, request);
+  http::response made;
+  if (admission.refused) {
+    made = checks.refuse(*admission.refused, one.to->owner, request);
+  } else {
+    request.meta.deadline =
+        page.node.time().steady() + limits_.request_deadline;
+    common::context inner{page.node,
+                          request,
+                          page.client,
+                          page.metrics,
+                          original.owner->parts.get(),
+                          original.row};
+    made = co_await original.row->call(inner);
+  }
+  // Consul's handlers name their own token; the person says more.
+  if (admission.who.by.who)
+    request.caller.who = admission.who.by.who;
+  if (audit_ && why == purpose::first)
+    if (auto record = http::audit_record_of({one.to->row, original.owner},
+                                            request, made)) {
+      record->set_door("console");
+      record->set_request_id(common::draw_request_id());
+      audit_->add(std::move(*record));
+    }
+  co_return told(std::move(made));
+}
+
+bool relay::would_admit(const http::request& page, const call& wanted) const {
+  attempt one(*this, page, wanted);
+  if (one.refused)
+    return false;
+  // A node that is busy now has not taken anybody's rights.
+  const auto known =
+      auth_.recognise(one.to->row->needs.where, access::door::http,
+                      page.peer_ip, read_session(one.request));
+  const auto resources =
+      http::request_dispatcher::name_resources(*one.to, one.request);
+  return known && *known && !unlimited_.look_again(*one.to, **known, resources);
+}
+
+access::principal_ptr relay::user_of(const http::request& page) const {
+  const auto known =
+      auth_.recognise(common::scope::console, access::door::http, page.peer_ip,
+                      {.token = http::cookie_of(page, session_cookie)});
+  return known && *known ? (*known)->by.who : nullptr;
+}
+
+} // namespace muster::console

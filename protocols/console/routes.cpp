@@ -1,0 +1,174 @@
+#include "protocols/console/routes.hpp"
+
+#include <limits>
+#include <utility>
+
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/console/events.hpp"
+#include "protocols/console/files.hpp"
+#include "protocols/console/parts.hpp"
+#include "protocols/console/session.hpp"
+
+namespace muster::console {
+
+namespace {
+
+using boost::asio::awaitable;
+using common::context;
+using common::json_value;
+using http::method;
+using http::response;
+
+constexpr std::size_t questions_max = 256;
+/// What the listener takes at all.
+constexpr auto any_size = std::numeric_limits<std::size_t>::max();
+
+response unkept(response answer) {
+  answer.headers.emplace_back("Cache-Control", "no-store");
+  return confined(std::move(answer));
+}
+
+/// Another site can send a form, but JSON only after a preflight, which nothing
+/// here answers. Other ports of this host get the cookies all the same.
+std::optional<response> refuse_stranger(const http::request& asked) {
+  const auto from = asked.header("Sec-Fetch-Site");
+  if (!from.empty() && from != "same-origin")
+    return refuse(403, "only the console's own page may ask this");
+  const auto type = asked.header("Content-Type");
+  if (!http::equal_ignoring_case(type.substr(0, type.find(';')),
+                                 "application/json"))
+    return refuse(415, "the console takes application/json only");
+  return std::nullopt;
+}
+
+template <awaitable<response> (*Handler)(context&, const json_value&)>
+awaitable<response> with_json(context& c) {
+  if (auto refused = refuse_stranger(c.request))
+    co_return unkept(std::move(*refused));
+  constexpr common::json_limits limits{.text_bytes_max = any_size,
+                                       .depth_max = 8,
+                                       .memory_bytes_max = 128U << 20U};
+  const auto body = common::parse_json(c.request.body, limits);
+  if (!body)
+    co_return unkept(refuse(400, body.error().message));
+  auto answer = co_await Handler(c, **body);
+  co_return unkept(std::move(answer));
+}
+
+awaitable<response> make_call(context& c, const json_value& body) {
+  const auto wanted = read_call(body);
+  if (!wanted)
+    co_return refuse(400, wanted.error().message);
+  auto said = co_await parts_of(c).to_apis->make(c, *wanted);
+  // Whatever somebody has stored, no browser is to take it for a page.
+  co_return http::reply(said.status, "application/octet-stream",
+                        std::move(said.body));
+}
+
+awaitable<response> may(context& c, const json_value& body) {
+  const auto calls = read_calls(body, questions_max);
+  if (!calls)
+    co_return refuse(400, calls.error().message);
+  std::string json;
+  common::json_out out(json);
+  out.array();
+  for (const auto& one : *calls)
+    out.value(parts_of(c).to_apis->would_admit(c.request, one));
+  out.end();
+  co_return json_reply(std::move(json));
+}
+
+awaitable<response> show_session(context& c) {
+  co_return unkept(json_reply(session_json(c)));
+}
+
+awaitable<response> show_page(context& c) {
+  co_return serve_file("index.html", c.request);
+}
+
+awaitable<response> show_file(context& c) {
+  co_return serve_file(c.request.path_value("file"), c.request);
+}
+
+/// None needs a permission: that of each call is asked for by the relay.
+constexpr common::route page_rows[] = {
+    {method::get, "/", {}, {}, &show_page},
+    {method::get, "/ui/{file...}", {}, {}, &show_file},
+    {method::get, "/ui/api/session", {}, {}, &show_session},
+    {method::post, "/ui/api/session", {}, {}, &with_json<log_in>},
+    {method::del, "/ui/api/session", {}, {}, &with_json<log_out>},
+    {method::post,
+     "/ui/api/consul-token",
+     {},
+     {},
+     &with_json<keep_consul_token>},
+    {method::del,
+     "/ui/api/consul-token",
+     {},
+     {},
+     &with_json<forget_consul_token>},
+    {method::post, "/ui/api/call", {}, {}, &with_json<make_call>, any_size},
+    {method::post, "/ui/api/may", {}, {}, &with_json<may>},
+    {method::post, "/ui/api/watch", {}, {}, &with_json<watch>, 0, true},
+};
+
+/// As the browser calls this machine, if that can stand in a page as it is.
+std::string host_of(const context& c) {
+  auto host = c.request.header("Host");
+  if (!host.ends_with(']'))
+    host = host.substr(0, host.rfind(':'));
+  constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz0123456789"
+                                       "ABCDEFGHIJKLMNOPQRSTUVWXYZ-_.:[]";
+  if (!host.empty() && host.find_first_not_of(allowed) == host.npos)
+    return std::string(host);
+  const auto& own = c.node.facts().advertised_ip;
+  return own.contains(':') ? '[' + own + ']' : own;
+}
+
+awaitable<response> show_signpost(context& c) {
+  const auto& at = static_cast<const signpost_parts&>(*c.parts);
+  std::string page = R"(<!doctype html><html lang="en"><title>Muster</title>)"
+                     R"(<meta name="viewport" content="width=device-width">)"
+                     R"(<meta name="color-scheme" content="light dark">)"
+                     "<h1>Muster</h1><p>";
+  if (const auto port = at.port.load(); port != 0)
+    page += R"(<a href="//)" + host_of(c) + ':' + std::to_string(port)
+            + at.context_path
+            + R"(/">Open the console · <span lang="zh">打开控制台</span></a>)";
+  else
+    page += "This node has no console: see the settings console.port and "
+            "console.ui.enabled.";
+  co_return confined(
+      http::reply(200, "text/html;charset=UTF-8", std::move(page)));
+}
+
+constexpr common::route signpost_rows[] = {
+    {method::get, "/", {}, {}, &show_signpost}};
+
+} // namespace
+
+response json_reply(std::string json) {
+  return http::reply(200, "application/json", std::move(json));
+}
+
+response refuse(unsigned status, std::string_view why) {
+  std::string json;
+  common::json_out(json).object().member("message", why).end();
+  return http::reply(status, "application/json", std::move(json));
+}
+
+common::product page_product(std::shared_ptr<const parts> with) {
+  return {.name = "console",
+          .context_path = {},
+          .routes = page_rows,
+          .parts = std::move(with)};
+}
+
+common::product signpost_product(std::shared_ptr<const signpost_parts> with) {
+  return {.name = "console",
+          .context_path = {},
+          .routes = signpost_rows,
+          .parts = std::move(with)};
+}
+
+} // namespace muster::console

@@ -1,0 +1,16 @@
+# cmake -DFOLDER=… -DFILES=a;b -DOUTPUT=… -P Embed.cmake: the source of
+# protocols/console/embedded.hpp, with the bytes of those files.
+set(rows "")
+foreach(name IN LISTS FILES)
+  file(READ "${FOLDER}/${name}" hex HEX)
+  string(REGEX REPLACE "(..)" "\\\\x\\1" bytes "${hex}")
+  string(APPEND rows "    {\"${name}\", \"${bytes}\"sv},\n")
+endforeach()
+file(WRITE "${OUTPUT}" "#include \"protocols/console/embedded.hpp\"
+std::span<const muster::console::embedded_file> muster::console::embedded() {
+  using namespace std::string_view_literals;
+  static constexpr embedded_file all[] = {
+${rows}  };
+  return all;
+}
+")
