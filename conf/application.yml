@@ -22,11 +22,13 @@ muster:
   # the file cluster.conf names its members, or if its data directory knows them.
   # standalone: true
 
-  # A port with nothing but the console's API and log-ins; Nacos has 8080, 0 = none.
+  # The port of the web console, its API and log-ins; Nacos has 8080, 0 = none.
   # Not set: 8081, if the main port is 8848.
   # console.port: 8081
   # What may stand before its paths. Not set: server.context-path.
   # console.context-path: /nacos
+  # false: that port has no web page.
+  console.ui.enabled: true
   # A port with nothing but the official read API of the MCP registry.
   ai.mcp.registry.enabled: false
   ai.mcp.registry.port: 9080
@@ -165,6 +167,70 @@ muster:
     requests-per-address: 0
     requests-per-user: 0
     connections-per-address: 0
+
+  shared:
+    # The ports of Apollo (HTTP only), Conflux and MemQuorum, open if one of them
+    # is on. HTTP has the limits and the TLS of the main port, gRPC the TLS of the
+    # SDK port.
+    http-port: 8080
+    grpc-port: 9090
+    # IP address to listen on, when it is another one than server.address.
+    address: ""
+    # By HTTP; each Apollo client holds one. 0: as many as the main port takes.
+    max-connections: 0
+
+  apollo:
+    # Apollo's config service and Open API. Give all members the same settings.
+    enabled: false
+    # Environments between commas. Clients that name none get the first.
+    envs: DEV
+    # A token with which the Open API does everything. Empty: there is none.
+    admin-token: ""
+    # The Nacos namespace that shows the first environment's releases. Empty: none.
+    mirror-namespace: apollo
+    config-service:
+      # What the meta service tells clients, such as a load balancer's address.
+      # Empty: the members that are up.
+      url: ""
+
+  conflux:
+    # Configs with versions and release rules. Switch it on for all members of a
+    # cluster or for none: whoever leads carries out approvals and calls webhooks.
+    enabled: false
+    gc:
+      # Seconds between two rounds that delete old versions. 0: only when asked.
+      interval: 3600
+    webhooks:
+      # Networks, such as 10.0.0.0/8,::1, that webhooks may be in. Empty: all but
+      # link-local ones.
+      networks: ""
+      # PEM file of the CAs of https:// webhooks. Empty: the system's.
+      ca: ""
+    encryption:
+      # Keys that wrap the data keys of encrypted versions; the same on all members.
+      key-file: ""
+      # The key for requests that name none.
+      default-kek: ""
+    kms:
+      # Vault's transit engine, beside the key file or instead of it.
+      url: ""
+      token: ""
+      ca: ""
+
+  memquorum:
+    # Values by user, in one shard for each of storage.partitions.
+    enabled: false
+    node:
+      # In the service memquorum-cluster. Empty: address and port of gRPC.
+      id: ""
+    kafka:
+      # Records of that topic become values. All members have the same group.
+      enabled: false
+      bootstrap-servers: localhost:9092
+      topic: memquorum-input
+      group: memquorum-group
+      # Further properties of librdkafka, such as those of SASL and TLS.
+      properties-file: ""
 
   consul:
     # Consul's HTTP API, with the limits and the TLS of the main port. Switch it

@@ -7,8 +7,10 @@ add_subdirectory(database)
 add_library(muster_application STATIC accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
-  front_ends/side_port.cpp
+  front_ends/console_parts.cpp front_ends/side_port.cpp
   front_ends/backup_parts.cpp front_ends/consul_port.cpp front_ends/sdk_port.cpp
+  front_ends/shared_ports.cpp front_ends/conflux_door.cpp front_ends/memquorum_door.cpp
+  front_ends/apollo_door.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp
@@ -23,7 +25,8 @@ target_link_libraries(muster_application
     muster_protocols_nacos_grpc muster_protocols_nacos_dns
     muster_protocols_consul_dns muster_protocols_consul_http
     muster_protocols_dns_server muster_node_database
-    muster_protocols_nacos_ai_http
+    muster_protocols_nacos_ai_http muster_protocols_console
+    muster_protocols_apollo muster_protocols_conflux muster_protocols_memquorum
     muster_protocols_muster muster_options)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.

@@ -21,13 +21,29 @@ result<int> fit_descriptors(settings& s) {
                                     + std::generic_category().message(errno));
   auto& http = s.http.connections_max;
   auto& grpc = s.grpc.connections_max;
-  // Consul's port takes as many connections as the main one.
-  const std::uint32_t ports = s.consul.enabled ? 2 : 1;
-  auto shares = divide_descriptors(
-      limit.rlim_max, std::thread::hardware_concurrency(), ports * http, grpc);
+  auto& shared = s.shared.connections_max;
+  if (!s.has_shared_http())
+    shared = 0;
+  else if (shared == 0)
+    shared = http;
+  // Further ports take as many connections as the first of their kind.
+  const std::uint32_t grpc_ports = s.has_shared_grpc() ? 2 : 1;
+  const std::uint32_t all_http = (s.consul.enabled ? 2 : 1) * http + shared;
+  auto shares =
+      divide_descriptors(limit.rlim_max, std::thread::hardware_concurrency(),
+                         all_http, grpc_ports * grpc);
   if (!shares)
     return std::unexpected(shares.error());
-  shares->http_connections = (shares->http_connections + ports - 1) / ports;
+  const auto part_of = [all_http,
+                        granted = std::uint64_t{shares->http_connections}](
+                           std::uint32_t wanted) {
+    return static_cast<std::uint32_t>((wanted * granted + all_http - 1)
+                                      / all_http);
+  };
+  shared = part_of(shared);
+  shares->http_connections = part_of(http);
+  shares->grpc_connections =
+      (shares->grpc_connections + grpc_ports - 1) / grpc_ports;
   if (shares->http_connections != http || shares->grpc_connections != grpc)
     spdlog::warn(
         "this process may have {} open files (ulimit -n, "

@@ -67,6 +67,12 @@ std::vector<door> doors_of(const settings& s, bool clustered) {
   if (s.consul.enabled)
     out.push_back(
         {"consul.port", "consul.address", s.consul_address(), s.consul.port});
+  if (s.has_shared_http())
+    out.push_back({"shared.http-port", "shared.address", s.shared_address(),
+                   s.shared.http_port});
+  if (s.has_shared_grpc())
+    out.push_back({"shared.grpc-port", "shared.address", s.shared_address(),
+                   s.shared.grpc_port});
   if (clustered)
     out.push_back({"server.main.port", "server.address", s.server.address,
                    port + cluster_port_offset});

@@ -4,10 +4,12 @@
 #include <utility>
 
 #include "actors/node/settings/settings.hpp"
+#include "protocols/console/routes.hpp"
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/import.hpp"
 #include "protocols/muster/routes.hpp"
+#include "protocols/muster/status.hpp"
 #include "protocols/nacos/ai/http/routes.hpp"
 #include "protocols/nacos/clients/routes.hpp"
 #include "protocols/nacos/core/routes.hpp"
@@ -21,6 +23,7 @@
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
 #include "protocols/nacos/http/transfer/routes.hpp"
+#include "protocols/nacos/naming/probe_routes.hpp"
 #include "protocols/nacos/naming/routes.hpp"
 
 namespace muster {
@@ -56,7 +59,10 @@ std::string list_requests() {
       http_products(nullptr, nullptr, nullptr, nullptr, nullptr, path);
   products.push_back(nacos::prometheus_product(path, true));
   nacos::add_core(products, nullptr, path);
+  products.push_back(nacos::probes_product(nullptr, nullptr, path));
   admin::add_health(products, {}, path);
+  products.push_back(admin::status_product({}));
+  products.push_back(console::signpost_product(nullptr));
   for (const auto& product : products)
     for (const auto& row : product.routes) {
       out += "http ";
@@ -77,7 +83,8 @@ std::string list_requests() {
     // What only servers send each other is refused at this port.
     if (type.from != nacos::remote::source::cluster)
       add_message(type.name);
-  return out + consul::list_routes();
+  return out + consul::list_routes() + list_conflux_routes()
+         + list_memquorum_routes() + list_apollo_routes();
 }
 
 } // namespace muster

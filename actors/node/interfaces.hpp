@@ -35,5 +35,9 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
 /// line, from the tables that dispatch them; and the two messages that open a
 /// connection. Then Consul's routes, as `consul::list_routes` has them.
 std::string list_requests();
+/// Its last parts: `DOOR METHOD PATH` for each route of these doors.
+std::string list_apollo_routes();
+std::string list_conflux_routes();
+std::string list_memquorum_routes();
 
 } // namespace muster

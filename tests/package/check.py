@@ -51,7 +51,7 @@ def contents(package, unpacked):
         found = (unpacked / name).stat().st_mode & 0o777
         assert found == mode, f"{name} has mode {found:o}"
     depends = run("dpkg-deb", "-f", package, "Depends")
-    for library in ("libcaf-io0.17", "libssl3", "systemd"):
+    for library in ("libcaf-io0.17", "librdkafka1", "libssl3", "systemd"):
         assert library in depends, f"{library} is not in: {depends}"
     assert "/etc/muster/application.yml" in run("dpkg-deb", "-I", package, "conffiles")
     version = run("dpkg-deb", "-f", package, "Version").strip()

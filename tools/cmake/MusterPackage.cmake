@@ -10,7 +10,7 @@ install(CODE "file(READ \"${CMAKE_SOURCE_DIR}/README.md\" readme)
   file(WRITE \"${installed_readme}\" \"\${readme}\")")
 install(FILES "${installed_readme}" LICENSE DESTINATION share/doc/muster)
 install(DIRECTORY deploy/docs/ DESTINATION share/doc/muster
-  FILES_MATCHING PATTERN "*.md")
+  FILES_MATCHING PATTERN "*.md" PATTERN "*.png")
 install(DIRECTORY deploy/monitoring DESTINATION share/muster)
 install(FILES deploy/completion/musterctl.bash
   DESTINATION share/bash-completion/completions RENAME musterctl)

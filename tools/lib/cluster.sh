@@ -4,7 +4,9 @@
 # 127.0.0.1:(8848 + 10 i) and keeps its data in <data>/node<i>; --port and --data
 # among the arguments move that. With --tls the nodes talk by TLS; the
 # certificates are made once, in <data>/tls.
-# Where they are switched on, Consul's API is on 8500 + 10 i, DNS on 8600 + 10 i.
+# Its console is on 8081 + 10 i, moved along with --port.
+# Where they are switched on, Consul's API is on 8500 + 10 i, DNS on 8600 + 10 i,
+# Apollo, Conflux and MemQuorum on 8080 + 10 i and 9090 + 10 i.
 run_cluster() {
   local count=$1 musterd=$2 port=8848 data="$ROOT/data" list="" i
   local tls=""
@@ -40,7 +42,10 @@ run_cluster() {
     mkdir -p "$data"
     "$musterd" --bind 127.0.0.1 --port $((port + 10 * i)) \
       --data "$data/node$((i + 1))" --members "$list" \
+      "--console.port=$((port - 8848 + 8081 + 10 * i))" \
       "--consul.port=$((8500 + 10 * i))" "--dns.port=$((8600 + 10 * i))" \
+      "--shared.http-port=$((8080 + 10 * i))" \
+      "--shared.grpc-port=$((9090 + 10 * i))" \
       ${secure[@]+"${secure[@]}"} ${rest[@]+"${rest[@]}"} &
     CLUSTER_NODES+=($!)
   done
@@ -82,6 +87,7 @@ _await_cluster() {
     done
   done
   say "$count nodes serve; the first is http://127.0.0.1:$port$context"
+  say "their console is http://127.0.0.1:$((port - 8848 + 8081))/"
   printf 'try: curl "http://127.0.0.1:%s%s/v1/cs/configs" -d dataId=hello -d group=DEFAULT_GROUP -d content=world\n' "$port" "$context" >&2
   printf 'and: curl "http://127.0.0.1:%s%s/v1/cs/configs?dataId=hello&group=DEFAULT_GROUP"\n' "$((port + 10 * (count - 1)))" "$context" >&2
 }

@@ -78,15 +78,12 @@ public:
   result<void> open() override {
     const auto& s = parts_.chosen;
     warn_of_open_doors(s);
-    auto proxies = probing::networks::parse(s.consul.trusted_proxies);
+    const auto proxies = probing::networks::parse(s.consul.trusted_proxies);
     if (!proxies)
       return std::unexpected(proxies.error());
     parts_.consul->fetch = [stop = stop_.get_token()](const std::string& url) {
       return fetch(url, stop);
     };
-    shared_->door = parts_.consul;
-    shared_->proxies = std::move(*proxies);
-    shared_->listen_to_log = &logging::listen;
     product_ = consul::http_product(shared_);
     auto wanted = http_of(parts_);
     wanted.label = "consul";
@@ -148,8 +145,7 @@ private:
 
   const front_end_parts parts_;
   std::stop_source stop_;
-  const std::shared_ptr<consul::http_parts> shared_ =
-      std::make_shared<consul::http_parts>();
+  const std::shared_ptr<consul::http_parts> shared_ = parts_.consul_http;
   common::product product_;
   std::unique_ptr<http::server> http_;
   std::unique_ptr<consul::checks::runner> checks_;
@@ -186,6 +182,20 @@ std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
   if (s.consul.share_services)
     out->resolve = &resolve;
   out->reload = [] { ::kill(::getpid(), SIGHUP); };
+  return out;
+}
+
+std::shared_ptr<consul::http_parts>
+make_consul_parts(const front_end_parts& parts) {
+  if (!parts.consul)
+    return nullptr;
+  auto out = std::make_shared<consul::http_parts>();
+  out->door = parts.consul;
+  // What is wrong with them is told when the port is opened.
+  if (auto proxies =
+          probing::networks::parse(parts.chosen.consul.trusted_proxies))
+    out->proxies = std::move(*proxies);
+  out->listen_to_log = &logging::listen;
   return out;
 }
 

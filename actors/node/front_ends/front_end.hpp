@@ -16,13 +16,20 @@
 #include "protocols/common/metrics.hpp"
 #include "protocols/net/greeting.hpp"
 
+namespace muster::apollo {
+struct door;
+} // namespace muster::apollo
+
 namespace muster::common {
 class oidc_log_in;
 } // namespace muster::common
 
-namespace muster::consul::v1 {
+namespace muster::consul {
+struct http_parts;
+namespace v1 {
 struct door;
-} // namespace muster::consul::v1
+} // namespace v1
+} // namespace muster::consul
 
 /// What the process listens with. A new product is a class derived from
 /// `front_end` and a line in `make_front_ends`.
@@ -42,6 +49,10 @@ struct front_end_parts {
   raft::state_store& tables;                 ///< for back-ups
   /// What Consul's API and DNS share; null if that is off.
   std::shared_ptr<consul::v1::door> consul = {};
+  /// What that API and the console share; likewise.
+  std::shared_ptr<consul::http_parts> consul_http = {};
+  /// What Apollo's door and the console share; null if that is off.
+  std::shared_ptr<apollo::door> apollo = {};
 };
 
 /// A port with what answers there, or several that belong together. Used by
@@ -69,18 +80,28 @@ std::unique_ptr<front_end> make_sdk_port(const front_end_parts& parts);
 
 /// For `front_end_parts::consul`.
 std::shared_ptr<consul::v1::door> make_consul_door(const settings& chosen);
+/// For `front_end_parts::consul_http`.
+std::shared_ptr<consul::http_parts>
+make_consul_parts(const front_end_parts& parts);
 /// Consul's HTTP API, with the checks that it runs; null if it is off.
 std::unique_ptr<front_end> make_consul_port(const front_end_parts& parts);
 /// DNS; null if it is off.
 std::unique_ptr<front_end> make_dns_port(const front_end_parts& parts);
 
+/// For `front_end_parts::apollo`; opening the shared ports completes it.
+std::shared_ptr<apollo::door> make_apollo_parts(const settings& chosen);
+/// The two ports of Conflux and MemQuorum; null if both are off.
+std::unique_ptr<front_end> make_shared_ports(const front_end_parts& parts);
+
 /// All of them, in the order in which they are opened and stopped.
 inline std::vector<std::unique_ptr<front_end>>
 make_front_ends(front_end_parts parts) {
   parts.consul = make_consul_door(parts.chosen);
+  parts.consul_http = make_consul_parts(parts);
+  parts.apollo = make_apollo_parts(parts.chosen);
   std::vector<std::unique_ptr<front_end>> all;
-  for (auto* make :
-       {make_main_port, make_sdk_port, make_consul_port, make_dns_port})
+  for (auto* make : {make_shared_ports, make_main_port, make_sdk_port,
+                     make_consul_port, make_dns_port})
     if (auto one = make(parts))
       all.push_back(std::move(one));
   return all;

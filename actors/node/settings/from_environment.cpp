@@ -49,9 +49,9 @@ constexpr std::array docker_names{
 
 /// Families of keys that Nacos has without its prefix, so that their Spring
 /// names stand alone; any other name without a product's prefix is not ours.
-constexpr std::array<std::string_view, 7> spring_families{
+constexpr std::array<std::string_view, 10> spring_families{
   "SERVER_",         "SPRING_", "DB_",  "MYSQL_SERVICE_", "MANAGEMENT_",
-  "ADDRESS_SERVER_", "OTEL_",
+  "ADDRESS_SERVER_", "OTEL_",   "CONFLUX_", "MEMQUORUM_", "KAFKA_",
 };
 
 /// What a r-nacos user would look for here.

@@ -216,6 +216,10 @@ std::string reachable(const std::string& address) {
 /// What the settings come to, for `--check-config`; tools/run reads it.
 std::string summary(const loaded_settings& from) {
   const auto& values = from.values;
+  const auto shared_http = reachable(values.shared_address()) + ":"
+                           + std::to_string(values.shared.http_port);
+  const auto shared = shared_http + ", gRPC "
+                      + std::to_string(values.shared.grpc_port) + "\n";
   return "settings are valid\n"
          "file      " + (from.file.empty() ? "none" : from.file) + "\n"
          "HTTP      http://" + reachable(values.server.address) + ":"
@@ -227,6 +231,9 @@ std::string summary(const loaded_settings& from) {
               ? "Consul    " + reachable(values.consul_address()) + ":"
                   + std::to_string(values.consul.port) + "\n"
               : "")
+         + (values.apollo.enabled ? "Apollo    " + shared_http + "\n" : "")
+         + (values.conflux.enabled ? "Conflux   " + shared : "")
+         + (values.memquorum.enabled ? "MemQuorum " + shared : "")
          + (values.auth.enabled ? "accounts  on\n" : "");
 }
 

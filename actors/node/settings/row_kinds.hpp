@@ -1,5 +1,7 @@
 #pragma once
 
+#include <algorithm>
+#include <cctype>
 #include <concepts>
 #include <cstdint>
 #include <string>
@@ -258,6 +260,12 @@ inline bool is_domain(std::string_view text) {
     if (label.empty() || label.size() > label_max)
       return false;
   return parse_host(text) && !values::ip_address(text);
+}
+
+inline bool is_env_name(std::string_view text) {
+  return text.size() <= 32 && std::ranges::all_of(text, [](unsigned char c) {
+           return std::isalnum(c) != 0 || c == '-' || c == '_';
+         });
 }
 
 inline bool is_time_of_service(std::string_view text) {

@@ -180,6 +180,7 @@ struct settings {
     /// 0 = none. Not set: 8081, if the main port is 8848.
     std::optional<std::uint16_t> port;
     std::string context_path;
+    bool has_page = true;
   } console;
 
   struct mcp_registry_group {
@@ -348,6 +349,47 @@ struct settings {
     secret management_token, recovery_token, default_token, dns_token;
   } consul;
 
+  /// The ports that Conflux and MemQuorum share.
+  struct shared_group {
+    std::string address; ///< bind; empty = server.address
+    std::uint16_t http_port = 8080;
+    std::uint16_t grpc_port = 9090;
+    std::uint32_t connections_max = 0; ///< by HTTP; 0 = as the main port
+  } shared;
+
+  struct apollo_group {
+    bool enabled = false;
+    std::string envs = "DEV"; ///< between commas; the first is the clients' own
+    secret admin_token;
+    std::string mirror_namespace = "apollo"; ///< empty = no mirror
+    /// Where clients reach the door, if that is not at the members themselves.
+    std::string service_url;
+  } apollo;
+
+  struct conflux_group {
+    /// Off, like MemQuorum: many hosts have something else on those ports.
+    bool enabled = false;
+    seconds collect_every{3600}; ///< of old versions; 0 = only when asked
+    /// Networks between commas that webhooks may be in; empty = all but
+    /// link-local ones.
+    std::string webhook_networks;
+    std::string webhook_ca; ///< empty = the system's
+    std::string key_file, default_kek;
+    std::string kms_url, kms_ca;
+    secret kms_token;
+  } conflux;
+
+  struct memquorum_group {
+    bool enabled = false;
+    std::string node_id; ///< empty = address and port of gRPC
+    bool kafka_enabled = false;
+    std::string kafka_servers = "localhost:9092";
+    std::string kafka_topic = "memquorum-input";
+    std::string kafka_group = "memquorum-group";
+    /// Further properties of librdkafka, such as those of SASL and TLS.
+    std::string kafka_properties_file;
+  } memquorum;
+
   std::uint16_t sdk_port() const noexcept {
     return static_cast<std::uint16_t>(server.port + grpc.port_offset);
   }
@@ -359,6 +401,15 @@ struct settings {
   }
   const std::string& consul_address() const noexcept {
     return consul.address.empty() ? server.address : consul.address;
+  }
+  bool has_shared_grpc() const noexcept {
+    return conflux.enabled || memquorum.enabled;
+  }
+  bool has_shared_http() const noexcept {
+    return has_shared_grpc() || apollo.enabled;
+  }
+  const std::string& shared_address() const noexcept {
+    return shared.address.empty() ? server.address : shared.address;
   }
   const std::string& grpc_address() const noexcept {
     return grpc.address.empty() ? server.address : grpc.address;

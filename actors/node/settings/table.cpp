@@ -24,6 +24,7 @@ constexpr row rows[] = {
           "-1"),
   lenient(prefix<&s::console, &s::console_group::context_path>(
     "console.context-path")),
+  lenient(flag<&s::console, &s::console_group::has_page>("console.ui.enabled")),
   lenient(flag<&s::mcp_registry, &s::mcp_registry_group::enabled>(
     "ai.mcp.registry.enabled")),
   lenient(number<&s::mcp_registry, &s::mcp_registry_group::port>(
@@ -225,6 +226,49 @@ constexpr row rows[] = {
   hidden_text<&s::consul, &s::consul_group::dns_token>(
     "consul.acl.tokens.dns"),
 
+  // -- Apollo, Conflux and MemQuorum ----------------------------------------
+  address<&s::shared, &s::shared_group::address>(
+    "shared.address|conflux.server.host"),
+  number<&s::shared, &s::shared_group::http_port>(
+    "shared.http-port|conflux.server.port", 1, 65535),
+  number<&s::shared, &s::shared_group::grpc_port>(
+    "shared.grpc-port|memquorum.node.port", 1, 65535),
+  number<&s::shared, &s::shared_group::connections_max>(
+    "shared.max-connections", 0, many),
+  flag<&s::apollo, &s::apollo_group::enabled>("apollo.enabled"),
+  list<&s::apollo, &s::apollo_group::envs, is_env_name>(
+    "apollo.envs", "names such as DEV and PRO between commas"),
+  hidden_text<&s::apollo, &s::apollo_group::admin_token>("apollo.admin-token"),
+  text<&s::apollo, &s::apollo_group::mirror_namespace>(
+    "apollo.mirror-namespace"),
+  text<&s::apollo, &s::apollo_group::service_url>("apollo.config-service.url"),
+  flag<&s::conflux, &s::conflux_group::enabled>("conflux.enabled"),
+  number<&s::conflux, &s::conflux_group::collect_every>(
+    "conflux.gc.interval", 0, 365 * second_max),
+  list<&s::conflux, &s::conflux_group::webhook_networks, is_network>(
+    "conflux.webhooks.networks", "networks such as 10.0.0.0/8 between commas"),
+  file<&s::conflux, &s::conflux_group::webhook_ca>("conflux.webhooks.ca"),
+  file<&s::conflux, &s::conflux_group::key_file>("conflux.encryption.key-file"),
+  text<&s::conflux, &s::conflux_group::default_kek>(
+    "conflux.encryption.default-kek"),
+  text<&s::conflux, &s::conflux_group::kms_url>("conflux.kms.url"),
+  file<&s::conflux, &s::conflux_group::kms_ca>("conflux.kms.ca"),
+  hidden_text<&s::conflux, &s::conflux_group::kms_token>("conflux.kms.token"),
+  flag<&s::memquorum, &s::memquorum_group::enabled>("memquorum.enabled"),
+  text<&s::memquorum, &s::memquorum_group::node_id>("memquorum.node.id"),
+  flag<&s::memquorum, &s::memquorum_group::kafka_enabled>(
+    "memquorum.kafka.enabled"),
+  text<&s::memquorum, &s::memquorum_group::kafka_servers>(
+    "memquorum.kafka.bootstrap-servers|kafka.bootstrap.servers"),
+  text<&s::memquorum, &s::memquorum_group::kafka_topic>(
+    "memquorum.kafka.topic"),
+  text<&s::memquorum, &s::memquorum_group::kafka_group>(
+    "memquorum.kafka.group"),
+  file<&s::memquorum, &s::memquorum_group::kafka_properties_file>(
+    "memquorum.kafka.properties-file"),
+  refused("memquorum.replication.factor", "3"),
+  accepted("memquorum.startup.delay"),
+
   // -- naming ---------------------------------------------------------------
   flag<&s::naming, &s::naming_group::expire_instances>("naming.expireInstance"),
   number<&s::naming, &s::naming_group::push_delay>(
@@ -290,7 +334,8 @@ constexpr row rows[] = {
   text<&s::encryption, &s::encryption_group::key_file>(
     "config.encryption.key-file"),
   number<&s::storage, &s::storage_group::partitions>(
-    "storage.partitions", 1, 256),
+    "storage.partitions|memquorum.shards.total|memquorum.engine.total-shards",
+    1, 256),
   number<&s::storage, &s::storage_group::state_workers>(
     "storage.state-workers", 1, 64),
   size<&s::storage, &s::storage_group::config_cache_bytes>(
