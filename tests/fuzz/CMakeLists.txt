@@ -23,3 +23,15 @@ set_property(TARGET fuzz_consul_api PROPERTY LINK_LIBRARIES
 # All of Nacos' handlers would be built for one file.
 target_sources(fuzz_archive PRIVATE
   "${PROJECT_SOURCE_DIR}/protocols/nacos/http/transfer/archive.cpp")
+target_sources(fuzz_console_call PRIVATE "${PROJECT_SOURCE_DIR}/protocols/console/call.cpp")
+# All of Conflux' door would be built for four files.
+foreach(file content documents schema schema_pieces)
+  target_sources(fuzz_schema PRIVATE "${PROJECT_SOURCE_DIR}/protocols/conflux/guards/${file}.cpp")
+endforeach()
+set_property(TARGET fuzz_schema PROPERTY LINK_LIBRARIES
+  muster_protocols_common re2::re2 ${MUSTER_YAML} ${MUSTER_TOML} muster_options)
+# All of Conflux' door would be built for three files.
+foreach(part syntax schema plan)
+  target_sources(fuzz_graphql PRIVATE
+    "${PROJECT_SOURCE_DIR}/protocols/conflux/graphql/${part}.cpp")
+endforeach()

@@ -1,0 +1,40 @@
+"""Fills a node with very many configs and services, named `many-000000` and so on."""
+
+import json
+import socket
+import urllib.parse
+from collections.abc import Callable, Mapping
+from concurrent.futures import ThreadPoolExecutor
+
+from console.cluster import PATIENCE_S
+from support.server import Server
+
+CONNECTIONS, AT_ONCE = 100, 100
+# They send no heartbeats.
+FOR_AN_HOUR = json.dumps({"preserved.heart.beat.timeout": "3600000",
+                          "preserved.ip.delete.timeout": "3600000"})
+
+
+def _post_all(node: Server, path: str, count: int,
+              fields: Callable[[str], Mapping[str, object]]) -> None:
+    before, _, behind = urllib.parse.urlencode(fields("NAME")).partition("NAME")
+
+    def send(first: int) -> None:
+        with socket.create_connection((node.host, node.port), PATIENCE_S) as link:
+            numbers = range(first, min(count, first + AT_ONCE))
+            link.sendall("".join(
+                f"POST {path}?{before}many-{number:06}{behind} HTTP/1.1\r\nHost: node\r\n"
+                + "Connection: close\r\n" * (number == numbers[-1]) + "Content-Length: 0\r\n\r\n"
+                for number in numbers).encode())
+            answers = b"".join(iter(lambda: link.recv(1 << 16), b""))
+        assert answers.count(b"HTTP/1.1 200") == len(numbers), answers[-300:]
+
+    with ThreadPoolExecutor(CONNECTIONS) as pool:
+        list(pool.map(send, range(0, count, AT_ONCE)))
+
+
+def fill(node: Server, count: int) -> None:
+    _post_all(node, "/nacos/v1/cs/configs", count,
+              lambda name: {"dataId": name, "group": "MANY", "content": "a=1"})
+    _post_all(node, "/nacos/v1/ns/instance", count, lambda name: {
+        "serviceName": name, "ip": "127.0.0.1", "port": 9, "metadata": FOR_AN_HOUR})

@@ -1,0 +1,245 @@
+"""Users, roles and permissions; one's own account; Consul's tokens and policies."""
+
+import json
+
+from playwright.sync_api import expect
+
+from console.cluster import CONSUL_TOKEN, PASSWORD
+from console.desk import HOSTILE, Desk
+
+AUTH = "/nacos/v3/auth"
+OTHER_PASSWORD = "An'other $ 2 & more"
+
+
+def listed(desk: Desk, kind: str, **wanted: str) -> list[dict[str, str]]:
+    """At the page's node, which shows its own writes at once."""
+    page = desk.cluster.api("GET", f"{AUTH}/{kind}/list", {"pageNo": 1, "pageSize": 9, **wanted},
+                            node=0)
+    return list(page["pageItems"])
+
+
+def logs_in(desk: Desk, user: str, password: str) -> bool:
+    credentials = {"username": user, "password": password}
+    return desk.cluster.ask("POST", f"{AUTH}/user/login", credentials, node=0)[0] == 200
+
+
+def find(desk: Desk, label: str, name: str) -> None:
+    """Until only that row is left, below the head."""
+    before = desk.page.url
+    desk.field(label, desk.main.get_by_role("search")).fill(name)
+    # The rows are made anew once the filter is in the address.
+    expect(desk.page).not_to_have_url(before)
+    expect(desk.main.get_by_role("row")).to_have_count(2)
+    expect(desk.row(name)).to_have_count(1)
+
+
+def a_new_colleague(desk: Desk) -> None:
+    user, role = desk.name("colleague"), desk.name("shop")
+    desk.open("accounts/users")
+    off = desk.t("Accounts are off: everybody may do everything here. To switch them on:")
+    desk.button("New user").click()
+    expect(desk.main.get_by_text(off)).to_have_count(0 if desk.cluster.is_guarded else 1)
+    desk.enter({"User": user, "Password": PASSWORD, "The password again": PASSWORD})
+    assert PASSWORD not in desk.line("curl") + desk.line("musterctl")
+    desk.confirm("Add the user")
+    desk.link("Roles").click()
+    desk.button("Give a role").click()
+    desk.enter({"Role": role, "User": user})
+    desk.confirm("Give the role")
+    find(desk, "Role", role)
+    desk.main.get_by_role("link", name=role).click()
+    desk.button("New permission").click()
+    desk.enter({"Role": role, "Resource": "public:shop:*"})
+    desk.field("Access", desk.dialog).select_option("rw")
+    desk.confirm("Add the permission")
+    expect(desk.row("public:shop:*")).to_contain_text(desk.t("Read and write"))
+    desk.inspect()
+    assert listed(desk, "role", username=user) == [{"role": role, "username": user}]
+    assert listed(desk, "permission", role=role) == [
+        {"role": role, "resource": "public:shop:*", "action": "rw"}]
+    if not desk.cluster.is_guarded:
+        return
+    assert logs_in(desk, user, PASSWORD)
+    desk.link("Audit log", desk.page.get_by_label(desk.t("Areas"))).click()
+    desk.field("Operation").select_option("CREATE")
+    desk.field("User").fill("nacos")
+    desk.field("Resource").fill(role)
+    expect(desk.main.locator("[data-total]")).to_have_text(desk.t("Rows: {count}", count=2))
+    desk.inspect()
+    desk.row(role).first.get_by_role("button").click()
+    expect(desk.dialog).to_contain_text("public:shop:*")
+
+
+def hostile_names_stay_text(desk: Desk) -> None:
+    name = f"-{HOSTILE}"
+    desk.cluster.add_user(name, {name: "r"})
+    for tab, label, press, confirm, kind, key in (
+            ("permissions", "Role", "Remove", "Remove", "permission", "role"),
+            ("roles", "User", "Take", "Take the role", "role", "role"),
+            ("users", "User", "Delete", "Delete", "user", "username")):
+        desk.open(f"accounts/{tab}")
+        expect(desk.main.get_by_role("table", name=tab.title())).to_be_visible()
+        find(desk, label, name)
+        desk.button(press, desk.row(name)).click()
+        expect(desk.dialog).to_contain_text(name)
+        if tab == "users":
+            desk.inspect()
+        assert listed(desk, kind, **{key: name})
+        desk.confirm(confirm)
+        expect(desk.row(name)).to_have_count(0)
+        assert not listed(desk, kind, **{key: name})
+
+
+def the_lines_do_the_same(desk: Desk) -> None:
+    """Nothing is confirmed in the page here."""
+    def run(tool: str, **variables: str) -> None:
+        desk.run(desk.line(tool), variables)
+        desk.button("Cancel", desk.dialog).click()
+
+    for tool, stem in (("curl", "it's $HOME"), ("musterctl", "it's $HOME"), ("musterctl", "-x")):
+        name = desk.name(stem)
+        desk.open("accounts/users")
+        desk.button("New user").click()
+        desk.enter({"User": name})
+        run(tool, PASSWORD=PASSWORD)
+        find(desk, "User", name)
+        desk.button("New password").click()
+        run(tool, NEWPASSWORD=OTHER_PASSWORD)
+        assert logs_in(desk, name, OTHER_PASSWORD)
+        desk.link("Roles").click()
+        desk.button("Give a role").click()
+        desk.enter({"Role": name, "User": name})
+        run(tool)
+        desk.link("Permissions").click()
+        desk.button("New permission").click()
+        desk.enter({"Role": name, "Resource": "*:*:naming/*"})
+        run(tool)
+        assert listed(desk, "permission", role=name) == [
+            {"role": name, "resource": "*:*:naming/*", "action": "r"}]
+        desk.link("Roles").click()
+        expect(desk.button("Give a role")).to_be_visible()
+        find(desk, "Role", name)
+        desk.button("Take").click()
+        desk.field("Take it from everybody, and delete its permissions", desk.dialog).check()
+        run(tool)
+        assert not listed(desk, "role", role=name) + listed(desk, "permission", role=name)
+
+
+def nothing_is_offered_that_would_be_refused(desk: Desk) -> None:
+    desk.open("accounts/users?username=nacos")
+    expect(desk.row("nacos").get_by_role("button")).to_have_text(["New password"])
+    desk.open("accounts/roles?username=nacos")
+    expect(desk.row("ROLE_ADMIN")).to_be_visible()
+    expect(desk.row("ROLE_ADMIN").locator("button")).to_have_count(0)
+    user = desk.name("plain")
+    desk.cluster.add_user(user, {"public:*:*": "r"})
+    with desk.other(user) as plain:
+        plain.open("accounts")
+        expect(plain.row("public:*:*")).to_contain_text("Read only")
+        plain.inspect()
+        expect(plain.main.get_by_role("link")).to_have_text(["My account"])
+        desk.cluster.api("POST", f"{AUTH}/permission",
+                         {"role": user, "resource": "muster/cluster", "action": "r"})
+        expect(plain.row("muster/cluster")).to_be_visible()
+        plain.open("cluster")
+        expect(plain.row(desk.cluster.nodes[-1].address)).to_be_visible()
+        plain.settle()
+        expect(plain.main.get_by_role("button")).to_have_count(0)
+        plain.open("accounts/users")
+        expect(plain.main).to_have_text("You may not do that.")
+
+
+def own_password_and_a_token_for_scripts(desk: Desk) -> None:
+    user = desk.name("scripter")
+    desk.cluster.add_user(user, {"muster/cluster": "r"})
+    with desk.other(user) as own:
+        own.open("accounts")
+        own.button("Change my password").click()
+        own.enter({"Password": OTHER_PASSWORD, "The password again": "another"})
+        own.button("Set the password", own.dialog).click()
+        expect(own.dialog.get_by_role("alert")).to_have_text("The passwords differ.")
+        own.enter({"The password again": OTHER_PASSWORD})
+        own.confirm("Set the password")
+        expect(own.page.get_by_text("The password was changed.")).to_be_visible()
+        own.page.reload()
+        own.button("Token for scripts").click()
+        own.enter({"Password": PASSWORD})
+        own.button("Issue a token", own.dialog).click()
+        expect(own.dialog.get_by_role("alert")).to_have_text("Wrong user or password.")
+        own.enter({"Password": OTHER_PASSWORD})
+        node = desk.cluster.nodes[0].address
+        listing = f"musterctl member list --node {node}"
+        assert node in own.run(f"{own.line('musterctl')} && {listing}",
+                               {"PASSWORD": OTHER_PASSWORD, "MUSTER_TOKEN": ""})
+        own.confirm("Issue a token")
+        token = reveal(own)
+        advice = own.dialog.locator("code").inner_text()
+        assert node in own.run(f'{{ {advice}; }} <<< "$PASTED"; {listing}',
+                               {"PASTED": token, "MUSTER_TOKEN": ""})
+
+
+def reveal(desk: Desk) -> str:
+    """The dialog's secret, which was nowhere in the document before."""
+    show = desk.button("Show the secret", desk.dialog)
+    expect(show).to_be_visible()
+    before = desk.page.content()
+    show.click()
+    code = desk.dialog.locator("[data-secret]")
+    expect(code).not_to_be_empty()
+    secret = code.inner_text()
+    desk.button("Hide the secret", desk.dialog).click()
+    expect(show).to_be_visible()
+    assert secret not in before + desk.page.content()
+    return secret
+
+
+def consuls_tokens_and_policies(desk: Desk) -> None:
+    policy, description = desk.name("auditors"), desk.name(HOSTILE)
+    consul = desk.cluster.nodes[0].door.api.but(token=CONSUL_TOKEN)
+    desk.open("accounts/policies")
+    expect(desk.row("global-management").get_by_role("button")).to_have_text(["Rules"])
+    desk.button("New policy").click()
+    desk.enter({"Name": policy, "Rules": 'acl = "deny"'})
+    desk.confirm("Save the policy")
+    desk.button("Edit", desk.row(policy)).click()
+    expect(desk.field("Rules", desk.dialog)).to_have_value('acl = "deny"')
+    desk.enter({"Rules": 'acl = "read"\n'})
+    assert json.loads(desk.run(desk.line("musterctl")))["Rules"] == 'acl = "read"\n'
+    desk.button("Cancel", desk.dialog).click()
+    desk.link("Consul tokens").click()
+    for stays in ("Anonymous", "Initial Management"):
+        expect(desk.row(stays).locator("button")).to_have_text(["Details"])
+    assert CONSUL_TOKEN not in desk.page.content()
+    desk.button("New token").click()
+    desk.enter({"Description": description})
+    desk.field("Expires", desk.dialog).select_option("1h")
+    desk.dialog.get_by_label(policy).check()
+    desk.confirm("Issue a token")
+    secret = reveal(desk)
+    desk.inspect()
+    made = consul.but(token=secret).get("/v1/acl/token/self")
+    assert made["ExpirationTime"] and [one["Name"] for one in made["Policies"]] == [policy], made
+    with desk.other("nacos") as reader:
+        reader.open("accounts/tokens")
+        expect(reader.main).to_contain_text("This needs a Consul token that may read ACLs.")
+        reader.field("Consul token").fill(secret)
+        reader.button("Use this token").click()
+        reader.button("Details", reader.row(description)).click()
+        expect(reader.dialog).to_contain_text(made["AccessorID"])
+        reader.settle()
+        for label in ("Show the secret", "New token", "Delete"):
+            expect(reader.page.get_by_role("button", name=label)).to_have_count(0)
+    desk.button("Close", desk.dialog).click()
+    desk.button("Delete", desk.row(description)).click()
+    desk.confirm("Delete")
+    assert consul.but(token=secret).call("GET", "/v1/acl/token/self").status == 403
+    desk.link("Consul policies").click()
+    desk.button("Delete", desk.row(policy)).click()
+    desk.run(desk.line("curl"))
+    assert policy not in [one["Name"] for one in consul.get("/v1/acl/policies")]
+
+
+TASKS = [a_new_colleague]
+OPEN = [hostile_names_stay_text]
+GUARDED = [the_lines_do_the_same, nothing_is_offered_that_would_be_refused,
+           own_password_and_a_token_for_scripts, consuls_tokens_and_policies]

@@ -1,0 +1,104 @@
+"""Apollo's applications and releases."""
+
+import contextlib
+from collections.abc import Iterator
+
+from playwright.sync_api import Browser, expect
+
+from apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, path_of
+from console.cluster import running
+from console.desk import HOSTILE, Desk, Look
+from support.server import PortFamily
+from support.shared_doors import Node
+
+
+@contextlib.contextmanager
+def desk_with_apollo(browser: Browser, is_guarded: bool,
+                     look: Look) -> Iterator[tuple[Desk, Portal]]:
+    with contextlib.ExitStack() as stack:
+        ports = PortFamily()
+        stack.callback(ports.release)
+        cluster = stack.enter_context(
+            running(is_guarded, 1, {**SETTINGS, "shared.http-port": ports.port}))
+        desk = stack.enter_context(contextlib.closing(Desk(browser, cluster, look)))
+        yield desk, Portal(Node(cluster.nodes[0], ports.port, 0))
+
+
+def edit_publish_and_roll_back(browser: Browser) -> None:
+    with desk_with_apollo(browser, True, Look()) as (desk, portal):
+        app = portal.new_app()
+        path = path_of(app, env="PRO")
+        first = portal.release(path, {"timeout": "100", "odd": HOSTILE})
+        desk.open("apollo")
+        for name in (app, "PRO · default"):
+            desk.main.get_by_role("link", name=name, exact=True).click()
+        expect(desk.link("PRO · default")).to_have_attribute("aria-current", "page")
+        desk.link("application").click()
+        desk.button("Edit as text").click()
+        desk.enter({"Content": f"timeout = 200\nodd = {HOSTILE}"})
+        desk.confirm("Save")
+        expect(desk.row("timeout")).to_contain_text("Item changed")
+        desk.inspect()
+
+        desk.cluster.add_user("guest", {})
+        with desk.other("guest") as guest:
+            guest.open(f"apollo/items?app={app}&env=PRO")
+            guest.button("Publish").click()
+            guest.button("Publish", guest.dialog).click()
+            expect(guest.dialog).to_contain_text("Access is denied")
+
+        # What the dialog does not show is not published.
+        desk.button("Publish").click()
+        portal.put(path, {"timeout": "300"})
+        desk.button("Publish", desk.dialog).click()
+        expect(desk.dialog).to_contain_text("Somebody has changed the items")
+        desk.button("Cancel", desk.dialog).click()
+        expect(desk.row("timeout")).to_contain_text("300")
+        desk.button("Publish").click()
+        desk.confirm("Publish")
+        latest = portal.do("GET", f"{path}/releases/latest")
+        assert latest["configurations"] == {"timeout": "300", "odd": HOSTILE}, latest
+        assert latest["dataChangeCreatedBy"] == "nacos", latest
+        desk.link("Releases").click()
+        expect(desk.row(latest["name"])).to_contain_text("In effect")
+        desk.button("Roll back to this", desk.row(first["name"])).click()
+        expect(desk.dialog.locator("ins")).to_contain_text("100")
+        desk.inspect()
+        desk.confirm("Roll back")
+        assert portal.do("GET", f"{path}/releases/latest")["id"] == first["id"]
+
+
+def a_gray_branch_without_accounts(browser: Browser) -> None:
+    with desk_with_apollo(browser, False, Look("zh", 390, "dark")) as (desk, portal):
+        app = portal.new_app()
+        path = path_of(app)
+        name = portal.do("POST", f"{path}/branches?operator={USER}")["clusterName"]
+        branch = path_of(app, cluster_name=name)
+        portal.put(branch, {"colour": "blue"})
+        portal.do("PUT", f"{path}/branches/{name}/rules?operator={USER}",
+                  {"ruleItems": [{"clientAppId": app, "clientLabelList": ["canary"]}]})
+        desk.open(f"apollo/gray?app={app}&env=DEV")
+        expect(desk.row("canary")).to_be_visible()
+        desk.button("Publish").click()
+        assert '"colour":"blue"' in desk.run(desk.line("curl"), {"APOLLO_TOKEN": ADMIN_TOKEN})
+        desk.enter({"Release title": "by the page"})
+        desk.confirm("Publish")
+        latest = portal.do("GET", f"{branch}/releases/latest")
+        assert (latest["name"], latest["dataChangeCreatedBy"]) == ("by the page", USER), latest
+        config = f"/configs/{app}/default/application"
+        read = portal.node.ask("GET", f"{config}?ip=10.1.2.3&label=canary")
+        assert read.status == 200, read.text
+        expect(desk.row("10.1.2.3")).to_be_visible()
+        desk.inspect()
+
+        # The console has no way to tokens, and is none for other sites.
+        call = f"{desk.cluster.nodes[0].console}/ui/api/call"
+        for target, site, status in (("apps", "same-origin", 200), ("apps", "same-site", 403),
+                                     ("consumers", "same-origin", 404)):
+            answer = desk.context.request.post(
+                call, data={"method": "GET", "target": f"/openapi/v1/{target}"},
+                headers={"Sec-Fetch-Site": site})
+            assert answer.status == status, (target, site, answer.status)
+
+
+ALONE = [edit_publish_and_roll_back, a_gray_branch_without_accounts]

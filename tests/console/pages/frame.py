@@ -1,0 +1,122 @@
+"""Logging in and out, language, colours, and getting about by keyboard."""
+
+import contextlib
+import subprocess
+import tempfile
+from pathlib import Path
+
+from playwright.sync_api import Browser, expect
+
+from console.cluster import GUARDED as WITH_ACCOUNTS
+from console.cluster import PASSWORD, Cluster, Node
+from console.desk import Desk, Look
+from ldap.certificates import Authority
+from oidc.run import SECRET, provider_program
+
+
+def log_in_and_out_by_keyboard(desk: Desk) -> None:
+    with desk.other("") as guest:
+        guest.open("services")
+        guest.inspect()
+        keys = guest.page.keyboard
+        guest.field("User").fill(" nacos ")
+        keys.press("Tab")
+        keys.type("wrong\n")
+        expect(guest.main.get_by_role("alert").last).to_have_text("Wrong user or password.")
+        guest.field("Password").fill(PASSWORD)
+        keys.press("Enter")
+        expect(guest.page.get_by_role("heading", level=1)).to_have_text("Services")
+        (cookie,) = guest.context.cookies()
+        assert (cookie["httpOnly"], cookie["sameSite"], cookie["path"]) == (
+            True, "Strict", "/ui/api"), cookie
+        kept = guest.page.evaluate("JSON.stringify([localStorage, sessionStorage])")
+        assert cookie["value"] not in kept
+        guest.open("configs", node=1)
+        guest.button("Log out", guest.page.get_by_role("banner")).click()
+        expect(guest.field("Password")).to_be_visible()
+        assert not guest.context.cookies()
+
+
+def rights_come_and_go_without_a_reload(desk: Desk) -> None:
+    cluster, user = desk.cluster, desk.name("newcomer")
+    cluster.add_user(user, {})
+    with desk.other(user) as own:
+        own.open()
+        expect(own.page.get_by_role("heading", level=1)).to_have_text("Configs")
+        own.settle()
+        areas = own.page.get_by_role("navigation", name="Areas").get_by_role("link")
+        expect(areas).to_have_text(["Configs", "Services", "Accounts"])
+        right = {"role": user, "resource": "nacos/metrics", "action": "r"}
+        cluster.api("POST", "/nacos/v3/auth/permission", right)
+        expect(areas).to_have_text(["Overview", "Configs", "Services", "Accounts"])
+        areas.first.click()
+        expect(own.row(cluster.nodes[0].address)).to_be_visible()
+        cluster.api("PUT", "/nacos/v3/auth/user", {"username": user, "newPassword": PASSWORD + "2"})
+        expect(own.field("Password")).to_be_visible()
+        expect(own.page.get_by_role("table")).to_have_count(0)
+
+
+def language_and_colours_are_kept(desk: Desk) -> None:
+    desk.open()
+    banner, root = desk.page.get_by_role("banner"), desk.page.locator("html")
+    desk.page.keyboard.press("Tab")
+    expect(desk.button("Skip to the content", banner)).to_be_focused()
+    desk.page.keyboard.press("Enter")
+    expect(desk.main).to_be_focused()
+    desk.button("Dark", banner).click()
+    banner.get_by_role("button", name="中文").click()
+    expect(desk.page.get_by_role("heading", level=1)).to_have_text("概览")
+    expect(root).to_have_attribute("lang", "zh-CN")
+    expect(root).to_have_attribute("data-theme", "dark")
+    desk.page.get_by_role("link", name="服务").press("Enter")
+    expect(desk.page.get_by_role("heading", name="服务", level=1)).to_be_focused()
+    desk.open("nowhere")
+    expect(desk.page.get_by_role("heading", level=1)).to_have_text("页面不存在")
+
+
+def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
+    with (Node(WITH_ACCOUNTS) as node,
+          contextlib.closing(Desk(browser, Cluster([node], WITH_ACCOUNTS), Look(), "")) as desk):
+        desk.open()
+        told = desk.main.get_by_role("alert").last
+        for first, second, said in ((PASSWORD, "other", "differ"), ("short", "short", "8")):
+            desk.field("Password").fill(first)
+            desk.field("The password again").fill(second)
+            desk.button("Make the administrator").click()
+            expect(told).to_contain_text(said)
+        desk.inspect()
+        for label in ("Password", "The password again"):
+            desk.field(label).fill(PASSWORD)
+        desk.button("Make the administrator").click()
+        expect(desk.row(node.address)).to_contain_text("leader")
+
+
+def log_in_by_a_provider(browser: Browser) -> None:
+    with contextlib.ExitStack() as stack:
+        authority = Authority(Path(stack.enter_context(tempfile.TemporaryDirectory())), "authority")
+        certificate = authority.signs("provider", "IP:127.0.0.1")
+        node = stack.enter_context(contextlib.closing(Node(WITH_ACCOUNTS)))
+        back = f"{node.console}/nacos/v3/auth/oauth/callback/oidc"
+        provider = stack.enter_context(subprocess.Popen(
+            ["node", provider_program(), certificate, certificate.with_suffix(".key"), back],
+            stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
+        stack.callback(provider.kill)
+        assert provider.stdout
+        settings = {"issuer-uri": provider.stdout.readline().strip(), "client-id": "muster",
+                    "client-secret": SECRET, "redirect-uri": back, "ca": authority.file}
+        node.args += [f"--core.auth.plugin.oidc.{key}={value}" for key, value in settings.items()]
+        Cluster([node.start()], {}).api("POST", "/nacos/v3/auth/user/admin", {"password": PASSWORD})
+        page = stack.enter_context(contextlib.closing(
+            browser.new_context(ignore_https_errors=True, locale="en-GB"))).new_page()
+        page.goto(node.console)
+        page.get_by_role("link", name="Log in with your company's account").click()
+        page.locator("[name=login]").fill("ann")
+        page.locator("[name=password]").fill("any")
+        page.get_by_role("button", name="Sign-in").click()
+        page.get_by_role("button", name="Continue").click()
+        expect(page.get_by_role("banner")).to_contain_text("oauth_oidc_ann")
+
+
+OPEN = [language_and_colours_are_kept]
+GUARDED = [log_in_and_out_by_keyboard, rights_come_and_go_without_a_reload]
+ALONE = [the_first_visitor_makes_the_administrator, log_in_by_a_provider]

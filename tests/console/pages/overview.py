@@ -1,0 +1,58 @@
+"""The cluster at a glance, also when it is in trouble."""
+
+import contextlib
+import re
+
+from playwright.sync_api import Browser, expect
+
+from console.cluster import running
+from console.desk import Desk, Look
+
+
+def see_that_all_is_well(desk: Desk) -> None:
+    desk.open()
+    nodes = desk.main.get_by_role("table", name=desk.t("Nodes"))
+    for node in desk.cluster.nodes:
+        expect(desk.row(node.address)).to_contain_text(desk.t("up"))
+        expect(desk.row(node.address)).to_contain_text(re.compile(r"\d / 3"))
+    expect(nodes.get_by_text(desk.t("leader"), exact=True)).to_have_count(1)
+    expect(desk.row(desk.cluster.nodes[0].address)).to_contain_text(desk.t("this node"))
+    configs = desk.main.locator("dt", has_text=desk.t("Configs")).locator("+ dd")
+    before = int(configs.inner_text().replace(",", ""))
+    for _ in range(5):
+        desk.cluster.api("POST", "/nacos/v3/admin/cs/config",
+                         {"dataId": desk.name("load"), "groupName": "OVERVIEW", "content": "x"})
+    expect(configs).to_have_text(f"{before + 5:,}")
+    # They went to another node than the one that serves the page.
+    requests = desk.main.get_by_role("img", name=desk.t("HTTP requests"))
+    expect(requests).to_have_attribute("aria-label", re.compile(r"[1-9][\d.,]*/"))
+    desk.inspect()
+
+
+def trouble_is_told_while_it_lasts(browser: Browser) -> None:
+    with running(False) as cluster, contextlib.closing(Desk(browser, cluster, Look())) as desk:
+        first, second, third = cluster.nodes
+        desk.open()
+        told = desk.main.get_by_role("status")
+        expect(told).not_to_be_empty()
+        cluster.api("POST", "/nacos/v3/admin/ns/service", {"serviceName": "idle"})
+        cluster.api("POST", "/nacos/v3/admin/ns/instance", {
+            "serviceName": "sick", "ip": "127.0.0.1", "port": 9, "ephemeral": "false"})
+        expect(told).to_contain_text("Services without a healthy instance: 1")
+        third.kill9()
+        expect(told).to_contain_text(f"{third.address} is down.")
+        expect(told).not_to_contain_text("no leader")
+        second.kill9()
+        expect(told).to_contain_text("these partitions have no leader: 0, 1, 2")
+        desk.inspect()
+        first.kill9()
+        stale = desk.page.get_by_text("What you see may be out of date")
+        expect(stale).to_be_visible()
+        for node in cluster.nodes:
+            node.start(wait=False)
+        expect(stale).to_be_hidden()
+        expect(told).not_to_contain_text(re.compile("is down|no leader|starting"))
+
+
+TASKS = [see_that_all_is_well]
+ALONE = [trouble_is_told_while_it_lasts]
