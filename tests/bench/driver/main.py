@@ -50,7 +50,8 @@ def parse(arguments):
     names = of_one + of_many
     parser = argparse.ArgumentParser(prog="tools/bench", description=__doc__,
                                      epilog="Beside Consul: tools/bench --consul --help. "
-                                            "Back-ups: tools/bench --backup --help")
+                                            "Back-ups: tools/bench --backup --help. "
+                                            "Likewise --memory, --conflux and --apollo")
     parser.add_argument("--only", action="append", metavar="WORK", default=[],
                         help="may be repeated or a comma list; there are: " + ", ".join(of_one))
     parser.add_argument("--cluster", action="store_true",

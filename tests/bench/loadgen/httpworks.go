@@ -46,6 +46,17 @@ type httpWork struct {
 	want     []byte
 }
 
+// request is that of a key, with the number in the place of the mark.
+func (w *httpWork) request(key int, number uint64, buffer *[]byte) []byte {
+	at := w.markAt[key]
+	if at < 0 {
+		return w.requests[key]
+	}
+	*buffer = append((*buffer)[:0], w.requests[key]...)
+	copy((*buffer)[at:], strconv.AppendUint(nil, number|1<<60, 16))
+	return *buffer
+}
+
 func prepare(keys int, want string, make1 func(key int) []byte) *httpWork {
 	work := &httpWork{want: []byte(want)}
 	for key := 0; key < keys; key++ {
@@ -105,6 +116,22 @@ func httpWorkOf(o options) (*httpWork, error) {
 		return prepare(1, `{"accessToken"`, func(int) []byte {
 			return httpRequest("POST", "/nacos/v3/auth/user/login", "", "username="+o.user+"&password="+o.password)
 		}), nil
+	case "memory-get":
+		return prepare(o.keys, `{"value":`, func(key int) []byte {
+			return httpRequest("GET", memoryPath(key), "", "")
+		}), nil
+	case "memory-set":
+		return prepare(o.keys, `{"success":true`, func(key int) []byte {
+			return jsonRequest("POST", memoryPath(key), `{"value":"`+value(o.value)+`"}`)
+		}), nil
+	case "apollo-configs":
+		return prepare(o.keys, `{"appId":"bench"`, apolloRead), nil
+	case "conflux-fetch":
+		return prepare(o.keys, "v=", func(key int) []byte {
+			return httpRequest("GET", "/api/v1/fetch/config/bench/app/prod/"+dataID(key)+"?region=west", "", "")
+		}), nil
+	case "conflux-publish":
+		return prepare(o.keys, "{", func(key int) []byte { return confluxPublish(dataID(key), value(o.value)) }), nil
 	case "etcd-put":
 		return prepare(o.keys, "{", func(key int) []byte { return etcdRequest(key, o.value) }), nil
 	}

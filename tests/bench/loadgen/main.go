@@ -30,6 +30,12 @@ func run(o options) (result, error) {
 	switch o.work {
 	case "fanout":
 		return fanout(o)
+	case "conflux-watch":
+		return confluxWatch(o)
+	case "apollo-polls":
+		return apolloPolls(o)
+	case "redis-get", "redis-set":
+		return redisLoad(o)
 	case "idle-polls":
 		return idlePolls(o)
 	case "idle-grpc":
@@ -66,8 +72,10 @@ func main() {
 	var o options
 	flag.StringVar(&o.work, "work", "", "http-get, http-list, http-register, http-beat, http-publish, "+
 		"log-in, etcd-put, grpc-query, grpc-publish, grpc-register, fanout, idle-polls, idle-grpc, "+
-		"fill-configs, fill-instances, hold-instances, register-chunks")
-	flag.StringVar(&o.http, "http", "127.0.0.1:8848", "addresses of HTTP, with commas; connections take turns")
+		"fill-configs, fill-instances, hold-instances, register-chunks, "+
+		"memory-get, memory-set, redis-get, redis-set, conflux-fetch, conflux-publish, conflux-watch, "+
+		"apollo-configs, apollo-polls")
+	flag.StringVar(&o.http, "http", "127.0.0.1:8848", "addresses of HTTP, with commas; connections take turns. Or that of Redis")
 	flag.StringVar(&o.grpc, "grpc", "127.0.0.1:9848", "address of gRPC")
 	flag.IntVar(&o.conns, "conns", 64, "connections")
 	flag.Float64Var(&o.seconds, "seconds", 5, "how long")
@@ -79,7 +87,7 @@ func main() {
 	flag.IntVar(&o.pid, "pid", 0, "of the server: fanout tells what CPU a notification costs it")
 	flag.StringVar(&o.token, "token", "", "access token that all requests show")
 	flag.StringVar(&o.user, "user", "", "log-in: who")
-	flag.StringVar(&o.password, "password", "", "log-in: by which password")
+	flag.StringVar(&o.password, "password", "", "log-in: by which password; apollo-polls: the token of the Open API")
 	flag.Parse()
 	showToken(o.token)
 	r, err := run(o)

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"fmt"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -148,18 +147,12 @@ func (h *httpCaller) call(key int, number uint64) (int, error) {
 		}
 		h.client = client
 	}
-	request := h.work.requests[key]
-	if at := h.work.markAt[key]; at >= 0 {
-		h.buffer = append(h.buffer[:0], request...)
-		copy(h.buffer[at:], strconv.AppendUint(nil, number|1<<60, 16))
-		request = h.buffer
-	}
-	status, body, err := h.client.do(request)
+	status, body, err := h.client.do(h.work.request(key, number, &h.buffer))
 	if err != nil {
 		h.close()
 		return 0, err
 	}
-	if status != 200 || len(body) == 0 || !bytes.HasPrefix(body, h.work.want) {
+	if (status != 200 && status != 201) || len(body) == 0 || !bytes.HasPrefix(body, h.work.want) {
 		return 0, fmt.Errorf("%d %.200s", status, body)
 	}
 	return len(body), nil
