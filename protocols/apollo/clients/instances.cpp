@@ -5,9 +5,9 @@
 #include "actors/core/base/text.hpp"
 #include "protocols/apollo/clients/inquiry.hpp"
 #include "protocols/apollo/clients/routes.hpp"
+#include "protocols/apollo/lists.hpp"
 #include "protocols/apollo/open_api/operation.hpp"
 #include "protocols/apollo/open_api/views.hpp"
-#include "protocols/common/text/words.hpp"
 
 namespace muster::apollo {
 
@@ -117,14 +117,7 @@ step by_release(call& in) {
 }
 
 void take_release_ids(call& in, cl::Read::Instances& into) {
-  const auto list = in.query("releaseIds");
-  for (std::size_t from = 0; from <= list.size();) {
-    const auto to = std::min(list.find(',', from), list.size());
-    const auto text =
-        common::trim(std::string_view(list).substr(from, to - from));
-    from = to + 1;
-    if (text.empty())
-      continue;
+  for (const auto& text : words_in(in.query("releaseIds"))) {
     const auto id = parse_number<std::uint64_t>(text);
     in.require(id.has_value(), "releaseIds should be comma separated numbers");
     into.add_not_releases(id.value_or(0));

@@ -1,9 +1,12 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/apollo/tables.hpp"
@@ -31,6 +34,23 @@ inline bool flag_in(const ap::Settings& all, const std::string& name,
 inline std::int64_t number_in(const ap::Settings& all, const std::string& name,
                               std::int64_t otherwise) {
   return parse_number<std::int64_t>(text_in(all, name)).value_or(otherwise);
+}
+
+/// Of a setting like `dev, PRO`.
+inline std::vector<std::string> envs_in(const ap::Settings& all,
+                                        const std::string& name) {
+  const auto list = text_in(all, name);
+  std::vector<std::string> out;
+  for (const auto one : std::views::split(list, ','))
+    out.push_back(env_named({one.begin(), one.end()}));
+  return out;
+}
+
+inline bool allows_emergencies(const state_reader& state,
+                               std::string_view env) {
+  const auto envs =
+      envs_in(settings_of(state, {}), "emergencyPublish.supported.envs");
+  return std::ranges::find(envs, env) != envs.end();
 }
 
 /// Of a setting like `{"a":200,"b":30}`; people leave the quotes out, too.

@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <ranges>
 #include <set>
 #include <utility>
 
@@ -110,9 +109,9 @@ void add_settings(const state_reader& state, const ap::Place& about,
   out.set_masters_need_role(flag_in(all, "role.manage-app-master.enabled"));
   out.set_token_days_usual(number_in(all, "user.token.defaultExpireDays", 90));
   out.set_token_days_max(number_in(all, "user.token.maxExpireDays", 365));
-  const auto envs = text_in(all, "configView.memberOnly.envs");
-  for (const auto one : std::views::split(envs, ','))
-    out.add_member_only_envs(env_named({one.begin(), one.end()}));
+  const auto envs = envs_in(all, "configView.memberOnly.envs");
+  for (const auto& one : envs)
+    out.add_member_only_envs(one);
   if (!envs.empty() && !about.app().empty())
     for (const auto& one : rows_of<definitions>(state, app_key(about.app())))
       if (one.is_public())

@@ -77,14 +77,7 @@ void show_lock(const state_reader& state, const ap::Namespace& in, Found& out) {
   const auto& env = in.place().env();
   if (flag_in(settings_of(state, env), "namespace.lock.switch"))
     out.set_locked_by(in.locked_by());
-  const auto list =
-      text_in(settings_of(state, ""), "emergencyPublish.supported.envs");
-  for (std::size_t from = 0; from < list.size();) {
-    const auto to = std::min(list.find(',', from), list.size());
-    if (env_named(list.substr(from, to - from)) == env)
-      out.set_allows_emergency(true);
-    from = to + 1;
-  }
+  out.set_allows_emergency(allows_emergencies(state, env));
 }
 
 result<void> compare(const state_reader& state, const ap::items::Sync& sync,

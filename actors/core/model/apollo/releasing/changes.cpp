@@ -1,5 +1,4 @@
 #include <algorithm>
-#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -31,14 +30,6 @@ value_list values_to_release(const state_reader& state,
     one.set_value(std::move(*item.mutable_value()));
   }
   return out;
-}
-
-bool allows_emergencies(const state_reader& state, const std::string& env) {
-  const auto list =
-      text_in(settings_of(state, ""), "emergencyPublish.supported.envs");
-  return std::ranges::any_of(std::views::split(list, ','), [&](auto name) {
-    return env_named({name.begin(), name.end()}) == env;
-  });
 }
 
 /// A lock counts also when the setting that took it is off by now.
