@@ -311,6 +311,9 @@ def users_are_those_of_the_accounts() -> None:
     for words, wrong in [("already exists", {}), ("can not be empty", {"password": ""}),
                          ("commonly used", {"username": "x", "password": "my QWERty word 1"})]:
         script.refused(400, words, "POST", f"{users}&isCreate=true", {**bob, **wrong})
+    with portal_setting("apollo.portal.auth.user-password-not-allow-list", "Acme!, winter"):
+        script.refused(400, "commonly used", "POST", f"{users}&isCreate=true",
+                       {**bob, "username": "x", "password": "my acme! word 1"})
     script.refused(400, "user not exists", "GET", "/users/x")
     script.refused(400, "1 or 0", "PUT", switch, {"username": name})
 

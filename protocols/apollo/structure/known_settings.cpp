@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <limits>
-#include <span>
 
 #include "actors/core/base/text.hpp"
+#include "actors/core/model/apollo/known_settings.hpp"
 #include "actors/core/model/apollo/names.hpp"
 #include "protocols/apollo/lists.hpp"
 #include "protocols/common/text/json.hpp"
@@ -15,83 +14,28 @@ namespace muster::apollo::structure {
 
 namespace {
 
-enum class takes : std::uint8_t {
-  flag,
-  number,
-  number_or_none, ///< -1
-  numbers_by_name,
-  names,
-  organizations
-};
-
-struct known {
-  std::string_view name;
-  takes value;
-  std::int64_t least = 1;
-  std::int64_t most = std::numeric_limits<std::int32_t>::max();
-};
-
-constexpr known of_an_environment[] = {
-    {"apollo.access-key.auth-time-diff-tolerance", takes::number},
-    {"apollo.access-key.auto-provision.enabled", takes::flag},
-    {"apollo.release-history.retention.size", takes::number_or_none},
-    {"apollo.release-history.retention.size.override", takes::numbers_by_name},
-    {"appid.value.length.limit.override", takes::numbers_by_name},
-    {"config-service.incremental.change.enabled", takes::flag},
-    {"item.key.length.limit", takes::number, 5},
-    {"item.num.limit", takes::number},
-    {"item.num.limit.enabled", takes::flag},
-    {"item.value.length.limit", takes::number, 5},
-    {"long.polling.timeout", takes::number, 1, 90},
-    {"namespace.lock.switch", takes::flag},
-    {"namespace.num.limit", takes::number},
-    {"namespace.num.limit.enabled", takes::flag},
-    {"namespace.num.limit.white", takes::names},
-    {"namespace.value.length.limit.override", takes::numbers_by_name}};
-
-constexpr known of_the_portal[] = {
-    {"admin.createPrivateNamespace.switch", takes::flag},
-    {"apollo.portal.search.perEnvMaxResults", takes::number},
-    {"configView.memberOnly.envs", takes::names},
-    {"emergencyPublish.supported.envs", takes::names},
-    {"namespace.publish.tips.supported.envs", takes::names},
-    {"organizations", takes::organizations},
-    {"role.create-application.enabled", takes::flag},
-    {"role.manage-app-master.enabled", takes::flag},
-    {"searchByItem.switch", takes::flag},
-    {"user.token.defaultExpireDays", takes::number},
-    {"user.token.maxExpireDays", takes::number}};
-
-std::span<const known> settings_of(bool is_portals) {
-  if (is_portals)
-    return of_the_portal;
-  return of_an_environment;
-}
-
-const known* find(bool is_portals, std::string_view name) {
-  const auto all = settings_of(is_portals);
-  const auto at = std::ranges::find(all, name, &known::name);
-  return at == all.end() ? nullptr : &*at;
-}
+using model::apollo::find_setting;
+using model::apollo::known_setting;
+using model::apollo::takes;
 
 std::string why_unknown(bool is_portals, std::string_view name) {
   std::string out(name);
-  if (find(!is_portals, name) != nullptr)
+  if (find_setting(!is_portals, name) != nullptr)
     return out + " is a setting of "
            + (is_portals ? "an environment (config-db)"
                          : "the portal (portal-db)");
   out += " has no effect in Muster. These have one:";
-  for (const auto& one : settings_of(is_portals))
+  for (const auto& one : model::apollo::known_settings(is_portals))
     out.append(" ").append(one.name);
   return out;
 }
 
-bool is_in_range(const known& of, std::string_view text) {
+bool is_in_range(const known_setting& of, std::string_view text) {
   const auto number = parse_number<std::int64_t>(text);
   return number && *number >= of.least && *number <= of.most;
 }
 
-bool is_numbers_by_name(const known& of, std::string_view text) {
+bool is_numbers_by_name(const known_setting& of, std::string_view text) {
   // Apollo's manual writes ids without quotes: `{1:200,3:20}`.
   std::string quoted(text);
   if (!text.contains('"') && text.contains(':')
@@ -122,7 +66,7 @@ bool is_organizations(std::string_view text) {
 }
 
 /// Empty if the value fits.
-std::string wish_of(const known& one, std::string_view value) {
+std::string wish_of(const known_setting& one, std::string_view value) {
   const auto unless = [](bool fits, const std::string& wish) {
     return fits ? std::string() : wish;
   };
@@ -144,6 +88,8 @@ std::string wish_of(const known& one, std::string_view value) {
   case takes::names:
     return unless(std::ranges::all_of(words_in(value), &model::apollo::is_name),
                   "names with commas between them");
+  case takes::words:
+    return {};
   case takes::organizations:
     return unless(is_organizations(value),
                   "a JSON list of objects with orgId and orgName");
@@ -155,7 +101,7 @@ std::string wish_of(const known& one, std::string_view value) {
 
 result<std::string> checked_setting(bool is_portals, std::string_view name,
                                     std::string_view value) {
-  const auto* one = find(is_portals, name);
+  const auto* one = find_setting(is_portals, name);
   if (one == nullptr)
     return fail(errc::invalid_argument, why_unknown(is_portals, name));
   if (constexpr std::string_view mark = "\xEF\xBB\xBF"; value.starts_with(mark))

@@ -5,7 +5,6 @@
 
 #include "actors/core/base/result.hpp"
 
-/// The stored settings that have an effect, and the values that they take.
 namespace muster::apollo::structure {
 
 /// The value as it is stored. A name without an effect is refused with the

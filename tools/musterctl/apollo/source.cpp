@@ -4,9 +4,9 @@
 #include <cstdio>
 #include <optional>
 #include <set>
-#include <span>
 
 #include "actors/core/cluster/members.hpp"
+#include "actors/core/model/apollo/known_settings.hpp"
 #include "actors/core/model/apollo/names.hpp"
 #include "storage/mysql/connection.hpp"
 #include "tools/musterctl/apollo/sender.hpp"
@@ -21,40 +21,7 @@ using model::apollo::lower;
 using storage::sql::must;
 using units = std::vector<mg::Unit>;
 
-constexpr std::array known_settings{
-    "apollo.access-key.auth-time-diff-tolerance",
-    "apollo.access-key.auto-provision.enabled",
-    "apollo.release-history.retention.size",
-    "apollo.release-history.retention.size.override",
-    "appid.value.length.limit.override",
-    "config-service.incremental.change.enabled",
-    "item.key.length.limit",
-    "item.num.limit",
-    "item.num.limit.enabled",
-    "item.value.length.limit",
-    "long.polling.timeout",
-    "namespace.lock.switch",
-    "namespace.num.limit",
-    "namespace.num.limit.enabled",
-    "namespace.num.limit.white"};
-constexpr std::array known_portal_settings{
-    "admin.createPrivateNamespace.switch",
-    "apollo.portal.auth.user-password-not-allow-list",
-    "apollo.portal.search.perEnvMaxResults",
-    "configView.memberOnly.envs",
-    "emergencyPublish.supported.envs",
-    "namespace.publish.tips.supported.envs",
-    "organizations",
-    "role.create-application.enabled",
-    "role.manage-app-master.enabled",
-    "searchByItem.switch",
-    "user.token.defaultExpireDays",
-    "user.token.maxExpireDays"};
-
 void send_settings(const database& from, bool of_portal, sender& out) {
-  const auto known = of_portal
-                         ? std::span<const char* const>(known_portal_settings)
-                         : std::span<const char* const>(known_settings);
   units all;
   for (const auto& one : from.all("ServerConfig")) {
     mg::Unit unit;
@@ -63,7 +30,7 @@ void send_settings(const database& from, bool of_portal, sender& out) {
     const auto& name = unit.setting().name();
     if (name == "namespace.value.length.limit.override")
       leave_out(unit, "it names namespaces by ids, which are others here");
-    else if (std::ranges::find(known, name) == known.end())
+    else if (model::apollo::find_setting(of_portal, name) == nullptr)
       leave_out(unit, "Muster has no use for it");
     else if (!of_portal && text_at(one, "Cluster") != "default")
       leave_out(unit, "it is for the cluster " + text_at(one, "Cluster"));
