@@ -6,3 +6,7 @@ foreach(part base access accounts audit raft model naming catalog config watch c
 endforeach()
 add_library(muster_core STATIC ${core_sources})
 target_link_libraries(muster_core PUBLIC muster_proto PRIVATE muster_options)
+# One build does without, and so shows that each file includes what it needs.
+if(MUSTER_SANITIZE)
+  muster_use_pch(muster_core model)
+endif()

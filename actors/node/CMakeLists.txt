@@ -28,6 +28,8 @@ target_link_libraries(muster_application
     muster_protocols_nacos_ai_http muster_protocols_console
     muster_protocols_apollo muster_protocols_conflux muster_protocols_memquorum
     muster_protocols_muster muster_options)
+muster_use_pch(muster_application net)
+muster_without_pch(accounts.cpp own_data.cpp)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.
 if(NOT MUSTER_SANITIZE)

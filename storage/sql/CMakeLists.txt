@@ -1,1 +1,2 @@
-muster_library(muster_storage_sql DEPS muster_core Boost::headers Boost::json)
+muster_library(muster_storage_sql PCH model
+  DEPS muster_core Boost::headers Boost::json)

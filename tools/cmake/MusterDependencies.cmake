@@ -37,19 +37,25 @@ find_package(ZLIB REQUIRED)
 find_package(prometheus-cpp REQUIRED COMPONENTS core)
 find_library(MUSTER_TCMALLOC libtcmalloc_minimal.a REQUIRED)
 
-muster_add_pch(actors DEPS CAF::core protobuf::libprotobuf HEADERS
-  <string> <vector> <memory> <functional> <unordered_map> <map> <variant>
-  <expected> <caf/typed_actor.hpp> <caf/typed_event_based_actor.hpp>
-  <caf/event_based_actor.hpp> <caf/stateful_actor.hpp> <caf/actor_system.hpp>
-  <google/protobuf/message.h>)
+# Parsing is half of a file's time. Of our own headers only those belong here that
+# most users of the kind include: a change of one compiles all of them again.
+set(standard <algorithm> <array> <atomic> <charconv> <chrono> <compare> <deque>
+  <expected> <functional> <map> <memory> <mutex> <optional> <set> <span> <string>
+  <string_view> <unordered_map> <variant> <vector>)
+set(commands <muster/command.pb.h> <muster/query.pb.h> <muster/record.pb.h>)
+set(messages <caf/actor_system.hpp> <caf/typed_actor.hpp> <actors/api/actors.hpp>
+  <actors/api/messages.hpp>)
+muster_add_pch(plain HEADERS ${standard})
+muster_add_pch(json DEPS Boost::headers Boost::json
+  HEADERS ${standard} <boost/json.hpp>)
+muster_add_pch(model DEPS muster_proto HEADERS ${standard} ${commands})
+muster_add_pch(records DEPS Boost::headers Boost::json muster_proto
+  HEADERS ${standard} <boost/json.hpp> <muster/catalog.pb.h>)
+muster_add_pch(actors DEPS CAF::core muster_proto spdlog::spdlog
+  HEADERS ${standard} ${commands} ${messages} <caf/event_based_actor.hpp>
+  <caf/stateful_actor.hpp> <caf/typed_event_based_actor.hpp> <spdlog/spdlog.h>)
 muster_add_pch(net DEPS CAF::core Boost::headers Boost::json OpenSSL::SSL
-  Threads::Threads protobuf::libprotobuf HEADERS
-  <string> <vector> <memory> <functional> <unordered_map> <map> <variant>
-  <expected> <caf/typed_actor.hpp> <caf/actor_companion.hpp>
-  <caf/actor_system.hpp> <boost/asio.hpp> <boost/json.hpp>
-  <google/protobuf/message.h>)
-muster_add_pch(records DEPS Boost::headers Boost::json protobuf::libprotobuf
-  HEADERS <algorithm> <chrono> <expected> <functional> <map> <memory> <set>
-  <span> <string> <variant> <vector> <boost/json.hpp>
-  <google/protobuf/message.h> <google/protobuf/map_entry.h>
-  <google/protobuf/map_field_inl.h>)
+  Threads::Threads muster_proto
+  HEADERS ${standard} ${commands} ${messages} <caf/actor_companion.hpp>
+  <boost/asio.hpp> <boost/json.hpp> <actors/api/node.hpp>
+  <protocols/common/requests/route.hpp>)

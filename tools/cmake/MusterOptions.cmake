@@ -58,6 +58,9 @@ if(MUSTER_SANITIZE STREQUAL "address")
     # Optimising, and these three checks, more than double the time in which actors
     # and front-ends compile, for templates of CAF and Boost (muster_check_closely).
     add_compile_options(-O0 -fno-sanitize=alignment,object-size,pointer-overflow)
+    # One string: CMake drops an option that was given before.
+    set(MUSTER_CLOSE_CHECKS
+      "SHELL:-O1 -fsanitize=alignment,object-size,pointer-overflow")
   endif()
   add_link_options(-fsanitize=address,undefined)
 elseif(MUSTER_SANITIZE STREQUAL "thread")
@@ -72,9 +75,6 @@ endif()
 # checks of the sanitizers, and fast enough to compute a lot: code that handles
 # bytes, and simulations.
 macro(muster_check_closely)
-  if(MUSTER_SANITIZE STREQUAL "address" AND NOT MUSTER_FUZZ)
-    # One string: CMake drops an option that was given before.
-    add_compile_options(
-      "SHELL:-O1 -fsanitize=alignment,object-size,pointer-overflow")
-  endif()
+  set(MUSTER_COMPUTES ON)
+  add_compile_options(${MUSTER_CLOSE_CHECKS})
 endmacro()

@@ -20,7 +20,7 @@ function(muster_link_statically pattern)
   endforeach()
 endfunction()
 
-# muster_library(name DEPS … [PCH core|actors|net]): a static library of all
+# muster_library(name DEPS … [PCH kind]): a static library of all
 # .cpp files of the calling folder, with ROOMS also of its sub-folders.
 function(muster_library name)
   cmake_parse_arguments(ARG "ROOMS" "PCH" "DEPS" ${ARGN})
@@ -39,10 +39,15 @@ function(muster_library name)
   muster_use_pch(${name} "${ARG_PCH}")
 endfunction()
 
-# One precompiled header per kind, shared by all targets that name it.
+# One precompiled header per kind (MusterDependencies.cmake), shared by all targets
+# that name it. Without a kind it is `plain`.
 function(muster_use_pch name kind)
   if(NOT kind)
-    return()
+    set(kind plain)
+  endif()
+  set(pch muster_pch_${kind})
+  if(MUSTER_COMPUTES AND MUSTER_CLOSE_CHECKS)
+    string(APPEND pch _closely)
   endif()
   get_target_property(type ${name} TYPE)
   if(type STREQUAL "EXECUTABLE")
@@ -51,7 +56,15 @@ function(muster_use_pch name kind)
     set_target_properties(${name} PROPERTIES POSITION_INDEPENDENT_CODE OFF)
     target_compile_options(${name} PRIVATE -fPIC)
   endif()
-  target_precompile_headers(${name} REUSE_FROM muster_pch_${kind})
+  target_compile_definitions(${name} PRIVATE
+    $<TARGET_PROPERTY:${pch},COMPILE_DEFINITIONS>)
+  target_precompile_headers(${name} REUSE_FROM ${pch})
+endfunction()
+
+# muster_without_pch(file…): behind a precompiled header GCC 12 sees, in some sums of
+# strings, a copy out of bounds that is none. So the warning can stay on.
+function(muster_without_pch)
+  set_source_files_properties(${ARGN} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 endfunction()
 
 function(muster_add_pch kind)
@@ -60,14 +73,20 @@ function(muster_add_pch kind)
   if(NOT EXISTS "${stub}")
     file(WRITE "${stub}" "// Precompiles the headers named in CMake.\n")
   endif()
-  add_library(muster_pch_${kind} STATIC "${stub}")
-  target_link_libraries(muster_pch_${kind} PUBLIC ${ARG_DEPS}
-    PRIVATE muster_options)
-  target_precompile_headers(muster_pch_${kind} PRIVATE ${ARG_HEADERS})
-  if(MUSTER_CCACHE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-    set_property(TARGET muster_pch_${kind} PROPERTY CXX_COMPILER_LAUNCHER
-      "${CMAKE_SOURCE_DIR}/tools/lib/pch_sum.sh")
+  set(launcher "${CMAKE_SOURCE_DIR}/tools/lib/pch_sum.sh")
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+    list(APPEND launcher ${CMAKE_CXX_COMPILER_LAUNCHER})
   endif()
+  # The second is for `muster_check_closely`. Each is made only if it is used.
+  foreach(pch muster_pch_${kind} muster_pch_${kind}_closely)
+    add_library(${pch} STATIC EXCLUDE_FROM_ALL "${stub}")
+    target_link_libraries(${pch} PUBLIC ${ARG_DEPS} PRIVATE muster_options)
+    target_precompile_headers(${pch} PRIVATE ${ARG_HEADERS})
+    if(MUSTER_CCACHE)
+      set_property(TARGET ${pch} PROPERTY CXX_COMPILER_LAUNCHER ${launcher})
+    endif()
+  endforeach()
+  target_compile_options(muster_pch_${kind}_closely PRIVATE ${MUSTER_CLOSE_CHECKS})
 endfunction()
 
 # muster_test(name DEPS … [PCH kind] [LABELS …]): a doctest program of all .cpp
@@ -79,6 +98,10 @@ function(muster_test name)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} muster_test_main
     muster_options)
   muster_use_pch(${name} "${ARG_PCH}")
+  if(NOT MUSTER_COMPUTES)
+    # A third less to compile. The code under test stays optimised.
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-Og>)
+  endif()
   add_test(NAME ${name} COMMAND ${name})
   if(ARG_LABELS)
     set_tests_properties(${name} PROPERTIES LABELS "${ARG_LABELS}")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # pch_sum.sh COMMAND...: runs the compiler and, if it made a precompiled header,
-# writes the sum of the headers in it to FILE.pch.sum. Clang puts the clone's path
-# into the header itself, so ccache hashes that sum in its place.
+# writes the sum of the headers in it to FILE.sum, which ccache hashes in its place.
+# Clang puts the clone's path into the header itself, and GCC makes none twice alike.
 set -euo pipefail
 "$@"
 output='' rule=''
@@ -12,6 +12,6 @@ while [ $# -gt 1 ]; do
   esac
   shift
 done
-[[ $output == *.pch ]] || exit 0
+[[ $output == *.[pg]ch ]] || exit 0
 # xargs reads escaped blanks as make does.
 sed -e '1s/^[^:]*://' -e 's/\\$//' "$rule" | xargs cat | sha256sum >"$output.sum"

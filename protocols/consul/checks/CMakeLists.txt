@@ -1,3 +1,3 @@
-muster_library(muster_protocols_consul_checks
+muster_library(muster_protocols_consul_checks PCH records
   DEPS muster_core muster_protocols_common muster_http_client muster_resolver
   muster_protocols_probing PkgConfig::NGHTTP2)

@@ -1,1 +1,1 @@
-muster_test(apollo_test DEPS muster_core LABELS fast)
+muster_test(apollo_test PCH model DEPS muster_core LABELS fast)

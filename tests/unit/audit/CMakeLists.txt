@@ -1,2 +1,2 @@
-muster_test(audit_test DEPS muster_audit muster_storage_rocksdb
+muster_test(audit_test PCH model DEPS muster_audit muster_storage_rocksdb
   muster_storage_journal LABELS fast)

@@ -1,2 +1,2 @@
 muster_check_closely()
-muster_test(catalog_test DEPS muster_core)
+muster_test(catalog_test PCH model DEPS muster_core)

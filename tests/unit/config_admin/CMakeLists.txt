@@ -1,1 +1,1 @@
-muster_test(config_admin_test DEPS muster_core)
+muster_test(config_admin_test PCH model DEPS muster_core)

@@ -1,1 +1,1 @@
-muster_test(conflux_access_test DEPS muster_protocols_conflux LABELS fast)
+muster_test(conflux_access_test PCH net DEPS muster_protocols_conflux LABELS fast)

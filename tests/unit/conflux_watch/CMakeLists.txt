@@ -1,1 +1,1 @@
-muster_test(conflux_watch_test DEPS muster_protocols_conflux LABELS fast)
+muster_test(conflux_watch_test PCH json DEPS muster_protocols_conflux LABELS fast)

@@ -1,1 +1,2 @@
-muster_test(consul_checks_test DEPS muster_protocols_consul_checks muster_ctl)
+muster_test(consul_checks_test PCH model
+  DEPS muster_protocols_consul_checks muster_ctl)

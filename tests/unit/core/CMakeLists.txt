@@ -7,4 +7,5 @@ target_include_directories(notes_proto SYSTEM PUBLIC ${CMAKE_CURRENT_BINARY_DIR}
 target_link_libraries(notes_proto PUBLIC protobuf::libprotobuf)
 
 muster_check_closely()
-muster_test(core_test DEPS muster_core notes_proto)
+muster_test(core_test PCH model DEPS muster_core notes_proto)
+muster_without_pch(describe_test.cpp host_port_test.cpp)

@@ -1,1 +1,1 @@
-muster_test(database_test DEPS muster_core)
+muster_test(database_test PCH model DEPS muster_core)

@@ -1,1 +1,1 @@
-muster_test(lock_test DEPS muster_core LABELS fast)
+muster_test(lock_test PCH model DEPS muster_core LABELS fast)

@@ -1,1 +1,1 @@
-muster_test(memory_test DEPS muster_core LABELS fast)
+muster_test(memory_test PCH model DEPS muster_core LABELS fast)

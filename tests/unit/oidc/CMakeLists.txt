@@ -1,1 +1,1 @@
-muster_test(oidc_test DEPS muster_oidc LABELS fast)
+muster_test(oidc_test PCH json DEPS muster_oidc LABELS fast)

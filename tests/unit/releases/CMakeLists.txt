@@ -1,1 +1,1 @@
-muster_test(releases_test DEPS muster_core LABELS fast)
+muster_test(releases_test PCH model DEPS muster_core LABELS fast)

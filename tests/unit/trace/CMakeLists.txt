@@ -1,1 +1,1 @@
-muster_test(trace_test DEPS muster_otlp)
+muster_test(trace_test PCH model DEPS muster_otlp)
