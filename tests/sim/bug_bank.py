@@ -3,9 +3,9 @@
 
 Each tests/sim/bugs/NN-name.patch is one mistake: what is wrong and which rule it
 breaks, the world that has to find it (a line `World: name`; without one, random),
-then a diff. It is applied to a copy of the sources, and raft_sim, built from
-that, runs seeds until one breaks a promise or the budget of seeds is used up. The
-unpatched copy has to pass all of them first, else a catch proves nothing. A verdict
+then a diff. It is applied to a copy of its files, and raft_sim, built with
+those, runs seeds until one breaks a promise or the budget of seeds is used up. The
+unpatched one has to pass all of them first, else a catch proves nothing. A verdict
 depends on the seeds only, not on how fast the machine is.
 """
 
@@ -23,15 +23,13 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 BANK = ROOT / "build/bug-bank"
-COMMON = BANK / "common"  # the unpatched copy and what is built of it
+RELEASE = ROOT / "build/release"
 PATCHES = ROOT / "tests/sim/bugs"
 
-BUILT = ("actors/core/base", "actors/core/cluster", "actors/core/model",
-         "actors/core/raft", "tests/sim/groups", "tests/sim/model", "tests/sim/raft",
-         "tests/sim/tool")
-COPIED = (*BUILT, "actors/core/config/choose.hpp", "tests/sim/board.hpp",
-          "tests/support/map_state.hpp")
-PROTOS = sorted(path.stem for path in (ROOT / "proto/muster").glob("*.proto"))
+BUILT = ("actors/core/cluster", "actors/core/raft", "tests/sim/groups", "tests/sim/model",
+         "tests/sim/raft", "tests/sim/tool")
+# All the rest. The linker takes of them only what no object defines.
+LIBRARIES = (RELEASE / "actors/core/libmuster_core.a", RELEASE / "proto/libmuster_proto.a")
 # What would be undefined behaviour in a container ends the program instead.
 FLAGS = ("-std=c++23", "-O1", "-D_GLIBCXX_ASSERTIONS", "-w")
 PROCESSES = 2
@@ -61,44 +59,33 @@ def run(command, cwd=None):
 
 def compile_all(sources, include, out):
     """Objects of `sources`, which are pairs of (file, name of its object)."""
-    launcher = ["ccache"] if shutil.which("ccache") else []
+    # With paths from the root, the cache serves every clone.
+    launcher = ["env", f"CCACHE_BASEDIR={ROOT}", "ccache"] if shutil.which("ccache") else []
     out.mkdir(parents=True, exist_ok=True)
     made = {}
     for source, name in sources:
         made[name] = out / (name.replace("/", "_") + ".o")
         run([*launcher, os.environ.get("CXX", "c++"), *FLAGS,
-             *(f"-I{folder}" for folder in include), "-c", str(source),
-             "-o", str(made[name])])
+             *(f"-I{folder}" for folder in (*include, ROOT, RELEASE / "proto")),
+             "-c", str(source), "-o", str(made[name])], cwd=ROOT)
     return made
 
 
 def link(objects, program):
     run([os.environ.get("CXX", "c++"), "-o", str(program),
-         *(str(each) for each in objects.values()), "-lprotobuf", "-pthread"])
+         *map(str, (*objects.values(), *LIBRARIES)), "-lprotobuf", "-pthread"])
     return program
 
 
 def build_common():
-    """Objects of the unpatched copy by their source's name."""
+    """Objects of the unpatched sources by their names."""
     shutil.rmtree(BANK, ignore_errors=True)
-    for name in COPIED:
-        if (ROOT / name).is_dir():
-            shutil.copytree(ROOT / name, COMMON / name)
-        else:
-            (COMMON / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copyfile(ROOT / name, COMMON / name)
-    proto = COMMON / "proto"
-    proto.mkdir()
-    run(["protoc", f"-I{ROOT / 'proto'}", f"--cpp_out={proto}",
-         *(f"muster/{name}.proto" for name in PROTOS)])
-    sources = [(path, str(path.relative_to(COMMON)))
-               for folder in BUILT for path in sorted((COMMON / folder).rglob("*.cpp"))]
-    sources += [(proto / f"muster/{name}.pb.cc", f"{name}.pb.cc") for name in PROTOS]
+    sources = [(path, str(path.relative_to(ROOT)))
+               for folder in BUILT for path in sorted((ROOT / folder).rglob("*.cpp"))]
     halves = [sources[n::PROCESSES] for n in range(PROCESSES)]
     objects = {}
     with ThreadPoolExecutor(PROCESSES) as pool:
-        for made in pool.map(
-                lambda part: compile_all(part, (COMMON, proto), COMMON / "objects"), halves):
+        for made in pool.map(lambda part: compile_all(part, (), BANK / "objects"), halves):
             objects.update(made)
     return dict(sorted(objects.items()))
 
@@ -111,14 +98,15 @@ def build_patched(patch, objects):
         raise Broken("the patch changes nothing")
     for name in changed:
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(COMMON / name, folder / name)
+        shutil.copyfile(ROOT / name, folder / name)
     run(["patch", "-p1", "--fuzz=0", "--force", "--silent", "-i", str(patch)], cwd=folder)
     sources = [(folder / name, name) for name in changed if name.endswith(".cpp")]
-    if any(name.endswith(".hpp") for name in changed):
+    if headers := [name for name in changed if name.endswith(".hpp")]:
+        if not all(name.startswith(BUILT) for name in headers):
+            raise Broken("a header of the libraries cannot be patched: add its folder to BUILT")
         known = {name for _, name in sources}
-        sources += [(COMMON / name, name) for name in objects
-                    if name not in known and (COMMON / name).is_file()]
-    made = compile_all(sources, (folder, COMMON, COMMON / "proto"), folder / "objects")
+        sources += [(ROOT / name, name) for name in objects if name not in known]
+    made = compile_all(sources, (folder,), folder / "objects")
     return link({**objects, **made}, folder / "raft_sim")
 
 
@@ -162,7 +150,7 @@ def first_failure(program, world, options):
 
 
 def check_unpatched(objects, worlds, options):
-    program = link(objects, COMMON / "raft_sim")
+    program = link(objects, BANK / "raft_sim")
     parts = []
     for world in worlds:
         part = -(-seeds_of(world, options) // PROCESSES)
