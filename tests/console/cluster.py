@@ -48,11 +48,32 @@ class Cluster:
 
     @property
     def consul(self) -> Api:
-        return self.nodes[-1].door.api.but(token=CONSUL_TOKEN if self.is_guarded else "")
+        return self._consul_at(-1)
+
+    def _consul_at(self, node: int) -> Api:
+        return self.nodes[node].door.api.but(token=CONSUL_TOKEN if self.is_guarded else "")
 
     def ask(self, method: str, path: str, params: Mapping[str, object] | None = None,
             headers: Mapping[str, str] | None = None, node: int = -1) -> tuple[int, str]:
-        """As the administrator; `path` begins with /nacos or /muster."""
+        """As the administrator; `path` begins with /nacos or /muster. The node asked has all that
+        was done before, and afterwards the first node has what was done here."""
+        crosses = self.nodes[node] is not self.nodes[0]
+        if crosses:
+            self._catch_up(node)
+        answer = self._send(method, path, params, headers, node)
+        if crosses and method != "GET":
+            self._catch_up(0)
+        return answer
+
+    def _catch_up(self, node: int) -> None:
+        """Nacos' reads are answered from what a node has applied, which may be behind."""
+        status, text = self._send("POST", "/nacos/v3/admin/cs/ops/localCache", node=node)
+        assert status == 200, f"catching up: {status} {text[:300]}"
+        # That was for the partitions of configs. A read of Consul does it for partition 0.
+        self._consul_at(node).get("/v1/session/list")
+
+    def _send(self, method: str, path: str, params: Mapping[str, object] | None = None,
+              headers: Mapping[str, str] | None = None, node: int = -1) -> tuple[int, str]:
         encoded = urllib.parse.urlencode(params or {})
         has_form = method in ("POST", "PUT")
         request = urllib.request.Request(
@@ -92,7 +113,7 @@ class Cluster:
 
     def is_whole(self) -> bool:
         for at in range(len(self.nodes)):
-            status, text = self.ask("GET", "/nacos/v3/admin/core/cluster/node/list", node=at)
+            status, text = self._send("GET", "/nacos/v3/admin/core/cluster/node/list", node=at)
             if status != 200 or any(one["state"] != "UP" for one in json.loads(text)["data"]):
                 return False
         return self.consul.has_leader()

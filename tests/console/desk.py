@@ -35,6 +35,8 @@ def chromium() -> Iterator[Browser]:
     with sync_playwright() as driver:
         yield driver.chromium.launch(executable_path=shutil.which("chromium"), args=[
             "--disable-gpu", "--disable-quic",
+            # On a busy machine a key's animated scroll can end before it has arrived.
+            "--disable-smooth-scrolling",
             "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"])
 
 
