@@ -27,10 +27,11 @@ def _jaeger_program() -> Path:
     cache = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache")
     program = cache / "muster" / f"jaeger-{VERSION}" / "jaeger"
     if not program.exists():
-        # `go install` refuses a module that replaces another.
+        # `go install` refuses a module that replaces another. Unoptimised it is there sooner.
         with tempfile.TemporaryDirectory() as folder:
             for step in (["mod", "init", "traces"], ["get", f"{JAEGER}@{VERSION}"],
-                         ["build", "-mod=mod", "-trimpath", "-o", str(program), JAEGER]):
+                         ["build", "-mod=mod", "-trimpath", "-gcflags=all=-N -l", "-ldflags=-s -w",
+                          "-o", str(program), JAEGER]):
                 subprocess.run([golang.program(), *step], cwd=folder, check=True)
     return program
 
