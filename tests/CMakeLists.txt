@@ -10,6 +10,15 @@ find_package(doctest REQUIRED)
 add_library(muster_test_main STATIC support/main.cpp)
 target_link_libraries(muster_test_main PUBLIC doctest::doctest)
 
+# What every run tries under the sanitizers: programs that need neither actors nor
+# front-ends, which take twice as long to build. Those and the simulation are for --long.
+set(MUSTER_ALWAYS_SANITIZED accounts apollo audit catalog config_admin consul_acl
+  consul_filter contract core database history journal ldap lock memory oidc releases
+  resolver sealing settings storage)
+list(TRANSFORM MUSTER_ALWAYS_SANITIZED APPEND _test)
+add_custom_target(always_sanitized)
+add_dependencies(always_sanitized ${MUSTER_ALWAYS_SANITIZED})
+
 # Every folder with a CMakeLists.txt is one test program.
 file(GLOB parts CONFIGURE_DEPENDS "*/CMakeLists.txt" "unit/*/CMakeLists.txt")
 foreach(part ${parts})

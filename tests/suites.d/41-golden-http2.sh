@@ -2,7 +2,7 @@
 # lane: full
 # needs: release test-packages
 # minutes: 5
-# asan: long
+# asan: yes
 . "$ROOT/tools/lib/server.sh"
 trap server_clean EXIT
 server_start

@@ -3,5 +3,5 @@
 # lane: full
 # needs: release test-packages
 # minutes: 10
-# asan: long
+# asan: yes
 exec python3 "$ROOT/tests/apollo/run.py"

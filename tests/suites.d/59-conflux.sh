@@ -3,6 +3,6 @@
 # lane: full
 # needs: release test-packages
 # minutes: 10
-# asan: long
+# asan: yes
 . "$ROOT/tools/lib/venv.sh"
 exec "$(python_with conflux-venv "$ROOT/tests/conflux/requirements.txt")" "$ROOT/tests/conflux/run.py"

@@ -2,5 +2,5 @@
 # lane: full
 # needs: release test-packages
 # minutes: 10
-# asan: long
+# asan: yes
 exec python3 "$ROOT/tests/memquorum/kafka/run.py"

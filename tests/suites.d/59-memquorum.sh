@@ -2,7 +2,7 @@
 # lane: full
 # needs: release test-packages
 # minutes: 10
-# asan: long
+# asan: yes
 . "$ROOT/tools/lib/venv.sh"
 exec "$(python_with memquorum-venv "$ROOT/tests/memquorum/requirements.txt")" \
   "$ROOT/tests/memquorum/run.py"

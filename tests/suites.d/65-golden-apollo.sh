@@ -4,6 +4,6 @@
 # needs: release test-packages
 # beside: clients-apollo
 # minutes: 8
-# asan: long
+# asan: yes
 # Most of its minute it waits for a poll that has to be held so long.
 exec python3 "$ROOT/tests/golden/apollo_replay.py" "$@"

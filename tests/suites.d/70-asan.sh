@@ -1,8 +1,8 @@
-# about: unit tests, and suites marked so, under AddressSanitizer and UBSan
+# about: core and storage under AddressSanitizer and UBSan; with --long all unit tests and the server
 # lane: full
 # needs: test-packages
-# builds: asan all
-# minutes: 60
+# builds: asan always_sanitized
+# minutes: 120
 set -euo pipefail
 . "$ROOT/tools/lib/common.sh"
 . "$ROOT/tools/lib/build.sh"
@@ -12,19 +12,20 @@ set -euo pipefail
 export ASAN_OPTIONS=detect_leaks=1:strict_string_checks=1:check_initialization_order=0
 export LSAN_OPTIONS="suppressions=$ROOT/tests/support/leaks.txt:print_suppressions=0"
 export UBSAN_OPTIONS=print_stacktrace=1:halt_on_error=1
-build asan 2>&1
+target=all which=()
+if [ "${MUSTER_TEST_LONG:-0}" = 0 ]; then
+  target=always_sanitized which=(-L always_sanitized)
+fi
+build asan $target 2>&1
 
 unit=0
-python3 "$ROOT/tests/support/ctest_counts.py" "$ROOT/build/asan/tests" |
+python3 "$ROOT/tests/support/ctest_counts.py" "$ROOT/build/asan/tests" "${which[@]}" |
   tee "$SUITE_LOGS/asan-unit.log" || unit=1
 read -r passed _ failed _ skipped _ < <(tail -1 "$SUITE_LOGS/asan-unit.log")
 
 export MUSTERD="$ROOT/build/asan/musterd"
 while read -r file; do
-  case "$(suite_field "$file" asan no):${MUSTER_TEST_LONG:-0}" in
-    yes:* | long:1) ;;
-    *) continue ;;
-  esac
+  [ "$(suite_field "$file" asan no):$target" = yes:all ] || continue
   suite_run "$file" "asan-$(suite_name "$file")"
   printf '%s: %s passed, %s failed, %s skipped\n' "$(suite_name "$file")" \
     "$PASSED" "$FAILED" "$SKIPPED"

@@ -1,4 +1,4 @@
-"""ctest_counts.py FOLDER: runs ctest in that folder of a build and counts doctest cases.
+"""ctest_counts.py FOLDER [OPTION…]: runs ctest in that folder of a build and counts doctest cases.
 
 A test program that is no doctest program counts as one. Prints all output, then
 a line `FAIL: …` for each program and assertion that failed, for who sees only
@@ -81,7 +81,7 @@ def count(lines):
 
 def main():
     command = ["ctest", "--test-dir", sys.argv[1], "-V", "--timeout", "900",
-               "-j", str(os.cpu_count() or 1)]
+               "-j", str(os.cpu_count() or 1), *sys.argv[2:]]
     run = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                          text=True, errors="replace", check=False)
     print(run.stdout)

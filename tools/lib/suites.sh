@@ -13,7 +13,7 @@
 #   #         on time, begins with that one, at the lowest priority
 #   # minutes: it is killed after this long (default 10)
 #   # asan: yes, if the asan suite shall run it once more with the sanitized
-#   #       server in MUSTERD; long, if only with --long
+#   #       server in MUSTERD, which it does with --long
 # It is run by bash in the repository's folder; what it prints becomes
 # build/test-logs/NAME.log. The last line has to be
 #   N passed, N failed, N skipped
