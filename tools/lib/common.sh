@@ -21,3 +21,17 @@ as_root() {
     die "needs root or sudo: $*"
   fi
 }
+
+# cache_folder NAME: prints muster/NAME in the user's cache directory, and creates it.
+cache_folder() {
+  local folder="${XDG_CACHE_HOME:-$HOME/.cache}/muster/$1"
+  mkdir -p "$folder" && printf '%s' "$folder"
+}
+
+# digest: prints a short cache key for its standard input.
+digest() { sha256sum | cut -c1-16; }
+
+# with_lock FILE COMMAND...: runs the command in a subshell that holds the lock.
+with_lock() (
+  exec {lock}>"$1" && flock "$lock" && "${@:2}" {lock}>&-
+)

@@ -8,23 +8,70 @@ _installed_packages() {
     awk '$2 == "installed" {print $1, $3}'
 }
 
-# unpack_packages LIST FOLDER: puts what the list names there, and what it needs
-# and is not installed. For servers: Debian starts those that are installed.
+# _apt_get ARGUMENTS...: apt fails if another apt holds its locks, so calls take
+# turns. The package index is updated once per MUSTER_TEST_RUN, which tools/test
+# sets; without it, before every call.
+_apt_get() {
+  local state
+  state=$(cache_folder apt)
+  with_lock "$state/lock" _update_and_apt_get "$state/updated-in-run" "$@" >&2
+}
+
+_update_and_apt_get() {
+  local stamp=$1 run=${MUSTER_TEST_RUN:-}
+  shift
+  if [ -z "$run" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$run" ]; then
+    as_root apt-get update -q || return
+    printf '%s' "$run" >"$stamp"
+  fi
+  as_root env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=600 "$@"
+}
+
+# unpack_packages LIST FOLDER: unpacks the listed packages into the folder, with
+# their dependencies that are not installed. Use it for servers, because Debian
+# starts those that are installed. The result is kept in the user's cache
+# directory, keyed by the list's content. Concurrent calls are safe.
 unpack_packages() {
+  local key cached
+  key=$({ cat "$1" /etc/os-release && uname -m; } | digest) || return
+  cached="$(cache_folder debs)/$(basename "$2")-$key"
+  with_lock "$cached.lock" _provide_unpacked "$1" "$cached" "$2"
+}
+
+_provide_unpacked() {
+  local list=$1 cached=$2 folder=$3
+  _is_unpacked "$cached" || _unpack "$list" "$cached" || return
+  cmp -s "$cached/unpacked.txt" "$folder/unpacked.txt" && return 0
+  # A symbolic link would not do: some servers run as a user who cannot enter the cache.
+  rm -rf "$folder" "$folder.partial" && mkdir -p "$(dirname "$folder")" || return
+  if ! cp -al "$cached" "$folder.partial" 2>/dev/null; then
+    rm -rf "$folder.partial" && cp -a "$cached" "$folder.partial" || return
+  fi
+  mv "$folder.partial" "$folder"
+}
+
+_installed_names() { _installed_packages | cut -d' ' -f1 | LC_ALL=C sort -u; }
+
+# The result lacks the dependencies that were installed then, so they must still be.
+_is_unpacked() {
+  [ -f "$1/unpacked.txt" ] &&
+    [ -z "$(_installed_names | LC_ALL=C comm -13 - "$1/installed.txt")" ]
+}
+
+_unpack() {
   local list=$1 folder=$2 archive
   local -a packages
-  cmp -s "$list" "$folder/unpacked.txt" && return 0
   mapfile -t packages < <(awk '!/^#/ && NF {print $1}' "$list")
-  say "unpacking into $folder: ${packages[*]}"
-  rm -rf "$folder"
-  mkdir -p "$folder/archives/partial"
-  as_root apt-get update -q >&2
-  as_root apt-get install -y -q --no-install-recommends --reinstall \
-    --download-only -o Dir::Cache::archives="$folder/archives" \
-    "${packages[@]}" >&2
-  for archive in "$folder"/archives/*.deb; do dpkg-deb -x "$archive" "$folder"; done
-  as_root rm -rf "$folder/archives"
-  cp "$list" "$folder/unpacked.txt"
+  say "unpacking ${packages[*]}"
+  rm -rf "$folder" && mkdir -p "$folder/archives/partial" || return
+  _installed_names >"$folder/installed.txt"
+  _apt_get install -y -q --no-install-recommends --reinstall --download-only \
+    -o Dir::Cache::archives="$folder/archives" "${packages[@]}" || return
+  for archive in "$folder"/archives/*.deb; do
+    dpkg-deb -x "$archive" "$folder" || return
+  done
+  (cd "$folder/archives" && printf '%s\n' *.deb) >"$folder/unpacking.txt"
+  as_root rm -rf "$folder/archives" && mv "$folder/unpacking.txt" "$folder/unpacked.txt"
 }
 
 # Debian's own part of a version (epoch, revision) may move with its updates.
@@ -50,7 +97,5 @@ ensure_packages() {
   done < <(cat "$@")
   [ ${#missing[@]} = 0 ] && return 0
   say "installing with apt: ${missing[*]}"
-  as_root apt-get update -q >&2
-  as_root env DEBIAN_FRONTEND=noninteractive \
-    apt-get install -y -q --no-install-recommends "${missing[@]}" >&2
+  _apt_get install -y -q --no-install-recommends "${missing[@]}"
 }
