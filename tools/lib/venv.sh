@@ -8,7 +8,8 @@
 
 python_with() {
   local link="$ROOT/build/$1" key venv
-  key=$({ cat "$2" && python3 -VV && command -v python3; } | digest) || return
+  key=$({ cat "$2" && python3 -S -c 'import sys; print(sys.version, sys.base_prefix)'; } |
+    digest) || return
   venv="$(cache_folder venvs)/$1-$key"
   with_lock "$venv.lock" _provide_venv "$venv" "$2" "$link" >&2 || return
   printf '%s' "$link/bin/python"
