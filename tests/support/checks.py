@@ -25,8 +25,9 @@ def run_checks(checks: Sequence[Callable[[], None]]) -> int:
     return 1 if failed else 0
 
 
-def run_modules(folder: Path) -> int:
-    """The list CHECKS of every module there; or the modules and checks that are named."""
+def run_modules(folder: Path, *last: Callable[[], None]) -> int:
+    """The list CHECKS of every module there; or the modules and checks that are named.
+    The checks in `last` always run, at the end."""
     modules = sorted(file.stem for file in folder.glob("*.py") if file.stem != "run")
     named = sys.argv[1:]
     only_modules = bool(named) and set(named) <= set(modules)
@@ -36,4 +37,4 @@ def run_modules(folder: Path) -> int:
     if unknown := set(named) - set(modules) - {check.__name__ for check in checks}:
         sys.exit(f"no such module or check: {', '.join(sorted(unknown))}")
     del sys.argv[1:]
-    return run_checks(checks)
+    return run_checks([*checks, *last])
