@@ -46,7 +46,7 @@ class Tally:
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._passed = self._failed = 0
+        self._passed = self._failed = self._skipped = 0
 
     @staticmethod
     def chosen(checks: Sequence[Check]) -> list[Check]:
@@ -75,6 +75,11 @@ class Tally:
                 self._passed += 1
                 print(f"ok: {name} ({time.monotonic() - began:.0f} s)", flush=True)
 
+    def skip(self, name: str, why: str) -> None:
+        with self._lock:
+            self._skipped += 1
+            print(f"SKIP: {name}: {why}", flush=True)
+
     def in_turn(self, checks: Sequence[Check], *arguments: object) -> None:
         for check in self.chosen(checks):
             self.count(check.__name__, functools.partial(check, *arguments))
@@ -86,5 +91,5 @@ class Tally:
         """A stage starts servers and runs checks on them. Returns the exit code."""
         at_once([functools.partial(self._attempt, stage.__name__, functools.partial(stage, self))
                  for stage in stages])
-        print(f"{self._passed} passed, {self._failed} failed, 0 skipped")
+        print(f"{self._passed} passed, {self._failed} failed, {self._skipped} skipped")
         return 1 if self._failed or not self._passed else 0
