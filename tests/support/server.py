@@ -59,7 +59,9 @@ class PortFamily:
     processes by a lock file until `release()` or the end of this process."""
 
     def __init__(self):
-        folder = Path(tempfile.gettempdir()) / "muster-test-ports"
+        # Suites that share a network have different TMPDIRs, but must share the locks.
+        folder = Path(os.environ.get("MUSTER_TEST_PORTS")
+                      or Path(tempfile.gettempdir()) / "muster-test-ports")
         folder.mkdir(exist_ok=True)
         for port in random.sample(PORTS, 500):
             family = (port, port + SDK_OFFSET, port + CLUSTER_OFFSET)

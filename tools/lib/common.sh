@@ -16,7 +16,8 @@ as_root() {
   if [ "$(id -u)" = 0 ]; then
     "$@"
   elif command -v sudo >/dev/null; then
-    sudo "$@"
+    # A job of tools/test cannot read a password from the terminal.
+    sudo ${MUSTER_TEST_JOB:+--non-interactive} "$@"
   else
     die "needs root or sudo: $*"
   fi

@@ -17,8 +17,9 @@ server_free_port() { python3 "$ROOT/tests/support/server.py" ports; }
 server_start() {
   SERVER_PORT=$(server_free_port)
   SERVER_DATA=$(mktemp -d -t muster-test-XXXXXX)
-  mkdir -p "$ROOT/build/test-logs"
-  SERVER_LOG="$ROOT/build/test-logs/node-$SERVER_PORT.log"
+  local logs=${MUSTER_TEST_LOGS:-$ROOT/build/test-logs}
+  mkdir -p "$logs"
+  SERVER_LOG="$logs/node-$SERVER_PORT.log"
   server_again "$@"
 }
 
