@@ -3,10 +3,8 @@
 
 import argparse
 import os
-import shutil
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -17,9 +15,10 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from clients.harness.adapter import Adapter, SdkError  # noqa: E402
 from clients.harness.context import Context  # noqa: E402
-from clients.harness.install import BUILD, INSTALLERS  # noqa: E402
+from clients.harness.install import INSTALLERS  # noqa: E402
 from clients.harness.restart import AFTER_RESTART, NOT_FOR, Restart  # noqa: E402
 from clients.harness.scenarios import ALONE, CROSS, ONLY_FOR, cross_language  # noqa: E402
+from clients.harness.workdir import workdir  # noqa: E402
 from support.server import Server  # noqa: E402
 
 ALL_SCENARIOS = [*ALONE, *AFTER_RESTART, CROSS]
@@ -160,30 +159,19 @@ def main():
                         type=lambda path: Path(path).resolve(),
                         help="a program that takes musterd's arguments")
     parser.add_argument("--tls", action="store_true", help="SDKs and server prove who they are")
-    parser.add_argument("--install-only", action="store_true")
-    parser.add_argument("--keep", action="store_true", help="keep logs and data")
     options = parser.parse_args()
     sdks = chosen(options.sdk, INSTALLERS, "SDK")
     scenarios = chosen(options.scenario, ALL_SCENARIOS, "scenario")
-    if options.install_only:
-        for sdk in sdks:
-            INSTALLERS[sdk]()
-        return 0
-    BUILD.mkdir(parents=True, exist_ok=True)
-    workdir = Path(tempfile.mkdtemp(prefix="run-", dir=BUILD))
-    server = Server(binary=options.server_cmd, name="clients",
-                    args=use_tls(workdir / "tls") if options.tls else [])
-    suite = Suite(sdks, scenarios, server, workdir)
-    try:
-        suite.run()
-    finally:
-        suite.close()
-        server.close()
+    with workdir("clients") as folder:
+        server = Server(binary=options.server_cmd, name="clients",
+                        args=use_tls(folder / "tls") if options.tls else [])
+        suite = Suite(sdks, scenarios, server, folder)
+        try:
+            suite.run()
+        finally:
+            suite.close()
+            server.close()
     results = suite.results
-    if results.failed or options.keep:
-        print(f"logs of the SDKs: {workdir}; of the server: {server.log_path}")
-    else:
-        shutil.rmtree(workdir)
     print(f"{results.passed} passed, {results.failed} failed, 0 skipped")
     return 1 if results.failed else 0
 

@@ -3,10 +3,8 @@
 
 import argparse
 import os
-import shutil
 import signal
 import sys
-import tempfile
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
@@ -19,7 +17,8 @@ from clients.harness.account_cases import ON_ONE_NODE, ON_THREE_NODES, WITH_BRIE
 from clients.harness.account_kill import Killed, find_leader
 from clients.harness.accounts import Admin
 from clients.harness.adapter import Adapter
-from clients.harness.install import BUILD, INSTALLERS
+from clients.harness.install import INSTALLERS
+from clients.harness.workdir import workdir
 from clients.run import Results, chosen
 from cluster.cluster import Cluster
 from cluster.network import Loopback
@@ -35,9 +34,9 @@ Play = Callable[[Desk], None]
 class Suite:
     """All SDKs and all cases at once: most of the time they wait."""
 
-    def __init__(self, sdks: list[str], cases: list[str], workdir: Path) -> None:
+    def __init__(self, sdks: list[str], cases: list[str], folder: Path) -> None:
         self.results = Results()
-        self._cases, self._workdir = cases, workdir
+        self._cases, self._workdir = cases, folder
         self._commands = {sdk: INSTALLERS[sdk]() for sdk in sdks}
         self._adapters: dict[str, Adapter] = {}
         self._stack = ExitStack()
@@ -135,7 +134,6 @@ def main() -> int:
     parser.add_argument("--case", help=f"comma list of {', '.join(alone)}; with --cluster: "
                                        f"{', '.join(together)}")
     parser.add_argument("--cluster", action="store_true", help="at three nodes")
-    parser.add_argument("--keep", action="store_true", help="keep logs of SDKs")
     options = parser.parse_args()
     sdks = chosen(options.sdk, INSTALLERS, "SDK")
     cases = chosen(options.case, together if options.cluster else alone, "case")
@@ -143,15 +141,9 @@ def main() -> int:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("ended by SIGTERM"))
     # What is refused is not to look as if it was read.
     os.environ["MUSTER_TEST_NO_SNAPSHOTS"] = "1"
-    BUILD.mkdir(parents=True, exist_ok=True)
-    workdir = Path(tempfile.mkdtemp(prefix="run-", dir=BUILD))
-    with Suite(sdks, cases, workdir) as suite:
+    with workdir("accounts") as folder, Suite(sdks, cases, folder) as suite:
         (suite.on_three_nodes if options.cluster else suite.on_one_node)()
     results = suite.results
-    if results.failed or options.keep:
-        print(f"logs of the SDKs: {workdir}")
-    else:
-        shutil.rmtree(workdir)
     print(f"{results.passed} passed, {results.failed} failed, 0 skipped")
     return 1 if results.failed else 0
 

@@ -5,7 +5,6 @@ import hashlib
 import json
 import os
 import sys
-import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -15,6 +14,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from clients.harness.accounts import ask
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
+from clients.harness.workdir import workdir
 from cluster.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
@@ -30,9 +30,9 @@ FIRST, SECOND = f"{SECRET}&1\n密码\n", f"{SECRET}&2"
 
 @contextlib.contextmanager
 def client(sdk: str, node: Server) -> Iterator[Adapter]:
-    with (tempfile.TemporaryDirectory() as folder,
+    with (workdir("cipher") as folder,
           contextlib.closing(Adapter(sdk, INSTALLERS[sdk](), node.address,
-                                     Path(folder) / sdk)) as adapter):
+                                     folder / sdk)) as adapter):
         yield adapter
 
 

@@ -4,11 +4,9 @@
 import argparse
 import os
 import random
-import shutil
 import signal
 import statistics
 import sys
-import tempfile
 import time
 import traceback
 from concurrent.futures import ThreadPoolExecutor
@@ -20,7 +18,8 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from clients.harness import cluster_probe  # noqa: E402
 from clients.harness.cluster_sdk import ClusterSdk  # noqa: E402
-from clients.harness.install import BUILD, INSTALLERS  # noqa: E402
+from clients.harness.install import INSTALLERS  # noqa: E402
+from clients.harness.workdir import workdir  # noqa: E402
 from cluster.cluster import Cluster  # noqa: E402
 from cluster.network import (  # noqa: E402
     Loopback, Namespaces, enter_own_network, missing_for_namespaces)
@@ -246,18 +245,17 @@ def parse():
     parser.add_argument("--minutes", type=float, default=LONG_MINUTES if long else 0,
                         help="each scenario goes on for so long; 0: its short form")
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
-    parser.add_argument("--keep", action="store_true", help="keep logs of SDKs")
     options = parser.parse_args()
     options.sdks = chosen(options.sdk, LONG_SDKS, LONG_SDKS if long else SHORT_SDKS)
     options.scenarios = chosen(options.scenario, SCENARIOS, SCENARIOS)
     return options
 
 
-def play(name, sdks, options, workdir):
+def play(name, sdks, options):
     scenario, network_kind = SCENARIOS[name]
     network = network_kind(3)
     try:
-        with Stage(name, sdks, network, options, workdir / name) as stage:
+        with workdir(name) as folder, Stage(name, sdks, network, options, folder) as stage:
             scenario(stage)
             stage.judge()
     finally:
@@ -274,7 +272,8 @@ def main():
         enter_own_network()
     # What could not be read from a node is not to look like an old answer of it.
     os.environ["MUSTER_TEST_NO_SNAPSHOTS"] = "1"
-    workdir = Path(tempfile.mkdtemp(prefix="run-", dir=BUILD))
+    # The SDKs detect a frozen node by their timeouts.
+    os.environ["MUSTER_TEST_DEFAULT_TIMEOUTS"] = "1"
     passed = failed = skipped = 0
     for name in options.scenarios:
         if SCENARIOS[name][1] is not Loopback and no_namespaces:
@@ -283,7 +282,7 @@ def main():
             continue
         begun = time.monotonic()
         try:
-            play(name, sdks, options, workdir)
+            play(name, sdks, options)
             passed += 1
             print(f"ok: {name} ({time.monotonic() - begun:.0f} s)")
         except Exception as problem:  # the other scenarios are played all the same
@@ -293,10 +292,6 @@ def main():
             if not isinstance(problem, AssertionError):
                 traceback.print_exc(file=sys.stdout)
         sys.stdout.flush()
-    if failed or options.keep:
-        print(f"logs of the SDKs: {workdir}")
-    else:
-        shutil.rmtree(workdir)
     print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
 

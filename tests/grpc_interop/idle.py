@@ -4,11 +4,10 @@ import os
 import resource
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
-from pathlib import Path
-from tempfile import TemporaryDirectory
 
 from clients.harness.adapter import Adapter
-from clients.harness.install import BUILD, INSTALLERS
+from clients.harness.install import INSTALLERS
+from clients.harness.workdir import workdir
 from grpc_interop.frame_proxy import GOAWAY, HEADERS, PING, FrameProxy, Side
 from support.grpc_connection import GrpcConnection
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
@@ -68,8 +67,8 @@ def keep_alive_of_the_go_sdk() -> str:
         os.environ[KEEP_ALIVE] = "10000"
         stack.callback(os.environ.pop, KEEP_ALIVE)
         command = INSTALLERS["go"]()
-        workdir = stack.enter_context(TemporaryDirectory(prefix="keep-alive-", dir=BUILD))
-        sdk = Adapter("go", command, f"127.0.0.1:{family.port}", Path(workdir) / "sdk")
+        folder = stack.enter_context(workdir("keep-alive"))
+        sdk = Adapter("go", command, f"127.0.0.1:{family.port}", folder / "sdk")
         stack.callback(sdk.close)
         assert sdk.call("publish", dataId="a", group="b", content="c")
         made, calls = proxy.connections, proxy.count(Side.CLIENT, HEADERS)

@@ -17,6 +17,7 @@ import grpc
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
+from clients.harness import jvm
 from grpc_interop import idle, install
 from grpc_interop.frame_proxy import RESET, FrameProxy, Side
 from grpc_interop.interop_server import InteropServer
@@ -51,8 +52,8 @@ class Suite:
     AssertionError."""
 
     def __init__(self, folder: Path) -> None:
-        self.go = install.go_programs()
-        self.java = install.java_calls()
+        self.client, self.grpcurl = install.go_client(), install.grpcurl()
+        self.java = jvm.command(install.java_calls(), "Calls", folder, {})
         run(ROOT / "build/release/musterctl", "tls", "init", "--dir", folder, "--node",
             "127.0.0.1")
         self.authority = folder / "ca.crt"
@@ -97,7 +98,7 @@ class Suite:
     # -- gRPC in Go -------------------------------------------------------------
 
     def _case(self, name: str, *words: str, port: int = 0) -> None:
-        run(self.go / "client", "--server_host=127.0.0.1",
+        run(self.client, "--server_host=127.0.0.1",
             f"--server_port={port or self.server.port}", f"--test_case={name}", *words)
 
     def cases(self) -> str:
@@ -127,10 +128,10 @@ class Suite:
     def health(self) -> str:
         words = ("-plaintext", "-import-path", SOURCES, "-proto", "health.proto")
         check = (self.server.address, f"{HEALTH}/Check")
-        assert '"SERVING"' in run(self.go / "grpcurl", *words, *check)
+        assert '"SERVING"' in run(self.grpcurl, *words, *check)
         # 64 and gRPC's code.
-        run(self.go / "grpcurl", *words, "-d", '{"service": "other"}', *check, code=64 + 5)
-        watched = run(self.go / "grpcurl", *words, "-max-time", "0.5", self.server.address,
+        run(self.grpcurl, *words, "-d", '{"service": "other"}', *check, code=64 + 5)
+        watched = run(self.grpcurl, *words, "-max-time", "0.5", self.server.address,
                       f"{HEALTH}/Watch", code=64 + 4)
         assert '"SERVING"' in watched, watched
         return ""
@@ -168,7 +169,7 @@ class Suite:
     def stop(self) -> str:
         code = self.server.stop()
         assert code == 0, f"the server ended with {code}"
-        run(self.go / "grpcurl", "-plaintext", "-connect-timeout", 1, "-import-path", SOURCES,
+        run(self.grpcurl, "-plaintext", "-connect-timeout", 1, "-import-path", SOURCES,
             "-proto", "health.proto", self.server.address, f"{HEALTH}/Check", code=1)
         return ""
 

@@ -2,13 +2,14 @@
 
 import json
 import os
+import shutil
 import subprocess
 import urllib.error
 import urllib.request
 from pathlib import Path
 from typing import Any
 
-from clients.harness import install
+from clients.harness import jvm, packages
 from support.server import PortFamily, wait_until
 
 VERSION = "26.7.3"
@@ -16,16 +17,22 @@ READY_S = 300
 REALM = "muster"
 
 
-def _home() -> Path:
+def _environment() -> dict[str, str]:
+    return {**os.environ, "JAVA_OPTS": " ".join([*jvm.SHORT_RUN, "-Xmx512m"])}
+
+
+def install() -> Path:
+    """Returns Keycloak's folder after its build, which it would otherwise repeat at each start."""
     def put(to: Path) -> None:
         artifact = f"org.keycloak:keycloak-quarkus-dist:{VERSION}:tar.gz"
-        install.run(["mvn", "-q", "-B", "dependency:copy", f"-Dartifact={artifact}",
-                     f"-DoutputDirectory={to}"], to)
+        packages.maven(to, "dependency:copy", f"-Dartifact={artifact}", f"-DoutputDirectory={to}")
         packed = to / f"keycloak-quarkus-dist-{VERSION}.tar.gz"
-        install.run(["tar", "-xzf", packed], to)
+        packages.run(["tar", "-xzf", packed], to)
         packed.unlink()
+        packages.run([to / f"keycloak-{VERSION}/bin/kc.sh", "build", "--db=dev-mem"], to,
+                     _environment())
 
-    return install.once("keycloak", [Path(__file__)], put) / f"keycloak-{VERSION}"
+    return packages.once("keycloak", [VERSION], put) / f"keycloak-{VERSION}"
 
 
 def _user(name: str, roles: list[str]) -> dict[str, Any]:
@@ -51,7 +58,8 @@ def _realm(secret: str, redirect_uri: str) -> dict[str, Any]:
 
 class Keycloak:
     def __init__(self, folder: Path, secret: str, redirect_uri: str) -> None:
-        home = _home()
+        # Keycloak writes into its own folder.
+        home = shutil.copytree(install(), folder / "keycloak")
         self._ports = PortFamily()
         self._url = f"http://127.0.0.1:{self._ports.port}"
         self.issuer = f"{self._url}/realms/{REALM}"
@@ -61,12 +69,13 @@ class Keycloak:
         self.log = folder / "keycloak.log"
         with self.log.open("wb") as log:
             self._process = subprocess.Popen(
-                [home / "bin/kc.sh", "start-dev", "--cache=local", "--http-host=127.0.0.1",
+                [home / "bin/kc.sh", "start", "--optimized", "--cache=local",
+                 "--http-enabled=true", "--http-host=127.0.0.1",
                  f"--http-port={self._ports.port}", f"--hostname={self._url}",
-                 "--db=dev-mem", "--import-realm"],
+                 "--import-realm"],
                 cwd=folder, stdout=log, stderr=log,
-                env={**os.environ, "KC_BOOTSTRAP_ADMIN_USERNAME": "admin",
-                     "KC_BOOTSTRAP_ADMIN_PASSWORD": "admin", "JAVA_OPTS_APPEND": "-Xmx512m"})
+                env={**_environment(), "KC_BOOTSTRAP_ADMIN_USERNAME": "admin",
+                     "KC_BOOTSTRAP_ADMIN_PASSWORD": "admin"})
 
     def wait(self) -> None:
         def is_ready() -> bool:

@@ -3,7 +3,6 @@
 
 import json
 import os
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -14,7 +13,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from clients.harness import install
+from clients.harness import packages
 from ldap.certificates import Authority
 from oidc.browser import Answer, Browser
 from oidc.keycloak import Keycloak
@@ -26,14 +25,7 @@ SECRET = "known to two"
 
 
 def provider_program() -> Path:
-    inputs = [HERE / name for name in ("package.json", "package-lock.json", "provider.mjs")]
-
-    def put(to: Path) -> None:
-        for each in inputs:
-            shutil.copy(each, to)
-        install.run(["npm", "ci", "--no-audit", "--no-fund"], to)
-
-    return install.once("oidc", inputs, put) / "provider.mjs"
+    return packages.node_modules("oidc", HERE, HERE / "provider.mjs").with_name("provider.mjs")
 
 
 class Suite:

@@ -1,7 +1,11 @@
-# about: the gRPC server against gRPC's own clients of Go, Java and Python, and nghttp2's
+# shellcheck shell=bash
+# about: the gRPC server against gRPC's own clients for Go, Java and Python, and nghttp2's
 # lane: full
-# needs: release test-packages
-# minutes: 10
+# needs: release golden-venv grpc-clients nacos-sdks
+# cpu: 0.5
+# seconds: 60
+# minutes: 15
+# covers: tests/grpc_interop/ tests/golden/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/grpc/ protocols/http/ protocols/nacos/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"
 exec "$(python_with golden-venv "$ROOT/tests/golden/requirements.txt")" \
   "$ROOT/tests/grpc_interop/run.py"

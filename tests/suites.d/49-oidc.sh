@@ -1,5 +1,9 @@
-# about: log-ins by a real OpenID Connect provider, good and bad ones
+# shellcheck shell=bash
+# about: successful and refused logins with a real OpenID Connect provider
 # lane: full
-# needs: release test-packages
+# needs: release oidc-provider keycloak
+# cpu: 0.5
+# seconds: 60
 # minutes: 10
+# covers: tests/oidc/ tests/ldap/certificates.py tests/clients/harness/ protocols/nacos/
 exec python3 "$ROOT/tests/oidc/run.py"

@@ -1,7 +1,11 @@
-# about: traces in a real Jaeger and a real collector; receivers that refuse or are away
+# shellcheck shell=bash
+# about: span trees in a real collector, and receivers that refuse or are unavailable
 # lane: full
-# needs: release test-packages
-# minutes: 20
+# needs: release traces-venv
+# cpu: 0.5
+# seconds: 60
+# minutes: 15
+# covers: tests/traces/ tests/consul/trio.py tests/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"
 exec "$(python_with traces-venv "$ROOT/tests/traces/requirements.txt")" \
   "$ROOT/tests/traces/run.py"

@@ -1,9 +1,10 @@
-# about: real Nacos SDKs on a cluster that is killed, restarted and cut apart
-# lane: long
-# needs: release test-packages
-# minutes: 45
-# Its short form takes 3 minutes; with --long there are more SDKs, and each scenario goes
-# on for three minutes.
-limit=15m
-[ "${MUSTER_TEST_LONG:-0}" = 0 ] || limit=40m
-exec timeout -k 20 $limit python3 "$ROOT/tests/clients/run_cluster.py"
+# shellcheck shell=bash
+# about: real Nacos SDKs on a cluster whose nodes are killed, restarted, frozen and cut off
+# lane: full
+# needs: release nacos-sdks
+# cpu: 0.5
+# seconds: 60
+# minutes: 30
+# covers: tests/clients/run_cluster.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/cluster/ protocols/nacos/ protocols/grpc/
+# With --long it adds the Java 2 SDK, and each scenario lasts three minutes.
+exec python3 "$ROOT/tests/clients/run_cluster.py"

@@ -1,6 +1,10 @@
-# about: six real Nacos SDKs against one node, kill -9 included
+# shellcheck shell=bash
+# about: six real Nacos SDKs against one node, including kill -9
 # lane: full
-# needs: release test-packages
-# asan: yes
-# minutes: 20
+# needs: release nacos-sdks
+# cpu: 0.5
+# seconds: 60
+# minutes: 15
+# covers: tests/clients/run.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/nacos/ protocols/grpc/
+# asan: long
 exec python3 "$ROOT/tests/clients/run.py"

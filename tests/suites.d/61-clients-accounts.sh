@@ -1,5 +1,9 @@
-# about: six real Nacos SDKs that log in: right and wrong passwords, rights that come and go
+# shellcheck shell=bash
+# about: six real Nacos SDKs that log in: right and wrong passwords, permissions granted and revoked
 # lane: full
-# needs: release test-packages
-# minutes: 10
+# needs: release nacos-sdks
+# cpu: 0.5
+# seconds: 60
+# minutes: 15
+# covers: tests/clients/run.py tests/clients/run_accounts.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/nacos/ protocols/grpc/
 exec python3 "$ROOT/tests/clients/run_accounts.py"

@@ -1,6 +1,9 @@
 # shellcheck shell=bash
-# about: Java SDKs with an encryption plug-in, on one node and on three
+# about: Java SDKs with an encryption plugin, on one node and on three
 # lane: full
-# needs: release test-packages
+# needs: release nacos-sdks
+# cpu: 0.5
+# seconds: 60
 # minutes: 10
+# covers: tests/clients/run_cipher.py tests/clients/harness/ tests/clients/java/ tests/cluster/ tests/upgrade/contents.py protocols/nacos/
 exec python3 "$ROOT/tests/clients/run_cipher.py"

@@ -1,6 +1,10 @@
-# about: Java, Go and Python SDKs by TLS; both sides show certificates
+# shellcheck shell=bash
+# about: the Java, Go and Python SDKs with mutual TLS
 # lane: full
-# needs: release test-packages
-# minutes: 5
+# needs: release nacos-sdks
+# cpu: 0.5
+# seconds: 60
+# minutes: 10
+# covers: tests/clients/run.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/nacos/ protocols/grpc/ tools/musterctl/
 exec python3 "$ROOT/tests/clients/run.py" --tls --sdk java3,java2,go,python-grpc \
   --scenario publish-get-remove,listen-20-changes,subscribe

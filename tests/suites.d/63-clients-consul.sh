@@ -1,5 +1,9 @@
-# about: Consul's libraries for Go, Python and Node, consul-template, a scraper
+# shellcheck shell=bash
+# about: Consul's libraries for Go, Python and Node, consul-template and VictoriaMetrics
 # lane: full
-# needs: release test-packages
-# minutes: 20
+# needs: release nacos-sdks consul-clients
+# cpu: 0.5
+# seconds: 60
+# minutes: 15
+# covers: tests/clients/consul/ tests/clients/harness/ tests/clients/java/ tests/consul/ tests/cluster/ protocols/consul/ protocols/nacos/
 exec python3 "$ROOT/tests/clients/consul/run.py"

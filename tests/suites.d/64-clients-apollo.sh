@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # about: Apollo's clients for Java, Spring Boot, Go and Node, on one node and on three
 # lane: full
-# needs: release test-packages
-# minutes: 15
+# needs: release apollo-clients
+# cpu: 0.5
+# seconds: 60
+# minutes: 20
+# covers: tests/clients/apollo/ tests/clients/apps/shared/ tests/clients/java/pom.xml tests/clients/harness/ tests/apollo/shared.py protocols/apollo/
 exec python3 "$ROOT/tests/clients/apollo/run.py"

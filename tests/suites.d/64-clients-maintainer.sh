@@ -1,5 +1,9 @@
+# shellcheck shell=bash
 # about: each method of Java's nacos-maintainer-client, on one node and on three
 # lane: full
-# needs: release test-packages
-# minutes: 12
+# needs: release nacos-apps
+# cpu: 0.5
+# seconds: 60
+# minutes: 15
+# covers: tests/clients/maintainer/ tests/clients/harness/ tests/cluster/ protocols/nacos/
 exec python3 "$ROOT/tests/clients/maintainer/run.py"

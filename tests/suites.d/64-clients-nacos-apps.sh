@@ -1,5 +1,9 @@
+# shellcheck shell=bash
 # about: Spring Cloud Alibaba, Dubbo, and the Java SDK's locks and fuzzy watches
 # lane: full
-# needs: release test-packages
+# needs: release nacos-apps
+# cpu: 0.5
+# seconds: 60
 # minutes: 15
+# covers: tests/clients/apps/ tests/clients/java/pom.xml tests/clients/harness/ tests/cluster/network.py protocols/nacos/ protocols/grpc/
 exec python3 "$ROOT/tests/clients/apps/run.py"

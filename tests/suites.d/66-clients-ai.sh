@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # about: the AI calls of Java's nacos-client and nacos-maintainer-client
 # lane: full
-# needs: release test-packages
-# minutes: 10
+# needs: release nacos-apps
+# cpu: 0.5
+# seconds: 60
+# minutes: 12
+# covers: tests/clients/ai/ tests/clients/harness/ protocols/nacos/
 exec python3 "$ROOT/tests/clients/ai/run.py"

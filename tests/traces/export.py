@@ -11,8 +11,8 @@ from pathlib import Path
 
 from traces import scripted
 from traces.callers import ON_DEMAND, PARENT, one_span
-from traces.receivers import collector, free_port, jaeger
-from traces.scripted import Step
+from traces.receivers import backend, collector, free_port
+from traces.scripted import Step, Tls
 
 from support.consul_door import PATIENCE_S
 from support.consul_tally import becomes, same
@@ -73,7 +73,7 @@ def _follows(protocol: str, script: scripted.Script, passing: list[Step],
 
 
 def http_is_repeated_by_the_rules() -> None:
-    with scripted.by_http() as script:
+    with scripted.by_http(gzipped=True) as script:
         _follows(HTTP, script, [Step(429, wait_s=1), Step(503)], [Step(400), Step(500)])
 
 
@@ -109,12 +109,10 @@ def both_sides_show_certificates() -> None:
         ca, certificate, key = _papers(Path(folder) / "own", node.binary)
         strange, *_ = _papers(Path(folder) / "other", node.binary)
         own = {"CERTIFICATE": ca, "CLIENT_CERTIFICATE": certificate, "CLIENT_KEY": key}
-        tls = ("enabled", f"cert={certificate}", f"key={key}", f"client-ca={ca}")
-        with jaeger(*(f"--collector.otlp.{by}.tls.{each}" for by in ("grpc", "http")
-                      for each in tls)) as to:
+        with backend(Tls(ca, certificate, key)) as to:
             for protocol, port in ((GRPC, to.grpc), (HTTP, to.http)):
                 with exporting(protocol, port, "https", **own) as node:
-                    wait_until(partial(to.find, f"/{one_span(node).id}"), PATIENCE_S, node.log_tail)
+                    wait_until(partial(to.trace, one_span(node).id), PATIENCE_S, node.log_tail)
                 for wrong in ({"CERTIFICATE": ca}, own | {"CERTIFICATE": strange}):
                     with exporting(protocol, port, "https", **wrong) as node:
                         one_span(node)
@@ -123,7 +121,7 @@ def both_sides_show_certificates() -> None:
 
 
 def batatas_settings_work_and_the_rest_goes_at_the_end() -> None:
-    with jaeger() as to:
+    with backend() as to:
         settings = {"enabled": "true", "endpoint": f"http://127.0.0.1:{to.grpc}",
                     "service_name": "registry", "sampling_ratio": "0", "export_timeout_secs": "9"}
         with Server(name="traces",
@@ -133,9 +131,21 @@ def batatas_settings_work_and_the_rest_goes_at_the_end() -> None:
             one_span(node)
             same(node.stop(PATIENCE_S), 0)
         becomes(lambda: [span.tags["deployment.environment.name"]
-                         for span in to.find("?service=registry")], ["a b"])
+                         for span in to.search("registry")], ["a b"])
+
+
+def both_protocols_carry_the_same_span() -> None:
+    with backend() as to:
+        for protocol, port in ((GRPC, to.grpc), (HTTP, to.http)):
+            with exporting(protocol, port) as node:
+                find = partial(to.trace, one_span(node).id)
+                wait_until(find, PATIENCE_S, node.log_tail)
+                same([(span.path, span.parent, span.node, span.tags["span.kind"])
+                      for span in find()],
+                     [("GET /nacos/v1/console/server/state", PARENT, node.address, "server")])
 
 
 CHECKS = [a_collector_that_comes_late_gets_all, http_is_repeated_by_the_rules,
-          grpc_is_repeated_by_the_rules, a_silent_receiver_holds_nothing_up,
-          both_sides_show_certificates, batatas_settings_work_and_the_rest_goes_at_the_end]
+          grpc_is_repeated_by_the_rules, a_silent_receiver_holds_nothing_up]
+WITH_BACKEND = [both_protocols_carry_the_same_span, both_sides_show_certificates,
+                batatas_settings_work_and_the_rest_goes_at_the_end]

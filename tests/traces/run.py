@@ -6,9 +6,10 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from traces import export, trees
+from traces import export, receivers, trees
 
 from support.checks import run_checks
 
 if __name__ == "__main__":
-    sys.exit(run_checks([*trees.CHECKS, *export.CHECKS]))
+    others = [] if receivers.WITH_JAEGER else export.CHECKS
+    sys.exit(run_checks([*trees.CHECKS, *export.WITH_BACKEND, *others]))

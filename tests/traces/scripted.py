@@ -4,10 +4,12 @@ import contextlib
 import dataclasses
 import gzip
 import http.server
+import ssl
 import threading
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import Any
 
 import grpc
@@ -27,11 +29,24 @@ class Step:
         return otlp.ExportTraceServiceResponse(partial_success={"rejected_spans": self.rejected})
 
 
+@dataclasses.dataclass(frozen=True)
+class Tls:
+    """The files of a receiver that requires client certificates of its own CA."""
+    ca: str
+    certificate: str
+    key: str
+
+
 @dataclasses.dataclass
 class Call:
     at: float
     headers: dict[str, str]
-    spans: list[Any]
+    resources: list[Any]
+
+    @property
+    def spans(self) -> list[Any]:
+        return [span for resource in self.resources for scope in resource.scope_spans
+                for span in scope.spans]
 
 
 class Script:
@@ -41,14 +56,12 @@ class Script:
         self.calls: list[Call] = []
 
     def hear(self, headers: dict[str, str], request: Any) -> Step:
-        spans = [span for resource in request.resource_spans for scope in resource.scope_spans
-                 for span in scope.spans]
-        self.calls.append(Call(time.monotonic(), headers, spans))
+        self.calls.append(Call(time.monotonic(), headers, list(request.resource_spans)))
         return self.steps.pop(0) if self.steps else Step()
 
 
 @contextlib.contextmanager
-def by_grpc() -> Iterator[Script]:
+def by_grpc(tls: Tls | None = None) -> Iterator[Script]:
     script = Script()
 
     class Receiver(service.TraceServiceServicer):
@@ -64,7 +77,12 @@ def by_grpc() -> Iterator[Script]:
 
     server = grpc.server(ThreadPoolExecutor(1))
     service.add_TraceServiceServicer_to_server(Receiver(), server)
-    script.port = server.add_insecure_port("127.0.0.1:0")
+    if tls:
+        ca, certificate, key = (Path(each).read_bytes() for each in dataclasses.astuple(tls))
+        script.port = server.add_secure_port("127.0.0.1:0", grpc.ssl_server_credentials(
+            [(key, certificate)], ca, require_client_auth=True))
+    else:
+        script.port = server.add_insecure_port("127.0.0.1:0")
     server.start()
     try:
         yield script
@@ -73,13 +91,13 @@ def by_grpc() -> Iterator[Script]:
 
 
 @contextlib.contextmanager
-def by_http() -> Iterator[Script]:
-    """Wants gzip."""
+def by_http(tls: Tls | None = None, gzipped: bool = False) -> Iterator[Script]:
     script = Script()
 
     class Receiver(http.server.BaseHTTPRequestHandler):
         def do_POST(self) -> None:
-            sent = gzip.decompress(self.rfile.read(int(self.headers["Content-Length"])))
+            sent = self.rfile.read(int(self.headers["Content-Length"]))
+            sent = gzip.decompress(sent) if gzipped else sent
             step = script.hear(dict(self.headers), otlp.ExportTraceServiceRequest.FromString(sent))
             self.send_response_only(step.code or 200)
             if step.wait_s:
@@ -88,6 +106,11 @@ def by_http() -> Iterator[Script]:
             self.wfile.write(step.response().SerializeToString())
 
     with http.server.HTTPServer(("127.0.0.1", 0), Receiver) as server:
+        if tls:
+            context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH, cafile=tls.ca)
+            context.verify_mode = ssl.CERT_REQUIRED
+            context.load_cert_chain(tls.certificate, tls.key)
+            server.socket = context.wrap_socket(server.socket, server_side=True)
         script.port = server.server_port
         threading.Thread(target=server.serve_forever, args=(0.05,), daemon=True).start()
         try:

@@ -1,4 +1,4 @@
-"""What Jaeger shows of requests to real nodes."""
+"""What a tracing backend shows of requests to real nodes."""
 
 import contextlib
 import itertools
@@ -9,7 +9,7 @@ from typing import Any
 import grpc
 from consul.trio import register, three_nodes
 from traces.callers import ON_DEMAND, PARENT, Trace, traced
-from traces.receivers import Jaeger, Span, jaeger
+from traces.receivers import Backend, Span, backend
 
 from cluster.cluster import Cluster
 from cluster.network import Loopback
@@ -25,7 +25,7 @@ CONFIG = {"dataId": NAME, "group": "private-group"}
 SERVICE = {"namespace": "public", "groupName": "DEFAULT_GROUP", "serviceName": NAME}
 
 
-def towards(to: Jaeger) -> dict[str, str]:
+def towards(to: Backend) -> dict[str, str]:
     return ON_DEMAND | {"otel.endpoint": f"http://127.0.0.1:{to.grpc}"}
 
 
@@ -33,12 +33,12 @@ def nodes_with(spans: list[Span], end: str) -> int:
     return len({span.node for span in spans if span.path.endswith(end)})
 
 
-def tree(to: Jaeger, trace: Trace, wanted: dict[str, int]) -> list[Span]:
+def tree(to: Backend, trace: Trace, wanted: dict[str, int]) -> list[Span]:
     """Once it has one root, and each end of a path on so many nodes at least."""
     spans: list[Span] = []
 
     def is_whole() -> bool:
-        spans[:] = to.find(f"/{trace.id}")
+        spans[:] = to.trace(trace.id)
         return ([span.parent for span in spans if " > " not in span.path] == [PARENT]
                 and all(nodes_with(spans, end) >= count for end, count in wanted.items()))
 
@@ -83,7 +83,7 @@ REPLICATED = {"raft commit > log sync": 3, "raft commit > apply": 3}
 
 
 def a_write_over_three_nodes_is_one_tree() -> None:
-    with (jaeger() as to, three_nodes("traces", towards(to)) as trio,
+    with (backend() as to, three_nodes("traces", towards(to)) as trio,
           listening(trio.nodes) as clients):
         pushed = REPLICATED | {"apply > push config": 3}
         trees = [tree(to, publish(node), pushed) for node in trio.nodes]
@@ -124,7 +124,7 @@ def a_write_over_three_nodes_is_one_tree() -> None:
 
 
 def a_change_is_followed_to_the_other_door() -> None:
-    with (jaeger() as to, three_nodes("traces", towards(to)) as trio, listening(trio.nodes)):
+    with (backend() as to, three_nodes("traces", towards(to)) as trio, listening(trio.nodes)):
         trace = Trace()
         trio.apis[0].call("PUT", "/v1/agent/service/register",
                           {"Name": NAME, "Address": "127.0.0.7", "Port": 1}, trace.headers)
@@ -143,7 +143,7 @@ def a_change_is_followed_to_the_other_door() -> None:
 
 
 def nodes_without_a_replica_are_in_it() -> None:
-    with (jaeger() as to, contextlib.closing(Loopback(4)) as network,
+    with (backend() as to, contextlib.closing(Loopback(4)) as network,
           contextlib.closing(Cluster(network, "traces")) as cluster):
         for node in cluster.nodes:
             node.args += [f"--{name}={value}" for name, value in towards(to).items()]
@@ -159,16 +159,16 @@ def nodes_without_a_replica_are_in_it() -> None:
 
 
 def a_restart_adds_nothing_to_old_traces() -> None:
-    with jaeger() as to, Server(name="traces", settings=towards(to)) as node:
+    with backend() as to, Server(name="traces", settings=towards(to)) as node:
         old = publish(node)
         before = tree(to, old, {"log sync": 1, "apply": 1})
         node.kill9()
         tree(to, publish(node.start()), {"apply": 1})
-        same(len(to.find(f"/{old.id}")), len(before))
+        same(len(to.trace(old.id)), len(before))
 
 
 def grpc_metadata_goes_in_and_out() -> None:
-    with (jaeger() as to, Server(name="traces", settings=towards(to)) as node,
+    with (backend() as to, Server(name="traces", settings=towards(to)) as node,
           grpc.insecure_channel(f"{node.host}:{node.sdk_port}") as channel):
         trace = Trace()
         _, ended = channel.unary_unary("/Request/request").with_call(
@@ -180,23 +180,23 @@ def grpc_metadata_goes_in_and_out() -> None:
 
 def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
     everything = {"otel.traces.sampler": "always_on", "otel.record-names": "true"}
-    with (jaeger() as to, Target() as target,
+    with (backend() as to, Target() as target,
           consul_node("traces", towards(to) | everything) as (node, door)):
-        def root(query: str) -> Span:
-            wait_until(lambda: any(span.parent in ("", PARENT) for span in to.find(query)),
-                       PATIENCE_S, query)
-            return next(span for span in to.find(query) if span.parent in ("", PARENT))
+        def root(find: Callable[..., list[Span]], *query: str) -> Span:
+            wait_until(lambda: any(span.parent in ("", PARENT) for span in find(*query)),
+                       PATIENCE_S, str(query))
+            return next(span for span in find(*query) if span.parent in ("", PARENT))
 
         target.status = 500
         register(door.api, "web", Check={"HTTP": f"http://{target.address}/", "Interval": "1s"})
         wait_until(lambda: target.calls, PATIENCE_S, "the check runs")
-        check = root("/" + target.calls[0][2]["traceparent"].split("-")[1])
+        check = root(to.trace, target.calls[0][2]["traceparent"].split("-")[1])
         same((check.path, check.tags["error"], check.tags["muster.resource"]),
              ("check http", True, "service:web"))
-        subprocess.run(["dig", "@127.0.0.1", "-p", str(door.dns_port), "web.service.consul", "SRV"],
-                       check=True, capture_output=True)
-        assert "web.service" in root("?service=muster&operation=DNS+SRV").tags["dns.question.name"]
-        assert NAME in root(f"/{publish(node).id}").tags["muster.resource"]
+        subprocess.run(["dig", "@127.0.0.1", "-p", str(door.dns_port), "+time=15",
+                        "web.service.consul", "SRV"], check=True, capture_output=True)
+        assert "web.service" in root(to.search, "muster", "DNS SRV").tags["dns.question.name"]
+        assert NAME in root(to.trace, publish(node).id).tags["muster.resource"]
 
 
 CHECKS = [a_write_over_three_nodes_is_one_tree, a_change_is_followed_to_the_other_door,

@@ -4,21 +4,20 @@
 import contextlib
 import json
 import os
-import shutil
 import sys
 from collections.abc import Callable
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
+from clients.harness import java_apps, jvm
 from clients.harness.accounts import EVERYTHING, Admin, RefusedError, User, ask
 from clients.harness.adapter import Adapter, SdkError
-from clients.harness.install import BUILD, _java_home
+from clients.harness.workdir import workdir
 from cluster.network import enter_own_network, missing_for_namespaces
 from support.checks import run_checks
 from support.server import Server, wait_until
 
-WORK = BUILD / "apps-run"
 WAIT_S = 60
 LONG_MS = 600_000
 USER, RIVAL = User("main"), User("rival")
@@ -45,6 +44,9 @@ class Apps:
 
     def __init__(self, home: Path, stack: contextlib.ExitStack) -> None:
         self._home, self._stack = home, stack
+        self._work = stack.enter_context(workdir("apps"))
+        self._hosts = self._work / "hosts"
+        self._hosts.write_text(f"127.0.0.1 localhost {DUBBO_HOST} {os.uname().nodename}\n")
         # What is registered after a restart, the applications have registered again.
         self.node = stack.enter_context(Server(name="apps", settings={
             "core.auth.enabled": "true", "naming.restore-within": 0}))
@@ -67,11 +69,9 @@ class Apps:
             "spring.cloud.nacos.discovery.graceful-shutdown-wait-time": "0"})
 
     def _java(self, module: str, name: str, properties: dict[str, str]) -> Adapter:
-        home, work = self._home / module, WORK / name
-        places = {"user.home": work, "java.io.tmpdir": work, "jdk.net.hosts.file": WORK / "hosts"}
-        command = ["java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                   *(f"-D{key}={value}" for key, value in (properties | places).items()),
-                   "-cp", f"{home}/classes:{home}/lib/*", f"{module}.App"]
+        work = self._work / name
+        command = jvm.command(self._home / module, f"{module}.App", work, {
+            **jvm.NACOS_TIMEOUTS, **properties, "jdk.net.hosts.file": self._hosts})
         return self._stack.enter_context(
             contextlib.closing(Adapter(name, lambda _: command, self.node.address, work)))
 
@@ -184,12 +184,9 @@ def main() -> int:
     if missing := missing_for_namespaces():
         print(f"SKIP: apps: {missing}\n0 passed, 0 failed, 1 skipped")
         return 0
-    home = _java_home("apps")
+    home = java_apps.frameworks()
     # Frameworks have fixed ports, and look around on all interfaces.
     enter_own_network()
-    shutil.rmtree(WORK, ignore_errors=True)
-    WORK.mkdir()
-    (WORK / "hosts").write_text(f"127.0.0.1 localhost {DUBBO_HOST} {os.uname().nodename}\n")
     with contextlib.ExitStack() as stack:
         apps = Apps(home, stack)
         return run_checks([apps.spring_calls_and_refreshes, apps.dubbo_finds_its_provider,

@@ -1,4 +1,4 @@
-"""Installs Consul's clients into build/clients, once, and runs them."""
+"""Installs Consul's clients and runs them."""
 
 import contextlib
 import os
@@ -10,67 +10,56 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from clients.harness import packages
 from clients.harness.adapter import Adapter
-from clients.harness.install import BUILD, INSTALLERS, ROOT, once, run
-from support import golang
+from clients.harness.install import INSTALLERS, ROOT
+from clients.harness.workdir import LOGS, workdir
 from support.server import PortFamily
 
 HERE = Path(__file__).resolve().parent
-LOGS = Path(os.environ.get("MUSTER_TEST_LOGS", ROOT / "build/test-logs"))
+BUILD = ROOT / "build/clients"
 LIBRARIES = "usr/lib/x86_64-linux-gnu"
 
 
-def go_program(name: str, package: str) -> Path:
-    sources = HERE / "go"
-    return once(name, sources.iterdir(), lambda to: run(
-        [golang.program(), "build", "-o", to / name, package], sources)) / name
-
-
 def go_adapter() -> Path:
-    return go_program("consul-api", ".")
+    return packages.go_program("consul-api", HERE / "go")
 
 
 def consul_template() -> Path:
-    return go_program("consul-template", "github.com/hashicorp/consul-template")
+    return packages.go_program("consul-template", HERE / "go",
+                               "github.com/hashicorp/consul-template")
 
 
-def venv(requirements: str) -> Path:
-    """The folder of its programs."""
-    wanted = HERE / requirements
-
-    def install(to: Path) -> None:
-        # The system's Python: Patroni runs as a user who may not read one in a home folder.
-        run([shutil.which("python3", path=os.defpath) or sys.executable, "-m", "venv", to], to)
-        run([to / "bin/pip", "install", "-q", "--no-deps", "-r", wanted], to)
-
-    return once(f"consul-{wanted.stem}", [wanted], install) / "bin"
+def python() -> Path:
+    return packages.venv("consul-python", HERE / "requirements.txt") / "bin/python"
 
 
 def node_modules() -> Path:
-    inputs = list((HERE / "node").glob("package*.json"))
-
-    def install(to: Path) -> None:
-        for each in inputs:
-            shutil.copy(each, to)
-        run(["npm", "ci", "--no-audit", "--no-fund"], to)
-
-    return once("consul-node", inputs, install) / "node_modules"
+    return packages.node_modules("consul-node", HERE / "node")
 
 
-def spring_class_path() -> str:
-    sources = HERE / "spring"
-    home = once("consul-spring", [sources / "pom.xml", *sources.rglob("*.java")], lambda to: run(
-        ["mvn", "-q", "-B", f"-Dmuster.build={to}", "compile", "dependency:copy-dependencies"],
-        sources))
-    return f"{home}/classes:{home}/dependency/*"
+def debian_tools() -> Path:
+    """Returns the root folder of HAProxy and VictoriaMetrics."""
+    return packages.debian(HERE / "packages.txt", BUILD / "consul-tools")
 
 
-def unpacked(packages: str) -> Path:
-    """The root below which Debian's packages of that list lie."""
-    folder = BUILD / f"consul-{Path(packages).stem}"
-    run(["bash", "-ec", '. tools/lib/common.sh; . tools/lib/packages.sh; unpack_packages "$@"',
-         "-", HERE / packages, folder], ROOT)
-    return folder
+def spring() -> Path:
+    return packages.java_project("consul-spring", HERE / "spring")
+
+
+def traefik() -> Path | None:
+    return packages.conda_program("traefik", "3.7.1")
+
+
+def patroni() -> Path:
+    """Returns its virtual environment. That uses the system's Python, because Patroni may run as a
+    user who cannot read one in a home folder."""
+    return packages.venv("consul-patroni", HERE / "requirements-apps.txt",
+                         shutil.which("python3", path=os.defpath) or sys.executable)
+
+
+def postgresql(parent: Path = BUILD) -> Path:
+    return packages.debian(HERE / "packages-apps.txt", parent / "consul-postgresql")
 
 
 @contextlib.contextmanager
@@ -92,7 +81,7 @@ def free_port() -> Iterator[int]:
 def adapter(sdk: str, address: str) -> Iterator[Adapter]:
     """Of `consul/api`, or of an SDK of Nacos."""
     command = (lambda _: [go_adapter()]) if sdk == "consul/api" else INSTALLERS[sdk]()
-    with (scratch() as folder,
+    with (workdir("consul") as folder,
           contextlib.closing(Adapter(sdk, command, address, folder / "work")) as started):
         yield started
 
@@ -105,6 +94,7 @@ def environment(**more: object) -> dict[str, str]:
 @contextlib.contextmanager
 def running(name: str, *command: str | Path, **options: Any) -> Iterator[subprocess.Popen[bytes]]:
     """Killed at the end of the block; a failure within it names the log."""
+    LOGS.mkdir(parents=True, exist_ok=True)
     path = LOGS / f"client-{name}.log"
     options.setdefault("env", environment())
     with path.open("wb") as log, subprocess.Popen(

@@ -15,7 +15,6 @@ from consul.trio import SETTINGS, three_nodes
 
 from clients.consul import programs
 from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch
-from clients.harness.install import INSTALLERS
 from support.consul_door import PATIENCE_S, Api, consul_node
 from support.consul_tally import Tally, at_once, becomes, same
 from support.consul_target import Target
@@ -51,8 +50,7 @@ def go_api(api: Api, tally: Tally) -> None:
 
 
 def py_consul(api: Api) -> None:
-    succeeds(programs.venv("requirements.txt") / "python", HERE / "py_consul.py", str(api.port),
-             api.token)
+    succeeds(programs.python(), HERE / "py_consul.py", str(api.port), api.token)
 
 
 def npm_consul(api: Api) -> None:
@@ -85,14 +83,14 @@ def consul_template(ends: Ends) -> None:
                     ["ORDER--web=127.0.13.2", *(f"balanced={ip}" for ip in ips)])
             becomes(lambda: (folder / "haproxy").read_text().count("  server "), 3)
             same(process.poll(), None)
-        root = programs.unpacked("packages.txt")
+        root = programs.debian_tools()
         succeeds(root / "usr/sbin/haproxy", "-c", "-f", folder / "haproxy",
                  LD_LIBRARY_PATH=root / programs.LIBRARIES)
 
 
 def victoria_metrics(ends: Ends) -> None:
     """Debian's Prometheus is built without consul_sd_configs."""
-    root = programs.unpacked("packages.txt")
+    root = programs.debian_tools()
     ips = [f"127.14.{number // 250}.{number % 250 + 1}" for number in range(SCRAPED)]
     nodes = {ip.replace(".", "-") for ip in ips}
     with scratch() as folder, free_port() as port, Target(body=b"alive 1\n") as target:
@@ -145,9 +143,4 @@ def tools(tally: Tally) -> None:
 
 
 if __name__ == "__main__":
-    for install in (programs.go_adapter, programs.consul_template, programs.node_modules,
-                    INSTALLERS["java3"]):
-        install()
-    programs.venv("requirements.txt")
-    programs.unpacked("packages.txt")
     sys.exit(Tally().play([libraries, tools]))

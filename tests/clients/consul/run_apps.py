@@ -19,6 +19,7 @@ from consul.trio import holder, passing, three_nodes
 
 from clients.consul import programs
 from clients.consul.programs import adapter, environment, free_port, running, scratch
+from clients.harness import jvm
 from support.consul_door import PATIENCE_S, Api
 from support.consul_tally import Tally, becomes, same
 from support.consul_target import Target
@@ -31,9 +32,8 @@ Started = tuple[Api, subprocess.Popen[bytes]]
 def spring(name: str, api: Api, *settings: str) -> Iterator[Started]:
     usual = ("host=127.0.0.1", f"port={api.port}", "discovery.prefer-ip-address=true",
              "discovery.ip-address=127.0.0.1", "config.watch.wait-time=2")
-    with free_port() as port, running(
-            name, "java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-            "-cp", programs.spring_class_path(), "muster.clients.App",
+    with scratch() as folder, free_port() as port, running(
+            name, *jvm.command(programs.spring(), "muster.clients.App", folder, {}),
             f"--spring.application.name={name}", "--spring.config.import=consul:",
             "--server.address=127.0.0.1", f"--server.port={port}",
             "--spring.cloud.inetutils.ignored-interfaces=.*",
@@ -79,7 +79,7 @@ def traefik(ends: Ends) -> None:
         api.put(backend, f"http://{one.address}")
         api.put("/v1/kv/traefik/http/routers/keyed/rule", "Path(`/keyed`)")
         api.put("/v1/kv/traefik/http/routers/keyed/service", "keyed")
-        with running("traefik", programs.venv("requirements-apps.txt") / "traefik",
+        with running("traefik", str(programs.traefik()),
                      "--global.checknewversion=false", "--global.sendanonymoususage=false",
                      f"--entrypoints.web.address=127.0.0.1:{port}",
                      f"--providers.consul.endpoints={api.address}",
@@ -104,9 +104,18 @@ def traefik(ends: Ends) -> None:
 
 
 @contextlib.contextmanager
-def database(name: str, api: Api) -> Iterator[Api]:
+def readable_programs() -> Iterator[tuple[Path, Path]]:
+    """Yields Patroni's Python and PostgreSQL's root in a folder that `nobody` can read, which the
+    user's cache directory need not be."""
+    with scratch() as folder:
+        folder.chmod(0o755)
+        shutil.copytree(programs.patroni(), folder / "venv", symlinks=True)
+        yield folder / "venv/bin/python", programs.postgresql(folder)
+
+
+@contextlib.contextmanager
+def database(name: str, api: Api, python: Path, root: Path) -> Iterator[Api]:
     """Patroni with its PostgreSQL. At the end both die without a word."""
-    root = programs.unpacked("packages-apps.txt")
     with scratch() as folder, free_port() as rest, free_port() as port:
         def at(number: int) -> dict[str, str]:
             return dict.fromkeys(("listen", "connect_address"), f"127.0.0.1:{number}")
@@ -129,8 +138,8 @@ def database(name: str, api: Api) -> Iterator[Api]:
             owner = {"user": "nobody", "group": "nogroup", "extra_groups": []}
             shutil.chown(folder, "nobody")
         try:
-            with running(f"patroni-{name}", programs.venv("requirements-apps.txt") / "patroni",
-                         "patroni.yml", cwd=folder, **owner,
+            with running(f"patroni-{name}", python, "-m", "patroni", "patroni.yml",
+                         cwd=folder, **owner,
                          env=environment(HOME=folder, LD_LIBRARY_PATH=root / programs.LIBRARIES)):
                 yield Api(rest)
         finally:
@@ -149,10 +158,10 @@ def patroni(ends: Ends) -> None:
         found = api.get("/v1/health/service/db?passing&tag=primary")
         return [entry["Service"]["ID"] for entry in found]
 
-    with contextlib.ExitStack() as of_first:
-        first = of_first.enter_context(database("one", trio.apis[leader]))
+    with readable_programs() as installed, contextlib.ExitStack() as of_first:
+        first = of_first.enter_context(database("one", trio.apis[leader], *installed))
         becomes(primaries, ["db/one"], START_S)
-        with database("two", api) as second:
+        with database("two", api, *installed) as second:
             becomes(lambda: second.call("GET", "/replica").status, 200, START_S)
             session = holder(api, key)
             with trio.without(leader):
@@ -170,7 +179,10 @@ def apps(tally: Tally) -> None:
           adapter("consul/api", trio.apis[1].address) as go):
         ends = Ends(trio, sdk, go)
         ends.connect()
-        tally.in_turn([spring_with_keys_and_http_check, spring_with_nacos_files_and_ttl, traefik,
+        proxies = [traefik] if programs.traefik() else []
+        if not proxies:
+            tally.skip("traefik", "set TRAEFIK, or put traefik or micromamba on the PATH")
+        tally.in_turn([spring_with_keys_and_http_check, spring_with_nacos_files_and_ttl, *proxies,
                        patroni], ends)
 
 

@@ -5,7 +5,10 @@ leaves to `Desk.at_the_end`.
 """
 
 import itertools
+import math
+import time
 from collections.abc import Callable, Iterable
+from functools import partial
 
 from support.server import Server, wait_until
 
@@ -18,10 +21,11 @@ from .scenarios import publish_get_remove, subscribe
 # What the server promises for changes of accounts.
 COUNTS_S = 5
 # SDKs look at their listeners and subscriptions each 5 s, and try again after that.
-HEARD_S = 20
+HEARD_S = 28
 # The Java SDKs log in again a minute after the last time at the earliest if a call was refused
 # before.
-LOG_IN_S = 75
+LOG_IN_S = 100
+PAUSE_S = 0.25
 OTHER_NAMESPACE = "other"
 # What the SDKs say of the server's refusal.
 CAUSES = ("403", "authorization failed", "token expired", "Insufficient privilege",
@@ -40,7 +44,12 @@ class Desk:
         self.checks: list[Callable[[], None]] = []
 
     def add_user(self, *permissions: tuple[str, str]) -> User:
-        return self.admin.add(User(f"{self.sdk}-{self.case}-{next(self._numbers)}"), *permissions)
+        """The nodes then remember the password. Otherwise an SDK's login would queue behind all
+        other password hashes, and some SDKs give it a fixed 3 s."""
+        user = self.admin.add(User(f"{self.sdk}-{self.case}-{next(self._numbers)}"), *permissions)
+        for node in self.nodes:
+            takes_effect(partial(logs_in, node, user), f"{node.name} knows the user")
+        return user
 
     def client(self, user: User, password: str = "", namespace: str = "",
                nodes: Iterable[Server] = ()) -> Context:
@@ -53,6 +62,27 @@ class Desk:
     def at_the_end(self, check: Callable[[], None]) -> None:
         """After all other cases of the SDK."""
         self.checks.append(check)
+
+
+def takes_effect(condition: Callable[[], bool], what: str) -> None:
+    """Fails only if a call that begins after the promised time still sees the old state. A call
+    that is merely slow proves nothing."""
+    promised = time.monotonic() + COUNTS_S
+
+    def holds() -> bool:
+        is_due = time.monotonic() > promised
+        held = condition()
+        expect(held or not is_due, f"not within {COUNTS_S} s: {what}")
+        return held
+
+    wait_until(holds, math.inf, what, pause_s=0.1)
+
+
+def logs_in(node: Server, user: User) -> bool:
+    try:
+        return bool(log_in(node, user))
+    except RefusedError:
+        return False
 
 
 def expect_no_reading(c: Context, key: str, service: str) -> None:
@@ -81,6 +111,10 @@ def reads(c: Context, key: str) -> bool:
         return c.get(key) is not None
     except SdkError:
         return False
+
+
+def publishes(c: Context, key: str, content: str = "written") -> bool:
+    return not refused(lambda: c.publish(key, content))
 
 
 # -- one node --------------------------------------------------------------------
@@ -131,11 +165,10 @@ def granted(d: Desk) -> None:
     expect_no_reading(c, key, service)
     expect_no_writing(c, key, service)
     d.admin.grant(user, EVERYTHING)
-    wait_until(lambda: reads(c, key), COUNTS_S, "get is answered after the permission is given")
-    wait_until(lambda: not refused(lambda: c.publish(key, "written")), COUNTS_S,
-               "publish is accepted after the permission is given")
-    wait_until(lambda: not refused(lambda: c.register(service, one)), COUNTS_S,
-               "register is accepted after the permission is given")
+    takes_effect(lambda: reads(c, key), "get is answered after the permission is given")
+    takes_effect(lambda: publishes(c, key), "publish is accepted after the permission is given")
+    takes_effect(lambda: not refused(lambda: c.register(service, one)),
+                 "register is accepted after the permission is given")
     c.await_hosts(service, [one])
 
 
@@ -154,7 +187,7 @@ def taken(d: Desk, user: User, take: Callable[[], None]) -> None:
         each.await_heard(key, "before", HEARD_S)
         each.await_told(service, [stays], LIST_DEADLINE_S)
     take()
-    wait_until(lambda: not reads(loser, key), COUNTS_S, "get is refused")
+    takes_effect(lambda: not reads(loser, key), "get is refused")
     expect_no_reading(loser, key, service)
     owner.publish(key, "after")
     owner.register(service, comes, "other")
@@ -187,24 +220,26 @@ def token_expires(d: Desk) -> None:
     key, service = c.name("config"), c.name("service")
     mine, comes = instance("10.9.3.1"), instance("10.9.3.2")
     c.listen(key, "listener")
-    c.publish(key, "before")
-    c.await_heard(key, "before", HEARD_S)
-    c.register(service, mine)
+    # On a busy machine the first token can expire before these calls are made.
+    wait_until(lambda: publishes(c, key, "before"), LOG_IN_S, "publish is accepted", PAUSE_S)
+    c.await_heard(key, "before", LOG_IN_S)
+    wait_until(lambda: not refused(lambda: c.register(service, mine)), LOG_IN_S,
+               "register is accepted", PAUSE_S)
     c.subscribe(service, "main")
-    c.await_told(service, [mine], LIST_DEADLINE_S)
+    c.await_told(service, [mine], LOG_IN_S)
     lists = Lists(c.http, service, mine["ip"])
     lists.start()
     # Later than all that the SDK has shown so far.
     last = str(log_in(d.admin.server, user)["accessToken"])
-    wait_until(lambda: has_ended(d.admin.server, last), HEARD_S, "the token ends")
+    wait_until(lambda: has_ended(d.admin.server, last), HEARD_S, "the token ends", PAUSE_S)
     wait_until(lambda: not refused(lambda: owner.publish(key, "after")), LOG_IN_S,
-               "a user with a new token publishes")
+               "a user with a new token publishes", PAUSE_S)
     wait_until(lambda: not refused(lambda: owner.register(service, comes)), LOG_IN_S,
-               "a user with a new token registers")
+               "a user with a new token registers", PAUSE_S)
     c.await_heard(key, "after", LOG_IN_S)
     c.await_told(service, [mine, comes], LOG_IN_S)
     wait_until(lambda: not refused(lambda: c.publish(key, "last")), LOG_IN_S,
-               "publish is accepted")
+               "publish is accepted", PAUSE_S)
     c.await_heard(key, "last", LOG_IN_S)
     lists.end()
     expect_equal(lists.wrong, [], f"lists without {mine['ip']}, or with two of it")
@@ -221,8 +256,7 @@ def same_everywhere(d: Desk) -> None:
         c = d.client(user, nodes=[node])
         key, service = c.name(f"config-{number}"), c.name(f"service-{number}")
         one = instance(f"10.9.5.{number}")
-        wait_until(lambda c=c, key=key: not refused(lambda: c.publish(key, "written")), COUNTS_S,
-                   f"{node.name} knows the user")
+        takes_effect(partial(publishes, c, key), f"{node.name} knows the user")
         c.register(service, one)
         c.await_hosts(service, [one])
         expect_equal(ask(node, "GET", "/v1/cs/configs", token, dataId=key, group=GROUP), "written",

@@ -5,7 +5,7 @@ import urllib.request
 
 from support.server import Server, wait_until
 
-from .account_cases import COUNTS_S, Desk, expect_no_reading, reads
+from .account_cases import Desk, expect_no_reading, reads, takes_effect
 from .accounts import EVERYTHING, READING, Admin, RefusedError, ask, log_in
 from .cluster_sdk import BACK_S_MAX, RELISTEN_S_MAX, Repeated
 from .context import GROUP, LIST_DEADLINE_S, expect_equal, instance, refused
@@ -16,7 +16,7 @@ LEADS_ACCOUNTS = re.compile(r'^muster_raft_leader\{partition="0"\} 1$', re.MULTI
 
 
 def leads(node: Server) -> bool:
-    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=10) as answer:
+    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=60) as answer:
         return bool(LEADS_ACCOUNTS.search(answer.read().decode()))
 
 
@@ -90,7 +90,7 @@ class Killed:
         wait_until(lambda: reads(late, self._key), BACK_S_MAX, "a new client logs in and reads")
         wait_until(lambda: reads(self._intruder, self._key), BACK_S_MAX, "get is answered")
         admin.revoke(self._reader, READING)
-        wait_until(lambda: not reads(self._intruder, self._key), COUNTS_S, "get is refused")
+        takes_effect(lambda: not reads(self._intruder, self._key), "get is refused")
 
     def returned(self, node: Server) -> None:
         def content(token: str) -> str:

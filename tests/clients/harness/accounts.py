@@ -38,7 +38,7 @@ class RefusedError(AssertionError):
 
 def ask(server: Server, method: str, path: str, token: str = "", **parameters: str) -> str:
     """What a node answers to a request below /nacos, from an address without SDKs."""
-    link = http.client.HTTPConnection(server.host, server.port, timeout=10,
+    link = http.client.HTTPConnection(server.host, server.port, timeout=60,
                                       source_address=(OWN_ADDRESS, 0))
     shown = {"Authorization": f"Bearer {token}"} if token else {}
     form = urllib.parse.urlencode(parameters)

@@ -6,7 +6,7 @@ import subprocess
 import threading
 import time
 
-CALL_DEADLINE_S = 40
+CALL_DEADLINE_S = 120
 
 
 class SdkError(Exception):

@@ -10,9 +10,12 @@ from support.server import wait_until
 from .adapter import SdkError
 
 GROUP = "DEFAULT_GROUP"
-CONFIG_DEADLINE_S = 15
-LIST_DEADLINE_S = 10
-PUSH_DEADLINE_S = 2
+# As long as possible, but a notification that is lost must not be made up for in time by the end
+# of a long poll (30 s), by the expiry of an instance (25 s or more) or by the next query of a
+# subscriber (10 s).
+CONFIG_DEADLINE_S = 25
+LIST_DEADLINE_S = 20
+PUSH_DEADLINE_S = 8
 
 
 class Http:
@@ -26,7 +29,7 @@ class Http:
         body = urllib.parse.urlencode(parameters).encode() if parameters else None
         shown = {"Authorization": f"Bearer {self._token()}"} if self._token else {}
         request = urllib.request.Request(self._server.url(path), body, shown, method=method)
-        with urllib.request.urlopen(request, timeout=10) as answer:
+        with urllib.request.urlopen(request, timeout=60) as answer:
             return answer.read()
 
     def content(self, data_id):

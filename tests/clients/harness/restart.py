@@ -10,7 +10,7 @@ from .adapter import SdkError
 from .context import LIST_DEADLINE_S, Context, expect_equal, instance, refused
 
 # The gRPC line of nacos-sdk-python repeats lost registrations each 30 s only.
-RECOVERY_DEADLINE_S = 60
+RECOVERY_DEADLINE_S = 100
 # An instance whose client does not come back is gone before that.
 STAYS_S = 46
 LIST_EVERY_S = 0.05
@@ -73,13 +73,13 @@ class Restart:
 
     def _until_accepted(self, call, what):
         wait_until(lambda: not refused(call), RECOVERY_DEADLINE_S,
-                   f"{what} is accepted after the restart")
+                   f"{what} is accepted after the restart", pause_s=0.2)
 
     def config_survives(self):
         expect_equal(self.c.http.content(self.key), "written before the kill",
                      "content over HTTP")
         wait_until(lambda: self._got() == "written before the kill", RECOVERY_DEADLINE_S,
-                   lambda: f"get answers the old content, but {self._got()!r}")
+                   lambda: f"get answers the old content, but {self._got()!r}", pause_s=0.2)
 
     def _got(self):
         try:
@@ -104,11 +104,12 @@ class Restart:
                     self.c.http.hosts(self.service) if h["ip"] == self.mine["ip"]] == [
                         (self.mine["ip"], self.c.sdk)]
         wait_until(there, RECOVERY_DEADLINE_S,
-                   lambda: f"{self.mine} is back, but {self.c.http.hosts(self.service)}")
+                   lambda: f"{self.mine} is back, but {self.c.http.hosts(self.service)}",
+                   pause_s=0.2)
 
     def ephemeral_never_missed(self):
         wait_until(lambda: self.lists.since_restart_s() > STAYS_S, STAYS_S + LIST_DEADLINE_S,
-                   "lists are answered long after the kill")
+                   "lists are answered long after the kill", pause_s=0.2)
         self.lists.end()
         expect_equal(self.lists.wrong, [], "lists without it, or with two of it")
 

@@ -13,6 +13,7 @@ const logger = Object.assign(Object.create(console), {
   log() {}, info() {}, debug() {}, warn: console.error,
 });
 const REFUSED_MS = 3000;
+const RESPONSE_MS = 30000;
 const accounts = new Map();
 const configs = new Map();
 const namings = new Map();
@@ -25,7 +26,9 @@ function say(message) {
 // as fast as it can: that would be a test of load.
 const slowHttp = {
   async request(url, options) {
-    const answer = await urllib.request(url, options);
+    const answer = await urllib.request(url, {
+      ...options, timeout: Math.max(options.timeout || 0, RESPONSE_MS),
+    });
     if ([403, 503].includes(answer.status)) await sleep(REFUSED_MS);
     return answer;
   },

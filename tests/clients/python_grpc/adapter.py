@@ -9,11 +9,12 @@ import traceback
 from v2.nacos import (BatchRegisterInstanceParam, ClientConfigBuilder, ConfigParam,
                       ListInstanceParam, NacosConfigService, NacosNamingService,
                       RegisterInstanceParam, SubscribeServiceParam)
-from v2.nacos.common.client_config import TLSConfig
+from v2.nacos.common.client_config import GRPCConfig, TLSConfig
 from v2.nacos.naming.model.naming_param import DeregisterInstanceParam
 
 SERVER, WORKDIR = sys.argv[1:3]
 PAPERS = os.environ.get("MUSTER_TEST_TLS")  # a folder: the SDK uses TLS
+TIMEOUT_MS = 30_000  # the default of 3 s is too short for a busy machine
 OUTPUT = sys.stdout
 sys.stdout = sys.stderr  # whatever the SDK prints must not mix with answers
 
@@ -49,6 +50,7 @@ class Adapter:
         folder = f"{WORKDIR}/{client}"
         account = self.accounts.get(client)
         wanted = (ClientConfigBuilder().log_dir(folder + "/log").cache_dir(folder + "/cache")
+                  .timeout_ms(TIMEOUT_MS).grpc_config(GRPCConfig(grpc_timeout=TIMEOUT_MS))
                   .server_address(account["server"] if account else SERVER))
         if account:
             wanted = (wanted.namespace_id(account["namespace"]).username(account["username"])

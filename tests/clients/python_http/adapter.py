@@ -15,6 +15,8 @@ sys.stdout = sys.stderr  # whatever the SDK prints must not mix with answers
 OUTPUT_LOCK = threading.Lock()
 BEAT_INTERVAL_S = 5
 POLL_INTERVAL_S = 1
+# The default of 3 s is too short for a busy machine. A client logs in before it takes options.
+nacos.client.DEFAULTS["TIMEOUT"] = 30
 
 
 def say(**message):

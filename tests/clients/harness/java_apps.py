@@ -1,0 +1,31 @@
+"""The Java programs that use Nacos' frameworks and administrative SDKs."""
+
+import subprocess
+from pathlib import Path
+
+from . import jvm, packages
+from .install import SOURCES
+from .workdir import workdir
+
+PARENT_POM = SOURCES / "java/pom.xml"
+RUN_S = 600
+
+
+def frameworks() -> Path:
+    return packages.java_project("nacos-apps", SOURCES / "apps", PARENT_POM)
+
+
+def install(name: str) -> Path:
+    """`name` is `maintainer` or `ai`."""
+    return packages.java_project(f"nacos-{name}", SOURCES / name)
+
+
+def run(name: str, *arguments: str) -> int:
+    """Runs a program of `install`, which prints its own results, and returns its exit code."""
+    properties = {"com.alibaba.nacos.client.local.ip": "127.0.0.1", **jvm.NACOS_TIMEOUTS,
+                  # A retry would hide that the first attempt has failed.
+                  "MAINTAINER.CLIENT.MAX.RETRY.TIMES": 0, "MAINTAINER.CLIENT.READ.TIMEOUT": 30_000,
+                  "MAINTAINER.CLIENT.CONNECT.TIMEOUT": 30_000}
+    with workdir(name) as folder:
+        command = jvm.command(install(name), f"muster.{name}.Main", folder, properties)
+        return subprocess.run([*command, *arguments], timeout=RUN_S, check=False).returncode

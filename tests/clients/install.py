@@ -1,0 +1,37 @@
+"""Installs third-party clients for the steps in tests/steps.d. Argument: the name of a step."""
+
+import sys
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+# This replaces the script's folder, whose packages would hide those of the same name in tests.
+sys.path[0] = str(Path(__file__).resolve().parents[1])
+
+from traces import jaeger_build
+
+from clients.apollo import programs as apollo
+from clients.consul import programs as consul
+from clients.harness import java_apps
+from clients.harness.install import INSTALLERS
+from grpc_interop import install as grpc
+from oidc import keycloak
+from oidc.run import provider_program
+
+STEPS: dict[str, list[Callable[[], object]]] = {
+    "nacos-sdks": [*INSTALLERS.values()],
+    "nacos-apps": [java_apps.frameworks, partial(java_apps.install, "maintainer"),
+                   partial(java_apps.install, "ai")],
+    "consul-clients": [consul.go_adapter, consul.consul_template, consul.python,
+                       consul.node_modules, consul.debian_tools],
+    "consul-apps": [consul.spring, consul.traefik, consul.patroni, consul.postgresql],
+    "apollo-clients": [apollo.install],
+    "grpc-clients": [grpc.go_client, grpc.grpcurl, grpc.java_calls],
+    "oidc-provider": [provider_program],
+    "keycloak": [keycloak.install],
+    "jaeger": [jaeger_build.program],
+}
+
+if __name__ == "__main__":
+    for install in STEPS[sys.argv[1]]:
+        install()
