@@ -102,3 +102,5 @@ if __name__ == "__main__":
         sys.exit(main())
     except UsageError as error:
         sys.exit(f"error: {error}")
+    except BrokenPipeError:
+        sys.exit(1)

@@ -10,8 +10,10 @@ from .jobs import STEP_PREFIX, Job, UsageError
 BUILD_STEPS = {STEP_PREFIX + name for name in
                ("release", "unit-tests", "asan-server", "asan-tests", "tsan-server")}
 # These two lists apply even if a suite names such a path in `covers`.
-SHARED_SERVER_CODE = ("actors/", "storage/", "proto/", "protocols/common/", "tools/cmake/",
-                      "CMakeLists.txt", "CMakePresets.json")
+SHARED_SERVER_CODE = (
+    "actors/", "storage/", "proto/", "tools/cmake/", "CMakeLists.txt", "CMakePresets.json",
+    *(f"protocols/{name}/" for name in
+      ("common", "grpc", "http", "http2", "http_client", "muster", "net", "otlp", "probing")))
 SHARED_TEST_CODE = ("tests/support/", "tools/lib/", "tools/test", ".ci/")
 ALL_FILES = "*"
 

@@ -57,7 +57,8 @@ def board_file(job: Job, context: Context) -> Path:
 
 def _add_sanitizer_reports(result: Result, context: Context) -> None:
     job = result.job
-    for number, (file, report) in enumerate(sanitizers.reports(context.folder(job))):
+    reports = sanitizers.reports(context.log(job), context.folder(job))
+    for number, (file, report) in enumerate(reports):
         name = _short(file, context)
         _fail(result, context.log(job), f"sanitizer report in {name}: {report.splitlines()[0]}")
         if number < REPORTS_SHOWN:

@@ -24,13 +24,13 @@ def variant(suite: Job, sanitizer: str, lane: str) -> Job:
                    seconds=suite.seconds * seconds, minutes=suite.minutes * minutes)
 
 
-def reports(folder: Path) -> list[tuple[Path, str]]:
-    """The first report of each file in a job's log folder.
+def reports(log: Path, folder: Path) -> list[tuple[Path, str]]:
+    """The first report of each file that a job left.
 
-    Node logs are searched too, because GCC's UBSan ignores log_path when ASan is also linked.
+    Logs are searched too, because GCC's UBSan ignores log_path when ASan is also linked.
     """
     files = [(file, IN_REPORT_FILE) for file in sorted((folder / REPORT_FOLDER).glob("*"))]
-    files += [(file, IN_LOG) for file in sorted(folder.rglob("*.log")) if file.is_file()]
+    files += [(file, IN_LOG) for file in (log, *sorted(folder.rglob("*.log"))) if file.is_file()]
     found = []
     for file, pattern in files:
         text = file.read_text(errors="replace")
