@@ -140,9 +140,9 @@ def both_protocols_carry_the_same_span() -> None:
             with exporting(protocol, port) as node:
                 find = partial(to.trace, one_span(node).id)
                 wait_until(find, PATIENCE_S, node.log_tail)
-                same([(span.path, span.parent, span.node, span.tags["span.kind"])
+                same([(span.path, span.parent, span.tags["server.port"], span.tags["span.kind"])
                       for span in find()],
-                     [("GET /nacos/v1/console/server/state", PARENT, node.address, "server")])
+                     [("GET /nacos/v1/console/server/state", PARENT, node.port, "server")])
 
 
 CHECKS = [a_collector_that_comes_late_gets_all, http_is_repeated_by_the_rules,

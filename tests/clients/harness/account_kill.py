@@ -65,6 +65,11 @@ class Killed:
     def _await_writes(self, after: int) -> None:
         sdk = self._desk.sdk
         wait_until(lambda: self._acknowledged > after, BACK_S_MAX, f"{sdk} writes")
+        if sdk in RELISTEN_S_MAX:
+            try:
+                wait_until(lambda: self._newest_heard() > after, BACK_S_MAX, "")
+            except AssertionError:
+                self._writer.adapter.call("resync")
         wait_until(lambda: self._newest_heard() > after, RELISTEN_S_MAX.get(sdk, BACK_S_MAX),
                    f"{sdk} hears what it writes")
 

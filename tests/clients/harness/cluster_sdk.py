@@ -25,7 +25,8 @@ PAUSE_S = 0.05
 BACK_S_MAX = 30
 # The Java SDKs mark a listener as known to the server after they have dealt with the
 # answer of an earlier connection, also if that was lost meanwhile; they look at all of
-# them again every three minutes (`ClientWorker`, ALL_SYNC_INTERNAL).
+# them again every three minutes (`ClientWorker`, ALL_SYNC_INTERNAL). After BACK_S_MAX,
+# the command `resync` makes that timer due.
 RELISTEN_S_MAX = {"java2": 200, "java3": 200}
 
 
@@ -164,6 +165,7 @@ class ClusterSdk:
             if any(reader != "listener" for reader, _ in left) or self.sdk not in RELISTEN_S_MAX:
                 raise
             self.late_listeners += len(left)
+            self._call("guest", "resync")
             wait_until(back, RELISTEN_S_MAX[self.sdk] - BACK_S_MAX, "")
 
     def _newest(self, reader, key, since):

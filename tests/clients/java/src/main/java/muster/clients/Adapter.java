@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -78,8 +79,26 @@ public final class Adapter {
     say(message);
   }
 
-  private Object run(JsonNode c) throws NacosException {
+  private static Field field(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field;
+  }
+
+  /** Makes the SDK's three-minute check of all listeners due. It has no setting for that. */
+  private synchronized boolean resync() throws ReflectiveOperationException {
+    for (ConfigService service : configs.values()) {
+      Object worker = field(service, "worker").get(service);
+      Object agent = field(worker, "agent").get(worker);
+      field(agent, "lastAllSyncTime").setLong(agent, 0);
+    }
+    return true;
+  }
+
+  private Object run(JsonNode c) throws NacosException, ReflectiveOperationException {
     switch (c.get("op").asText()) {
+      case "resync":
+        return resync();
       case "account":
         accounts.put(c.get("client").asText(), c);
         return true;
