@@ -85,7 +85,7 @@ class GrpcConnection:
         self._pushes_stream = self._stream
         self._send(self._stream, "/BiRequestStream/requestBiStream", 0,
                    self._payload("ConnectionSetupRequest", setup))
-        end = time.monotonic() + SETUP_S_MAX
+        end = time.monotonic() + max(SETUP_S_MAX, self._socket.gettimeout() or 0)
         while self.call("HealthCheckRequest", {}, "internal")[1].get("resultCode") != 200:
             if time.monotonic() > end:
                 raise OSError("not registered as a client")

@@ -9,6 +9,7 @@ from typing import Any
 
 from support.consul_door import Answer
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from support.stopping import stop_cleanly
 from support.trio import sees_all_up
 
 # For whatever has to happen soon; only a failure lasts that long.
@@ -64,3 +65,20 @@ def nodes(count: int, settings: Settings, env: Mapping[str, str] | None = None,
             wait_until(lambda: all(sees_all_up(node.server) for node in made), PATIENCE_S,
                        "all see each other up")
         yield made
+
+
+class SharedNodes(contextlib.ExitStack):
+    """Owns the nodes that the checks of a suite share, and whatever else lasts as long."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._servers: list[Server] = []
+
+    def start(self, count: int, settings: Settings, name: str) -> list[Node]:
+        started = self.enter_context(nodes(count, settings, name=name))
+        self._servers += [node.server for node in started]
+        return started
+
+    def shared_nodes_stop_cleanly(self) -> None:
+        """The last check of a suite."""
+        stop_cleanly(self._servers)

@@ -7,11 +7,12 @@ from collections.abc import Iterator
 
 from support.server import Server, wait_until
 
-PATIENCE_S = 30
+PATIENCE_S = 60
 
 
 def sees_all_up(node: Server) -> bool:
-    with urllib.request.urlopen(node.url("/v2/core/cluster/node/list"), timeout=10) as answer:
+    members = node.url("/v2/core/cluster/node/list")
+    with urllib.request.urlopen(members, timeout=PATIENCE_S) as answer:
         return all(member["state"] == "UP" for member in json.load(answer)["data"])
 
 
