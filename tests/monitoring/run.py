@@ -12,7 +12,7 @@ from support.volume import missing_for_volumes
 if __name__ == "__main__":
     checks = [*metrics.CHECKS, *scraping.CHECKS, *health.CHECKS, *logs.CHECKS]
     if why := missing_for_volumes():
-        print(f"note: the full disk and the journal are left out: {why}")
+        print(f"SKIP: the full disk and the journal: {why}")
     else:
         checks += [health.full_disk_is_not_ready, logs.journal_gets_priorities]
-    sys.exit(run_checks(checks))
+    sys.exit(run_checks(checks, skipped=2 if why else 0))

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 
-def run_checks(checks: Sequence[Callable[[], None]]) -> int:
+def run_checks(checks: Sequence[Callable[[], None]], skipped: int = 0) -> int:
     """Those that the command line names, or all. The exit code: 1 if one has failed."""
     chosen = [check for check in checks if not sys.argv[1:] or check.__name__ in sys.argv[1:]]
     failed = 0
@@ -21,7 +21,7 @@ def run_checks(checks: Sequence[Callable[[], None]]) -> int:
             where = traceback.extract_tb(problem.__traceback__)[-1]
             print(f"FAIL: {check.__name__}: {str(problem) or where.line} (line {where.lineno})",
                   flush=True)
-    print(f"{len(chosen) - failed} passed, {failed} failed, 0 skipped")
+    print(f"{len(chosen) - failed} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
 
 
