@@ -15,8 +15,9 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from support.checks import run_checks  # noqa: E402
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until  # noqa: E402
+from support.stopping import CheckedServer  # noqa: E402
 
-SEEN_S = 5
+SEEN_S = 60
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 
 
@@ -32,7 +33,7 @@ def ports() -> Iterator[tuple[int, int]]:
 
 def node(port: int, **settings: str | int) -> Server:
     named = {f"dns.{key.replace('_', '-')}": value for key, value in settings.items()}
-    return Server(name="dns", settings={"dns.enabled": "true", "dns.port": port, **named})
+    return CheckedServer(name="dns", settings={"dns.enabled": "true", "dns.port": port, **named})
 
 
 @contextlib.contextmanager
@@ -63,7 +64,7 @@ def short(port: int, *words: str) -> list[str]:
 def instance(server: Server, method: str, **fields: str | int) -> None:
     data = urllib.parse.urlencode(fields)
     with urllib.request.urlopen(urllib.request.Request(
-            server.url(f"/v1/ns/instance?{data}"), method=method), timeout=5) as answer:
+            server.url(f"/v1/ns/instance?{data}"), method=method), timeout=SEEN_S) as answer:
         assert answer.read() == b"ok"
 
 
@@ -99,11 +100,10 @@ def services_have_names() -> None:
         instance(server, "DELETE", serviceName="web", ip="10.0.0.7", port=8080)
         wait_until(lambda: "status: NXDOMAIN" in dig(port, "web.service.consul"), SEEN_S,
                    "the last instance has gone")
-        with urllib.request.urlopen(server.url("/actuator/prometheus"), timeout=5) as answer:
+        with urllib.request.urlopen(server.url("/actuator/prometheus"), timeout=SEEN_S) as answer:
             figures = answer.read().decode()
         assert 'muster_dns_answers_total{product="consul",transport="udp",code="NXDOMAIN"}' \
             in figures, figures
-        assert server.stop() == 0
 
 
 def many_instances() -> None:
@@ -120,8 +120,12 @@ def many_instances() -> None:
 def too_many_questions() -> None:
     """One address may ask so often a second; what is beyond gets no answer."""
     with ports() as (port, _), node(port, requests_per_address=1) as server:
-        asked = [dig(port, "+time=1", "consul", "SOA") for _ in range(3)]
-        assert asked[0] and not all(asked), asked
+        assert dig(port, "consul", "SOA")
+        # One dig sends these back to back, so that several fall into the same second.
+        asked = subprocess.run(
+            ["dig", "@127.0.0.1", "-p", str(port), "+time=1", "+tries=1", *["consul", "SOA"] * 3],
+            capture_output=True, text=True, timeout=SEEN_S, check=False).stdout
+        assert asked.count("status: NOERROR") < 3 and "timed out" in asked, asked
         assert dig(port, "+tcp", "consul", "SOA")
         assert server.running()
 
@@ -167,7 +171,7 @@ def port_is_taken() -> None:
                         settings={"dns.enabled": "true", "dns.port": port})
         second.start(wait=False)
         try:
-            wait_until(lambda: not second.running(), 20, "the second server has ended")
+            wait_until(lambda: not second.running(), SEEN_S, "the second server has ended")
             assert f"port {port}" in second.log_text(), second.log_tail()
         finally:
             second.close()

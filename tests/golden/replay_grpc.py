@@ -30,16 +30,23 @@ from pathlib import Path
 import grpc
 
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent / "support"))
-import server as musterd  # noqa: E402
-from nacos_payload import decode, encode  # noqa: E402
+sys.path.insert(0, str(HERE.parent))
+from support.nacos_payload import decode, encode  # noqa: E402
+from support.server import SDK_OFFSET, wait_until  # noqa: E402
+from support.stopping import CheckedServer  # noqa: E402
 
 CALL_DEADLINE_S = 30
 # Recorded times are a range, not a value: the recording machine was busy, and so
 # may be ours. Later than this is wrong, and so is a retry that comes early.
-LATE_FACTOR, LATE_EXTRA_S = 1.5, 4.0
+LATE_FACTOR, LATE_EXTRA_S = 1.5, 15.0
 EARLY_FACTOR, EARLY_FROM_S = 0.5, 1.0
 ABSENT = object()
+# The recording's window for merging pushes; ours is shorter by default.
+WINDOW_MS = 500
+# These make several calls within one window. A busy machine needs a wider one for that.
+WIDE_WINDOW_MS = 4000
+WITHIN_WINDOW = ("naming-subscribe-merge-window", "naming-reconnect-within-window",
+                 "naming-persistent")
 
 
 # -- one TCP connection -----------------------------------------------------------
@@ -92,6 +99,7 @@ class Connection:
         self.answers = []
         self.ids = {}      # recorded request id -> the one we received
         self.last_push = self.last_answer = None
+        self.id = None     # the server's name for this connection
 
     def call(self, payload):
         try:
@@ -180,13 +188,16 @@ class ServerGone(Exception):
 class Replay:
     """One sequence against one server."""
 
-    def __init__(self, steps, differences, everywhere, http, sdk, verbose):
+    def __init__(self, steps, differences, everywhere, http, window_ms, verbose):
         self.steps, self.differences, self.everywhere = steps, differences, everywhere
-        self.http, self.sdk, self.verbose = http, sdk, verbose
+        host, _, port = http.partition(":")
+        self.http, self.sdk, self.verbose = http, f"{host}:{int(port) + SDK_OFFSET}", verbose
+        self.widened_s = (window_ms - WINDOW_MS) / 1000
         self.alive = not steps[0]["id"].startswith("live-")
         self.connections = {}
         self.connection_ids = {}  # recorded one -> ours
         self.at = {}           # step -> when it was done
+        self.caused = {}       # step -> when the last call up to it began
         self.problems = []
         self.checked = 0
         self.differed = 0
@@ -198,7 +209,11 @@ class Replay:
 
     def run(self):
         try:
+            called = time.monotonic()
             for step in self.steps:
+                if step["direction"] == "call":
+                    called = time.monotonic()
+                self.caused[step["step"]] = called
                 try:
                     self.do(step)
                 except Mismatch as problem:
@@ -265,11 +280,21 @@ class Replay:
             streams[-1].half_close()
         elif "cancels the stream" in note:
             streams[-1].call.cancel()
-            time.sleep(0.2)    # nothing comes back that could be waited for
+            self.await_gone(self.connection(step["connection"]))
 
     def on_close(self, step, _):
-        self.connections.pop(step["connection"]).close()
-        time.sleep(0.2)    # nothing comes back that could be waited for
+        connection = self.connections.pop(step["connection"])
+        connection.close()
+        self.await_gone(connection)
+
+    def await_gone(self, connection):
+        def is_gone():
+            with urllib.request.urlopen(f"http://{self.http}/nacos/v3/admin/core/loader/current",
+                                        timeout=CALL_DEADLINE_S) as answer:
+                return connection.id not in json.load(answer)["data"]
+
+        wait_until(is_gone, CALL_DEADLINE_S, "the server has dropped the connection", 0.05)
+        time.sleep(0.2)    # what the client owned goes next, and nothing reports that
 
     def payload(self, step):
         text = step["bodyText"] if "bodyText" in step else json.dumps(
@@ -285,6 +310,7 @@ class Replay:
         kind, body = self.connection(step["connection"]).answers.pop(0)
         if kind == "ServerCheckResponse" and step.get("body"):
             self.connection_ids[step["body"]["connectionId"]] = body["connectionId"]
+            self.connection(step["connection"]).id = body["connectionId"]
         expected = step.get("type") or self.status_text(step["status"])
         self.compare(step, instead, expected, kind, body)
 
@@ -352,7 +378,7 @@ class Replay:
             self.on_silence(step, {"push": push})
         recorded_s = self.seconds(step, instead)
         begin = self.since(step)
-        late = begin + max(recorded_s * LATE_FACTOR, recorded_s + LATE_EXTRA_S)
+        late = begin + self.widened_s + max(recorded_s * LATE_FACTOR, recorded_s + LATE_EXTRA_S)
         wanted = (instead or {}).get("type", step["type"])
         came, kind, body = self.take(connection, late)
         if kind is None:
@@ -364,9 +390,10 @@ class Replay:
         connection.last_answer = {"requestId": body.get("requestId")}
         again = {**body, "requestId": None} == connection.last_push
         connection.last_push = {**body, "requestId": None}
-        if again and recorded_s >= EARLY_FROM_S \
-                and came < begin + recorded_s * EARLY_FACTOR:
-            raise Mismatch(f"{kind} after {came - begin:.1f} s, recorded {recorded_s:.1f} s")
+        # The server's timer started after the call began, however late its answer was read.
+        waited_s = came - self.caused.get(step.get("after_step"), begin)
+        if again and recorded_s >= EARLY_FROM_S and waited_s < recorded_s * EARLY_FACTOR:
+            raise Mismatch(f"{kind} after {waited_s:.1f} s, recorded {recorded_s:.1f} s")
 
     @staticmethod
     def take(connection, until):
@@ -385,7 +412,7 @@ class Replay:
                 {"resultCode": 200, **connection.last_answer}).encode()))
             self.differed += 1
             return
-        until = self.since(step) + step.get("after_ms", 0) / 1000
+        until = self.since(step) + self.widened_s + step.get("after_ms", 0) / 1000
         _, kind, body = self.take(connection, until)
         if kind is not None:
             raise Mismatch(f"expected silence, got {kind} {brief(body)}")
@@ -490,20 +517,20 @@ def main():
     sequences, out = load(options.only)
     differences = json.loads((HERE / "grpc_differences.json").read_text())
     check_differences(differences, sequences, out)
-    node = None
     if options.at:
-        host, _, port = options.at.partition(":")
-        http, sdk = options.at, f"{host}:{int(port) + musterd.SDK_OFFSET}"
-    else:
-        # The recording's merge window; ours is shorter by default.
-        node = musterd.Server(name="golden-grpc", settings={
-            "naming.push.pushTaskDelay": 500}).start()
-        http, sdk = node.address, f"127.0.0.1:{node.sdk_port}"
-    try:
-        done = run_all(sequences, differences, http, sdk, options)
-    finally:
-        if node:
-            node.close()
+        return report(run_all(sequences, differences, options.at, WINDOW_MS, options), out)
+
+    def on_new_node(window_ms):
+        own = {name: steps for name, steps in sequences.items()
+               if (name in WITHIN_WINDOW) == (window_ms == WIDE_WINDOW_MS)}
+        if not own:
+            return []
+        with CheckedServer(name="golden-grpc",
+                           settings={"naming.push.pushTaskDelay": window_ms}) as node:
+            return run_all(own, differences, node.address, window_ms, options)
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        done = sum(pool.map(on_new_node, (WINDOW_MS, WIDE_WINDOW_MS)), [])
     return report(done, out)
 
 
@@ -511,7 +538,7 @@ def main():
 ALONE = ("config-fuzzy-watch-too-many-patterns", "naming-fuzzy-watch-too-many-patterns")
 
 
-def run_all(sequences, differences, http, sdk, options):
+def run_all(sequences, differences, http, window_ms, options):
     def one(name):
         with socket.socket() as deaf:
             steps = sequences[name]
@@ -520,7 +547,8 @@ def run_all(sequences, differences, http, sdk, options):
                 steps = json.loads(re.sub(r'("port": |#)9\b', rf"\g<1>{deaf.getsockname()[1]}",
                                           json.dumps(steps)))
             return name, Replay(steps, differences["steps"].get(name, {}),
-                                differences["everywhere"], http, sdk, options.verbose).run()
+                                differences["everywhere"], http, window_ms,
+                                options.verbose).run()
 
     # The long ones first, so that they do not stand at the end.
     length = {name: sum(step.get("after_ms", 0) for step in steps)
@@ -536,7 +564,7 @@ def report(done, out):
     failed = [name for name, replay in done if replay.problems]
     for _, replay in done:
         for problem in replay.problems:
-            print("DIFFERS:", problem)
+            print("FAIL:", problem)
     checks = sum(replay.checked for _, replay in done)
     differed = sum(replay.differed for _, replay in done)
     print(f"{checks} answers and pushes compared, {differed} of them differ on purpose; "

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Replays recorded Nacos exchanges against a running server and compares.
+"""Replays recorded Nacos exchanges against a server and compares.
 
-    replay_http.py --port 8848 [--only ID]... [--verbose] [--http2]
+    replay_http.py [--port 8848] [--only ID]... [--verbose] [--http2]
 
 The records (nacos-http.jsonl, README.md) are of a real Nacos 3.1. Every answer
 has to equal the recorded one after masking what is volatile. Differences made on
@@ -19,7 +19,6 @@ import functools
 import http.client
 import json
 import re
-import subprocess
 import sys
 import threading
 import time
@@ -29,7 +28,9 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
+from golden import http2  # noqa: E402
 from support.archives import MULTIPART, multipart, unzipped, zipped  # noqa: E402
+from support.stopping import CheckedServer  # noqa: E402
 
 CONTEXT = "/nacos"
 # Waits that the recorded server needed only because it applies writes late.
@@ -82,19 +83,9 @@ def over_http1(port, method, target, headers, body):
 
 
 def over_http2(port, method, target, headers, body):
-    """By curl: Python's library has no HTTP/2."""
-    command = ["curl", "-qsSi", "--http2-prior-knowledge", "--path-as-is", "--globoff",
-               "--max-time", str(TIMEOUT_S), "-H", "Accept:", "-H", "User-Agent:"]
-    command += ["--head"] if method == "HEAD" else ["-X", method]
-    for name, value in headers.items():
-        command += ["-H", f"{name}: {value}" if value else f"{name};"]
-    if body:
-        command += ["--data-binary", "@-"]
-    done = subprocess.run([*command, f"http://127.0.0.1:{port}{target}"], input=body,
-                          capture_output=True, check=False)
-    if done.returncode:
-        raise OSError(done.stderr.decode())
-    head, _, text = done.stdout.partition(b"\r\n\r\n")
+    """By libcurl: Python's library has no HTTP/2."""
+    response = http2.request(method, f"http://127.0.0.1:{port}{target}", headers, body, TIMEOUT_S)
+    head, _, text = response.partition(b"\r\n\r\n")
     status, *fields = head.decode("latin-1").split("\r\n")
     return Answer(int(status.split()[1]), dict(f.split(": ", 1) for f in fields), text)
 
@@ -396,18 +387,25 @@ class Replay:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--port", type=int, required=True)
+    parser.add_argument("--port", type=int, help="of a running server; default: start one")
     parser.add_argument("--only", action="append", help="only this sequence")
     parser.add_argument("--verbose", action="store_true", help="say what differs")
-    parser.add_argument("--http2", action="store_true", help="with curl, over HTTP/2")
+    parser.add_argument("--http2", action="store_true", help="with libcurl, over HTTP/2")
     options = parser.parse_args()
+    if options.port:
+        return replay_all(options, options.port)
+    with CheckedServer(name="golden-http") as node:
+        return replay_all(options, node.port)
+
+
+def replay_all(options, port):
     sequences = {}
     for text in (HERE / "nacos-http.jsonl").read_text().splitlines():
         line = json.loads(text)
         if not options.only or line["id"] in options.only:
             sequences.setdefault(line["id"], []).append(line)
     differences = Differences(sorted(HERE.glob("http_differences/*.json")))
-    server = functools.partial(over_http2 if options.http2 else over_http1, options.port)
+    server = functools.partial(over_http2 if options.http2 else over_http1, port)
     replay = Replay(server, differences, options.verbose)
     for name, lines in sequences.items():
         replay.sequence(name, lines)
