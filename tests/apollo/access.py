@@ -87,7 +87,7 @@ def one_request_makes_the_first_consumer() -> None:
         script.do("POST", f"{namespace}/items", {**item, "key": "b", "dataChangeCreatedBy": "eve"})
         # Anybody could have made her, or given her roles.
         assert status(Portal(node, by_password("eve").token)) == 401
-        node.server.stop()
+        assert node.server.stop(PATIENCE_S) == 0
         node.server.args += ["--apollo.admin-token=from-now-on"]
         node.server.start()
         assert status(nobody, "/consumers") == 401 and may_modify(script, namespace)

@@ -8,7 +8,7 @@ import urllib.request
 from typing import Any
 
 from apollo.shared import RUNNING, SETTINGS, USER, Portal, fresh
-from support.shared_doors import PATIENCE_S, Node, nodes
+from support.shared_doors import PATIENCE_S, Node
 
 ACCOUNTS = {"core.auth.enabled": "true", "core.auth.admin.enabled": "true"}
 ADMINISTRATOR, PASSWORD = "nacos", "a long pass word 1"
@@ -26,7 +26,7 @@ def at_nacos(node: Node, method: str, path: str, token: str = "", **form: str) -
 @functools.cache
 def guarded() -> Portal:
     """By the token of the settings."""
-    node = RUNNING.enter_context(nodes(1, {**SETTINGS, **ACCOUNTS}, name="apollo-accounts"))[0]
+    node = RUNNING.start(1, {**SETTINGS, **ACCOUNTS}, name="apollo-accounts")[0]
     at_nacos(node, "POST", "/user/admin", password=PASSWORD)
     return Portal(node)
 

@@ -307,8 +307,11 @@ def instances_are_listed_by_what_they_read() -> None:
     dropped = metric(portal.node, "muster_apollo_instances_dropped_total")
     read(portal.node, f"/configs/{app}/default/{name}", ip="1" * 200)
     assert metric(portal.node, "muster_apollo_instances_dropped_total") == dropped + 1
-    assert status(cluster()[1], f"/configs/{app}/c/{name}", ip="10.0.0.2", releaseKey=key) == 304
-    read(cluster()[2], f"/configfiles/json/{app}/c/{name}", ip="10.0.0.3", dataCenter="dc")
+    # The config service answers from what its own node has applied.
+    wait_until(lambda: status(cluster()[1], f"/configs/{app}/c/{name}", ip="10.0.0.2",
+                              releaseKey=key) == 304, PATIENCE_S, "the second has the release")
+    wait_until(lambda: status(cluster()[2], f"/configfiles/json/{app}/c/{name}", ip="10.0.0.3",
+                              dataCenter="dc") == 200, PATIENCE_S, "the third has the release")
     wait_until(lambda: portal.do("GET", f"{space}/instances") == 3, PATIENCE_S, "three are seen")
     new = portal.release(space, {"k": "2"})["id"]
     read(portal.node, f"/configs/{app}/c/{name}", ip="10.0.0.2", releaseKey=key)

@@ -88,7 +88,7 @@ def spaces(node: Node) -> list[str]:
 
 
 def restart(node: Node, settings: Mapping[str, str]) -> None:
-    node.server.stop()
+    assert node.server.stop(PATIENCE_S) == 0
     node.server.args = [word for word in node.server.args
                         if word.removeprefix("--").partition("=")[0] not in settings]
     node.server.args += [f"--{name}={value}" for name, value in settings.items()]

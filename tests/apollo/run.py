@@ -15,4 +15,4 @@ from support.checks import run_modules
 
 if __name__ == "__main__":
     with shared.RUNNING:
-        sys.exit(run_modules(HERE))
+        sys.exit(run_modules(HERE, shared.RUNNING.shared_nodes_stop_cleanly))

@@ -2,7 +2,6 @@
 
 A check works in applications of its own (`new_app`), and leaves every node running."""
 
-import contextlib
 import dataclasses
 import functools
 import itertools
@@ -10,9 +9,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from support.consul_door import Answer
-from support.shared_doors import Node, nodes
+from support.shared_doors import Node, SharedNodes
 
-RUNNING = contextlib.ExitStack()
+RUNNING = SharedNodes()
 ADMIN_TOKEN = "a token for the tests"
 SETTINGS = {"apollo.enabled": "true", "apollo.envs": "DEV,PRO",
             "apollo.admin-token": ADMIN_TOKEN, "storage.partitions": 2}
@@ -28,13 +27,13 @@ def fresh(word: str = "app") -> str:
 @functools.cache
 def single() -> Node:
     """Without accounts."""
-    return RUNNING.enter_context(nodes(1, SETTINGS, name="apollo"))[0]
+    return RUNNING.start(1, SETTINGS, name="apollo")[0]
 
 
 @functools.cache
 def cluster() -> list[Node]:
     """Three, without accounts."""
-    return RUNNING.enter_context(nodes(3, SETTINGS, name="apollo-cluster"))
+    return RUNNING.start(3, SETTINGS, name="apollo-cluster")
 
 
 def path_of(app: str, name: str = "application", cluster_name: str = "default",

@@ -11,7 +11,7 @@ from typing import Any
 from conflux import shared
 from conflux.outside import Listener, Transit, listening
 from conflux.shared import Config, create, ok, refused
-from support.shared_doors import Node, nodes
+from support.shared_doors import Node
 from support.stored_bytes import files_with
 
 REWRAP = "/api/v1/_config/rewrap"
@@ -35,9 +35,9 @@ def write_keys(*names: str) -> str:
 def site() -> Site:
     kms = Transit("shop", "billing")
     line = shared.RUNNING.enter_context(listening(kms))
-    (node,) = shared.RUNNING.enter_context(nodes(1, {
+    (node,) = shared.RUNNING.start(1, {
         **shared.SETTINGS, "conflux.encryption.key-file": write_keys("old"),
-        "conflux.kms.url": line.url, "conflux.kms.token": Transit.TOKEN}, name="conflux-kms"))
+        "conflux.kms.url": line.url, "conflux.kms.token": Transit.TOKEN}, name="conflux-kms")
     return Site(node, kms, line)
 
 

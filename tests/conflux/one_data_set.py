@@ -15,10 +15,11 @@ from pathlib import Path
 from typing import Any
 
 from conflux import shared
+from conflux.quick_start import leader_among
 from conflux.shared import Config, create, fresh, ok
 from support.grpc_pushes import PushedConnection
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
+from support.shared_doors import PATIENCE_S, nodes
 from support.stored_bytes import files_with
 
 GROUP = "shop.prod"
@@ -169,15 +170,9 @@ def an_encrypted_version_is_withheld() -> None:
     assert not files_with(config.node.server.data, secret.encode())
 
 
-def leads(node: Node) -> bool:
-    status = ok(node.ask("GET", "/_cluster/status"))
-    return bool(status["leader_id"] == status["node_id"])
-
-
 def the_next_leader_goes_on() -> None:
     three = shared.cluster()
-    wait_until(lambda: any(map(leads, three)), PATIENCE_S, "one leads")
-    leader = next(filter(leads, three))
+    leader = leader_among(three)
     first, second = (node for node in three if node is not leader)
     tenant = fresh()
     with ThreadPoolExecutor(8) as pool:
@@ -188,7 +183,7 @@ def the_next_leader_goes_on() -> None:
         list(pool.map(lambda config: canary(config, "n = 2", {"canary": "true"}), configs))
     leader.server.kill9()
     try:
-        wait_until(lambda: leads(first) or leads(second), PATIENCE_S, "another leads")
+        leader_among([first, second])
         wait_until(lambda: first.ask("POST", f"/proposals/{proposal}/approve", {}).status
                    not in (503, 504), PATIENCE_S, "it is approved")
         await_nacos(guarded.through(second), "n = 2")
@@ -217,7 +212,7 @@ def an_encrypted_directory_is_backed_up_and_restored() -> None:
         config = create(node, content)
         await_nacos(config, content)
         musterctl("backup", archive, "--node", node.server.address)
-        assert node.server.stop() == 0
+        assert node.server.stop(PATIENCE_S) == 0
         assert not files_with(node.server.data, content.encode())
         musterctl("restore", archive, "--data", restored)
         own, node.server.data = node.server.data, restored

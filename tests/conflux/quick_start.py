@@ -83,9 +83,19 @@ def readme_on_one_node_and_after_a_restart() -> None:
     assert ok(config.ask("GET", f"/versions/{whole['version_id']}"))["content"] == lines
 
 
-def leads(node: Node) -> bool:
-    status = ok(node.ask("GET", "/_cluster/status"))
-    return status["leader_id"] == status["node_id"]
+def leader_among(some: list[Node]) -> Node:
+    """Waits for one: leadership moves while a cluster balances itself after a restart."""
+    found: list[Node] = []
+
+    def one_leads() -> bool:
+        for node in some:
+            status = ok(node.ask("GET", "/_cluster/status"))
+            if status["leader_id"] == status["node_id"]:
+                found.append(node)
+        return bool(found)
+
+    wait_until(one_leads, PATIENCE_S, "one leads")
+    return found[0]
 
 
 def add_until_done(config: Config, key: str) -> int:
@@ -107,8 +117,8 @@ def readme_on_three_nodes_through_a_leader_kill() -> None:
     for n in range(2, 5):
         assert send_file(config.through(three[n % 3]), f"pool = {n}\n")["version_id"] == n
 
-    wait_until(lambda: any(map(leads, three)), PATIENCE_S, "one leads")
-    first, second, leader = sorted(three, key=leads)
+    leader = leader_among(three)
+    first, second = (node for node in three if node is not leader)
     busy = create(first)
     keys = [shared.fresh("key") for _ in range(120)]
     with ThreadPoolExecutor(4) as pool:

@@ -69,7 +69,7 @@ def the_leader_collects_by_the_clock() -> None:
                        "the old versions are gone")
         status = ok(node.ask("GET", "/_cluster/gc/status"))
         assert status["next_run_scheduled_at"] > status["last_run"]["timestamp"], status
-        assert node.server.stop() == 0
+        assert node.server.stop(PATIENCE_S) == 0
 
 
 CHECKS = [a_collection_deletes_what_the_preview_names, every_node_collects_when_asked,

@@ -1,6 +1,8 @@
 """Conflux' door: runs the list CHECKS of every module here.
 
     run.py [MODULE or CHECK]...     those that are named, or all
+    run.py --basics                 those of BASICS, which need no cluster and no musterctl
+    run.py --rest                   all others
 """
 
 import sys
@@ -13,6 +15,12 @@ sys.path[0] = str(HERE.parent)
 from conflux import shared
 from support.checks import run_modules
 
+BASICS = {"configs", "grpc_calls", "matrix", "queries", "releases"}
+
 if __name__ == "__main__":
+    if sys.argv[1:] == ["--basics"]:
+        sys.argv[1:] = sorted(BASICS)
+    elif sys.argv[1:] == ["--rest"]:
+        sys.argv[1:] = sorted({file.stem for file in HERE.glob("*.py")} - BASICS - {"run"})
     with shared.RUNNING:
-        sys.exit(run_modules(HERE))
+        sys.exit(run_modules(HERE, shared.RUNNING.shared_nodes_stop_cleanly))

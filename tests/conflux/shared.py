@@ -3,7 +3,6 @@
 A check works in a tenant of its own (`fresh`), and leaves every node running."""
 
 import base64
-import contextlib
 import dataclasses
 import functools
 import itertools
@@ -18,9 +17,9 @@ from typing import Any
 
 from support.consul_door import Answer
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
+from support.shared_doors import PATIENCE_S, Node, SharedNodes
 
-RUNNING = contextlib.ExitStack()
+RUNNING = SharedNodes()
 SETTINGS = {"conflux.enabled": "true", "storage.partitions": 2,
             "conflux.webhooks.networks": "127.0.0.0/8"}
 ACCOUNTS = {"core.auth.enabled": "true", "core.auth.admin.enabled": "true"}
@@ -51,19 +50,19 @@ def settings() -> dict[str, object]:
 @functools.cache
 def single() -> Node:
     """Without accounts."""
-    return RUNNING.enter_context(nodes(1, settings(), name="conflux"))[0]
+    return RUNNING.start(1, settings(), name="conflux")[0]
 
 
 @functools.cache
 def cluster() -> list[Node]:
     """Three, without accounts."""
-    return RUNNING.enter_context(nodes(3, settings(), name="conflux-cluster"))
+    return RUNNING.start(3, settings(), name="conflux-cluster")
 
 
 @functools.cache
 def guarded() -> tuple[Node, str]:
     """One with accounts, and the token of its administrator."""
-    node = RUNNING.enter_context(nodes(1, {**settings(), **ACCOUNTS}, name="conflux-guarded"))[0]
+    node = RUNNING.start(1, {**settings(), **ACCOUNTS}, name="conflux-guarded")[0]
     return node, make_admin(node)
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from conflux import shared
 from conflux.outside import Call, Reply, listening, signature
-from conflux.quick_start import leads
+from conflux.quick_start import leader_among
 from conflux.shared import Config, create, ok, refused
 from support.consul_door import Answer
 from support.server import wait_until
@@ -174,7 +174,7 @@ def a_new_leader_makes_the_call_that_was_owed() -> None:
         hook(config, outside.url + "/in", event_types=["PROPOSAL_CREATED"])
         proposal = propose(config)
         outside.await_calls("/in", 1)
-        leader = next(filter(leads, members))
+        leader = leader_among(members)
         leader.server.kill9()
         is_killed.set()
         try:

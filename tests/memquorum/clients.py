@@ -1,6 +1,5 @@
 """The node that checks share, and clients as MemQuorum's users have them."""
 
-import contextlib
 import functools
 import importlib
 import json
@@ -16,9 +15,9 @@ import grpc
 from grpc_tools import protoc
 
 from support.consul_door import Answer
-from support.shared_doors import PATIENCE_S, Node, nodes
+from support.shared_doors import PATIENCE_S, Node, SharedNodes
 
-RUNNING = contextlib.ExitStack()
+RUNNING = SharedNodes()
 ON = {"memquorum.enabled": "true"}
 MEMORY = "/api/v1/memory"
 PROTOS = Path(__file__).resolve().parents[2] / "proto/doors"
@@ -41,7 +40,7 @@ SERVICE_OF = {method.name: service for service in pb.DESCRIPTOR.services_by_name
 @functools.cache
 def single() -> Node:
     """With the 16 shards of the defaults, without accounts."""
-    return RUNNING.enter_context(nodes(1, {**ON, "memquorum.node.id": "one"}, name="memquorum"))[0]
+    return RUNNING.start(1, {**ON, "memquorum.node.id": "one"}, name="memquorum")[0]
 
 
 @functools.cache

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from memquorum.clients import MEMORY, ON, RUNNING, SERVICE_OF, key_path, nacos, ok, rpc, status_of
-from support.shared_doors import PATIENCE_S, Node, nodes
+from support.shared_doors import PATIENCE_S, Node
 
 PASSWORD = "a long pass word 1"
 # What Nacos' API grants each of them.
@@ -71,9 +71,9 @@ def log_in(node: Node, user: str) -> str:
 @functools.cache
 def guarded() -> tuple[Node, dict[str, str]]:
     """And the callers' tokens."""
-    node = RUNNING.enter_context(nodes(1, {
+    node = RUNNING.start(1, {
         **ON, "storage.partitions": 2, "core.auth.enabled": "true",
-        "core.auth.metrics.enabled": "true"}, name="memquorum-guarded"))[0]
+        "core.auth.metrics.enabled": "true"}, name="memquorum-guarded")[0]
     nacos(node, "POST", "/v3/auth/user/admin", password=PASSWORD)
     admin = log_in(node, "nacos")
     tokens = {"admin": admin, "nobody": "", "forger": admin[:-8] + "A" * 8}

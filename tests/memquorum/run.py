@@ -1,5 +1,9 @@
 #!/usr/bin/env python3
-"""MemQuorum's door, asked by curl and by a generated gRPC client. Arguments: names of checks."""
+"""MemQuorum's door, asked by curl and by a generated gRPC client.
+
+    run.py [CHECK]...               the checks on one node
+    run.py --cluster [CHECK]...     the checks on clusters
+"""
 
 import sys
 from pathlib import Path
@@ -10,6 +14,11 @@ from memquorum import clients, cluster, permissions, streams, values  # noqa: E4
 from support.checks import run_checks  # noqa: E402
 
 if __name__ == "__main__":
+    checks = [*values.CHECKS, *streams.CHECKS, *permissions.CHECKS,
+              clients.RUNNING.shared_nodes_stop_cleanly]
+    if "--cluster" in sys.argv:
+        sys.argv.remove("--cluster")
+        checks = [*cluster.CHECKS]
     with clients.RUNNING:
-        CODE = run_checks([*values.CHECKS, *streams.CHECKS, *permissions.CHECKS, *cluster.CHECKS])
+        CODE = run_checks(checks)
     sys.exit(CODE)

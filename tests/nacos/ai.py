@@ -19,9 +19,10 @@ from support.checks import run_checks
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
+from support.stopping import CheckedServer
 from support.trio import three_nodes
 
-PATIENCE_S = 30
+PATIENCE_S = 60
 OWN_ID = "e64cd534-6565-4f75-a870-aedeb2204738"
 MANUAL = "---\nmetadata: {name: other}\nname: pdf\ndescription: >\n  fills\n  forms\n---\nDo so."
 Json = dict[str, Any]
@@ -324,13 +325,12 @@ def check_all(first: Server, second: Server) -> None:
 
 
 def one_node_keeps_the_registries() -> None:
-    with Server(ready_s=PATIENCE_S) as node:
+    with CheckedServer() as node:
         check_all(node, node)
         status, _, archive = Caller(node, "check_official").raw("/v3/admin/cs/config/export?")
         copy = Caller(node, "public")
         assert (status, copy.raw("/v3/admin/cs/config/import?", archive)[0]) == (200, 200)
         assert mark_of(copy, "io.x/b") == "two"
-        assert node.stop() == 0
 
 
 def a_member_shows_what_another_took() -> None:
@@ -339,7 +339,7 @@ def a_member_shows_what_another_took() -> None:
 
 
 def a_change_that_was_cut_off_is_finished() -> None:
-    with Server(ready_s=PATIENCE_S) as node, ThreadPoolExecutor(1) as pool:
+    with CheckedServer() as node, ThreadPoolExecutor(1) as pool:
         at, done = Caller(node), [0]
         made = at("POST", "mcp", **marked("cut", "1", "0"))
 
@@ -364,7 +364,7 @@ def a_change_that_was_cut_off_is_finished() -> None:
 
 
 def users_reach_only_their_entries() -> None:
-    with Server(ready_s=PATIENCE_S, settings={"core.auth.enabled": "true"}) as node:
+    with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
         user = admin.add(User("ann"), ("public:*:ai/her*", "rw"), ("public:G:naming/seen", "r"))

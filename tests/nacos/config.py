@@ -18,6 +18,7 @@ from support.checks import run_checks
 from support.connection import Connection
 from support.grpc_pushes import PushedConnection
 from support.server import Server, wait_until
+from support.stopping import stop_cleanly
 
 PATIENCE_S = 60
 V1, DATUM = "/v1/cs/configs", "/v1/cs/datum"
@@ -98,6 +99,7 @@ def running(count: int, settings: dict[str, str]) -> Iterator[list[Server]]:
             becomes(lambda: {Operator(node, "unused").code("POST", CAPACITY, quota=1)
                              for node in nodes}, {0})
         yield nodes
+        stop_cleanly(nodes)
 
 
 def check_search(writer: Server, reader: Server) -> None:
@@ -280,7 +282,6 @@ def one_node_does_all_and_keeps_it() -> None:
         node.start()
         same(Operator(node, "search").names(), before)
         same(Operator(node, "small").data("GET", CAPACITY)["quota"], 5)
-        same(node.stop(PATIENCE_S), 0)
 
 
 def three_nodes_do_all() -> None:

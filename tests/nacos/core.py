@@ -22,6 +22,7 @@ from support.checks import run_checks
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
 from support.server import CLUSTER_OFFSET, Server, wait_until
+from support.stopping import CheckedServer
 
 CORE, LOCK = "/v3/admin/core", "/v3/client/lock"
 WAIT_S = 60
@@ -51,7 +52,7 @@ def post_json(node: Server, path: str, **members: object) -> int:
 
 
 def by_sdk(node: Server, operation: str, key: str, ttl_ms: int = -1, token: str = "") -> Json:
-    with contextlib.closing(GrpcConnection(node.host, node.sdk_port, module="lock")) as link:
+    with contextlib.closing(GrpcConnection(node.host, node.sdk_port, WAIT_S, "lock")) as link:
         link.shown = {"accessToken": token}
         lock = {"key": key, "expiredTime": ttl_ms, "lockType": "NACOS_LOCK"}
         return link.call("LockOperationRequest",
@@ -79,7 +80,7 @@ def three_nodes() -> Iterator[Cluster]:
 
 
 def operations() -> None:
-    with Server(settings={"nacos.defaultGroupQuota": 7}) as node:
+    with CheckedServer(settings={"nacos.defaultGroupQuota": 7}) as node:
         def highest_id() -> int:
             return data(node, "GET", "/v1/core/ops/idInfo")["partition-0"]["currentId"]
         wait_until(lambda: len(data(node, "GET", f"{CORE}/ops/ids")) == 17, WAIT_S, "ids")
@@ -105,7 +106,7 @@ def operations() -> None:
 
 
 def locks_have_one_holder() -> None:
-    with Server() as node:
+    with CheckedServer() as node:
         fence = data(node, "POST", LOCK, key="a", owner="ann", ttlMs=LONG_MS)["fenceToken"]
         assert "ann" in data(node, "POST", LOCK, 409, key="a", owner="ann", waitMs=150)
         assert by_sdk(node, "ACQUIRE", "a")["result"] is False
@@ -136,11 +137,10 @@ def locks_have_one_holder() -> None:
         assert data(node, "POST", LOCK, key="brief", waitMs=60_000)["fenceToken"] > late
         assert time.monotonic() - began >= 0.5, "a lock ended before its time"
         data(node, "DELETE", LOCK, 409, key="brief", fenceToken=late)
-        assert node.stop() == 0
 
 
 def permissions() -> None:
-    with Server(settings={"core.auth.enabled": "true"}) as node:
+    with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
         user = admin.add(User("jobs"), ("dev:*:lock/job-*", "rw"), ("dev:*:lock/seen", "r"))

@@ -18,6 +18,7 @@ from support.checks import run_checks  # noqa: E402
 from support.consul_door import consul_node  # noqa: E402
 from support.naming_admin import HERE, PATIENCE_S, Operator, Port, web_server  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
+from support.stopping import CheckedServer  # noqa: E402
 
 AT: dict[str, Any] = {"serviceName": "web", "ip": HERE, "port": 1}
 CLUSTER: dict[str, Any] = {"serviceName": "web", "clusterName": "DEFAULT", "checkPort": 0,
@@ -25,7 +26,7 @@ CLUSTER: dict[str, Any] = {"serviceName": "web", "clusterName": "DEFAULT", "chec
 
 
 def server(settings: dict[str, Any] | None = None) -> Server:
-    return Server(name="naming", settings=settings, ready_s=PATIENCE_S)
+    return CheckedServer(name="naming", settings=settings)
 
 
 def names(by: Operator, **filters: Any) -> list[str]:
@@ -99,7 +100,8 @@ def overrides_outlive_the_instance_for_their_time() -> None:
         assert by.does("GET", "instance", **AT | {"port": 0})["weight"] == 7
         by.does("DELETE", "instance", **AT | {"port": 0})
         node.args.append("--naming.clean.expired-metadata.expired-time=100")
-        node.restart()
+        assert node.stop(PATIENCE_S) == 0, node.log_tail()
+        node.start()
         wait_until(lambda: not names(by), PATIENCE_S / 2, "the service goes with its override")
         by.register("web", 0)
         assert by.does("GET", "instance", **AT | {"port": 0})["weight"] == 1

@@ -18,6 +18,7 @@ from support.archives import MULTIPART, multipart, unzipped, zipped
 from support.checks import run_checks
 from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
+from support.stopping import CheckedServer
 from support.trio import three_nodes
 
 PATIENCE_S = 120
@@ -109,7 +110,7 @@ def all_arrives_as_it_left() -> None:
     def held(space: Space, count: int = len(fields)) -> list[list[str]]:
         return [[one[field] for field in fields[:count]] for one in map(space.detail, configs)]
 
-    with Server(ready_s=PATIENCE_S) as node:
+    with CheckedServer() as node:
         source = Space(node)
         assert unzipped(source.export(V1, export="true", exportV2="")[1]) == {}
         for name, more in configs.items():
@@ -129,7 +130,6 @@ def all_arrives_as_it_left() -> None:
             assert list(source.contents(**{key: value})) == ["G/app.yml"], key
         source.publish("x", "would be unpacked above its folder", "..")
         assert source.export()[0] == 400
-        assert node.stop(PATIENCE_S) == 0
 
 
 def policies_decide() -> None:
@@ -139,7 +139,7 @@ def policies_decide() -> None:
                   {"G/a": "new", "G/b": "old"}),
         "SKIP": ({"succCount": 2, "skipCount": 1, "skipData": names("b")}, files | {"G/b": "old"}),
         "OVERWRITE": ({"succCount": 3, "skipCount": 0}, files)}
-    with Server(ready_s=PATIENCE_S) as node:
+    with CheckedServer() as node:
         source = Space(node)
         source.publish("original", "new", "other")
         orders = [(source.detail("original", "other")["id"], "G", name) for name in "abc"]
@@ -174,7 +174,7 @@ def as_other_tools_pack() -> None:
         "notepad": zipped(PLAIN | {".metadata.yml": "\ufeff" + METADATA.replace("\n", "\r\n")}),
         "older": zipped({"x/G/a.yml": PLAIN["G/a.yml"], "x/G/.DS_Store": b"\xff",
                          "x/.meta.yml": "\ufeffG.a~yml.app=shop\r\n\r\n"})}
-    with Server(settings={"core.param.check.enabled": "false"}, ready_s=PATIENCE_S) as node:
+    with CheckedServer(settings={"core.param.check.enabled": "false"}) as node:
         for name, archive in archives.items():
             space = Space(node).another(name)
             assert data(space.load(archive)) == {"succCount": 1, "skipCount": 0}, name
@@ -212,18 +212,17 @@ def bad_archives_change_nothing() -> None:
         (beside("G/b", ""), 20002, "G/b: content is blank"),
         (beside("G/b - Copy", "x"), 20002, "G/b - Copy"),
         (beside("G/b.json", "{\n,}"), 20002, "G/b.json: line 2")]
-    with Server(ready_s=PATIENCE_S) as node:
+    with CheckedServer() as node:
         space = Space(node)
         for archive, code, cause in cases:
             answer = space.load(archive, validate="true")[1].decode()
             assert json.loads(answer)["code"] == code and cause in answer, (cause, answer)
             assert not space.contents(), cause
-        assert node.stop(PATIENCE_S) == 0
 
 
 def a_quota_ends_it() -> None:
     settings = {"config.capacity.limit-check": "true", "config.capacity.default-tenant-quota": 3}
-    with Server(settings=settings, ready_s=PATIENCE_S) as node:
+    with CheckedServer(settings=settings) as node:
         space = Space(node).another("small")
         status, body = space.load(zipped({f"G/{name}": "x" for name in "abcde"}))
         told = json.loads(body)
@@ -232,7 +231,7 @@ def a_quota_ends_it() -> None:
 
 
 def each_config_needs_its_right() -> None:
-    with Server(settings={"core.auth.enabled": "true"}, ready_s=PATIENCE_S) as node:
+    with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
         public = Space(node, token=admin.token())
@@ -295,7 +294,7 @@ MALFORMED = [
 
 
 def faults_have_line_and_cause() -> None:
-    with Server(ready_s=PATIENCE_S) as node:
+    with CheckedServer() as node:
         space = Space(node)
         for kind, text in WELL_FORMED.items():
             for content in (text, "\ufeff" + text.replace("\n", "\r\n")):
@@ -312,7 +311,7 @@ def check_publishes(node: Server, **asking: str) -> None:
     for path in (*APIS, "/v2/cs/config", ADMIN + "/gray"):
         status, body = space.post(path, groupName="G", type="json", content="\n{", **key, **asking)
         assert status == 400 and b"line 2" in body, (path, body)
-    with contextlib.closing(GrpcConnection(node.host, node.sdk_port)) as sdk:
+    with contextlib.closing(GrpcConnection(node.host, node.sdk_port, PATIENCE_S)) as sdk:
         sent = {**key, "additionMap": {"type": "json", **asking}}
         told = sdk.call("ConfigPublishRequest", {**sent, "content": " " * 9_000 + "\n{"})[1]
         assert told["resultCode"] != 200 and "line 2" in told["message"], told
@@ -322,11 +321,10 @@ def check_publishes(node: Server, **asking: str) -> None:
 
 
 def publishes_are_checked_on_request() -> None:
-    with Server(ready_s=PATIENCE_S) as node:
+    with CheckedServer() as node:
         check_publishes(node, validate="true")
         Space(node).publish("a", "{", type="json")
-    with Server(settings={"core.config.plugin.fileformatcheck.enabled": "true"},
-                ready_s=PATIENCE_S) as node:
+    with CheckedServer(settings={"core.config.plugin.fileformatcheck.enabled": "true"}) as node:
         check_publishes(node)
         Space(node).publish("cipher-aes-a", "0af3", type="json", encryptedDataKey="k")
         assert Space(node).load(zipped({"G/b.json": "{"}))[0] == 400

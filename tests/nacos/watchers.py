@@ -16,9 +16,10 @@ from support.checks import run_checks
 from support.connection import Connection
 from support.grpc_pushes import PushedConnection
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from support.stopping import CheckedServer
 from support.trio import three_nodes
 
-PATIENCE_S = 30
+PATIENCE_S = 60
 MD5 = hashlib.md5(b"one").hexdigest()
 
 
@@ -28,7 +29,7 @@ def get(node: Server, path: str, **parameters: str) -> Any:
 
 
 def status(address: str, path: str, **parameters: str) -> int:
-    with contextlib.closing(Connection(address)) as link:
+    with contextlib.closing(Connection(address, PATIENCE_S)) as link:
         return int(link.call("GET", path, **parameters)[0])
 
 
@@ -47,7 +48,7 @@ def check_listeners(asked: Server, streamed: Server, polled: Server) -> None:
         return get(asked, "/v1/cs/listener", ip="127.0.0.1", **more)["lisentersGroupkeyStatus"]
 
     ask(polled, "POST", "/v1/cs/configs", dataId="a", group="G", content="one")
-    sdk = PushedConnection(streamed.host, streamed.sdk_port)
+    sdk = PushedConnection(streamed.host, streamed.sdk_port, PATIENCE_S)
     listen(sdk, "", "old")
     listen(sdk, "dev", "other")
     assert of_config() == {"127.0.0.1": "old"}
@@ -66,7 +67,7 @@ def check_listeners(asked: Server, streamed: Server, polled: Server) -> None:
         assert of_config() == {"127.0.0.9": MD5}
         ask(polled, "POST", "/v1/cs/configs", dataId="a", group="G", content="two")
         held.result()
-    assert of_config() == {}
+    wait_until(lambda: of_config() == {}, PATIENCE_S, "the answered poll is gone")
     # Nobody reads this client's stream now.
     assert status(asked.address, "/v3/admin/cs/metrics/cluster", ip="127.0.0.1", dataId="a",
                   groupName="G") == 503
@@ -75,7 +76,7 @@ def check_listeners(asked: Server, streamed: Server, polled: Server) -> None:
 
 
 def check_subscribers(asked: Server, streamed: Server, polled: Server) -> None:
-    sdk = PushedConnection(streamed.host, streamed.sdk_port, module="naming")
+    sdk = PushedConnection(streamed.host, streamed.sdk_port, PATIENCE_S, "naming")
     names = {"namespace": "public", "groupName": "G"}
     sdk.call("SubscribeServiceRequest",
              {**names, "serviceName": "db", "subscribe": True, "clusters": "east"})
@@ -91,7 +92,7 @@ def check_subscribers(asked: Server, streamed: Server, polled: Server) -> None:
                == [("web", "127.0.0.5")], PATIENCE_S, "its instance is shown")
     db = {"serviceName": "db", "groupName": "G"}
     with (socket.socket(type=socket.SOCK_DGRAM) as pushes,
-          contextlib.closing(Connection(polled.address)) as link):
+          contextlib.closing(Connection(polled.address, PATIENCE_S)) as link):
         pushes.bind(("127.0.0.1", 0))
         port = pushes.getsockname()[1]
         link.call("GET", "/v1/ns/instance/list", {"User-Agent": "Nacos-Java-Client:v1.4.1"},
@@ -108,7 +109,7 @@ def check_subscribers(asked: Server, streamed: Server, polled: Server) -> None:
 
 
 def one_node_shows_its_watchers() -> None:
-    with Server() as node:
+    with CheckedServer() as node:
         check_listeners(node, node, node)
         check_subscribers(node, node, node)
         ask(node, "POST", "/v1/ns/instance", namespaceId="never-made", serviceName="s",
@@ -132,11 +133,11 @@ def a_member_shows_those_of_the_others() -> None:
 
 
 def users_see_listeners_of_what_they_may_read() -> None:
-    with Server(settings={"core.auth.enabled": "true"}) as node:
+    with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
         token = str(log_in(node, admin.add(User("ann"), ("dev:*:*", "r")))["accessToken"])
-        sdk = PushedConnection(node.host, node.sdk_port)
+        sdk = PushedConnection(node.host, node.sdk_port, PATIENCE_S)
         sdk.shown = {"accessToken": admin.token()}
         listen(sdk, "", "secret")
         listen(sdk, "dev", "hers")
@@ -157,17 +158,16 @@ def side_ports_serve_only_their_routes() -> None:
                 "nacos.ai.mcp.registry.enabled": "true",
                 "nacos.ai.mcp.registry.port": free.port + SDK_OFFSET}
     registry = f"127.0.0.1:{free.port + SDK_OFFSET}"
-    with Server(settings=settings) as node:
+    with CheckedServer(settings=settings) as node:
         assert status(console, "/ui/v3/console/server/state") == 200
         assert status(console, "/v3/console/cs/config/listener/ip", ip="127.0.0.1") == 200
         for path in ("/v3/admin/ns/client/list", "/v2/ns/service/list", "/actuator/prometheus"):
             assert (status(node.address, path), status(console, path)) == (200, 404), path
         assert (status(registry, "/v0/servers"), status(console, "/v0/servers")) == (200, 404)
         assert status(registry, "/v3/console/server/state") == 404
-        with Server(settings=settings) as second:
+        with CheckedServer(settings=settings) as second:
             wait_until(lambda: f"console.port {free.port} stays closed" in second.log_text(),
                        PATIENCE_S, "the log tells of the port that is taken")
-        assert node.stop() == 0
     free.release()
 
 

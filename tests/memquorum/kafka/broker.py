@@ -5,25 +5,21 @@ import socket
 import subprocess
 from pathlib import Path
 
-from clients.harness import install
+from clients.harness import jvm, packages
 from support.server import SDK_OFFSET, PortFamily, wait_until
 
 READY_S = 180
 USER, PASSWORD = "muster", "kafka-word-1"
 
 
-def _libraries() -> Path:
+def libraries() -> Path:
     pom = Path(__file__).with_name("pom.xml")
 
     def put(to: Path) -> None:
         shutil.copy(pom, to)
-        fetch = ["mvn", "-q", "-B", "dependency:copy-dependencies", f"-DoutputDirectory={to}/lib"]
-        try:
-            install.run([*fetch, "-o"], to)  # everything may be in the local cache
-        except RuntimeError:
-            install.run(fetch, to)
+        packages.maven(to, "dependency:copy-dependencies", f"-DoutputDirectory={to}/lib")
 
-    return install.once("kafka", [pom], put) / "lib"
+    return packages.once("kafka", [pom], put) / "lib"
 
 
 class Broker:
@@ -34,14 +30,14 @@ class Broker:
         self.plain, self.guarded = (f"127.0.0.1:{each.port}" for each in self._ports)
         self.certificate = folder / "certificate.pem"
         self._log = folder / "broker.log"
-        install.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2",
-                     "-subj", "/CN=broker", "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost",
-                     "-keyout", "key.pem", "-out", self.certificate], folder)
+        packages.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2",
+                      "-subj", "/CN=broker", "-addext", "subjectAltName=IP:127.0.0.1,DNS:localhost",
+                      "-keyout", "key.pem", "-out", self.certificate], folder)
         (folder / "both.pem").write_text(
             (folder / "key.pem").read_text() + self.certificate.read_text())
         (folder / "broker.properties").write_text(self._properties(folder))
-        java = ["java", "-Xmx400m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                "-cp", f"{_libraries()}/*"]
+        java = ["java", "-Xmx400m", *jvm.SHORT_RUN, "-XX:-BytecodeVerificationRemote",
+                "-cp", f"{libraries()}/*"]
         script = ('"$@" kafka.tools.StorageTool format -t AAAAAAAAAAAAAAAAAAAAAQ'
                   ' -c broker.properties && exec "$@" kafka.Kafka broker.properties')
         with self._log.open("wb") as log:

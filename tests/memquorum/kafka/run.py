@@ -129,7 +129,7 @@ def failures_of_brokers_lose_and_repeat_nothing() -> None:
             for number in (1, 2):
                 cluster.do("broker_set_down", number)
             becomes(lambda: "input from Kafka: 127.0.0.1" in node.server.log_text(), True)
-            same(node.server.stop(), 0)
+            same(node.server.stop(PATIENCE_S), 0)
             for number in (1, 2):
                 cluster.do("broker_set_up", number)
 
@@ -168,7 +168,7 @@ def a_topic_made_anew_is_read_from_its_beginning() -> None:
         os.kill(node.server.pid, signal.SIGCONT)
         expect(node, "k", "longer", range(8))
         for beginning, count in (("same-length", 8), ("shorter", 3)):
-            same(node.server.stop(), 0)
+            same(node.server.stop(PATIENCE_S), 0)
             _make_anew(topic, sets("k", beginning, range(count)))
             node.server.start()
             expect(node, "k", beginning, range(count))
