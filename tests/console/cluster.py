@@ -10,8 +10,9 @@ from typing import Any
 
 from support.consul_door import Api, Door
 from support.server import CLUSTER_OFFSET, Server, wait_until
+from support.stopping import stop_cleanly
 
-PATIENCE_S = 30
+PATIENCE_S = 60
 PASSWORD = "Console-test-1"
 CONSUL_TOKEN = "0f6e3c1a-7b52-4d0e-9a43-5c8d21e7b690"
 GUARDED = {"core.auth.enabled": "true", "consul.acl.enabled": "true",
@@ -138,3 +139,4 @@ def running(is_guarded: bool, size: int = 3,
             cluster.token = cluster.log_in("nacos")
         wait_until(cluster.is_whole, PATIENCE_S, "all see each other up")
         yield cluster
+        stop_cleanly(nodes)

@@ -15,7 +15,6 @@ from playwright.sync_api import Browser, Locator, Route, expect, sync_playwright
 
 from console import sources
 from console.cluster import CONSUL_TOKEN, PATIENCE_S, Cluster
-from support.server import ROOT
 
 # Markup, quotes, a change of direction, and a word that fits on no screen.
 HOSTILE = "<img src=x onerror=alert(1)>\"'$(id)`&amp; שלום \u202eevil " + "W" * 150
@@ -33,7 +32,9 @@ class Look:
 def chromium() -> Iterator[Browser]:
     expect.set_options(timeout=PATIENCE_S * 1000)
     with sync_playwright() as driver:
-        yield driver.chromium.launch(executable_path=shutil.which("chromium"), args=[
+        # The headless shell has the same engine, and draws no browser window around each page.
+        program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
+        yield driver.chromium.launch(executable_path=program, args=[
             "--disable-gpu", "--disable-quic",
             # On a busy machine a key's animated scroll can end before it has arrived.
             "--disable-smooth-scrolling",
@@ -176,6 +177,6 @@ class Desk:
         assert self.page.locator("img[src=x]").count() == 0, "a user's text became markup"
 
     def screenshot(self, name: str) -> Path:
-        path = ROOT / "build/test-logs/console" / f"{name}.png"
+        path = self.cluster.nodes[0].log_path.with_name(f"console-{name}.png")
         self.page.screenshot(path=path)
         return path

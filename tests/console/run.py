@@ -1,6 +1,8 @@
 """The console in a real browser, before clusters of three.
 
-    run.py [WORD...]      only tests whose line has all of these words
+    run.py [PART] [WORD...]      only tests of that part whose line has all of these words
+
+The parts are --open, --guarded and --alone; each is a suite.
 
 A module of pages/ lists functions that take a `Desk`:
   TASKS     what people do every day; each runs with accounts in one language and without in the
@@ -26,13 +28,13 @@ sys.path[0] = str(HERE.parent)
 
 from playwright.sync_api import Browser
 
-from console import sources
 from console.cluster import Cluster, running
 from console.desk import Desk, Look, chromium
 
 # Each width and each theme meets each language.
 LOOKS = {False: (Look(), Look("zh", 390, "dark")),
          True: (Look("en", 390, "light"), Look("zh", 1280, "dark"))}
+PARTS = {"--open", "--guarded", "--alone"}
 IS_LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 Test = tuple[str, Callable[[], None]]
 
@@ -59,10 +61,11 @@ def started(stack: contextlib.ExitStack, is_guarded: bool) -> Cluster:
     return stack.enter_context(running(is_guarded))
 
 
-def tests(browser: Browser) -> Iterator[Test]:
-    yield from ((f"sources: {check.__name__}", check) for check in sources.CHECKS)
+def tests(browser: Browser, parts: set[str]) -> Iterator[Test]:
     for is_guarded, looks in LOOKS.items():
         kind = "GUARDED" if is_guarded else "OPEN"
+        if f"--{kind.lower()}" not in parts:
+            continue
         wanted = [(name, work, look) for turn, (name, work) in enumerate(listed("TASKS"))
                   for look in (looks if IS_LONG else [looks[(turn + is_guarded) % 2]])]
         wanted += [(name, work, Look()) for name, work in listed(kind)]
@@ -72,13 +75,16 @@ def tests(browser: Browser) -> Iterator[Test]:
             for name, work, look in wanted:
                 yield (f"{name} ({kind.lower()} {look.language} {look.width})",
                        functools.partial(at_a_desk, work, browser, cluster, look))
-    yield from ((name, functools.partial(work, browser)) for name, work in listed("ALONE"))
+    if "--alone" in parts:
+        yield from ((name, functools.partial(work, browser)) for name, work in listed("ALONE"))
 
 
 def main() -> int:
     passed = failed = 0
+    parts = PARTS.intersection(sys.argv) or PARTS
+    sys.argv[1:] = [word for word in sys.argv[1:] if word not in PARTS]
     with chromium() as browser:
-        for name, test in tests(browser):
+        for name, test in tests(browser, parts):
             if not all(word in name for word in sys.argv[1:]):
                 continue
             began = time.monotonic()

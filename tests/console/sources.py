@@ -6,7 +6,6 @@ As a program it formats the files that it is given, and then checks all.
 import functools
 import json
 import re
-import shutil
 import subprocess
 import sys
 from pathlib import Path
@@ -14,7 +13,7 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 
-from clients.harness import install
+from clients.harness import packages
 from support.checks import run_checks
 
 CONSOLE = HERE.parents[1] / "protocols/console"
@@ -25,14 +24,7 @@ TEXT = re.compile(r'(?<![\w.])t\(\s*(?:"((?:[^"\\]|\\.)*)"|\'((?:[^\'\\]|\\.)*)\
 
 @functools.cache
 def node_modules() -> Path:
-    inputs = [HERE / "package.json", HERE / "package-lock.json"]
-
-    def put(to: Path) -> None:
-        for each in inputs:
-            shutil.copy(each, to)
-        install.run(["npm", "ci", "--no-audit", "--no-fund"], to)
-
-    return install.once("console", inputs, put) / "node_modules"
+    return packages.node_modules("console", HERE)
 
 
 def run_tool(name: str, *words: str | Path) -> None:

@@ -1,6 +1,7 @@
-"""Lists of 100,000 cost the browser what is in sight. How fast they are: tools/bench --console."""
+"""Long lists cost the browser what is in sight. How fast they are: tools/bench --console."""
 
 import contextlib
+import os
 
 from playwright.sync_api import Browser, expect
 
@@ -8,7 +9,7 @@ from console import crowd
 from console.cluster import running
 from console.desk import Desk, Look
 
-COUNT = 100_000
+COUNT = 100_000 if os.environ.get("MUSTER_TEST_LONG") == "1" else 20_000
 
 
 def scroll_through(desk: Desk, area: str, label: str, search: str) -> None:
@@ -35,9 +36,9 @@ def scroll_through(desk: Desk, area: str, label: str, search: str) -> None:
     expect(last).to_be_in_viewport(ratio=0.9)
     expect(rows.get_by_role("columnheader").first).to_be_in_viewport()
     assert rows.get_by_role("row").count() < 50
-    desk.field(search).fill("many-07777")
+    desk.field(search).fill("many-01777")
     expect(rows).to_have_attribute("aria-rowcount", "11")
-    expect(desk.row("many-077779")).to_be_in_viewport()
+    expect(desk.row("many-017779")).to_be_in_viewport()
 
 
 def configs_and_services(browser: Browser) -> None:
