@@ -1,9 +1,10 @@
-# about: recorded exchanges of a real Nacos 3.1 over HTTP, played again
+# shellcheck shell=bash
+# about: replays the HTTP exchanges recorded from a real Nacos 3.1
 # lane: full
 # needs: release
-# minutes: 5
+# cpu: 0.05
+# seconds: 45
+# minutes: 10
+# covers: protocols/nacos/ tests/golden/
 # asan: yes
-. "$ROOT/tools/lib/server.sh"
-trap server_clean EXIT
-server_start
-python3 "$ROOT/tests/golden/replay_http.py" --port "$SERVER_PORT" --verbose
+exec python3 "$ROOT/tests/golden/replay_http.py" --verbose "$@"

@@ -1,9 +1,10 @@
-# about: the same exchanges over HTTP/2, by curl
+# shellcheck shell=bash
+# about: replays the same exchanges over HTTP/2, with libcurl
 # lane: full
-# needs: release test-packages
-# minutes: 5
+# needs: release
+# cpu: 0.05
+# seconds: 47
+# minutes: 10
+# covers: protocols/nacos/ tests/golden/
 # asan: yes
-. "$ROOT/tools/lib/server.sh"
-trap server_clean EXIT
-server_start
-python3 "$ROOT/tests/golden/replay_http.py" --port "$SERVER_PORT" --verbose --http2
+exec python3 "$ROOT/tests/golden/replay_http.py" --verbose --http2 "$@"

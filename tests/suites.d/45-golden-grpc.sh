@@ -1,8 +1,10 @@
-# about: recorded exchanges of a real Nacos 3.1 over gRPC, played again
+# shellcheck shell=bash
+# about: replays the gRPC exchanges recorded from a real Nacos 3.1
 # lane: full
-# needs: release test-packages
+# needs: release golden-venv
+# cpu: 0.05
+# seconds: 67
+# minutes: 10
+# covers: protocols/nacos/ tests/golden/
 # asan: yes
-# minutes: 5
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with golden-venv "$ROOT/tests/golden/requirements.txt")" \
-  "$ROOT/tests/golden/replay_grpc.py"
+exec "$ROOT/build/golden-venv/bin/python" "$ROOT/tests/golden/replay_grpc.py" "$@"

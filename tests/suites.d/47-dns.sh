@@ -1,6 +1,10 @@
-# about: names of services, asked by dig and through a resolver
+# shellcheck shell=bash
+# about: DNS names of services, queried with dig and through a resolver
 # lane: full
-# needs: release test-packages
+# needs: release
+# cpu: 0.3
+# seconds: 6
+# minutes: 10
+# covers: protocols/dns/ protocols/consul/ protocols/nacos/ tests/dns/
 # asan: yes
-# minutes: 2
-exec python3 "$ROOT/tests/dns/run.py"
+exec python3 "$ROOT/tests/dns/run.py" "$@"

@@ -1,8 +1,10 @@
-# about: recorded exchanges of a real Consul 1.20 over HTTP and DNS, played again
+# shellcheck shell=bash
+# about: replays the HTTP and DNS exchanges recorded from a real Consul 1.20
 # lane: full
-# needs: release test-packages
+# needs: release golden-consul-venv
+# cpu: 0.15
+# seconds: 25
+# minutes: 10
+# covers: protocols/consul/ protocols/dns/ tests/golden/
 # asan: yes
-# minutes: 5
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with golden-consul-venv "$ROOT/tests/golden/consul_requirements.txt")" \
-  "$ROOT/tests/golden/consul_replay.py" "$@"
+exec "$ROOT/build/golden-consul-venv/bin/python" "$ROOT/tests/golden/consul_replay.py" "$@"

@@ -1,9 +1,9 @@
-# about: log-ins by a real OpenLDAP server, good and bad ones, and by nodes that ask it
+# shellcheck shell=bash
+# about: logins against a real OpenLDAP server and against faulty ones
 # lane: full
-# needs: release test-packages
-# minutes: 5
-set -euo pipefail
-. "$ROOT/tools/lib/common.sh"
-. "$ROOT/tools/lib/packages.sh"
-unpack_packages "$ROOT/tests/ldap/packages.txt" "$ROOT/build/slapd"
-exec python3 "$ROOT/tests/ldap/run.py"
+# needs: release slapd
+# cpu: 0.35
+# seconds: 30
+# minutes: 10
+# covers: protocols/nacos/ tests/ldap/ tests/cluster/
+exec python3 "$ROOT/tests/ldap/run.py" "$@"

@@ -1,9 +1,9 @@
-# about: metrics, dashboard and alerts in a real Prometheus; health, access log, log files
+# shellcheck shell=bash
+# about: metrics, dashboard and alerts in a real Prometheus; health checks and logs
 # lane: full
-# needs: release test-packages
+# needs: release prometheus
+# cpu: 0.35
+# seconds: 30
 # minutes: 10
-set -euo pipefail
-. "$ROOT/tools/lib/common.sh"
-. "$ROOT/tools/lib/packages.sh"
-unpack_packages "$ROOT/tests/monitoring/packages.txt" "$ROOT/build/prometheus"
-exec python3 "$ROOT/tests/monitoring/run.py"
+# covers: protocols/nacos/ protocols/consul/ deploy/monitoring/ tests/monitoring/
+exec python3 "$ROOT/tests/monitoring/run.py" "$@"

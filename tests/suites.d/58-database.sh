@@ -1,9 +1,10 @@
-# about: the mirror, the take-over and musterctl migrate, with a real PostgreSQL and MariaDB
+# shellcheck shell=bash
+# about: database mirror, takeover and migration, with a real PostgreSQL and MariaDB
 # lane: full
-# needs: release test-packages
-# minutes: 8
-set -euo pipefail
-. "$ROOT/tools/lib/common.sh"
-. "$ROOT/tools/lib/packages.sh"
-unpack_packages "$ROOT/tests/database/packages.txt" "$ROOT/build/databases"
-exec python3 "$ROOT/tests/database/run.py"
+# needs: release databases
+# cpu: 0.5
+# seconds: 50
+# minutes: 15
+# covers: protocols/nacos/ protocols/apollo/ tools/musterctl/ tests/database/ tests/apollo/
+# covers: tests/cluster/ tests/clients/harness/ tests/monitoring/asking.py
+exec python3 "$ROOT/tests/database/run.py" "$@"

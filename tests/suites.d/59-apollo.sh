@@ -1,7 +1,11 @@
 # shellcheck shell=bash
-# about: Apollo's door: config service, Open API, rights, and what Nacos sees of it
+# about: Apollo's config service, Open API and permissions, and how Nacos sees its data
 # lane: full
-# needs: release test-packages
-# minutes: 10
-# asan: yes
-exec python3 "$ROOT/tests/apollo/run.py"
+# needs: release
+# cpu: 0.45
+# seconds: 50
+# minutes: 15
+# covers: protocols/apollo/ protocols/nacos/ tools/musterctl/ tests/apollo/
+# asan: long
+# tsan: yes
+exec python3 "$ROOT/tests/apollo/run.py" "$@"

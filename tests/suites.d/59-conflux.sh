@@ -1,8 +1,12 @@
 # shellcheck shell=bash
-# about: Conflux' door: versions, release rules, watches, tenants and approval
+# about: Conflux's watches, tenants, approvals, encryption and commands, on one node and three
 # lane: full
-# needs: release test-packages
-# minutes: 10
-# asan: yes
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with conflux-venv "$ROOT/tests/conflux/requirements.txt")" "$ROOT/tests/conflux/run.py"
+# needs: release conflux-venv
+# cpu: 0.6
+# seconds: 45
+# minutes: 15
+# covers: protocols/conflux/ tests/conflux/ protocols/nacos/ protocols/memquorum/ tools/musterctl/
+# covers: tests/operations/command_line.py
+# asan: long
+# tsan: yes
+exec "$ROOT/build/conflux-venv/bin/python" "$ROOT/tests/conflux/run.py" --rest "$@"

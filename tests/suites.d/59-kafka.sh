@@ -1,6 +1,10 @@
-# about: MemQuorum's input from a real Kafka and a mock one, through failures of both sides
+# shellcheck shell=bash
+# about: MemQuorum's input from a real Kafka and a mock one, through failures on both sides
 # lane: full
-# needs: release test-packages
-# minutes: 10
-# asan: yes
-exec python3 "$ROOT/tests/memquorum/kafka/run.py"
+# needs: release kafka-jars
+# cpu: 0.4
+# seconds: 40
+# minutes: 15
+# covers: protocols/memquorum/ tests/memquorum/ tests/clients/harness/ tests/monitoring/asking.py
+# asan: long
+exec python3 "$ROOT/tests/memquorum/kafka/run.py" "$@"

@@ -1,8 +1,10 @@
-# about: MemQuorum's door: its quick start by curl, gRPC, streams, registration and permissions
+# shellcheck shell=bash
+# about: MemQuorum's REST and gRPC APIs, streams and permissions, on one node
 # lane: full
-# needs: release test-packages
+# needs: release memquorum-venv
+# cpu: 0.8
+# seconds: 4
 # minutes: 10
+# covers: protocols/memquorum/ tests/memquorum/ protocols/nacos/
 # asan: yes
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with memquorum-venv "$ROOT/tests/memquorum/requirements.txt")" \
-  "$ROOT/tests/memquorum/run.py"
+exec "$ROOT/build/memquorum-venv/bin/python" "$ROOT/tests/memquorum/run.py" "$@"

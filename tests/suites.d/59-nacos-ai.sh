@@ -1,6 +1,9 @@
 # shellcheck shell=bash
-# about: registries of MCP servers, agents, prompts and skills, on one node and on three
+# about: registries of MCP servers, agents, prompts and skills, on one node and three
 # lane: full
 # needs: release
-# minutes: 5
-exec python3 "$ROOT/tests/nacos/ai.py"
+# cpu: 0.35
+# seconds: 30
+# minutes: 10
+# covers: protocols/nacos/ tests/nacos/ai.py tests/clients/harness/
+exec python3 "$ROOT/tests/nacos/ai.py" "$@"

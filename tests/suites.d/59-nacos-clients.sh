@@ -1,6 +1,9 @@
 # shellcheck shell=bash
-# about: who listens, subscribes and publishes, seen from any node; the console's port
+# about: listeners, subscribers and publishers as any node shows them; the console's port
 # lane: full
 # needs: release
-# minutes: 5
-exec python3 "$ROOT/tests/nacos/watchers.py"
+# cpu: 0.35
+# seconds: 30
+# minutes: 10
+# covers: protocols/nacos/ tests/nacos/watchers.py tests/clients/harness/
+exec python3 "$ROOT/tests/nacos/watchers.py" "$@"

@@ -1,7 +1,10 @@
 # shellcheck shell=bash
-# about: search, history, rollback, grays, parts and capacity of configs
+# about: search, history, rollback, gray releases, parts and capacity of configs
 # lane: full
 # needs: release
-# minutes: 5
-# asan: yes
-exec python3 "$ROOT/tests/nacos/config.py"
+# cpu: 0.35
+# seconds: 30
+# minutes: 10
+# covers: protocols/nacos/ tests/nacos/config.py tests/clients/harness/
+# asan: long
+exec python3 "$ROOT/tests/nacos/config.py" "$@"

@@ -1,6 +1,12 @@
-# about: Nacos' operations on the cluster, and locks through a leader's death
+# shellcheck shell=bash
+# about: Nacos' cluster operations, and locks through the failure of a leader
 # lane: full
 # needs: release
-# minutes: 5
-# asan: yes
-exec python3 "$ROOT/tests/nacos/core.py"
+# cpu: 0.35
+# seconds: 15
+# minutes: 10
+# covers: protocols/nacos/ tests/nacos/core.py protocols/muster/ tests/clients/harness/
+# covers: tests/cluster/
+# asan: long
+# tsan: yes
+exec python3 "$ROOT/tests/nacos/core.py" "$@"

@@ -1,6 +1,10 @@
 # shellcheck shell=bash
-# about: musterctl for configs and services; its progress and completion
+# about: musterctl for configs and services; its progress output and shell completion
 # lane: full
-# needs: release test-packages
-# minutes: 5
-exec python3 "$ROOT/tests/nacos/musterctl.py"
+# needs: release
+# cpu: 0.35
+# seconds: 30
+# minutes: 10
+# covers: protocols/nacos/ tests/nacos/musterctl.py tools/musterctl/ protocols/consul/
+# covers: deploy/completion/ tests/operations/command_line.py tests/clients/harness/
+exec python3 "$ROOT/tests/nacos/musterctl.py" "$@"

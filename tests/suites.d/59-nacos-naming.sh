@@ -1,6 +1,11 @@
-# about: administration of services, switches and health checks, on one node and on three
+# shellcheck shell=bash
+# about: administration of services, switches and health checks, on one node and three
 # lane: full
 # needs: release
+# cpu: 0.35
+# seconds: 30
 # minutes: 10
-# asan: yes
-exec python3 "$ROOT/tests/nacos/naming.py"
+# covers: protocols/nacos/ tests/nacos/naming.py protocols/consul/ tests/cluster/
+# covers: tests/monitoring/asking.py
+# asan: long
+exec python3 "$ROOT/tests/nacos/naming.py" "$@"

@@ -1,5 +1,9 @@
+# shellcheck shell=bash
 # about: nodes that start with an application.properties of Nacos 2 and of Nacos 3
 # lane: full
 # needs: release
-# minutes: 5
-exec python3 "$ROOT/tests/nacos/properties.py"
+# cpu: 0.35
+# seconds: 30
+# minutes: 10
+# covers: protocols/nacos/ tests/nacos/properties.py
+exec python3 "$ROOT/tests/nacos/properties.py" "$@"

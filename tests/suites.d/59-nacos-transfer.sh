@@ -1,7 +1,10 @@
 # shellcheck shell=bash
-# about: import, export, clone and validation of configs, on one node and on three
+# about: import, export, clone and validation of configs, on one node and three
 # lane: full
 # needs: release
-# minutes: 5
-# asan: yes
-exec python3 "$ROOT/tests/nacos/transfer.py"
+# cpu: 0.35
+# seconds: 30
+# minutes: 10
+# covers: protocols/nacos/ tests/nacos/transfer.py tests/clients/harness/
+# asan: long
+exec python3 "$ROOT/tests/nacos/transfer.py" "$@"

@@ -1,9 +1,11 @@
 # shellcheck shell=bash
-# about: recorded exchanges of a real Apollo 2.4, played again
+# about: replays the exchanges recorded from a real Apollo 2.4
 # lane: full
-# needs: release test-packages
-# beside: clients-apollo
-# minutes: 8
+# needs: release
+# cpu: 0.05
+# seconds: 62
+# minutes: 10
+# covers: protocols/apollo/ tests/golden/ tests/apollo/shared.py
 # asan: yes
-# Most of its minute it waits for a poll that has to be held so long.
+# Most of the time goes to one long poll that must be held for 60 seconds.
 exec python3 "$ROOT/tests/golden/apollo_replay.py" "$@"

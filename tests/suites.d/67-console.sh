@@ -1,7 +1,10 @@
 # shellcheck shell=bash
-# about: the console in Chromium, before clusters of three, with accounts and without
+# about: the console in Chromium, on a cluster of three without accounts
 # lane: full
-# needs: release test-packages
+# needs: release console-venv console-tools
+# cpu: 0.75
+# seconds: 90
 # minutes: 20
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with console-venv "$ROOT/tests/console/requirements.txt")" "$ROOT/tests/console/run.py"
+# covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
+# covers: tools/musterctl/ tests/clients/harness/
+exec "$ROOT/build/console-venv/bin/python" "$ROOT/tests/console/run.py" --open "$@"

@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: Conflux's REST, gRPC and GraphQL APIs on one node, and permissions for every route
+# lane: full
+# needs: release conflux-venv
+# cpu: 0.95
+# seconds: 7
+# minutes: 10
+# covers: protocols/conflux/ tests/conflux/
+# asan: yes
+exec "$ROOT/build/conflux-venv/bin/python" "$ROOT/tests/conflux/run.py" --basics "$@"

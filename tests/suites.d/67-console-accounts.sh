@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: the console in Chromium, on a cluster of three with accounts and ACLs
+# lane: full
+# needs: release console-venv console-tools
+# cpu: 0.9
+# seconds: 100
+# minutes: 20
+# covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
+# covers: tools/musterctl/ tests/clients/harness/
+exec "$ROOT/build/console-venv/bin/python" "$ROOT/tests/console/run.py" --guarded "$@"

@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: the console's HTTP routes and their permissions, without a browser
+# lane: full
+# needs: release
+# cpu: 0.35
+# seconds: 14
+# minutes: 10
+# covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
+# covers: tests/clients/harness/
+# asan: yes
+exec python3 "$ROOT/tests/console/routes.py" "$@"

@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: the console in Chromium: node failures, long lists, single sign-on and Apollo's pages
+# lane: full
+# needs: release console-venv console-tools oidc-provider
+# cpu: 0.5
+# seconds: 80
+# minutes: 20
+# covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
+# covers: protocols/apollo/ tests/apollo/shared.py tests/oidc/ tests/ldap/certificates.py
+# covers: tests/clients/harness/
+exec "$ROOT/build/console-venv/bin/python" "$ROOT/tests/console/run.py" --alone "$@"

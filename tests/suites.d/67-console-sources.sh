@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# about: types, formatting and translations of the console's sources
+# lane: full
+# needs: console-tools
+# cpu: 1.3
+# seconds: 10
+# minutes: 10
+# covers: protocols/console/ tests/console/ tests/clients/harness/
+exec python3 "$ROOT/tests/console/sources.py" "$@"
