@@ -1,5 +1,6 @@
 """A cluster of the released version that becomes one of today's, node by node."""
 
+import functools
 import os
 import time
 from pathlib import Path
@@ -9,6 +10,7 @@ from cluster.moving import Crowd
 from cluster.stage import Stage
 from support.connection import Connection
 from support.server import ROOT, Server, wait_until
+from upgrade import RELEASES
 
 # Of the node that is stopped: its clients go first.
 STOP_S = 30
@@ -68,7 +70,8 @@ def expect_accounts(stage: Stage) -> None:
         connection.close()
 
 
-def upgrade_in_turn(stage: Stage) -> None:
+def upgrade_in_turn(stage: Stage, knows_accounts: bool = False) -> None:
+    """`knows_accounts` says whether the released version already has accounts."""
     today = Path(os.environ.get("MUSTERD", ROOT / "build/release/musterd"))
     keys = [f"old-{number}/d" for number in range(60)]
     writer = stage.client(stage.nodes[0], "writer")
@@ -86,10 +89,16 @@ def upgrade_in_turn(stage: Stage) -> None:
             stage.wait_for_writes_at(node)
             crowd.look_until(crowd.settled, "all clients are registered")
             if number < len(stage.nodes) - 1:
-                expect_no_accounts(node)
+                if not knows_accounts:
+                    expect_no_accounts(node)
                 lose_a_leader(stage, stage.nodes[number + 1])
                 crowd.look_until(crowd.settled, "clients of a node that died are back")
             expect_filled(stage, keys)
         expect_accounts(stage)
     finally:
         crowd.close()
+
+
+# Each release with the function that upgrades its cluster.
+UPGRADES = {release: functools.partial(upgrade_in_turn, knows_accounts=release != RELEASES[0])
+            for release in RELEASES}

@@ -5,7 +5,6 @@ import contextlib
 import hashlib
 import re
 import signal
-import subprocess
 import sys
 import threading
 from collections.abc import Iterator
@@ -20,7 +19,7 @@ from cluster.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
 from support.connection import Connection
-from support.server import ROOT, Server, wait_until
+from support.server import Server, wait_until
 from support.stored_bytes import files_with
 
 # No four bytes of it come twice, so compression leaves it to be found.
@@ -29,6 +28,7 @@ CONFIGS = "/nacos/v1/cs/configs"
 # More than the log keeps for a member that is behind.
 FAR_BEHIND = 5600
 WRITERS = 16
+LOAD_PAUSE_S = 0.005
 
 
 def key(name: str) -> str:
@@ -101,7 +101,7 @@ def load(node: Server) -> Iterator[list[str]]:
 
     def work() -> None:
         with contextlib.closing(Connection(node.address, PATIENCE_S)) as link:
-            while not enough.is_set() and len(written) < 200_000:
+            while not enough.wait(LOAD_PAUSE_S) and len(written) < 200_000:
                 name = f"load-{len(written)}"
                 publish(link, name)
                 written.append(name)
@@ -165,10 +165,10 @@ def no_start_without_the_key() -> None:
             refuses(node, says)
         keys.path.unlink()
         refuses(node, f"config.encryption.key-file: {keys.path}")
-        released = subprocess.check_output([ROOT / "tests/upgrade/released_server"], text=True)
-        for binary, says in ((None, "key-file is not set"), (released.strip(), "2 is newer")):
-            with contextlib.closing(Server(data=node.data, binary=binary)) as other:
-                refuses(other, says)
+        with contextlib.closing(Server(data=node.data)) as other:
+            refuses(other, "key-file is not set")
+        # This line makes older servers refuse the directory (tests/upgrade/with_released.py).
+        assert "\nformat 2\n" in (node.data / "IDENTITY").read_text()
         keys.write("one")
         shows(node.start(), ["kept"])
         assert key("one")[:20] not in node.log_text()

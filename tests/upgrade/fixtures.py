@@ -1,117 +1,256 @@
 """The packed data directories of released versions, and how nodes are started on them."""
 
+import base64
 import contextlib
+import dataclasses
 import hashlib
 import http.client
 import json
+import lzma
+import os
 import subprocess
 import sys
 import tarfile
 import tempfile
-from collections.abc import Iterator
+import time
+from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
+from cluster import clocks  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
-from upgrade import contents  # noqa: E402
+from upgrade import RELEASES, contents, every_api  # noqa: E402
+from upgrade.exchanges import Json, Read, port  # noqa: E402
 
-FORMAT_1 = Path(__file__).parent / "format-1"
-# Members are known by their addresses, so they come back at the same ones. The test has a
-# network of its own, where nobody else listens.
-PORTS = {"alone": [8848], "three": [8848, 8858, 8868]}
 READY_S = 60
+# The outcomes of forwarded proposals. Every start of a cluster adds other rows to it.
+PROPOSALS_TABLE = 32
+TODAY = Path(os.environ.get("MUSTERD") or ROOT / "build/release/musterd").absolute()
 
 
-def node_names(fixture: str) -> list[str]:
-    return [f"node{number + 1}" for number in range(len(PORTS[fixture]))]
+@dataclasses.dataclass(frozen=True)
+class Fixture:
+    release: str
+    size: int
+    # Only the last node has a key file, since encrypted directories do not compress.
+    encrypted: bool = False
+
+    @property
+    def every_api(self) -> bool:
+        """The first release had only Nacos' API; contents.py has its data."""
+        return self.release != RELEASES[0]
+
+    @property
+    def folder(self) -> Path:
+        return Path(__file__).parent / (self.release if self.every_api else "format-1")
+
+    @property
+    def name(self) -> str:
+        return {1: "alone", 3: "three"}[self.size] + ("-encrypted" if self.encrypted else "")
+
+    def __str__(self) -> str:
+        return f"{self.release}/{self.name}"
+
+    def file(self, ending: str) -> Path:
+        return self.folder / f"{self.name}{ending}"
+
+    def load(self, part: str = "") -> Any:
+        """One of the listings beside the packed directory."""
+        if self.every_api:
+            return json.loads(lzma.decompress(self.file(f"{part}.json.xz").read_bytes()))
+        return json.loads(self.file(f"{part}.json").read_text())
+
+    def store(self, part: str, listing: Any) -> None:
+        text = json.dumps(listing, indent=1, ensure_ascii=False, sort_keys=True) + "\n"
+        self.file(f"{part}.json.xz").write_bytes(lzma.compress(text.encode()))
 
 
-def servers(fixture: str, directory: Path, binary: str | None = None) -> list[Server]:
-    """One for each node, with its data below the directory; not started."""
-    ports = PORTS[fixture]
-    members = ",".join(f"127.0.0.1:{port}" for port in ports)
+def of_release(release: str) -> list[Fixture]:
+    modes = (False,) if release == RELEASES[0] else (False, True)
+    return [Fixture(release, size, encrypted) for encrypted in modes for size in (1, 3)]
+
+
+# -- nodes --------------------------------------------------------------------------
+
+def node_directory(directory: Path, number: int) -> Path:
+    return directory / f"node{number + 1}"
+
+
+def number_of(node: Server) -> int:
+    return [port("nacos", number) for number in range(3)].index(node.port)
+
+
+def key_file(directory: Path, name: str) -> Path:
+    """The key is derived from a public text, and protects nothing."""
+    key = hashlib.sha256(f"not a secret: test key {name}".encode()).digest()
+    path = directory / f"{name}.keys"
+    path.write_text(f"test: {base64.b64encode(key).decode()}\n")
+    path.chmod(0o600)
+    return path
+
+
+def recorded_clock(fixture: Fixture, directory: Path) -> dict[str, str]:
+    """Tokens, history and audit records expire. With this environment a node's time of day is
+    the time at which the responses were recorded, whatever today's date is."""
+    (directory / "clock").write_text(f"{fixture.load()['time'] - int(time.time()):+d}\n")
+    return clocks.environment(directory / "clock")
+
+
+def servers(fixture: Fixture, directory: Path, binary: Path = TODAY,
+            real_clock: bool = False) -> list[Server]:
+    """One for each node, with its data below the directory; not started.
+
+    Members are known by their addresses, so they come back at the same ones. The test has a
+    network of its own, where nobody else listens."""
+    environment = {"TZ": "UTC"}
+    if fixture.every_api and not real_clock:
+        environment |= recorded_clock(fixture, directory)
+    members = ",".join(f"127.0.0.1:{port('nacos', number)}" for number in range(fixture.size))
     out = []
-    for name, port in zip(node_names(fixture), ports, strict=True):
-        (directory / name).mkdir(exist_ok=True)
-        out.append(Server(port=port, data=directory / name, binary=binary, ready_s=READY_S,
-                          name=f"upgrade-{fixture}-{name}",
-                          args=["--members", members] if len(ports) > 1 else []))
+    for number in range(fixture.size):
+        data = node_directory(directory, number)
+        data.mkdir(exist_ok=True)
+        settings = every_api.settings(number) if fixture.every_api else {}
+        if fixture.every_api:
+            settings["conflux.encryption.key-file"] = key_file(directory, "conflux")
+        if fixture.encrypted and number == fixture.size - 1:
+            settings["config.encryption.key-file"] = key_file(directory, data.name)
+        out.append(Server(port=port("nacos", number), data=data, binary=binary, ready_s=READY_S,
+                          name=f"upgrade-{fixture.release}-{fixture.name}-{data.name}",
+                          args=["--members", members] if fixture.size > 1 else [],
+                          settings=settings, env=environment))
     return out
 
 
 @contextlib.contextmanager
-def serving(nodes: list[Server]) -> Iterator[list[str]]:
-    """Their addresses; killed at the end, unless they have been stopped."""
+def serving(nodes: list[Server]) -> Iterator[list[Server]]:
+    """They are killed at the end, unless they have been stopped."""
     try:
         for node in nodes:
             node.start(wait=False)
         for node in nodes:
             node.wait_ready()
-        yield [node.address for node in nodes]
+        yield nodes
     finally:
         for node in nodes:
             node.kill9()
 
 
-def read_when_agreed(address: str, wanted: dict[str, Any]) -> list[str]:
-    """What a node does not tell as wanted, once it had time to hear of everything."""
+def stop(nodes: list[Server]) -> None:
+    for node in nodes:
+        assert node.stop(READY_S) == 0, node.log_tail()
+
+
+# -- responses ----------------------------------------------------------------------
+
+def expect_responses(fixture: Fixture, node: Server, restored: bool = False) -> None:
+    """The node gives all recorded responses, once it had time to catch up with the others."""
+    listing, number = fixture.load(), number_of(node)
+    pending: list[Callable[[], list[str]]] = []
+    if not fixture.every_api:
+        pending.append(lambda: contents.losses(listing, contents.read(node.address)))
+    else:
+        for each in listing["exchanges"]:
+            read = Read.from_json(each["read"])
+            if read.node in (None, number) and (read.in_archive or not restored):
+                pending.append(_comparison(read, each["response"], number))
+    assert pending, f"the listing of {fixture} is empty"
     found: list[str] = []
 
-    def agrees() -> bool:
+    def differs(compare: Callable[[], list[str]]) -> bool:
         # While a leader is elected answers are refusals, not all of them in JSON.
         try:
-            found[:] = contents.losses(wanted, contents.read(address))
+            losses = compare()
         except (OSError, ValueError, http.client.HTTPException) as problem:
-            found[:] = [repr(problem)]
-        return not found
-    with contextlib.suppress(AssertionError):
-        wait_until(agrees, 10, "the node tells everything")
-    return found
+            losses = [repr(problem)]
+        found.extend(losses)
+        return bool(losses)
+
+    def agrees() -> bool:
+        found.clear()
+        pending[:] = filter(differs, pending)
+        return not pending
+    wait_until(agrees, READY_S, lambda: f"{node.address} responds as recorded:\n  "
+               + "\n  ".join(line[:400] for line in found[:20]), 0.25)
 
 
-def stored_rows(program: Path, directory: Path) -> dict[str, str]:
-    """What the storage library reads in a node's directory: checksums by place."""
-    done = subprocess.run([program, directory], capture_output=True, text=True, timeout=60,
-                          check=False)
+def _comparison(read: Read, wanted: Json, number: int) -> Callable[[], list[str]]:
+    return lambda: contents.losses(wanted, read.response(number), str(read.call))
+
+
+# -- rows and archives --------------------------------------------------------------
+
+def run(program: Path, *words: str | Path, env: Mapping[str, str] | None = None) -> str:
+    done = subprocess.run([program, *words], capture_output=True, text=True, env=env,
+                          timeout=3 * READY_S, check=False)
     assert done.returncode == 0, f"{program.name}: {done.stderr.strip()}"
+    return done.stdout
+
+
+def stored_rows(musterd: Path, directory: Path) -> dict[str, str]:
+    """What the storage library of that build reads in a node's directory: checksums by place."""
     rows = {}
-    for line in done.stdout.splitlines():
+    for line in run(musterd.parent / "tests/upgrade/stored_rows", directory).splitlines():
         place, _, value = line.rpartition(" ")
         rows[place] = hashlib.md5(bytes.fromhex(value)).hexdigest()[:12]
     return rows
 
 
-def pack(directory: Path, archive: Path) -> None:
-    """Without RocksDB's own logs, which tell of the machine."""
+def table_of(place: str) -> int | None:
+    """None for an entry of the log."""
+    kind, _, table, *_ = place.split()
+    return int(table) if kind == "row" else None
+
+
+def back_up(node: Server, archive: Path) -> None:
+    run(Path(node.binary).with_name("musterctl"), "backup", archive, "--node", node.address,
+        env={"HOME": str(archive.parent), "CONSUL_HTTP_TOKEN": every_api.CONSUL_TOKEN,
+             "MUSTER_TOKEN": every_api.log_in(number_of(node))})
+
+
+def restore(musterd: Path, archive: Path, data: Path) -> None:
+    run(musterd.with_name("musterctl"), "restore", archive, "--data", data)
+
+
+def applied_rows(node: Server) -> dict[str, str]:
+    """The rows of a running node's tables, with its log applied and its values decrypted."""
+    with scratch() as directory:
+        back_up(node, directory / "archive")
+        restore(Path(node.binary), directory / "archive", directory / "data")
+        rows = stored_rows(Path(node.binary), directory / "data")
+    return {place: checksum for place, checksum in rows.items()
+            if table_of(place) not in (None, PROPOSALS_TABLE)}
+
+
+# -- packed directories -------------------------------------------------------------
+
+@contextlib.contextmanager
+def scratch() -> Iterator[Path]:
+    with tempfile.TemporaryDirectory(prefix="muster-upgrade-") as directory:
+        yield Path(directory)
+
+
+def pack(fixture: Fixture, directory: Path) -> None:
+    """Without RocksDB's own logs, which tell of the machine, and without the key files."""
     def wanted(info: tarfile.TarInfo) -> tarfile.TarInfo | None:
         if Path(info.name).name.startswith("LOG"):
             return None
         info.uid = info.gid = 0
         info.uname = info.gname = ""
         return info
-    with tarfile.open(archive, "w:xz", preset=9) as out:
-        for each in sorted(directory.iterdir()):
-            out.add(each, each.name, filter=wanted)
+    with tarfile.open(fixture.file(".tar.xz"), "w:xz") as out:
+        for number in range(fixture.size):
+            data = node_directory(directory, number)
+            out.add(data, data.name, filter=wanted)
 
 
 @contextlib.contextmanager
-def unpacked(fixture: str) -> Iterator[Path]:
+def unpacked(fixture: Fixture) -> Iterator[Path]:
     """A copy that goes away with everything that was done to it."""
-    with tempfile.TemporaryDirectory(prefix="muster-upgrade-") as directory:
-        with tarfile.open(FORMAT_1 / f"{fixture}.tar.xz") as archive:
+    with scratch() as directory:
+        with tarfile.open(fixture.file(".tar.xz")) as archive:
             archive.extractall(directory, filter="data")
-        yield Path(directory)
-
-
-def load(name: str) -> dict[str, Any]:
-    assert (FORMAT_1 / name).exists(), f"there is no {name}: make_format_1.py makes it"
-    told: dict[str, Any] = json.loads((FORMAT_1 / name).read_text())
-    return told
-
-
-def store(name: str, told: dict[str, Any]) -> None:
-    text = json.dumps(told, indent=1, ensure_ascii=False, sort_keys=True)
-    (FORMAT_1 / name).write_text(text + "\n")
+        yield directory

@@ -1,88 +1,142 @@
 #!/usr/bin/env python3
-"""Opens data directories of released versions and compares everything in them.
+"""Opens data directories and archives of released versions and compares everything in them.
 
-The listings in tests/upgrade/format-1 say what has to be there. Later versions may know
-more, never less. Environment: MUSTERD = the program (default build/release/musterd).
+The listings beside the fixtures say what has to be there. Later versions may know more, never
+less. Arguments choose the checks whose names contain one of them.
+Environment: MUSTERD = the program (default build/release/musterd).
 """
 
+import json
+import lzma
 import os
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from cluster.network import enter_own_network  # noqa: E402
-from upgrade import contents, fixtures  # noqa: E402
+from cluster.network import enter_own_network
+from support.checks import run_checks
+from support.stored_bytes import files_with
+from upgrade import RELEASES, contents, every_api, fixtures
+from upgrade.fixtures import TODAY, Fixture
 
-STORED_ROWS = ROOT / "build/release/tests/upgrade/stored_rows"
+Check = Callable[[Fixture], None]
+
+# Conflux' releases that are not yet copied to Nacos. A row lasts for milliseconds, so it exists
+# only while the log of a fixture is applied.
+TRANSIENT_TABLES = {155}
+# Members and forwarded proposals. A standalone node has neither.
+CLUSTER_TABLES = {24, fixtures.PROPOSALS_TABLE}
+# Members and Apollo's ports. An archive leaves them out, so only plain fixtures can show them.
+UNARCHIVED_TABLES = {24, 183}
 
 
-def expect_all(address: str, fixture: str) -> None:
-    lost = fixtures.read_when_agreed(address, fixtures.load(f"{fixture}.json"))
-    assert not lost, f"{address} does not tell as before:\n  " + "\n  ".join(lost[:20])
+def expect_rows(wanted: dict[str, str], rows: dict[str, str]) -> None:
+    lost = [place for place, checksum in wanted.items() if rows.get(place) != checksum]
+    assert wanted and not lost, f"{len(lost)} of {len(wanted)} rows are gone or changed: {lost[:5]}"
 
 
-def serves(fixture: str) -> None:
-    """All of it is told by each node, and again after a restart; writes are taken."""
+def serves(fixture: Fixture) -> None:
+    """Each node has all of it, and again after a restart; writes are accepted."""
     with fixtures.unpacked(fixture) as directory:
         nodes = fixtures.servers(fixture, directory)
-        for _ in range(2):
-            with fixtures.serving(nodes) as addresses:
-                for address in addresses:
-                    expect_all(address, fixture)
-                for node in nodes:
-                    node.stop()
-        with fixtures.serving(nodes) as addresses:
-            contents.write(addresses, contents.config_writes())
+        with fixtures.serving(nodes):
+            # The rows come first, because some reads change them.
+            if fixture.every_api:
+                expect_rows(fixture.load("-applied"), fixtures.applied_rows(nodes[-1]))
+            for node in nodes:
+                fixtures.expect_responses(fixture, node)
+            fixtures.stop(nodes)
+        with fixtures.serving(nodes):
+            for node in nodes:
+                fixtures.expect_responses(fixture, node)
+            if fixture.every_api:
+                every_api.write(0, "added")
+            else:
+                contents.write([node.address for node in nodes], contents.config_writes())
 
 
-def rows_are_whole(fixture: str) -> None:
-    """One node's directory by itself, as the storage library reads it."""
-    wanted = fixtures.load(f"{fixture}-rows.json")
+def rows_are_whole(fixture: Fixture) -> None:
+    """One node's tables and log by themselves, as the storage library reads them."""
     with fixtures.unpacked(fixture) as directory:
-        rows = fixtures.stored_rows(STORED_ROWS, directory / fixtures.node_names(fixture)[-1])
-    lost = [place for place, checksum in wanted.items() if rows.get(place) != checksum]
-    assert not lost, f"{len(lost)} of {len(wanted)} rows are gone or changed: {lost[:5]}"
+        last = fixtures.node_directory(directory, fixture.size - 1)
+        expect_rows(fixture.load("-rows"), fixtures.stored_rows(TODAY, last))
 
 
-def two_serve_all() -> None:
+def two_serve_all(fixture: Fixture) -> None:
     """Whichever member is lost for good, the other two directories hold everything."""
-    for lost in range(len(fixtures.PORTS["three"])):
-        with fixtures.unpacked("three") as directory:
-            nodes = fixtures.servers("three", directory)
+    for lost in range(fixture.size):
+        with fixtures.unpacked(fixture) as directory:
+            nodes = fixtures.servers(fixture, directory)
             del nodes[lost]
-            with fixtures.serving(nodes) as addresses:
-                for address in addresses:
-                    expect_all(address, "three")
+            with fixtures.serving(nodes):
+                for node in nodes:
+                    fixtures.expect_responses(fixture, node)
 
 
-def main() -> int:
+def no_table_is_empty(fixture: Fixture) -> None:
+    """The other checks compare the rows of these listings with the fixture."""
+    declared = json.loads((fixture.folder / "tables.json").read_text())
+    unused = TRANSIENT_TABLES | (CLUSTER_TABLES if fixture.size == 1 else set())
+    listings = {"-applied": unused | UNARCHIVED_TABLES | {fixtures.PROPOSALS_TABLE}}
+    if not fixture.encrypted:
+        listings["-rows"] = unused
+    for part, exempt in listings.items():
+        present = exempt | {fixtures.table_of(place) for place in fixture.load(part)}
+        empty = {number: path for number, path in declared.items() if int(number) not in present}
+        assert declared and not empty, f"{fixture}{part} has no rows of the tables {empty}"
+
+
+def is_encrypted(fixture: Fixture) -> None:
+    with fixtures.unpacked(fixture) as directory:
+        data = fixtures.node_directory(directory, fixture.size - 1)
+        assert "\nformat 2\n" in (data / "IDENTITY").read_text()
+        assert not files_with(data, b"signed clients only")
+
+
+def archive_is_restored(fixture: Fixture) -> None:
+    with fixtures.scratch() as directory:
+        archive, data = directory / "archive", fixtures.node_directory(directory, 0)
+        archive.write_bytes(lzma.decompress(fixture.file(".archive.xz").read_bytes()))
+        fixtures.run(TODAY.with_name("musterctl"), "verify", archive)
+        fixtures.restore(TODAY, archive, data)
+        expect_rows(fixture.load("-applied"), fixtures.stored_rows(TODAY, data))
+        with fixtures.serving(fixtures.servers(fixture, directory)) as (node,):
+            fixtures.expect_responses(fixture, node, restored=True)
+
+
+def checks_of(fixture: Fixture) -> Iterator[Check]:
+    yield serves
+    yield is_encrypted if fixture.encrypted else rows_are_whole
+    if fixture.size > 1 and not fixture.encrypted:
+        yield two_serve_all
+    if fixture.every_api:
+        yield no_table_is_empty
+    if fixture.every_api and fixture == Fixture(fixture.release, 1):
+        yield archive_is_restored
+
+
+def run_on_fixtures(checks: list[tuple[Check, Fixture]]) -> int:
     if os.geteuid() != 0:
         print("SKIP: members have fixed addresses, and a network of its own needs root\n"
               "0 passed, 0 failed, 1 skipped")
         return 0
-    os.environ.setdefault("MUSTER_TEST_LOGS", str(ROOT / "build/test-logs"))
     enter_own_network()
-    tests: list[tuple[str, Callable[[], None]]] = [
-        ("a node's data is told as before", lambda: serves("alone")),
-        ("a cluster's data is told as before by each member", lambda: serves("three")),
-        ("a node's rows are whole", lambda: rows_are_whole("alone")),
-        ("a member's rows are whole", lambda: rows_are_whole("three")),
-        ("any two members tell everything", two_serve_all),
-    ]
-    failed = 0
-    for name, test in tests:
-        try:
-            test()
-            print(f"ok: {name}", flush=True)
-        except AssertionError as problem:
-            failed += 1
-            print(f"FAIL: {name}: {problem}", flush=True)
-    print(f"{len(tests) - failed} passed, {failed} failed, 0 skipped")
-    return 1 if failed else 0
+
+    def bound(check: Check, fixture: Fixture) -> Callable[[], None]:
+        def run() -> None:
+            check(fixture)
+        run.__name__ = f"{fixture}:{check.__name__}"
+        return run
+    words, sys.argv[1:] = sys.argv[1:] or [""], []
+    chosen = [each for each in (bound(*pair) for pair in checks)
+              if any(word in each.__name__ for word in words)]
+    return run_checks(chosen) if chosen else sys.exit(f"no check matches {' '.join(words)}")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.exit(run_on_fixtures([(check, fixture) for release in RELEASES
+                              for fixture in fixtures.of_release(release)
+                              for check in checks_of(fixture)]))

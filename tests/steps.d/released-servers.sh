@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: the server of each release, compiled from this repository's history
+# lane: long
+# cpu: 2
+# seconds: 1200
+# minutes: 180
+set -euo pipefail
+releases=$(PYTHONPATH="$ROOT/tests" python3 -c 'import upgrade; print(*upgrade.RELEASES)')
+for commit in $releases; do
+  "$ROOT/tests/upgrade/released_server" "$commit"
+done

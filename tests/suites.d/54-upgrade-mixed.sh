@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# about: released servers and today's serve the fixtures together, in one cluster
+# lane: long
+# needs: release released-servers
+# cpu: 0.4
+# seconds: 60
+# minutes: 20
+# covers: tests/upgrade/ tests/cluster/clocks.py tests/cluster/network.py protocols/
+exec python3 "$ROOT/tests/upgrade/with_released.py"

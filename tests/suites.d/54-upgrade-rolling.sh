@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: a cluster of each released server is upgraded node by node, under load
+# lane: long
+# needs: release released-servers
+# cpu: 1
+# seconds: 90
+# minutes: 20
+# covers: tests/upgrade/ tests/cluster/ protocols/nacos/
+set -euo pipefail
+scenarios=$(python3 "$ROOT/tests/cluster/run.py" --list | grep -o '^rolling-upgrade-[0-9a-f]*')
+exec python3 "$ROOT/tests/cluster/run.py" --only "${scenarios//$'\n'/,}"

@@ -1,0 +1,52 @@
+#!/usr/bin/env python3
+"""Runs the released servers themselves beside today's. Arguments as for open_released.py."""
+
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests"))
+
+from upgrade import RELEASES, fixtures
+from upgrade.fixtures import TODAY, Fixture
+from upgrade.open_released import Check, run_on_fixtures
+
+
+def released(commit: str) -> Path:
+    return Path(fixtures.run(ROOT / "tests/upgrade/released_server", commit).strip())
+
+
+def mixed_versions_serve_all(fixture: Fixture) -> None:
+    """After each step of a rolling upgrade, old and new nodes give the recorded responses."""
+    with (fixtures.unpacked(fixture) as directory,
+          fixtures.serving(fixtures.servers(fixture, directory,
+                                            released(fixture.release))) as nodes):
+        for upgraded in nodes:
+            fixtures.stop([upgraded])
+            upgraded.binary = str(TODAY)
+            upgraded.start()
+            for node in nodes:
+                fixtures.expect_responses(fixture, node)
+
+
+def first_release_refuses_encrypted_data(fixture: Fixture) -> None:
+    """It knows only disk format 1. Today's server has opened the directory last."""
+    with fixtures.unpacked(fixture) as directory:
+        with fixtures.serving(fixtures.servers(fixture, directory)) as nodes:
+            fixtures.stop(nodes)
+        first = Fixture(RELEASES[0], 1)
+        (old,) = fixtures.servers(first, directory, released(first.release))
+        before = len(old.log_text())
+        try:
+            assert old.start(wait=False).process.wait(fixtures.READY_S) > 0
+        finally:
+            old.kill9()
+        assert "2 is newer" in old.log_text()[before:], old.log_tail()
+
+
+if __name__ == "__main__":
+    CHECKS: list[tuple[Check, Fixture]] = [
+        (mixed_versions_serve_all, fixture) for release in RELEASES
+        for fixture in fixtures.of_release(release) if fixture.size > 1]
+    CHECKS.append((first_release_refuses_encrypted_data, Fixture(RELEASES[-1], 1, True)))
+    sys.exit(run_on_fixtures(CHECKS))
