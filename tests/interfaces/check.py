@@ -1,13 +1,14 @@
 #!/usr/bin/env python3
-"""What clients could call at the released version can be called today.
+"""What clients could call at a released version can be called today.
 
-`released.txt` lists it: `musterd --list-interfaces`, the same of musterctl, and the metrics of
-a running node. More may be there than it says, never less. With --list the list of this build is
-printed instead. Environment: MUSTERD = the program (default build/release/musterd).
+`released/COMMIT.txt` lists it: `musterd --list-interfaces`, the same of musterctl, the console's
+routes, the gRPC and GraphQL schemas, and the metrics of a running node. More may be there than it
+says, never less. With --list the list of this build is printed instead.
+Environment: MUSTERD = the program (default build/release/musterd).
 """
 
 import argparse
-import http.client
+import contextlib
 import re
 import subprocess
 import sys
@@ -16,51 +17,75 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from interfaces import consul_page, nacos_page  # noqa: E402
-from support.server import Server  # noqa: E402
+from interfaces import consul_page, nacos_page, schemas  # noqa: E402
+from interfaces.probes import PATIENCE_S, Node, node_with_everything  # noqa: E402
+from support.server import wait_until  # noqa: E402
+from upgrade import RELEASES  # noqa: E402
 
-RELEASED = Path(__file__).parent / "released.txt"
-# What a request to a path or method that is not served is answered.
-UNKNOWN = re.compile(r"No endpoint|no such api|is not supported", re.IGNORECASE)
+RELEASED = Path(__file__).parent / "released"
+# `--list-interfaces` does not name the routes of the console's page (protocols/console/routes.cpp).
+CONSOLE = ["GET /", "GET /ui/index.html", "GET /ui/api/session", "POST /ui/api/session",
+           "DELETE /ui/api/session", "POST /ui/api/consul-token", "DELETE /ui/api/consul-token",
+           "POST /ui/api/call", "POST /ui/api/may", "POST /ui/api/watch"]
+# The newest list must have lines of each of these kinds.
+KINDS = {"http", "grpc", "consul", "apollo", "conflux", "memquorum", "console", "rpc", "field",
+         "graphql", "setting", "known", "flag", "command", "argument", "metric", "label"}
 
 
 def printed_by(program: str | Path) -> list[str]:
     done = subprocess.run([program, "--list-interfaces"], capture_output=True, text=True,
-                          timeout=20, check=False)
+                          timeout=PATIENCE_S, check=False)
     assert done.returncode == 0, f"{program} --list-interfaces: {done.stderr.strip()}"
     return done.stdout.splitlines()
 
 
-def ask(node: Server, method: str, path: str) -> tuple[int, str]:
-    connection = http.client.HTTPConnection(node.address, timeout=20)
-    try:
-        connection.request(method, path, headers={"Content-Length": "0"})
-        answer = connection.getresponse()
-        return answer.status, answer.read().decode()
-    finally:
-        connection.close()
+def declared(node: Node, printed: list[str]) -> set[str]:
+    """All but the metrics. The manual's remarks on Consul's routes are cut off."""
+    lines = [line.partition("\t")[0] for line in printed]
+    lines += printed_by(Path(node.server.binary).with_name("musterctl"))
+    lines += [f"console {route}" for route in CONSOLE]
+    # The console's port also serves these routes of the main port.
+    lines += [f"console {line.removeprefix('http ')}" for line in printed
+              if re.match(r"http .*/(console|auth)/", line)]
+    lines += schemas.grpc_lines()
+    lines += schemas.graphql_lines(node.get("conflux", "/api/v1/graphql/schema"))
+    return set(lines)
 
 
-def metrics(node: Server) -> list[str]:
-    """Names, with a client's request and a refused one behind them."""
-    ask(node, "GET", "/nacos/v1/ns/service/list?pageNo=1&pageSize=1")
-    _, text = ask(node, "GET", "/nacos/actuator/prometheus")
-    return [f"metric {name} {kind}"
-            for name, kind in re.findall(r"^# TYPE (\S+) (\S+)$", text, re.MULTILINE)]
+def gone(node: Node, released: set[str], here: set[str]) -> list[str]:
+    """A node leaves out a metric that it cannot count in time, so missing ones are awaited."""
+    missing = released - here
+
+    def has_all_metrics() -> bool:
+        missing.difference_update(node.metrics())
+        return not any(line.split()[0].endswith(("metric", "label")) for line in missing)
+    with contextlib.suppress(AssertionError):
+        wait_until(has_all_metrics, PATIENCE_S, "all metrics", 0.5)
+    return sorted(missing)
 
 
-def unserved(node: Server, listed: list[str]) -> list[str]:
-    """Requests of the list that the node does not know. Without parameters they change
-    nothing."""
-    out = []
-    for line in listed:
-        kind, *words = line.split()
-        if kind != "http":
-            continue
-        status, text = ask(node, *words)
-        if status in (404, 405, 410, 501) and UNKNOWN.search(text):
-            out.append(f"{line}: {status} {text[:100]}")
-    return out
+def is_served(node: Node, line: str) -> bool:
+    """True also for a line that is no request."""
+    match line.split():
+        case ["rpc", method, *_]:
+            return node.serves_grpc(method)
+        case [api, method, pattern] if api in node.ports and pattern.startswith("/"):
+            return node.serves_http(api, method, pattern)
+    return True
+
+
+def blind_spots(node: Node, newest: set[str]) -> list[str]:
+    """Ways in which this test could pass without checking anything."""
+    absent = [f"{api} GET {path}" for api in node.ports if api != "rpc"
+              for path in ("/no/such/path", "/v1/no/such/path", "/openapi/v1/no/such/path")]
+    absent += ["rpc conflux.v1.ConfigService/NoSuchMethod", "http PATCH /nacos/v1/cs/configs",
+               "consul PATCH /v1/kv/key", "apollo PATCH /openapi/v1/apps",
+               "conflux PATCH /api/v1/graphql", "memquorum PATCH /api/v1/memory/get",
+               "console GET /ui/api/no-such-call", "console GET /ui/api/call"]
+    return ([f"counts as served, but does not exist: {line}" for line in absent
+             if is_served(node, line)]
+            + [f"the newest list has no line of the kind {kind}"
+               for kind in sorted(KINDS - {line.split()[0] for line in newest})])
 
 
 def main() -> int:
@@ -68,28 +93,28 @@ def main() -> int:
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--list", action="store_true")
     options = parser.parse_args()
-    with Server(name="interfaces") as node:
-        here = printed_by(node.binary)
-        here += printed_by(Path(node.binary).with_name("musterctl"))
-        here += metrics(node)
+    with node_with_everything() as node:
+        node.use()
+        printed = printed_by(node.server.binary)
+        here = declared(node, printed)
         if options.list:
-            print("\n".join(sorted(set(here))))
+            print("\n".join(sorted(here | set(node.metrics()))))
             return 0
-        released = RELEASED.read_text().splitlines()
-        gone = sorted(set(released) - set(here))
-        silent = unserved(node, released)
-    for line in gone:
-        print(f"FAIL: is gone: {line}")
-    for line in silent:
-        print(f"FAIL: is listed, but not served: {line}")
-    wrong = nacos_page.untrue(here)
+        lists = [set((RELEASED / f"{each}.txt").read_text().splitlines()) for each in RELEASES]
+        released = set().union(*lists)
+        missing = gone(node, released, here)
+        wrong = [f"is gone: {line}" for line in missing]
+        wrong += [f"is listed, but not served: {line}" for line in sorted(released)
+                  if not is_served(node, line)]
+        wrong += blind_spots(node, lists[-1])
+    wrong += nacos_page.untrue(printed)
     wrong += [f"{maker.PAGE.name} is out of date: run {maker.__file__}"
-              for maker in (consul_page, nacos_page) if maker.page(here) != maker.PAGE.read_text()]
+              for maker in (consul_page, nacos_page)
+              if maker.page(printed) != maker.PAGE.read_text()]
     for line in wrong:
         print(f"FAIL: {line}")
-    failed = len(gone) + len(silent) + len(wrong)
-    print(f"{len(released) - len(gone)} passed, {failed} failed, 0 skipped")
-    return 1 if failed else 0
+    print(f"{len(released) - len(missing)} passed, {len(wrong)} failed, 0 skipped")
+    return 1 if wrong else 0
 
 
 if __name__ == "__main__":

@@ -1,5 +1,9 @@
-# about: routes, messages, settings, flags, metrics of the released version are there
+# shellcheck shell=bash
+# about: routes, messages, settings, flags and metrics of every release are still there
 # lane: fast
 # needs: release
-# minutes: 5
+# cpu: 0.4
+# seconds: 7
+# minutes: 10
+# covers: tests/interfaces/ tests/upgrade/ protocols/ tools/musterctl/ deploy/docs/consul-endpoints.md deploy/docs/nacos-endpoints.md
 exec python3 "$ROOT/tests/interfaces/check.py"

@@ -1,0 +1,105 @@
+"""What only a running node can show: its metrics, and whether it serves a route."""
+
+import contextlib
+import dataclasses
+import json
+import re
+from collections.abc import Iterator
+
+from support.consul_door import Api, Door
+from support.grpc_connection import GrpcConnection
+from support.grpc_curl import call_grpc
+from support.server import PortFamily, Server
+from support.shared_doors import PATIENCE_S, nodes
+from upgrade.fixtures import key_file, scratch
+
+# Nothing listens there. A feature that is switched on has its metrics even without its peer.
+CLOSED = "127.0.0.1:9"
+FEATURES = {
+    "storage.partitions": 2, "apollo.enabled": "true", "conflux.enabled": "true",
+    "memquorum.enabled": "true", "memquorum.kafka.enabled": "true",
+    "memquorum.kafka.bootstrap-servers": CLOSED, "otel.exporter.otlp.endpoint": f"http://{CLOSED}",
+    "audit.enabled": "true", "server.http.access-log.enabled": "true",
+    "prometheus.metrics.enabled": "true"}
+# The body of the response to a path or method that is not served.
+UNKNOWN = re.compile(r"No endpoint|no such (api|path|file)|is not supported|Invalid URL path"
+                     r"|method \w+ not allowed", re.IGNORECASE)
+GRPC_UNIMPLEMENTED = "12"
+
+
+@dataclasses.dataclass(frozen=True)
+class Node:
+    server: Server
+    # By the first word of a line in a list of interfaces.
+    ports: dict[str, int]
+
+    def get(self, api: str, path: str) -> str:
+        return Api(self.ports[api]).ok("GET", path).text
+
+    def serves_http(self, api: str, method: str, pattern: str) -> bool:
+        """Sends the request without parameters. MemQuorum refuses to shut down for a request
+        that came through a proxy."""
+        path = re.sub(r"\{[^}]*\}", "127.0.0.1", pattern)
+        with contextlib.closing(Api(self.ports[api]).send(
+                method.replace("*", "GET"), path, b"", {"X-Forwarded-For": "127.0.0.2"})) as line:
+            response = line.getresponse()
+            return not (response.status in (400, 404, 405, 410, 501)
+                        and UNKNOWN.search(response.read().decode()))
+
+    def serves_grpc(self, method: str) -> bool:
+        answer = call_grpc(self.ports["rpc"], f"/{method}", b"", {"grpc-timeout": "1S"})
+        return answer.headers["grpc-status"] != GRPC_UNIMPLEMENTED
+
+    def metrics(self) -> list[str]:
+        """Names with their types and labels, of all paths that have metrics."""
+        out = set()
+        for api, path in (("http", "/nacos/actuator/prometheus"), ("conflux", "/metrics"),
+                          ("memquorum", "/actuator/prometheus")):
+            text = self.get(api, path)
+            of = "" if api == "http" else f"{api}-"
+            out |= {f"{of}metric {name} {kind}"
+                    for name, kind in re.findall(r"^# TYPE (\S+) (\S+)$", text, re.MULTILINE)}
+            out |= {f"{of}label {name} {label}"
+                    for name, labels in set(re.findall(r"^(\w+)\{(.*)\}", text, re.MULTILINE))
+                    for label in re.findall(r'(\w+)="(?:[^"\\]|\\.)*"', labels)}
+        return sorted(out)
+
+    def use(self) -> None:
+        """Some metrics exist only after the first request or record of their kind."""
+        main, shared = Api(self.ports["http"]), Api(self.ports["conflux"])
+        main.ok("POST", "/nacos/v1/cs/configs?dataId=d&group=g&content=c")
+        main.ok("POST", "/nacos/v1/ns/instance?serviceName=s&ip=127.0.0.1&port=9&ephemeral=false")
+        shared.call("POST", "/api/v1/mgt/configs", {
+            "namespace": {"tenant": "t", "app": "a", "env": "e"}, "name": "n", "content": "c"})
+        shared.ok("GET", "/api/v1/memory/users/u/keys")
+        for method in ("GET", "DELETE"):
+            main.call(method, "/nacos/v1/cs/configs?dataId=other&group=g")
+        GrpcConnection(self.server.host, self.server.sdk_port, PATIENCE_S).close()
+
+
+def add_limits_and_mirror(server: Server) -> None:
+    """Limits are files in the data directory, and only a first start waits for the database."""
+    (server.data / "tps").mkdir(exist_ok=True)
+    for point, kind in (("ConfigQuery", "monitor"), ("ConfigRemove", "intercept")):
+        (server.data / "tps" / point).write_text(
+            json.dumps({"pointRule": {"maxCount": 0, "monitorType": kind}}))
+    Api(server.port).ok("POST", "/nacos/v1/cs/configs?dataId=first&group=g&content=c")
+    server.args.append(f"--db.url=jdbc:postgresql://{CLOSED}/muster")
+    server.stop(PATIENCE_S)
+    server.start()
+
+
+@contextlib.contextmanager
+def node_with_everything() -> Iterator[Node]:
+    with contextlib.ExitStack() as stack:
+        folder = stack.enter_context(scratch())
+        consul, console = stack.enter_context(contextlib.closing(Door())), PortFamily()
+        stack.callback(console.release)
+        (node,) = stack.enter_context(nodes(1, {
+            **FEATURES, **consul.settings, "console.port": console.port,
+            "config.encryption.key-file": key_file(folder, "interfaces")}, name="interfaces"))
+        add_limits_and_mirror(node.server)
+        yield Node(node.server, {
+            "http": node.server.port, "consul": consul.api.port, "console": console.port,
+            "apollo": node.http_port, "conflux": node.http_port, "memquorum": node.http_port,
+            "rpc": node.grpc_port})
