@@ -23,14 +23,22 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
 from support.connection import Connection  # noqa: E402
-from support.server import Server  # noqa: E402
+from support.server import Server, wait_until  # noqa: E402
 
 WRITERS = 8
 KEYS_OF_A_WRITER = 40
 INSTANCES_OF_A_WRITER = 10
 REMOVE_SHARE = 0.1
 INSTANCE_SHARE = 0.15
-KILL_AFTER_S = (0.05, 0.8)
+LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
+# Counted in writes, so that a slow machine tests as much as a fast one.
+KILL_AFTER_WRITES = (10, 4000 if LONG else 400)
+WRITES_S_MAX = 120
+# Nothing listens at the addresses of the persistent instances.
+NO_PROBES = {"naming.healthcheck.enabled": "false"}
+# A short run writes too little to reach the default limits of the log and the write buffer.
+SETTINGS = {} if LONG else {"raft.snapshot-threshold": 1000,
+                            "storage.rocksdb.write-buffer-mb": 1}
 SECOND_KILL_SHARE = 0.2
 SECOND_KILL_AFTER_S = (0.0, 0.3)
 LONGEST_CONTENT = 2000
@@ -84,7 +92,7 @@ class Instances:
 
     def __init__(self, writer):
         self.service = f"crash-{writer}"
-        self.cells = {f"10.0.{writer}.{n}": Cell() for n in range(INSTANCES_OF_A_WRITER)}
+        self.cells = {f"127.1.{writer}.{n}": Cell() for n in range(INSTANCES_OF_A_WRITER)}
 
     def new_value(self, sequence, rng):
         return None if rng.random() < REMOVE_SHARE else str(sequence)
@@ -162,13 +170,21 @@ def load_and_kill(server, writers, rng):
     stop = threading.Event()
     threads = [threading.Thread(target=writer.run, args=(server.address, stop))
                for writer in writers]
+
+    def acked():
+        return sum(writer.acked for writer in writers)
+    goal = acked() + rng.randint(*KILL_AFTER_WRITES)
     for thread in threads:
         thread.start()
-    ended_early = stop.wait(rng.uniform(*KILL_AFTER_S)) or not server.running()
-    server.kill9()
-    stop.set()
-    for thread in threads:
-        thread.join()
+    try:
+        wait_until(lambda: acked() >= goal or not server.running(), WRITES_S_MAX,
+                   "writes are acknowledged", pause_s=0.005)
+        ended_early = not server.running()
+    finally:
+        server.kill9()
+        stop.set()
+        for thread in threads:
+            thread.join()
     if ended_early:
         raise AssertionError(f"the server ended by itself:\n{server.log_tail()}")
 
@@ -204,8 +220,7 @@ def check_all(server, writers):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
-    long = os.environ.get("MUSTER_TEST_LONG") == "1"
-    parser.add_argument("--cycles", type=int, default=200 if long else 50)
+    parser.add_argument("--cycles", type=int, default=200 if LONG else 50)
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     options = parser.parse_args()
     print(f"seed {options.seed}; again: tests/robustness/crash.py --cycles "
@@ -213,7 +228,7 @@ def main():
     rng = random.Random(options.seed)
     writers = [Writer(n, random.Random(rng.random())) for n in range(WRITERS)]
     failed, lost, starts = 0, 0, []
-    server = Server(name="crash")
+    server = Server(name="crash", settings=NO_PROBES | SETTINGS, ready_s=60)
     try:
         server.start()
         for cycle in range(1, options.cycles + 1):

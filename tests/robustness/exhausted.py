@@ -22,7 +22,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from robustness.crash import Writer, check_all  # noqa: E402
+from robustness.crash import NO_PROBES, Writer, check_all  # noqa: E402
 from support.connection import Connection  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
 from support.volume import SmallVolume, missing_for_volumes  # noqa: E402
@@ -115,7 +115,7 @@ def check_while_full(server: Server, load: Load) -> None:
 
 
 def full_disk(settings: dict[str, int]) -> str:
-    server = Server(name="full-disk", settings=settings)
+    server = Server(name="full-disk", settings=NO_PROBES | settings)
     volume = SmallVolume(server.data, VOLUME_MIB)
     server.wrap = list(volume.inside)
     returns = []
@@ -169,7 +169,7 @@ def open_many(address: tuple[str, int]) -> list[socket.socket]:
 
 
 def no_descriptors() -> str:
-    server = Server(name="descriptors", settings=SETTINGS, wrap=[
+    server = Server(name="descriptors", settings=NO_PROBES | SETTINGS, wrap=[
         "sh", "-c", f'ulimit -n {DESCRIPTORS}; exec "$@"', "sh"])
     sockets: list[socket.socket] = []
     try:

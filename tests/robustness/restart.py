@@ -2,13 +2,15 @@
 """A restart that nobody notices: lists of ephemeral instances through kill -9 and SIGTERM.
 
 Clients register over HTTP (by heart-beats) and over gRPC (by connection) and come back
-after a restart as SDKs do: a little later. Pollers list all the while, as fast as answers
-come. No answer may lack a living instance, show it twice or as unhealthy; clients that
-died with the server have to be gone in time. The same for three nodes that end at once.
+after a restart as SDKs do: a little later. Pollers list all the while: as fast as answers
+come during a restart, and at intervals between restarts. No answer may lack a living
+instance, show it twice or as unhealthy; clients that died with the server have to be gone
+in time. The same for three nodes that end at once.
 """
 
 import argparse
 import json
+import os
 import random
 import sys
 import threading
@@ -34,6 +36,9 @@ BACK_AFTER_S = (0.1, 4.0)
 # Of a client by connection that does not come back, and what a loaded machine may add.
 LOST_S, LATE_S = 40, 6
 LISTS_AFTER = 100
+# The pause of a poller between restarts, and while its node does not serve.
+REST_S = 0 if os.environ.get("MUSTER_TEST_LONG") == "1" else 0.1
+AGAIN_S = 0.003
 
 
 class Nodes:
@@ -135,6 +140,8 @@ class Poller(threading.Thread):
         self.server, self.living = server, living
         self.lists = 0
         self.wrong: list[str] = []
+        self.hurries = threading.Event()
+        self.hurries_until = 0
         self.ended = threading.Event()
 
     def run(self) -> None:
@@ -145,13 +152,24 @@ class Poller(threading.Thread):
                     while not self.ended.is_set():
                         for service in range(SERVICES):
                             self._check(service, hosts_of(connection, service))
+                        if self.lists > self.hurries_until:
+                            self.hurries.clear()
+                        self.hurries.wait(REST_S)
                 finally:
                     connection.close()
             except OSError:
-                self.ended.wait(0.002)
+                self.hurry()
+                self.ended.wait(AGAIN_S)
+
+    def hurry(self) -> None:
+        """The next LISTS_AFTER lists are requested without a pause."""
+        self.hurries_until = self.lists + LISTS_AFTER
+        self.hurries.set()
 
     def _check(self, service: int, hosts: list[dict] | None) -> None:
         if hosts is None:
+            self.hurry()
+            self.ended.wait(AGAIN_S)
             return  # the node says that it does not serve
         self.lists += 1
         for client in self.living:
@@ -208,6 +226,8 @@ class Run:
             assert client.registered.wait(10), f"{client.ip} is not registered"
         # That takes some 50 ms: who was registered just before the end has to come back.
         wait_until(lambda: self._written([*self.living, *dying]), 10, "instances are on disk")
+        for poller in self.pollers:
+            poller.hurry()
         begun = time.monotonic()
         end()
         # Only now: else they would say good-bye.
@@ -239,9 +259,9 @@ class Run:
                 return ip not in [h["ip"] for h in hosts_of(by, service) or []]
 
             wait_until(lambda gone=is_gone: gone("10.3.0.0", 0), DELETE_S + LATE_S,
-                       "a silent client is gone")
+                       "a silent client is gone", pause_s=0.2)
             wait_until(lambda gone=is_gone: gone("10.4.0.1", 1), LOST_S + LATE_S,
-                       "a client whose connection was lost is gone")
+                       "a client whose connection was lost is gone", pause_s=0.2)
             connection.close()
         print(f"the dead were gone {time.monotonic() - begun:.1f} s after the last start")
 

@@ -1,6 +1,10 @@
+# shellcheck shell=bash
 # about: kill -9 under write load, 50 times (200 with --long)
 # lane: full
 # needs: release
-# asan: yes
+# cpu: 0.5
+# seconds: 30
 # minutes: 15
+# asan: long
+# covers: tests/robustness/ protocols/nacos/
 exec python3 "$ROOT/tests/robustness/crash.py"

@@ -1,5 +1,9 @@
-# about: a full disk and no file descriptors: refused honestly, back unaided
+# shellcheck shell=bash
+# about: a server with a full disk or no free file descriptors refuses work and recovers
 # lane: full
 # needs: release
+# cpu: 0.5
+# seconds: 16
 # minutes: 15
+# covers: tests/robustness/ protocols/nacos/
 exec python3 "$ROOT/tests/robustness/exhausted.py"

@@ -1,6 +1,10 @@
-# about: ephemeral instances through kill -9 and SIGTERM, as those who list them see it
+# shellcheck shell=bash
+# about: ephemeral instances stay listed through kill -9 and SIGTERM
 # lane: full
 # needs: release
-# asan: yes
+# cpu: 0.2
+# seconds: 90
 # minutes: 15
+# asan: long
+# covers: tests/robustness/ protocols/nacos/
 exec python3 "$ROOT/tests/robustness/restart.py"

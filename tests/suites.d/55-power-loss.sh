@@ -1,8 +1,12 @@
-# about: power loss under write load, 20 times: the server on a disk that forgets
+# shellcheck shell=bash
+# about: power loss under write load, 20 times
 # lane: full
 # needs: release
+# cpu: 0.5
+# seconds: 13
 # minutes: 10
-# A SIGKILL of this server takes everything with it that was not synced.
+# covers: tests/robustness/ protocols/nacos/
+# This server keeps unsynced data in memory, so SIGKILL acts as a power loss.
 MUSTERD="$(dirname "$MUSTERD")/musterd-fault"
 export MUSTERD
 exec python3 "$ROOT/tests/robustness/crash.py" --cycles 20
