@@ -22,6 +22,8 @@ class Node(Server):
     def __init__(self, door: Door, **how: Any) -> None:
         super().__init__(name="backup", ready_s=PATIENCE_S, **how)
         self.args[:0] = [f"--{name}={value}" for name, value in door.settings.items()]
+        # Nothing listens at the addresses of the persistent instances.
+        self.env["MUSTER_NAMING_HEALTHCHECK_ENABLED"] = "false"
         self.consul = door.api
 
     def publish(self, group: str, content: str) -> bool:

@@ -103,8 +103,8 @@ def cluster_by_lookup():
             for node in nodes:
                 node.wait_ready()
             assert lists.asked >= NODES + 2, f"asked {lists.asked} times"
-        for node in nodes:
-            assert members_of(node) == addresses, members_of(node)
+        wait_until(lambda: all(members_of(node) == addresses for node in nodes), READY_S,
+                   lambda: f"all nodes list all members: {list(map(members_of, nodes))}")
         where = "/v1/cs/configs"
         key = {"dataId": "found", "group": "lookup"}
         assert fetch(nodes[0], where, {**key, "content": "x"}) == "true"

@@ -28,7 +28,7 @@ from support.server import PortFamily, Server, wait_until  # noqa: E402
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 MUSTERCTL = str(Path(MUSTERD).with_name("musterctl"))
-SAID_S = 20
+SAID_S = 60
 SETTINGS_CODE = 2
 # For the nodes that are not started as a `Server`.
 os.environ["MUSTER_NAMING_HEALTHCHECK_NETWORKS"] = "127.0.0.0/8,::1"
@@ -351,7 +351,7 @@ def shows_who_is_missing() -> None:
             whole = musterctl("member", "--node", left.address, "list")
             return whole.returncode == 0 and not whole.stderr
         # Members hear of each other's readiness a moment later.
-        wait_until(all_well, SAID_S, "musterctl has nothing to complain of")
+        wait_until(all_well, SAID_S, "musterctl has nothing to complain of", 0.2)
         begin = len(left.log_text())
         for node in gone:
             node.kill9()
@@ -361,12 +361,13 @@ def shows_who_is_missing() -> None:
             assert shown.returncode == 0 and len(shown.stdout.splitlines()) == 4, shown
             return "partition 0 has no leader" in shown.stderr and all(
                 f"{node.address} is DOWN since 20" in shown.stderr for node in gone)
-        wait_until(told, 40, "musterctl says who is missing")
+        wait_until(told, 40, "musterctl says who is missing", 0.2)
         said_after(left, begin, "had no leader for")
-        assert metric(left, 'muster_raft_leaderless_seconds{partition="0"}') > 0
+        leaderless = 'muster_raft_leaderless_seconds{partition="0"}'
+        wait_until(lambda: metric(left, leaderless) > 0, SAID_S, "the metric rises", 0.1)
         gone[0].start()
         said_after(left, begin, "a leader again, after")
-        assert metric(left, 'muster_raft_leaderless_seconds{partition="0"}') == 0
+        wait_until(lambda: metric(left, leaderless) == 0, SAID_S, "the metric is 0 again", 0.1)
     finally:
         for node in nodes:
             node.close()

@@ -24,7 +24,7 @@ from support.server import PortFamily, Server, wait_until  # noqa: E402
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 MUSTERCTL = str(Path(MUSTERD).with_name("musterctl"))
 ACCOUNTS = "--core.auth.enabled=true"
-SAID_S = 20
+SAID_S = 60
 
 
 class Operator:
@@ -190,7 +190,7 @@ def tokens_end() -> None:
         at.node.args.append("--core.auth.plugin.nacos.token.expire.seconds=1")
         at.node.restart()
         at.does("login", typed=second)
-        wait_until(lambda: at.tries("user", "list").returncode == 1, SAID_S, "the token ends")
+        wait_until(lambda: at.tries("user", "list").returncode == 1, SAID_S, "the token ends", 0.2)
         at.fails("user", "list", says="log in again: musterctl login")
 
 

@@ -1,5 +1,9 @@
-# about: clusters whose members an address server names
+# shellcheck shell=bash
+# about: clusters that get their member list from an address server
 # lane: full
 # needs: release
+# cpu: 0.2
+# seconds: 12
 # minutes: 10
+# covers: tests/cluster/lookup.py protocols/nacos/
 exec python3 "$ROOT/tests/cluster/lookup.py"

@@ -1,5 +1,9 @@
-# about: one node with data becomes a cluster, whose members move to other addresses
+# shellcheck shell=bash
+# about: a standalone node becomes a cluster, whose members then move to other addresses
 # lane: full
 # needs: release
+# cpu: 0.15
+# seconds: 30
 # minutes: 15
+# covers: tests/cluster/growing.py tools/musterctl/ protocols/nacos/
 exec python3 "$ROOT/tests/cluster/growing.py"

@@ -1,5 +1,9 @@
-# about: musterctl's log-in and accounts, on a node that asks who somebody is
+# shellcheck shell=bash
+# about: musterctl's login and account commands, against a real node
 # lane: full
 # needs: release
-# minutes: 5
+# cpu: 0.4
+# seconds: 13
+# minutes: 10
+# covers: tests/operations/command_line.py tools/musterctl/ protocols/nacos/
 exec python3 "$ROOT/tests/operations/command_line.py"

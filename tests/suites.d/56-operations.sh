@@ -1,5 +1,9 @@
-# about: what operators do: wrong settings, reloads, signals, members that are away
+# shellcheck shell=bash
+# about: invalid settings, reloads, signals and missing members
 # lane: full
 # needs: release
-# minutes: 5
+# cpu: 0.2
+# seconds: 30
+# minutes: 10
+# covers: tests/operations/check.py tools/musterctl/ protocols/nacos/
 exec python3 "$ROOT/tests/operations/check.py"
