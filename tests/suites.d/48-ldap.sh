@@ -2,8 +2,8 @@
 # about: logins against a real OpenLDAP server and against faulty ones
 # lane: full
 # needs: release slapd
-# cpu: 0.35
-# seconds: 30
+# cpu: 0.25
+# seconds: 10
 # minutes: 10
 # covers: protocols/nacos/ tests/ldap/ tests/cluster/
 exec python3 "$ROOT/tests/ldap/run.py" "$@"

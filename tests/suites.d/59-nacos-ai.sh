@@ -2,8 +2,8 @@
 # about: registries of MCP servers, agents, prompts and skills, on one node and three
 # lane: full
 # needs: release
-# cpu: 0.35
-# seconds: 30
+# cpu: 0.5
+# seconds: 10
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/ai.py tests/clients/harness/
 exec python3 "$ROOT/tests/nacos/ai.py" "$@"

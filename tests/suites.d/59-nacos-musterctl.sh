@@ -2,8 +2,8 @@
 # about: musterctl for configs and services; its progress output and shell completion
 # lane: full
 # needs: release
-# cpu: 0.35
-# seconds: 30
+# cpu: 0.7
+# seconds: 8
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/musterctl.py tools/musterctl/ protocols/consul/
 # covers: deploy/completion/ tests/operations/command_line.py tests/clients/harness/

@@ -2,8 +2,8 @@
 # about: administration of services, switches and health checks, on one node and three
 # lane: full
 # needs: release
-# cpu: 0.35
-# seconds: 30
+# cpu: 0.25
+# seconds: 20
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/naming.py protocols/consul/ tests/cluster/
 # covers: tests/monitoring/asking.py

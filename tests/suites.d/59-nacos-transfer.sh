@@ -2,8 +2,8 @@
 # about: import, export, clone and validation of configs, on one node and three
 # lane: full
 # needs: release
-# cpu: 0.35
-# seconds: 30
+# cpu: 0.5
+# seconds: 10
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/transfer.py tests/clients/harness/
 # asan: long
