@@ -11,14 +11,22 @@ from support.server import wait_until
 CALLS = {"open": 30, "append": 900, "sync": 400, "sync_directory": 8, "rename": 6,
          "remove": 6, "list": 8, "read": 200}
 DIES_S = 12
+# Paced load makes fewer calls. The other kinds do not depend on the load.
+PACED_CALLS = CALLS | {"append": 200, "sync": 100}
+PACED_DIES_S = 5
+ROUNDS, ROUNDS_MAX = 6, 18
 
 
 def deaths(stage):
     died = []
-    for number in stage.rounds(6):
+    calls = PACED_CALLS if stage.load.pace.limited else CALLS
+    for number in stage.rounds(ROUNDS_MAX):
+        # The calls are random, so it can take more rounds until a node reaches one.
+        if number >= ROUNDS and died and stage.load.pace.limited:
+            break
         going_on = (writing, joining, draining)[number % 3]
         call = stage.rng.choice(list(CALLS))
-        nth = stage.rng.randint(1, CALLS[call])
+        nth = stage.rng.randint(1, calls[call])
         since = time.monotonic_ns()
         if going_on(stage, f"{call}:{nth}"):
             died.append(call)
@@ -35,23 +43,21 @@ def restart_doomed(stage, node, order):
     return node
 
 
-def has_died(node):
+def has_died(stage, node):
     """Waits for it; starts it on what its disk has then. One that was spared is started
     anew too: it would die of a later call, when nobody expects it."""
     del node.env["FAULT_DIE_AT"]
-    try:
-        wait_until(lambda: not node.running(), DIES_S, "it dies")
-        died = True
-    except AssertionError:
-        node.wait_ready()
-        node.kill9()
-        died = False
+    spared_at = time.monotonic() + (PACED_DIES_S if stage.load.pace.limited else DIES_S)
+    wait_until(lambda: not node.running() or (time.monotonic() > spared_at and node.ready()),
+               DIES_S + node.ready_s, f"{node.name} dies or is ready")
+    died = not node.running()
+    node.kill9()
     node.start()
     return died
 
 
 def writing(stage, order):
-    return has_died(restart_doomed(stage, stage.rng.choice(stage.nodes), order))
+    return has_died(stage, restart_doomed(stage, stage.rng.choice(stage.nodes), order))
 
 
 def draining(stage, order):
@@ -62,7 +68,7 @@ def draining(stage, order):
         asked, "all are up",
         lambda all: all and {each["state"] for each in all.values()} == {"UP"})
     stage.cluster.musterctl(asked, "drain", node.address)
-    died = has_died(restart_doomed(stage, stage.rng.choice(stage.others(asked)), order))
+    died = has_died(stage, restart_doomed(stage, stage.rng.choice(stage.others(asked)), order))
     stage.cluster.musterctl(asked, "add", node.address)
     # Until then the next death could be of one of two.
     stage.cluster.wait_for_members(
@@ -82,7 +88,7 @@ def joining(stage, order):
         fourth.env["FAULT_DIE_AT"] = order
         fourth.start(wait=False)
     stage.cluster.musterctl(first, "add", fourth.address)
-    died = has_died(doomed)
+    died = has_died(stage, doomed)
     stage.cluster.join(fourth, first)
     stage.cluster.remove(fourth, first)
     stage.cluster.wipe(fourth)

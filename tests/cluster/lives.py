@@ -27,7 +27,7 @@ def check_living(stage, population):
 
 
 def kill_and_restart(stage, node):
-    since = time.monotonic_ns()
+    since = stage.surge()
     stage.cluster.kill9([node])
     stage.wait_for_progress(since, f"kill -9 of {node.name}")
     stage.play_until(since, 3, 15)
@@ -35,7 +35,7 @@ def kill_and_restart(stage, node):
 
 
 def pause(stage, node):
-    since = time.monotonic_ns()
+    since = stage.surge()
     stage.cluster.pause(node)
     stage.play_until(since, PAUSE_S, PAUSE_S)
     stage.cluster.resume(node)
@@ -43,7 +43,8 @@ def pause(stage, node):
 
 def living(stage):
     delays_ms = []
-    with Population(stage.nodes, stage.rng.random()) as population:
+    size = {"beating": 120, "clients": 20} if stage.load.pace.limited else {}
+    with Population(stage.nodes, stage.rng.random(), **size) as population:
         # Those of a node that dies are kept for half a minute: its clients may come back.
         delays_ms += population.wait_until_gone(population.bury(clients=5), EXPIRY_BOUND_S)
         for number in stage.rounds(2):
@@ -52,7 +53,7 @@ def living(stage):
                 pause(stage, node)
             else:
                 kill_and_restart(stage, node)
-            wait_until(population.is_complete, 20, "every node shows all that live")
+            wait_until(population.is_complete, 20, "every node shows all that live", 0.1)
             if number % 10 == 1:
                 dead = population.bury(beating=40)
                 delays_ms += population.wait_until_gone(dead, EXPIRY_BOUND_S)
@@ -76,12 +77,12 @@ def returning(stage):
                     of_each=10) as population:
         for _ in stage.rounds(1):
             population.unwatched()
-            since = time.monotonic_ns()
+            since = stage.surge()
             stage.cluster.kill9(stage.nodes)
             stage.play_until(since, 3, 60)
             begun = time.monotonic_ns()
             stage.cluster.start()
-            wait_until(population.is_complete, FULL_SERVICE_S_MAX, "every client is back")
+            wait_until(population.is_complete, FULL_SERVICE_S_MAX, "every client is back", 0.1)
             stage.wait_for_progress(begun, "an outage of all nodes")
             seconds.append((time.monotonic_ns() - begun) / 1e9)
             assert seconds[-1] <= FULL_SERVICE_S_MAX, f"full service after {seconds[-1]:.1f} s"

@@ -7,6 +7,7 @@ import time
 
 from cluster.client import ANSWER_S_MAX, GrpcClient, HttpClient
 from cluster.history import OK
+from cluster.pace import Pace
 
 GET_SHARE, SWAP_SHARE, DELETE_SHARE = 0.45, 0.22, 0.03
 # After a refusal or a lost connection, so that a node that is down is not hammered.
@@ -16,6 +17,8 @@ STAY_SHARE = 0.3
 POLL_HOLD_S = 10
 # Every so many workers one speaks gRPC.
 GRPC_EVERY = 4
+# Paced workers share this many keys on one beat, so that their few requests collide.
+HOT_KEYS = 4
 
 
 class Party(threading.Thread):
@@ -23,6 +26,8 @@ class Party(threading.Thread):
 
     PATIENCE_S = ANSWER_S_MAX
     client_kind = HttpClient
+    # `Load` replaces it with the pace of its cluster.
+    pace = Pace(limited=False)
 
     def __init__(self, name, nodes, history, seed, gate):
         super().__init__(name=name, daemon=True)
@@ -53,12 +58,17 @@ class Party(threading.Thread):
     def stop(self):
         self._ended.set()
 
+    def rest(self, at_least_s=0.0):
+        """Waits until the pace allows the next request."""
+        if seconds := self.pace.rest_s() or at_least_s:
+            self._ended.wait(seconds)
+
     def new_content(self):
         self._sequence += 1
         return f"{self.name}-{self._sequence}"
 
     def _let_down(self):
-        self._ended.wait(PAUSE_S)
+        self._ended.wait(max(PAUSE_S, self.pace.rest_s()))
         node = self.next_node()
         if node is not self._client.node:
             self._client.close()
@@ -83,7 +93,7 @@ class Worker(Party):
         self._seen = {}
 
     def act(self):
-        key, kind = self._rng.choice(self._keys), self._rng.random()
+        key, kind = self._next_key(), self._rng.random()
         if kind < GET_SHARE:
             done = self._client.get(key)
             if done and done[0] == OK:
@@ -97,7 +107,17 @@ class Worker(Party):
                 self._seen[key] = content
         else:
             done = self._client.publish(key, self.new_content())
-        return done is not None and done[0] == OK
+        if done is None or done[0] != OK:
+            return False
+        self.rest()
+        return True
+
+    def _next_key(self):
+        if not self.pace.limited:
+            return self._rng.choice(self._keys)
+        # The keys change slowly, so that a worker often knows the content that it swaps.
+        first = self.pace.beat() // 2
+        return self._keys[(first + self._rng.randrange(HOT_KEYS)) % len(self._keys)]
 
 
 class GrpcWorker(Worker):
@@ -130,7 +150,7 @@ class Probe(Party):
         if done and done[0] == OK:
             self._place_of[content] = len(self._acknowledged)
             self._acknowledged.append((asked, time.monotonic_ns()))
-            self._ended.wait(self.EVERY_S)
+            self.rest(self.EVERY_S)
             return True
         return False
 
@@ -187,10 +207,10 @@ class Listener(Party):
 
 class Load:
     """All parties of one cluster. As a context manager it runs until the end. `only`: no
-    more than the first nodes have clients."""
+    more than the first nodes have clients. `paced`: see pace.py."""
 
     def __init__(self, nodes, history, seed, *, workers=12, probes=8, listeners=3, keys=24,
-                 only=None):
+                 only=None, paced=True):
         rng = random.Random(seed)
         nodes = nodes[:only]
         # Groups are spread over the partitions.
@@ -199,10 +219,10 @@ class Load:
         self._gate.set()
         self._history = history
         self._rng = rng
+        self.pace = Pace(paced)
 
         def party(kind, number, gate, *more):
-            return kind(f"{kind.__name__.lower()}-{number}", nodes, history, rng.random(), gate,
-                        *more)
+            return self._party(kind, f"{kind.__name__.lower()}-{number}", nodes, gate, *more)
         self.probes = [party(Probe, n, self._gate) for n in range(probes)]
         self._writers = [party(GrpcWorker if n % GRPC_EVERY == 0 else Worker, n, self._gate,
                                self.keys) for n in range(workers)]
@@ -211,6 +231,11 @@ class Load:
         self._always.set()
         self.listeners = [party(Listener, n, self._always, self.keys[n::listeners])
                           for n in range(listeners)]
+
+    def _party(self, kind, name, nodes, gate, *more):
+        made = kind(name, nodes, self._history, self._rng.random(), gate, *more)
+        made.pace = self.pace
+        return made
 
     def __enter__(self):
         for each in (*self.listeners, *self._writers):
@@ -223,14 +248,14 @@ class Load:
 
     def join(self, kind, name, nodes, *more):
         """One more party, which begins at once and ends with the writers."""
-        added = kind(name, nodes, self._history, self._rng.random(), self._gate, *more)
+        added = self._party(kind, name, nodes, self._gate, *more)
         self._writers.append(added)
         added.start()
         return added
 
     def listen(self, kind, name, nodes, *more):
         """One more listener, which has to know the last contents at the end."""
-        added = kind(name, nodes, self._history, self._rng.random(), self._always, *more)
+        added = self._party(kind, name, nodes, self._always, *more)
         self.listeners.append(added)
         added.start()
         return added

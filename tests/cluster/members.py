@@ -24,7 +24,7 @@ def leaders_move(stage):
     stalls = []
     for number in stage.rounds(3):
         node, asked = (stage.nodes[(number + n) % len(stage.nodes)] for n in (0, 1))
-        since = time.monotonic_ns()
+        since = stage.surge()
         stage.cluster.musterctl(asked, "drain", node.address)
         stage.cluster.wait_for_members(
             asked, f"{node.name} has drained",
@@ -100,9 +100,11 @@ def grows_and_shrinks(stage):
 
 def fill(stage):
     client = stage.client(stage.nodes[0], "fill")
+    stage.load.hold()
     for number in range(FILL_KEYS):
         done = client.publish(f"fill-{number % 30}/d{number}", f"{number}-" + "x" * FILL_BYTES)
         assert done and done[0] == OK, f"filling: {done}"
+    stage.load.go_on()
     client.close()
 
 
@@ -129,7 +131,7 @@ def cut_while_it_fetches(stage, node):
     cuts = 0
     for share in (0.1, 0.5, 0.9):
         wait_until(lambda share=share: disk_bytes(node) > share * wanted or has_its_share(),
-                   60, f"{share:.0%} have come", pause_s=0.05)
+                   60, f"{share:.0%} have come", pause_s=0.1)
         if has_its_share():
             break
         for other in range(place):

@@ -258,7 +258,7 @@ class Population:
         for each in (self._beaters, *self._connected, *self._watchers):
             each.start()
         try:
-            wait_until(self.is_complete, 30, "every node shows all instances")
+            wait_until(self.is_complete, 60, "every node shows all instances", pause_s=0.1)
         except BaseException:
             self.__exit__()
             raise

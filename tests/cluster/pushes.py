@@ -110,7 +110,7 @@ def told_by_push(stage):
     for number in stage.rounds(3):
         victim = stage.nodes[number % len(stage.nodes)]
         stage.play(2)
-        since = time.monotonic_ns()
+        since = stage.surge()
         stage.cluster.kill9([victim])
         stage.wait_for_progress(since, f"kill -9 of {victim.name}")
         stage.cluster.start([victim])

@@ -41,7 +41,8 @@ class Reader(Party):
         stale = probe.stale_ms(done[1], asked)
         if stale is not None:
             self.seen.append((asked, stale))
-        self._ended.wait(EVERY_S)
+        if self._turn % len(self._probes) == 0 or not self.pace.limited:
+            self.rest(EVERY_S)
         return True
 
     def stale_since(self, since_ns):
@@ -74,7 +75,7 @@ def stale_reads(stage):
     old, catch_up_ms = [], []
     for number in stage.rounds(2):
         stage.play(1)
-        since = time.monotonic_ns()
+        since = stage.surge()
         victim, bring_back = away(stage, number)
         reader = readers[victim]
         stage.wait_for_progress(since, f"{stage.nodes[victim].name} went")
@@ -88,7 +89,7 @@ def stale_reads(stage):
             assert max(answered) >= 1000 * AWAY_S / 2, (
                 f"nothing was old on a node that was cut off: {max(answered):.0f} ms")
             old += answered
-        back = time.monotonic_ns()
+        back = stage.surge()
         bring_back()
         wait_until(lambda back=back: all(each.is_fresh(back) for each in readers),
                    RETURN_S_MAX, "no node shows anything old")

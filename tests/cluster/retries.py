@@ -100,6 +100,7 @@ class Appender(Party):
             self._finish()
         # A lost comparison: the list has changed, perhaps by this very word.
         self._request = None
+        self.rest()
         return True
 
     def _finish(self):
@@ -135,10 +136,12 @@ def retries(stage):
     for number in stage.rounds(4):
         victim = stage.nodes[number % len(stage.nodes)]
         stage.play(stage.rng.uniform(0.5, 1.5))
-        since = time.monotonic_ns()
+        since = stage.surge()
         stage.cluster.kill9([victim])
         stage.wait_for_progress(since, f"kill -9 of {victim.name}")
         stage.cluster.start([victim])
+    wait_until(lambda: any(each.came_through for each in appenders), SETTLE_S_MAX,
+               "a client has to ask again for what was done already")
     stage.load.stop_writers()
     words = words_in(stage, lists.all_keys())
     stored = {each for appender in appenders for each in appender.stored}

@@ -6,11 +6,14 @@ that does one thing at a time could have answered so. See README.md.
 """
 
 import argparse
+import contextlib
+import fcntl
 import os
 import random
 import signal
 import subprocess
 import sys
+import time
 import traceback
 from pathlib import Path
 
@@ -19,7 +22,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from cluster.network import (  # noqa: E402
     Loopback, enter_own_network, missing_for_namespaces)
-from cluster.scenarios import FORMER_NAMES, SCENARIOS  # noqa: E402
+from cluster.scenarios import FORMER_NAMES, SCENARIOS, SUITES  # noqa: E402
 from cluster.stage import Stage  # noqa: E402
 
 LONG_MINUTES = 5
@@ -29,6 +32,7 @@ def parse():
     parser = argparse.ArgumentParser(description=__doc__)
     long = os.environ.get("MUSTER_TEST_LONG") == "1"
     parser.add_argument("--only", help="names of scenarios, with commas")
+    parser.add_argument("--suite", choices=SUITES, help="the scenarios of this suite")
     parser.add_argument("--nodes", type=int, help="instead of those the scenario says")
     parser.add_argument("--minutes", type=float, default=LONG_MINUTES if long else 0,
                         help="each scenario goes on for so long; 0: its short form")
@@ -37,7 +41,19 @@ def parse():
     return parser.parse_args()
 
 
+def left_out():
+    """The scenarios that no suite in tests/suites.d plays."""
+    files = [file.read_text() for file in (ROOT / "tests/suites.d").glob("*.sh")]
+    played = [each for suite, scenarios in SUITES.items() for each in scenarios
+              if any(f'cluster/run.py" --suite {suite}\n' in text for text in files)]
+    return [each.name for each in SCENARIOS if each not in played and not each.released]
+
+
 def chosen(options):
+    if options.suite and not options.only:
+        if names := left_out():
+            sys.exit(f"FAIL: no suite plays these scenarios: {', '.join(names)}")
+        return SUITES[options.suite]
     if not options.only:
         return [each for each in SCENARIOS if not each.released]
     names = [FORMER_NAMES.get(name, name) for name in options.only.split(",")]
@@ -55,11 +71,24 @@ def again(scenario, options):
 
 def program_of(scenario):
     if scenario.released:
-        done = subprocess.run([ROOT / "tests/upgrade/released_server"], text=True,
-                              stdout=subprocess.PIPE, check=True)
+        done = subprocess.run([ROOT / "tests/upgrade/released_server", scenario.released],
+                              text=True, stdout=subprocess.PIPE, check=True)
         return Path(done.stdout.strip())
     musterd = Path(os.environ.get("MUSTERD", ROOT / "build/release/musterd"))
     return musterd.with_name("musterd-fault") if scenario.loses_power else musterd
+
+
+@contextlib.contextmanager
+def machine_for(options):
+    """The load of a long run takes every core, so suites play such scenarios in turn."""
+    with open(__file__, "rb") as lock:
+        if options.minutes:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
+
+
+def cpu_seconds():
+    return sum(os.times()[:4])
 
 
 def play(scenario, options):
@@ -69,7 +98,8 @@ def play(scenario, options):
     try:
         with Stage(scenario.name, network, f"{options.seed} {scenario.name}",
                    options.minutes, program_of(scenario), scenario.tls,
-                   scenario.spares, scenario.load, scenario.knob) as stage:
+                   scenario.spares, scenario.load, scenario.knob,
+                   scenario.big_tables) as stage:
             scenario.play(stage)
             figures, findings = stage.judge()
     finally:
@@ -98,7 +128,11 @@ def main():
             skipped += 1
             continue
         try:
-            play(scenario, options)
+            with machine_for(options):
+                begun, used = time.monotonic(), cpu_seconds()
+                play(scenario, options)
+            print(f"ok: {scenario.name} ({time.monotonic() - begun:.0f} s, "
+                  f"{cpu_seconds() - used:.1f} s of CPU)")
             passed += 1
         except Exception as problem:  # the other scenarios are played all the same
             failed += 1

@@ -18,14 +18,16 @@ from cluster.pushes import told_by_push
 from cluster.reads import stale_reads
 from cluster.retries import retries
 from cluster.strangers import take_address
-from cluster.upgrades import upgrade_in_turn
+from cluster.upgrades import UPGRADES
 from cluster.wrong_rows import wrong_rows
+from support.server import wait_until
 
 # Bounds a client may count on: the wait for a leader (4 s) and for its answer (5 s),
 # with room for a busy machine.
 REFUSAL_S_MAX = 12
 # Shorter than the wait for an answer: that of a dead leader must not be waited for.
 LATE_MS = 4500
+TORN_MIN = 10
 
 
 FEW = {"workers": 2, "probes": 4, "listeners": 1}
@@ -48,12 +50,16 @@ class Scenario:
     load: dict | None = None
     # What can be turned at a node while it runs (`Cluster`).
     knob: Callable | None = None
-    # The nodes begin as the released version; played by name only (tests/suites.d).
-    released: bool = False
+    # Comparing the tables is expensive, so paced load does not make it more frequent.
+    big_tables: bool = False
+    # The nodes begin as the release of this commit; played by name only (tests/suites.d).
+    released: str = ""
 
 
 def calm(stage):
-    stage.play(5)
+    for _ in range(5):
+        stage.surge()
+        stage.play(0.5)
     for _ in stage.rounds(0):
         stage.play(5)
 
@@ -70,7 +76,7 @@ def kill_one(stage):
     for number in stage.rounds(6):
         victim = stage.nodes[number % len(stage.nodes)]
         stage.play(stage.rng.uniform(0.5, 1.5))
-        since = time.monotonic_ns()
+        since = stage.surge()
         stage.cluster.kill9([victim])
         stage.wait_for_progress(since, f"kill -9 of {victim.name}")
         stage.note_outages(since)
@@ -84,6 +90,7 @@ def crash_cycles(stage):
         stage.play(stage.rng.uniform(0.2, 1.0))
         share = stage.rng.choice((1, 2, 3)) if number else 3
         victims = stage.rng.sample(stage.nodes, min(share, len(stage.nodes)))
+        stage.surge()
         stage.cluster.kill9(victims)
         stage.load.hold()
         stage.cluster.start(victims)
@@ -113,7 +120,7 @@ def isolate(stage):
         victim = number % len(stage.nodes)
         node = stage.nodes[victim]
         stage.play(1)
-        since = time.monotonic_ns()
+        since = stage.surge()
         for other in range(len(stage.nodes)):
             if other != victim:
                 stage.network.cut_both(victim, other)
@@ -128,7 +135,7 @@ def one_way(stage):
     """A node that is heard and hears nothing, then one that hears and is not heard."""
     for number in stage.rounds(2):
         victim = stage.rng.randrange(len(stage.nodes))
-        since = time.monotonic_ns()
+        since = stage.surge()
         for other in range(len(stage.nodes)):
             if other != victim:
                 ends = (other, victim) if number % 2 else (victim, other)
@@ -148,7 +155,7 @@ def bridge(stage):
             stage.cluster.kill9([stage.nodes[other]])
             stage.wait_for_progress(time.monotonic_ns(), "the death of a node")
             stage.nodes[other].start()
-        since = time.monotonic_ns()
+        since = stage.surge()
         stage.network.cut_both(one, other)
         stage.wait_for_progress(since, "a cut between two of three")
         stage.play_until(since, 5)
@@ -165,6 +172,7 @@ def halves(stage):
     for _ in stage.rounds(2):
         stage.play(1)
         count = len(stage.nodes)
+        stage.surge()
         for one in range(count):
             for other in range(one):
                 stage.network.cut_both(one, other)
@@ -179,10 +187,11 @@ def freeze(stage):
     for number in stage.rounds(2):
         node = stage.nodes[number % len(stage.nodes)]
         stage.play(1)
-        since = time.monotonic_ns()
+        since = stage.surge()
         stage.cluster.pause(node)
         stage.wait_for_progress(since, f"SIGSTOP of {node.name}")
         stage.play_until(since, 5)
+        stage.surge()
         stage.cluster.resume(node)
         stage.wait_for_writes_at(node)
 
@@ -216,17 +225,27 @@ def slow_lines(stage):
 def torn_lines(stage):
     """Connections between nodes end in the middle of a message."""
     for _ in stage.rounds(1):
-        since = time.monotonic_ns()
-        stage.network.relay.tear(0.003)
+        since = stage.surge()
+        stage.network.relay.tear(0.02 if stage.load.pace.limited else 0.003)
         stage.play_until(since, 6)
+        wait_until(lambda: stage.network.relay.torn >= TORN_MIN, 60, "lines are torn")
         stage.network.heal()
         stage.wait_for_progress(since, "torn lines")
-    assert stage.network.relay.torn > 0, "no line was torn"
+    stage.figures["torn"] = stage.network.relay.torn
 
 
-SCENARIOS = [
+OF_NODES = [
     Scenario("no-fault", "v1, v2 and v3 on all nodes, nothing goes wrong", Loopback, calm),
     Scenario("no-fault-tls", "the same with TLS between the nodes", Loopback, calm, tls=True),
+    Scenario("kill-leaders", "kill -9 of each leader", Loopback, kill_one),
+    Scenario("kill-leaders-five", "the same with five nodes, three of which have each group",
+             Loopback, kill_one, nodes=5),
+    Scenario("kill-nodes", "kill -9 of one, two and all nodes", Loopback, crash_cycles),
+    Scenario("power-loss", "power loss of one, two and all nodes", Loopback, crash_cycles,
+             loses_power=True),
+    Scenario("freeze-leader", "SIGSTOP of a leader, then SIGCONT", Loopback, freeze),
+]
+OF_CLIENTS = [
     Scenario("stale-reads", "how old reads are on nodes that are cut off or slept", Namespaces,
              stale_reads),
     Scenario("retries-elsewhere", "clients ask again elsewhere while leaders are killed",
@@ -235,23 +254,20 @@ SCENARIOS = [
              load={"workers": 4}),
     Scenario("pushes-five", "the same with five nodes, three of which have each group",
              Loopback, told_by_push, load={"workers": 4}, nodes=5),
-    Scenario("instances", "ephemeral instances while nodes die, restart and sleep",
-             Loopback, living, load=FEW),
-    Scenario("all-return", "all nodes die, and all clients come back at once",
-             Loopback, returning, load=FEW),
     Scenario("spread-clients", "clients of one node are spread over all",
              Loopback, spread_clients),
     Scenario("stop-in-turn", "each node is stopped, its clients go elsewhere first", Loopback,
              stop_in_turn),
-    Scenario("kill-leaders", "kill -9 of each leader", Loopback, kill_one),
-    Scenario("kill-leaders-five", "the same with five nodes, three of which have each group",
-             Loopback, kill_one, nodes=5),
-    Scenario("kill-nodes", "kill -9 of one, two and all nodes", Loopback, crash_cycles),
-    Scenario("power-loss", "power loss of one, two and all nodes", Loopback, crash_cycles,
-             loses_power=True),
-    Scenario("power-loss-at-disk-calls",
-             "power loss before some call of a disk, while members change", Loopback, deaths,
-             loses_power=True, spares=1),
+]
+OF_INSTANCES = [
+    Scenario("instances", "ephemeral instances while nodes die, restart and sleep",
+             Loopback, living, load=FEW),
+    Scenario("all-return", "all nodes die, and all clients come back at once",
+             Loopback, returning, load=FEW),
+    Scenario("clock-jumps", "the time of day of a node jumps by an hour, by a day", Loopback,
+             clocks.clock_steps, load=FEW, knob=clocks.environment),
+]
+OF_MEMBERS = [
     Scenario("move-leaders", "each node gives its leaderships away, and gets them back", Loopback,
              leaders_move),
     Scenario("change-members", "members come, drain, go, lose their disks",
@@ -259,20 +275,24 @@ SCENARIOS = [
     Scenario("grow-to-five", "three become five and three again, replicas move with them",
              Loopback, grows_and_shrinks, spares=2),
     Scenario("cut-off-joiner", "a node that joins is cut off while it gets its snapshots",
-             Namespaces, joins_with_cuts, spares=1),
-    Scenario("wrong-rows", "a node whose tables differ from the others' is rebuilt",
-             Loopback, wrong_rows, load=FEW),
-    Scenario("freeze-leader", "SIGSTOP of a leader, then SIGCONT", Loopback, freeze),
+             Namespaces, joins_with_cuts, spares=1, big_tables=True),
     Scenario("foreign-node", "a node of another cluster at a member's address",
              Loopback, take_address, load={"workers": 6, "listeners": 0, "only": 2}),
     Scenario("mistakes", "members started with wrong lists and wrong data directories",
              Loopback, mistakes, load=FEW),
-    Scenario("clock-jumps", "the time of day of a node jumps by an hour, by a day", Loopback,
-             clocks.clock_steps, load=FEW, knob=clocks.environment),
+]
+OF_DISKS = [
+    Scenario("power-loss-at-disk-calls",
+             "power loss before some call of a disk, while members change", Loopback, deaths,
+             loses_power=True, spares=1),
+    Scenario("wrong-rows", "a node whose tables differ from the others' is rebuilt",
+             Loopback, wrong_rows, load=FEW),
     Scenario("slow-disks", "slow disks: of one node, of all", Loopback, disks.slow_disks,
              loses_power=True, load={"workers": 4}, knob=disks.environment),
     Scenario("full-disk", "the disk of one node is full for a while", Loopback, full_disk,
              load={"workers": 4}),
+]
+OF_NETWORK = [
     Scenario("isolate-one", "each node alone, clients on both sides", Namespaces, isolate),
     Scenario("one-way-cut", "deaf and mute nodes", Namespaces, one_way),
     Scenario("isolate-one-five", "each of five nodes alone, clients on both sides", Namespaces,
@@ -282,8 +302,22 @@ SCENARIOS = [
     Scenario("packet-loss", "10 % of packets lost", Namespaces, lossy),
     Scenario("slow-lines", "delay and little bandwidth between nodes", Relayed, slow_lines),
     Scenario("torn-lines", "connections that end within a message", Relayed, torn_lines),
-    Scenario("rolling-upgrade", "nodes of the released version become today's, one by one",
-             Loopback, upgrade_in_turn, released=True),
+]
+
+# Each key is a suite in tests/suites.d; run.py fails if one is missing there.
+SUITES = {
+    "cluster": OF_NODES,
+    "cluster-clients": OF_CLIENTS,
+    "cluster-instances": OF_INSTANCES,
+    "cluster-members": OF_MEMBERS,
+    "cluster-disks": OF_DISKS,
+    "cluster-network": OF_NETWORK,
+}
+
+SCENARIOS = [
+    *(each for suite in SUITES.values() for each in suite),
+    *(Scenario(f"rolling-upgrade-{commit}", "nodes of that release become today's, one by one",
+               Loopback, upgrade, released=commit) for commit, upgrade in UPGRADES.items()),
 ]
 
 # What some were called before; `--only` takes both.

@@ -10,6 +10,7 @@ from cluster.client import HttpClient
 from cluster.cluster import Cluster
 from cluster.history import OK, History
 from cluster.load import Load
+from cluster.pace import SURGE_S
 from support.server import ROOT, wait_until
 
 # After a disturbance ends, writes have to be taken and nodes have to agree within.
@@ -17,6 +18,8 @@ RETURN_S_MAX = 20
 SETTLE_S_MAX = 30
 # A group that had to wait longer than this for a write was without a leader.
 INTERRUPTION_MS_MIN = 500
+# Paced load writes less, so the members compare their tables after fewer writes.
+PACED_COMPARE_EVERY = "25"
 
 
 def p99(values):
@@ -28,13 +31,17 @@ class Stage:
     """As a context manager it is a cluster that serves, under load."""
 
     def __init__(self, name, network, seed, minutes=0, binary=None, tls=False, spares=0,
-                 load=None, knob=None):
+                 load=None, knob=None, big_tables=False):
         self.name = name
         self.network = network
         self.rng = random.Random(seed)
         self.history = History()
         self.cluster = Cluster(network, name, binary, tls, spares, knob)
-        self.load = Load(self.cluster.nodes, self.history, self.rng.random(), **(load or {}))
+        self.load = Load(self.cluster.nodes, self.history, self.rng.random(),
+                         paced=not minutes, **(load or {}))
+        if self.load.pace.limited and not big_tables:
+            for node in self.cluster.nodes + self.cluster.spares:
+                node.env["MUSTER_CLUSTER_COMPARE_EVERY"] = PACED_COMPARE_EVERY
         # What a scenario adds to the board's line.
         self.figures = {}
         self.interruptions_ms = []
@@ -85,6 +92,12 @@ class Stage:
     def play(self, seconds):
         """Lets the load go on for so long."""
         time.sleep(seconds)
+
+    def surge(self):
+        """Call this right before a fault. Returns the time, at a random moment at which the
+        load runs at full speed."""
+        self.play(self.load.pace.surge() + self.rng.uniform(0.1, 0.5) * SURGE_S)
+        return time.monotonic_ns()
 
     def play_until(self, since_ns, short_s, long_s=60):
         """Until `short_s` have passed since then; in long runs up to `long_s`."""

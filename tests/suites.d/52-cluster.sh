@@ -1,9 +1,10 @@
-# about: real clusters that are killed, frozen and cut apart; histories are checked
+# shellcheck shell=bash
+# about: clusters under load whose nodes are killed, frozen or lose power; histories are checked
 # lane: full
-# needs: release test-packages
-# minutes: 240
-# Its short form takes 10 minutes; with --long each scenario goes on for five,
-# which is three hours or a bit more.
-limit=30m
-[ "${MUSTER_TEST_LONG:-0}" = 0 ] || limit=230m
-exec timeout -k 20 $limit python3 "$ROOT/tests/cluster/run.py"
+# needs: release
+# cpu: 0.35
+# seconds: 110
+# minutes: 15
+# long-minutes: 240
+# covers: tests/cluster/ tools/history/ tools/musterctl/ tests/robustness/ protocols/nacos/
+exec python3 "$ROOT/tests/cluster/run.py" --suite cluster

@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: cluster nodes whose disks are slow, full, corrupted or lose power
+# lane: full
+# needs: release
+# cpu: 0.3
+# seconds: 90
+# minutes: 15
+# long-minutes: 240
+# covers: tests/cluster/ tools/history/ tools/musterctl/ tests/robustness/ protocols/nacos/
+exec python3 "$ROOT/tests/cluster/run.py" --suite cluster-disks

@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: ephemeral instances through node failures, a full outage and clock jumps
+# lane: full
+# needs: release
+# cpu: 0.35
+# seconds: 80
+# minutes: 15
+# long-minutes: 240
+# covers: tests/cluster/ tools/history/ protocols/nacos/
+exec python3 "$ROOT/tests/cluster/run.py" --suite cluster-instances

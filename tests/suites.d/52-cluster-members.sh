@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: members that join, drain, leave or start with wrong settings, under load
+# lane: full
+# needs: release
+# cpu: 0.4
+# seconds: 140
+# minutes: 15
+# long-minutes: 240
+# covers: tests/cluster/ tools/history/ tools/musterctl/ protocols/nacos/
+exec python3 "$ROOT/tests/cluster/run.py" --suite cluster-members
