@@ -1,4 +1,4 @@
-"""The real Consul: $CONSUL, or on PATH, or else conda-forge's, installed below build/."""
+"""The real Consul: $CONSUL, or on PATH, or else the one of the step consul-server."""
 
 import contextlib
 import dataclasses
@@ -14,7 +14,7 @@ from support.consul_door import Api, Door
 from support.server import ROOT
 
 Version = tuple[int, ...]
-PACKAGE = "consul=1.7.3"
+INSTALLED = ROOT / "build/consul-real/bin/consul"
 # As `Consul` names its node. Muster's gets that name, too, so that lists have the same order.
 NODE = "bench"
 
@@ -25,19 +25,9 @@ class Program:
     version: Version
 
 
-def _install() -> str:
-    prefix = ROOT / "build/consul-real"
-    if not (prefix / "bin/consul").exists():
-        if not shutil.which("micromamba"):
-            raise SystemExit("FAIL: no Consul: set CONSUL, or put consul or micromamba on PATH")
-        subprocess.run(["micromamba", "create", "-qy", "-p", prefix, "--override-channels",
-                        "-c", "conda-forge", PACKAGE], check=True)
-    return str(prefix / "bin/consul")
-
-
 def find() -> Program:
-    path = shutil.which(os.environ.get("CONSUL") or shutil.which("consul") or _install())
-    assert path, "CONSUL names no program"
+    path = shutil.which(os.environ.get("CONSUL") or shutil.which("consul") or INSTALLED)
+    assert path, "no Consul: set CONSUL to its program, or run the step consul-server"
     told = subprocess.run([path, "version"], capture_output=True, text=True, check=True).stdout
     found = re.match(r"Consul v?(\d+)\.(\d+)", told)
     assert found, f"no version in {told}"

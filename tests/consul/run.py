@@ -21,9 +21,7 @@ from consul import (
 )
 from consul.trio import three_nodes
 
-from clients.consul.programs import go_adapter
 from clients.harness.accounts import Admin
-from clients.harness.install import INSTALLERS
 from support.consul_tally import Tally, at_once
 
 
@@ -67,6 +65,4 @@ def guarded(tally: Tally) -> None:
 
 
 if __name__ == "__main__":
-    for install in (go_adapter, INSTALLERS["java3"], INSTALLERS["python-http"]):
-        install()
     sys.exit(Tally().play([calm, dying_leaders, dying_nodes, guarded]))

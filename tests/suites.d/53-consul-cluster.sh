@@ -1,5 +1,9 @@
-# about: Consul's API on three nodes: one set of data, kills, checks, ACLs
+# shellcheck shell=bash
+# about: Consul's API on three nodes: data shared with Nacos, node failures, checks and ACLs
 # lane: full
-# needs: release test-packages
+# needs: release nacos-sdks consul-clients
+# cpu: 0.9
+# seconds: 60
 # minutes: 20
+# covers: tests/consul/ tests/cluster/cluster.py tests/cluster/network.py tests/clients/ tests/interfaces/ protocols/consul/ protocols/nacos/ protocols/dns/
 exec python3 "$ROOT/tests/consul/run.py"

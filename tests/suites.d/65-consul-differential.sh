@@ -1,5 +1,9 @@
-# about: random requests to a real Consul and to Muster; Consul's command line
+# shellcheck shell=bash
+# about: the same random requests to a real Consul and to Muster; Consul's command line
 # lane: long
-# needs: release
+# needs: release consul-server
+# cpu: 0.8
+# seconds: 50
 # minutes: 20
+# covers: tests/consul/ tests/golden/consul_compare.py tests/bench/driver/ protocols/consul/
 exec python3 "$ROOT/tests/consul/run_real.py"
