@@ -28,11 +28,13 @@ WITH_ACCOUNTS = {"core.auth.enabled": "true"}
 # The SDKs of Go and Java get a new token in time; Python's do so with each call.
 BRIEF = {"core.auth.plugin.nacos.token.expire.seconds": "10"}
 KILL = "leader-killed"
+# Most of the time cases wait, but each begins by having the server hash passwords.
+CASES_AT_ONCE = 12
 Play = Callable[[Desk], None]
 
 
 class Suite:
-    """All SDKs and all cases at once: most of the time they wait."""
+    """Runs the cases of all SDKs side by side."""
 
     def __init__(self, sdks: list[str], cases: list[str], folder: Path) -> None:
         self.results = Results()
@@ -60,7 +62,7 @@ class Suite:
         """What a desk leaves for later comes after all games."""
         if not games:
             return
-        with ThreadPoolExecutor(len(games)) as pool:
+        with ThreadPoolExecutor(CASES_AT_ONCE) as pool:
             list(pool.map(lambda game: self.results.run(
                 game[0].sdk, game[0].case, game[1], game[0]), games))
         for desk, _ in games:

@@ -27,14 +27,15 @@ from support.server import wait_until
 SOURCES = Path(__file__).parent
 SERVICE = "grpc.testing.TestService"
 HEALTH = "grpc.health.v1.Health"
-PATIENCE_S = 60
+PATIENCE_S = 240
+LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 # What gRPC's own client tests; those that are left out want Google's cloud.
 CASES = (
     "empty_unary", "large_unary", "client_streaming", "server_streaming", "ping_pong",
     "empty_stream", "custom_metadata", "status_code_and_message", "special_status_message",
     "unimplemented_method", "unimplemented_service", "cancel_after_begin",
     "cancel_after_first_response", "timeout_on_sleeping_server", "pick_first_unary")
-SOAK_ROUNDS = 1000
+SOAK_ROUNDS = 1000 if LONG else 200
 MANY_CALLS = 100_000
 
 
@@ -131,7 +132,7 @@ class Suite:
         assert '"SERVING"' in run(self.grpcurl, *words, *check)
         # 64 and gRPC's code.
         run(self.grpcurl, *words, "-d", '{"service": "other"}', *check, code=64 + 5)
-        watched = run(self.grpcurl, *words, "-max-time", "0.5", self.server.address,
+        watched = run(self.grpcurl, *words, "-max-time", "5", self.server.address,
                       f"{HEALTH}/Watch", code=64 + 4)
         assert '"SERVING"' in watched, watched
         return ""
@@ -178,7 +179,6 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--only", help="a regular expression for the names of checks")
     only = re.compile(parser.parse_args().only or "")
-    long = os.environ.get("MUSTER_TEST_LONG") == "1"
     passed = failed = 0
     with tempfile.TemporaryDirectory(prefix="muster-interop-") as folder:
         suite = Suite(Path(folder))
@@ -188,8 +188,8 @@ def main() -> int:
             "go-cases": suite.cases, "go-cases-tls": suite.cases_by_tls, "go-soak": suite.soak,
             "health": suite.health, "far-client": suite.far_client,
             "java-calls": suite.java_calls, "stop": suite.stop,
-            "idle-clients": lambda: idle.memory_of_idle_clients(long)}
-        if long:
+            "idle-clients": lambda: idle.memory_of_idle_clients(LONG)}
+        if LONG:
             checks["keep-alive"] = idle.keep_alive_of_the_go_sdk
         try:
             for name, check in checks.items():

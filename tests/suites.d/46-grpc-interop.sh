@@ -3,7 +3,7 @@
 # lane: full
 # needs: release golden-venv grpc-clients nacos-sdks
 # cpu: 0.5
-# seconds: 60
+# seconds: 30
 # minutes: 15
 # covers: tests/grpc_interop/ tests/golden/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/grpc/ protocols/http/ protocols/nacos/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release oidc-provider keycloak
 # cpu: 0.5
-# seconds: 60
+# seconds: 8
 # minutes: 10
 # covers: tests/oidc/ tests/ldap/certificates.py tests/clients/harness/ protocols/nacos/
 exec python3 "$ROOT/tests/oidc/run.py"

@@ -2,8 +2,8 @@
 # about: span trees and OTLP with a real Jaeger
 # lane: long
 # needs: release traces-venv jaeger
-# cpu: 0.5
-# seconds: 60
+# cpu: 0.3
+# seconds: 35
 # minutes: 15
 # covers: tests/traces/ tests/consul/trio.py tests/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
 export MUSTER_TEST_JAEGER=1

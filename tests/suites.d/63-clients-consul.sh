@@ -2,7 +2,7 @@
 # about: Consul's libraries for Go, Python and Node, consul-template and VictoriaMetrics
 # lane: full
 # needs: release nacos-sdks consul-clients
-# cpu: 0.5
+# cpu: 0.4
 # seconds: 60
 # minutes: 15
 # covers: tests/clients/consul/ tests/clients/harness/ tests/clients/java/ tests/consul/ tests/cluster/ protocols/consul/ protocols/nacos/

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release nacos-apps
 # cpu: 0.5
-# seconds: 60
+# seconds: 45
 # minutes: 15
 # covers: tests/clients/apps/ tests/clients/java/pom.xml tests/clients/harness/ tests/cluster/network.py protocols/nacos/ protocols/grpc/
 exec python3 "$ROOT/tests/clients/apps/run.py"
