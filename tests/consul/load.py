@@ -109,7 +109,13 @@ class Load:
                 self._wrong.append(f"{work.__name__}: {problem!r}")
 
     def advances(self) -> None:
-        goal = {kind: self._done[kind] + 15 for kind in ("cas", "lock", "txn", "read")}
+        """Waits for 15 more rounds of each kind. The deadline applies to each round, so a slow
+        machine passes and a stalled cluster fails."""
+        start = self._done.copy()
+        for more in range(1, 16):
+            self._reach({kind: start[kind] + more for kind in ("cas", "lock", "txn", "read")})
+
+    def _reach(self, goal: dict[str, int]) -> None:
         wait_until(lambda: self._wrong or self._done >= collections.Counter(goal), PATIENCE_S,
                    lambda: f"the load gets from {self._done} to {goal}")
         same(self._wrong, [])

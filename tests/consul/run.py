@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Consul's door on clusters of three. Arguments: names of checks or of their modules."""
 
+import contextlib
 import sys
 from functools import partial
 from pathlib import Path
@@ -21,8 +22,10 @@ from consul import (
 )
 from consul.trio import three_nodes
 
-from clients.harness.accounts import Admin
+from clients.harness.accounts import Admin, RefusedError
+from support.consul_door import PATIENCE_S
 from support.consul_tally import Tally, at_once
+from support.server import wait_until
 
 
 def calm(tally: Tally) -> None:
@@ -52,11 +55,21 @@ def dying_nodes(tally: Tally) -> None:
                 tally.in_turn(faults.WITH_SDKS, ends)
 
 
+def can_log_in(admin: Admin) -> bool:
+    """Creates the administrator first. On a busy machine that request can time out with an
+    unknown outcome, so only a login shows that the account exists."""
+    with contextlib.suppress(RefusedError, OSError):
+        admin.create()
+    with contextlib.suppress(RefusedError, OSError):
+        return bool(admin.token())
+    return False
+
+
 def guarded(tally: Tally) -> None:
     if tally.chosen(snapshots.CHECKS):
         with three_nodes("accounts", snapshots.SETTINGS) as trio:
             admin = Admin(trio.nodes[0])
-            admin.create()
+            wait_until(partial(can_log_in, admin), 2 * PATIENCE_S, "the administrator logs in", 1)
             with data_set.both_ends(trio, admin.me) as ends:
                 tally.in_turn(snapshots.CHECKS, ends, admin)
     if tally.chosen(rights.CHECKS + matrix.ALONE):
