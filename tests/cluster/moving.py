@@ -1,6 +1,7 @@
 """Clients that move to where a server sends them, as Java's and Go's do."""
 
 import json
+import time
 import urllib.request
 
 from support.grpc_connection import DATA, GrpcConnection
@@ -12,6 +13,8 @@ SERVICE = "moving"
 SETTLE_S_MAX = 30
 # Looks at a client between its move and its registering there: Java's waits up to 3 s.
 REDO_AFTER_LOOKS = 20
+# Looks are slow on a busy machine, and the server keeps a moved client's instance for only 30 s.
+REDO_S_MAX = 3
 
 
 class Connection(GrpcConnection):
@@ -57,6 +60,7 @@ class MovingClient:
         self.moves = 0
         self.cut_off = 0
         self._redo_in = 0
+        self._redo_by = 0.0
         self._connection = self._connect()
         self._register()
 
@@ -79,7 +83,7 @@ class MovingClient:
                 self._move(f"{push['serverIp']}:{push['serverPort']}")
                 return
         if self._redo_in:
-            self._redo_in -= 1
+            self._redo_in = self._redo_in - 1 if time.monotonic() < self._redo_by else 0
             if not self._redo_in:
                 self._register()
 
@@ -97,6 +101,7 @@ class MovingClient:
         before, self._connection = self._connection, self._connect()
         before.close()
         self._redo_in = REDO_AFTER_LOOKS
+        self._redo_by = time.monotonic() + REDO_S_MAX
 
     def _connect(self):
         host, port = self.address.rsplit(":", 1)

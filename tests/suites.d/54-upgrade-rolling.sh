@@ -2,8 +2,8 @@
 # about: a cluster of each released server is upgraded node by node, under load
 # lane: long
 # needs: release released-servers
-# cpu: 1
-# seconds: 90
+# cpu: 0.5
+# seconds: 120
 # minutes: 20
 # covers: tests/upgrade/ tests/cluster/ protocols/nacos/
 set -euo pipefail

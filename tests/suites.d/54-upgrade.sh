@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.4
-# seconds: 110
+# seconds: 120
 # minutes: 20
 # covers: tests/upgrade/ tests/cluster/clocks.py tests/cluster/network.py protocols/ tools/musterctl/
 exec python3 "$ROOT/tests/upgrade/open_released.py"
