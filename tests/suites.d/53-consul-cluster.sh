@@ -3,7 +3,7 @@
 # lane: full
 # needs: release nacos-sdks consul-clients
 # cpu: 0.9
-# seconds: 60
+# seconds: 90
 # minutes: 20
 # covers: tests/consul/ tests/cluster/cluster.py tests/cluster/network.py tests/clients/ tests/interfaces/ protocols/consul/ protocols/nacos/ protocols/dns/
 exec python3 "$ROOT/tests/consul/run.py"
