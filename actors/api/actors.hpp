@@ -2,6 +2,7 @@
 
 #include <caf/typed_actor.hpp>
 
+#include "actors/api/message_code.hpp"
 #include "actors/api/messages.hpp"
 
 /// Typed interfaces of the actors that other folders may use. One line per
@@ -176,3 +177,5 @@ MUSTER_LOCAL(model::outcome)
 MUSTER_LOCAL(model::event)
 MUSTER_LOCAL(log_index)
 #undef MUSTER_LOCAL
+
+MUSTER_COMMON_MESSAGES(extern template);
