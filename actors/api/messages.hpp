@@ -13,6 +13,7 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 
 #include "actors/api/members.hpp"
+#include "actors/api/request_meta.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/model/apply.hpp"
@@ -24,13 +25,6 @@
 /// process (bulk data by shared pointer); what crosses nodes has its own,
 /// serialisable forms behind the gate.
 namespace muster::api {
-
-/// Carried by every request that a front-end sends.
-struct request_meta {
-  trace_context trace;
-  /// After this moment nobody waits for the answer any more.
-  steady_time deadline{};
-};
 
 /// Answer of requests that have no data to give back.
 struct done {};

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/api/node.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/check.hpp"
 #include "protocols/common/calls/ask_each.hpp"
@@ -15,6 +16,7 @@
 namespace muster::admin {
 
 namespace {
+namespace backup_api {
 
 using common::json_out;
 using http::method;
@@ -240,6 +242,7 @@ constexpr common::route table[] = {
     row(method::get, "/v1/backup/rows", &as_bytes<rows>),
 };
 
+} // namespace backup_api
 } // namespace
 
 backup_worker::backup_worker(raft::state_store& tables, const clock& time)
@@ -248,7 +251,7 @@ backup_worker::backup_worker(raft::state_store& tables, const clock& time)
 }
 
 void backup_worker::expire_later() {
-  timer_.expires_after(expire_every);
+  timer_.expires_after(backup_api::expire_every);
   timer_.async_wait([this](const boost::system::error_code&) {
     pins_.expire();
     if (!stops_)
@@ -256,8 +259,8 @@ void backup_worker::expire_later() {
   });
 }
 
-answer backup_worker::run(job what) {
-  if (++waiting_ > jobs_max) {
+backup_api::answer backup_worker::run(job what) {
+  if (++waiting_ > backup_api::jobs_max) {
     --waiting_;
     co_return fail(errc::resource_exhausted,
                    "too many requests of back-ups at once");
@@ -282,7 +285,7 @@ void backup_worker::stop() {
 common::product backup_product(std::shared_ptr<const backup_parts> parts) {
   static constexpr std::string_view told[] = {"ms", "partitions"};
   auto out = http_product();
-  out.routes = table;
+  out.routes = backup_api::table;
   out.parts = std::move(parts);
   out.audit = {.params = told};
   return out;

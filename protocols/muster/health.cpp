@@ -7,6 +7,7 @@
 
 #include <boost/asio/post.hpp>
 
+#include "actors/api/node.hpp"
 #include "protocols/common/text/json_out.hpp"
 
 namespace muster::admin {

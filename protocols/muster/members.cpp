@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/api/node.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/requests/error_status.hpp"
@@ -13,7 +14,7 @@ namespace muster::admin {
 namespace {
 
 using common::json_out;
-using what = api::change_member::what;
+using change_kind = api::change_member::what;
 
 response json(std::string body) {
   response out;
@@ -33,7 +34,8 @@ std::string_view name_of(pb::MemberRecord::State state) {
   }
 }
 
-void write(json_out& out, const api::member_survey::row& row, bool all_known) {
+void write_row(json_out& out, const api::member_survey::row& row,
+               bool all_known) {
   const auto& record = row.record;
   out.object()
       .member("address", cluster::address_text(record.address().host(),
@@ -51,7 +53,7 @@ void write(json_out& out, const api::member_survey::row& row, bool all_known) {
       .end();
 }
 
-awaitable<response> change(context& c, what kind) {
+awaitable<response> change(context& c, change_kind kind) {
   const auto members = c.node.members();
   auto who = cluster::member_like(c.request.params().get("address"), members->own());
   if (!who)
@@ -118,21 +120,21 @@ awaitable<response> members_list(context& c) {
   out.end();
   out.key("members").array();
   for (const auto& row : seen->rows)
-    write(out, row, all_known);
+    write_row(out, row, all_known);
   out.end().end();
   co_return json(std::move(body));
 }
 
 awaitable<response> member_add(context& c) {
-  return change(c, what::add);
+  return change(c, change_kind::add);
 }
 
 awaitable<response> member_drain(context& c) {
-  return change(c, what::drain);
+  return change(c, change_kind::drain);
 }
 
 awaitable<response> member_remove(context& c) {
-  return change(c, what::remove);
+  return change(c, change_kind::remove);
 }
 
 } // namespace muster::admin

@@ -13,8 +13,9 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "actors/api/messages.hpp"
+#include "actors/api/request_meta.hpp"
 #include "actors/core/access/caller.hpp"
+#include "actors/core/base/result.hpp"
 #include "protocols/common/requests/params.hpp"
 
 /// HTTP as handlers see it: no sockets, no parser, no product words.
@@ -39,8 +40,8 @@ public:
   using field = std::pair<std::string_view, std::string_view>;
 
   method verb = method::get;
-  std::string_view target; ///< as sent: path and query
-  std::string_view path;   ///< percent-decoded, without query
+  std::string_view target;   ///< as sent: path and query
+  std::string_view path;     ///< percent-decoded, without query
   std::string_view raw_path; ///< the same as sent
   /// Slashes or backslashes are there only once it is decoded: `path` then says
   /// another thing than `raw_path`.
@@ -48,14 +49,14 @@ public:
   /// The front of `path` that is the product's context path; empty if the
   /// client left it out.
   std::string_view context_path;
-  std::string_view query;  ///< raw, without '?'
+  std::string_view query; ///< raw, without '?'
   std::string_view body;
   std::vector<field> headers;
   /// What the `{name}` segments of the route's pattern matched, decoded.
   std::vector<field> path_values;
   /// Of a path with encoded slashes: what `path_values` are views into.
   std::list<std::string> path_parts;
-  std::string_view peer_ip; ///< TCP peer, text form
+  std::string_view peer_ip;         ///< TCP peer, text form
   std::string_view version = "1.1"; ///< of HTTP: 1.0, 1.1 or 2
   bool is_tls = false;
   api::request_meta meta;

@@ -11,10 +11,13 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "actors/api/node.hpp"
 #include "actors/core/access/role.hpp"
 #include "protocols/common/access/credentials.hpp"
 #include "protocols/common/requests/http_types.hpp"
+
+namespace muster::api {
+class node;
+} // namespace muster::api
 
 /// One declarative table per product; router, authorizer, metrics labels
 /// and the list of APIs are made from it.

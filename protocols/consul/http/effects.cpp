@@ -3,6 +3,7 @@
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"

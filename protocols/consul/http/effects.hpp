@@ -4,6 +4,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "actors/api/messages.hpp"
 #include "protocols/consul/http/parts.hpp"
 #include "protocols/consul/v1/base/call.hpp"
 

@@ -4,6 +4,7 @@
 
 #include <boost/asio/steady_timer.hpp>
 
+#include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/consul/http/config_keys.hpp"
 #include "protocols/consul/http/effects.hpp"

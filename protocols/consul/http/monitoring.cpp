@@ -8,6 +8,7 @@
 #include <sys/sysinfo.h>
 #include <sys/utsname.h>
 
+#include "actors/api/node.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/consul/v1/base/json.hpp"
@@ -19,7 +20,7 @@ namespace {
 namespace json = boost::json;
 using prometheus::MetricType;
 
-constexpr milliseconds look_every{200};
+constexpr milliseconds poll_interval{200};
 constexpr milliseconds metrics_every{10'000};
 /// Of lines that wait for a slow client; more are dropped, and counted.
 constexpr std::size_t backlog_bytes_max = 1U << 20U;
@@ -140,7 +141,8 @@ boost::asio::awaitable<void> pump(common::context& from, http::body_writer& to,
       if (!is_there)
         break;
     }
-    co_await pause->wait(from.node.time().steady() + look_every, from.client);
+    co_await pause->wait(from.node.time().steady() + poll_interval,
+                         from.client);
   }
 }
 

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/api/node.hpp"
 #include "protocols/nacos/http/configs/routes.hpp"
 
 namespace muster::nacos {
