@@ -21,9 +21,9 @@ using prometheus::ClientMetric;
 using prometheus::MetricFamily;
 using prometheus::MetricType;
 
-class collector final : public prometheus::Collectable {
+class audit_collector final : public prometheus::Collectable {
 public:
-  explicit collector(std::shared_ptr<const audit::journal> of)
+  explicit audit_collector(std::shared_ptr<const audit::journal> of)
       : of_(std::move(of)) {}
 
   std::vector<MetricFamily> Collect() const override {
@@ -80,7 +80,7 @@ std::shared_ptr<audit::journal> open_audit(const settings& s) {
 
 std::shared_ptr<prometheus::Collectable>
 audit_metrics(std::shared_ptr<const audit::journal> of) {
-  return std::make_shared<collector>(std::move(of));
+  return std::make_shared<audit_collector>(std::move(of));
 }
 
 } // namespace muster

@@ -41,9 +41,9 @@ void report_outcome(const result<std::string>& only_key) {
                   only_key.error().message);
 }
 
-class collector final : public prometheus::Collectable {
+class encryption_collector final : public prometheus::Collectable {
 public:
-  explicit collector(const storage::seals& of) : of_(of) {}
+  explicit encryption_collector(const storage::seals& of) : of_(of) {}
 
   std::vector<MetricFamily> Collect() const override {
     const auto in_use = of_.now();
@@ -110,7 +110,7 @@ void renew_keys(const settings& s, storage::resealer& of) {
 
 std::shared_ptr<prometheus::Collectable>
 encryption_metrics(const storage::resealer& of) {
-  return std::make_shared<collector>(of.keys());
+  return std::make_shared<encryption_collector>(of.keys());
 }
 
 } // namespace muster

@@ -22,8 +22,8 @@ auto wrong(std::string why) {
   return fail(errc::invalid_argument, std::move(why));
 }
 
-result<std::string_view> text_in(const json_value& from,
-                                 std::string_view name) {
+result<std::string_view> string_member(const json_value& from,
+                                       std::string_view name) {
   const auto* value = from.find(name);
   if (value != nullptr && !value->is(json_kind::text))
     return wrong(std::string(name) + " is no text");
@@ -71,7 +71,7 @@ result<void> read_body(const json_value& from, call& into) {
     into.set_form(*form);
     return {};
   }
-  const auto text = text_in(from, has("upload") != 0 ? "upload" : "body");
+  const auto text = string_member(from, has("upload") != 0 ? "upload" : "body");
   if (!text)
     return std::unexpected(text.error());
   if (has("upload") != 0)
@@ -95,10 +95,10 @@ result<call> read_call(const json_value& from) {
   using enum http::method;
   constexpr http::method verbs[] = {get, post, put, del};
   const auto* verb = std::ranges::find(
-      verbs, text_in(from, "method").value_or(""), &http::to_string);
+      verbs, string_member(from, "method").value_or(""), &http::to_string);
   if (verb == std::end(verbs))
     return wrong("method is none of GET, POST, PUT and DELETE");
-  call out{*verb, std::string(text_in(from, "target").value_or(""))};
+  call out{*verb, std::string(string_member(from, "target").value_or(""))};
   if (!out.target.starts_with('/') || out.target.size() > target_bytes_max)
     return wrong("target is no path of up to 64 KiB");
   const auto headers = fields_in(from, "headers");

@@ -11,18 +11,18 @@ namespace muster::dns {
 
 namespace {
 
-constexpr std::size_t head_bytes = 12;
+constexpr std::size_t header_size = 12;
 constexpr std::uint8_t bad_version_high = 1; ///< BADVERS is 16, in two parts
 /// In the option for the client's subnet (RFC 7871, 6).
 constexpr std::size_t source_at = 2, scope_at = 3, address_at = 4;
 constexpr std::string_view family_v4{"\0\1", 2}, family_v6{"\0\2", 2};
 
-struct packet_freed {
+struct free_packet {
   void operator()(ldns_pkt* what) const { ldns_pkt_free(what); }
 };
-using packet_ptr = std::unique_ptr<ldns_pkt, packet_freed>;
+using owned_packet = std::unique_ptr<ldns_pkt, free_packet>;
 
-void push(ldns_pkt& onto, ldns_pkt_section section, record one) {
+void add_record(ldns_pkt& onto, ldns_pkt_section section, record one) {
   if (!ldns_pkt_push_rr(&onto, section, const_cast<ldns_rr*>(one.get())))
     throw std::bad_alloc();
   static_cast<void>(one.release());
@@ -111,7 +111,7 @@ request::~request() = default;
 
 std::unique_ptr<request> request::read(std::string_view bytes) {
   const auto* wire = reinterpret_cast<const std::uint8_t*>(bytes.data());
-  if (bytes.size() < head_bytes || LDNS_QR_WIRE(wire) != 0)
+  if (bytes.size() < header_size || LDNS_QR_WIRE(wire) != 0)
     return nullptr;
   std::unique_ptr<request> out(new request);
   out->id_ = LDNS_ID_WIRE(wire);
@@ -220,13 +220,13 @@ struct contents {
 /// What is of the whole reply comes first, then what is of the first answer.
 void push_all(ldns_pkt& onto, reply& what) {
   for (auto& each : what.answers)
-    push(onto, LDNS_SECTION_ANSWER, std::move(each));
+    add_record(onto, LDNS_SECTION_ANSWER, std::move(each));
   for (auto& each : what.authority)
-    push(onto, LDNS_SECTION_AUTHORITY, std::move(each));
+    add_record(onto, LDNS_SECTION_AUTHORITY, std::move(each));
   std::ranges::stable_sort(what.additional, {},
                            [](const reply::beside& b) { return b.of + 1; });
   for (auto& each : what.additional)
-    push(onto, LDNS_SECTION_ADDITIONAL, std::move(each.what));
+    add_record(onto, LDNS_SECTION_ADDITIONAL, std::move(each.what));
 }
 
 } // namespace
@@ -234,7 +234,7 @@ void push_all(ldns_pkt& onto, reply& what) {
 std::string_view answer_writer::write(const request& to, reply what,
                                       bool authoritative,
                                       std::size_t bytes_max) {
-  const packet_ptr made(ldns_pkt_new());
+  const owned_packet made(ldns_pkt_new());
   if (!made)
     throw std::bad_alloc();
   auto& packet = *made;
@@ -246,9 +246,9 @@ std::string_view answer_writer::write(const request& to, reply what,
   ldns_pkt_set_ra(&packet, recursion_);
   ldns_pkt_set_rcode(&packet, static_cast<std::uint8_t>(what.code));
   if (to.packet_ && ldns_pkt_qdcount(to.packet_.get()) == 1)
-    push(packet, LDNS_SECTION_QUESTION,
-         record(ldns_rr_clone(
-             ldns_rr_list_rr(ldns_pkt_question(to.packet_.get()), 0))));
+    add_record(packet, LDNS_SECTION_QUESTION,
+               record(ldns_rr_clone(
+                   ldns_rr_list_rr(ldns_pkt_question(to.packet_.get()), 0))));
   if (to.has_edns() && (what.code != outcome::refused || to.bad_version_)) {
     ldns_pkt_set_edns_udp_size(&packet,
                                static_cast<std::uint16_t>(to.datagram_bytes()));

@@ -7,7 +7,7 @@ namespace muster::dns {
 
 namespace {
 
-constexpr std::size_t head_bytes = 12;
+constexpr std::size_t header_bytes = 12;
 /// Type and class behind the name of the question.
 constexpr std::size_t question_bytes = 4;
 /// The shortest record: two bytes for the name, ten of head, an IPv4 address.
@@ -18,7 +18,7 @@ std::size_t room(const request& of, transport by) {
 }
 
 std::size_t answers_max(const request& of, std::size_t bytes) {
-  return (bytes - head_bytes - question_bytes
+  return (bytes - header_bytes - question_bytes
           - std::min(of.asked().wire().size(), name::bytes_max))
          / record_bytes_min;
 }

@@ -6,7 +6,7 @@ namespace muster::http {
 
 namespace {
 
-constexpr std::size_t text_bytes_max = 256;
+constexpr std::size_t logged_bytes_max = 256;
 constexpr unsigned first_error = 400;
 
 } // namespace
@@ -17,10 +17,10 @@ void log_request(const request& asked, const response& answer,
     return;
   const auto refused = status >= first_error && !answer.rendered;
   spdlog::debug("HTTP {} {} of {} ({}): {}{}{}", to_string(asked.verb),
-                asked.path.substr(0, text_bytes_max), asked.source_ip(),
-                asked.header("User-Agent").substr(0, text_bytes_max), status,
+                asked.path.substr(0, logged_bytes_max), asked.source_ip(),
+                asked.header("User-Agent").substr(0, logged_bytes_max), status,
                 refused ? " " : "",
-                refused ? answer.body_view().substr(0, text_bytes_max)
+                refused ? answer.body_view().substr(0, logged_bytes_max)
                         : std::string_view{});
 }
 

@@ -10,7 +10,7 @@ namespace muster::memquorum {
 namespace {
 
 constexpr partition_id first_group{0};
-constexpr milliseconds look_every{20};
+constexpr milliseconds poll_interval{20};
 /// Then the next heir is asked for, or the same one again.
 constexpr milliseconds heir_patience{1'500};
 
@@ -172,7 +172,7 @@ awaitable<result<node_id>> move_leadership(common::asker by, std::string to) {
       if (!told && asked == 1)
         co_return std::unexpected(told.error());
     }
-    co_await pause->wait(time.steady() + look_every);
+    co_await pause->wait(time.steady() + poll_interval);
   }
   co_return fail(errc::unknown, "the node has not taken over yet");
 }

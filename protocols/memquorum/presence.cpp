@@ -9,9 +9,9 @@ namespace muster::memquorum {
 
 namespace {
 
-constexpr milliseconds look_every{250};
+constexpr milliseconds check_interval{250};
 constexpr milliseconds beat_every{1'000};
-constexpr milliseconds ask_timeout{1'000};
+constexpr milliseconds write_timeout{1'000};
 constexpr milliseconds hand_over_every{100};
 constexpr std::size_t hand_over_rounds = 10;
 constexpr milliseconds leave_patience{4'000};
@@ -111,7 +111,7 @@ public:
 
 private:
   api::request_meta soon() const {
-    return {{}, node_.time().steady() + ask_timeout};
+    return {{}, node_.time().steady() + write_timeout};
   }
 
   std::string now_text() const {
@@ -161,7 +161,7 @@ awaitable<void> live(api::node& node, presence_settings chosen,
       co_await life.look();
       co_await life.remove_dead();
     }
-    co_await pause->wait(node.time().steady() + look_every);
+    co_await pause->wait(node.time().steady() + check_interval);
   }
   co_await life.withdraw();
   for (std::size_t n = 0; n < hand_over_rounds && life.hand_over(n); ++n)

@@ -21,6 +21,7 @@
 namespace muster::memquorum {
 
 namespace {
+namespace rest_api {
 
 using common::context;
 using common::json_kind;
@@ -419,16 +420,17 @@ constexpr common::route rows[] = {
     row(method::post, logger, may::administer, &change_logger),
 };
 
+} // namespace rest_api
 } // namespace
 
 common::product http_product(std::shared_ptr<const door> shared) {
   return {.name = "memquorum",
           .context_path = {},
-          .routes = rows,
-          .refuse = &turn_away,
+          .routes = rest_api::rows,
+          .refuse = &rest_api::turn_away,
           .parts = std::move(shared),
           .paths = {.slashes_in_values = true},
-          .name_resources = &name_resources};
+          .name_resources = &rest_api::name_resources};
 }
 
 } // namespace muster::memquorum

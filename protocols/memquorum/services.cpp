@@ -15,6 +15,7 @@
 namespace muster::memquorum {
 
 namespace {
+namespace grpc_api {
 
 using common::asker;
 
@@ -269,15 +270,16 @@ constexpr grpc_row rows[] = {
      &unary<&cluster_status>},
 };
 
+} // namespace grpc_api
 } // namespace
 
 std::span<const grpc_row> grpc_rows() {
-  return rows;
+  return grpc_api::rows;
 }
 
 void add_grpc_methods(rpc::method_table& methods, api::node& node,
                       const std::shared_ptr<const door>& shared) {
-  for (const auto& row : rows) {
+  for (const auto& row : grpc_api::rows) {
     auto& handler =
         methods["/" + std::string(grpc_package) + "." + std::string(row.service)
                 + "/" + std::string(row.method)];

@@ -15,6 +15,7 @@
 namespace muster::admin {
 
 namespace {
+namespace status_api {
 
 using boost::asio::awaitable;
 using common::context;
@@ -158,13 +159,14 @@ constexpr common::route rows[] = {{http::method::get,
                                    common::compat_switch::none,
                                    &show_status}};
 
+} // namespace status_api
 } // namespace
 
 common::product status_product(std::function<api::balancer_actor()> balancer) {
-  auto parts = std::make_shared<status_parts>();
+  auto parts = std::make_shared<status_api::status_parts>();
   parts->balancer = std::move(balancer);
   auto out = http_product();
-  out.routes = rows;
+  out.routes = status_api::rows;
   out.parts = std::move(parts);
   return out;
 }
@@ -176,8 +178,9 @@ status_teller(const api::node& node, common::io_pool& pool,
              const std::string& /*question*/,
              const std::function<void(result<std::string>)>& say) {
     // Some metrics are read from files, which no actor may wait for.
-    boost::asio::post(pool.io(0),
-                      [&node, from, say] { say(own_figures(node, *from)); });
+    boost::asio::post(pool.io(0), [&node, from, say] {
+      say(status_api::own_figures(node, *from));
+    });
   };
 }
 

@@ -16,7 +16,7 @@ namespace {
 using enum delivery::verdict;
 
 /// Seconds, or a date (RFC 9110, 10.2.3).
-milliseconds wait_of(const std::string& retry_after) {
+milliseconds retry_delay(const std::string& retry_after) {
   std::tm until{};
   if (::strptime(retry_after.c_str(), "%a, %d %b %Y %T GMT", &until) != nullptr)
     return std::chrono::seconds(::timegm(&until) - std::time(nullptr));
@@ -52,7 +52,7 @@ public:
         got->status == 429 || (got->status >= 502 && got->status <= 504);
     return {passes ? try_again : refused,
             "HTTP status " + std::to_string(got->status),
-            wait_of(got->retry_after)};
+            retry_delay(got->retry_after)};
   }
 
 private:

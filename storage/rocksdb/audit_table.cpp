@@ -31,7 +31,7 @@ constexpr std::uint64_t per_hour = per_ms * 3'600'000;
 constexpr std::uint64_t patience = per_ms * 1'000;
 
 template <class Number>
-std::string key_of(char kind, Number number) {
+std::string audit_key(char kind, Number number) {
   std::string out(1, kind);
   for (int shift = std::numeric_limits<Number>::digits - 8; shift >= 0;
        shift -= 8)
@@ -40,11 +40,11 @@ std::string key_of(char kind, Number number) {
 }
 
 std::string record_key(std::uint64_t id) {
-  return key_of('r', id);
+  return audit_key('r', id);
 }
 
 std::string hour_key(std::uint64_t id) {
-  return key_of('h', static_cast<std::uint32_t>(id / per_hour));
+  return audit_key('h', static_cast<std::uint32_t>(id / per_hour));
 }
 
 /// The first id of that moment.

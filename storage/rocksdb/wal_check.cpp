@@ -94,7 +94,7 @@ result<std::string> read_all(rocksdb::FileSystem& files,
   return data;
 }
 
-std::unexpected<error> damaged(const std::string& path, std::size_t at) {
+std::unexpected<error> damaged_wal(const std::string& path, std::size_t at) {
   return fail(errc::data_loss, path + ": damaged at offset "
                                  + std::to_string(at)
                                  + ", acknowledged records stand behind it");
@@ -165,9 +165,9 @@ result<void> check_wal_files(rocksdb::FileSystem& files,
       return std::unexpected(data.error());
     const auto end = scan(*data);
     if (torn && end.sound > 0)
-      return damaged(torn->path, torn->whole);
+      return damaged_wal(torn->path, torn->whole);
     if (begins_behind(*data, end.sound))
-      return damaged(path, end.sound);
+      return damaged_wal(path, end.sound);
     // Zeros behind the last record are only the space made ahead.
     if (data->find_first_not_of('\0', end.whole) != std::string::npos)
       torn = {path, end.whole};

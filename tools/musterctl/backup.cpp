@@ -26,7 +26,7 @@ struct archive_request {
   std::uint32_t timeout_s = 60;
 };
 
-void tell(const std::string& text) {
+void print_note(const std::string& text) {
   std::fprintf(stderr, "%s\n", printable(text).c_str());
 }
 
@@ -52,11 +52,11 @@ result<archive::summary> back_up(const archive_request& wanted) {
   const auto latest =
       system_clock().steady() + std::chrono::seconds(wanted.timeout_s);
   for (auto pause = pause_min;; pause = std::min(2 * pause, pause_max)) {
-    backup_cut cut(*first, &tell);
+    backup_cut cut(*first, &print_note);
     const auto about = cut.make();
     if (about) {
-      tell("writes were held for " + std::to_string(cut.held().count())
-           + " ms");
+      print_note("writes were held for " + std::to_string(cut.held().count())
+                 + " ms");
       return archive::write(*file, *about,
                             std::bind_front(&backup_cut::part, &cut));
     }
@@ -65,7 +65,7 @@ result<archive::summary> back_up(const archive_request& wanted) {
         why.retriable() || why.code == errc::deadline_exceeded;
     if (!may_pass || system_clock().steady() + pause >= latest)
       return std::unexpected(why);
-    tell("trying again: " + why.message);
+    print_note("trying again: " + why.message);
     std::this_thread::sleep_for(pause);
   }
 }

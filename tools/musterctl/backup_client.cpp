@@ -19,21 +19,21 @@ namespace json = boost::json;
 constexpr milliseconds step_timeout{7'000};
 constexpr milliseconds part_timeout{60'000};
 
-std::uint64_t number_in(const json::value& from, const char* name) {
+std::uint64_t count_in(const json::value& from, const char* name) {
   return from.at(name).to_number<std::uint64_t>();
 }
 
 backup_survey survey_in(const json::value& told) {
   backup_survey out;
   out.runs.version = text_in(told.as_object(), "version");
-  out.runs.data_format = number_in(told, "dataFormat");
-  out.runs.command_set = number_in(told, "commandSet");
+  out.runs.data_format = count_in(told, "dataFormat");
+  out.runs.command_set = count_in(told, "commandSet");
   out.process = text_in(told.as_object(), "process");
   for (const auto& each : told.at("others").as_array())
     out.others.push_back({text_in(each.as_object(), "address"),
                           text_in(each.as_object(), "process")});
   for (const auto& each : told.at("partitions").as_array())
-    out.partitions.push_back({log_index{number_in(each, "index")},
+    out.partitions.push_back({log_index{count_in(each, "index")},
                               each.at("held").as_bool(),
                               each.at("leads").as_bool()});
   return out;
@@ -42,8 +42,8 @@ backup_survey survey_in(const json::value& told) {
 std::vector<raft::log_position> positions_in(const json::value& told) {
   std::vector<raft::log_position> out;
   for (const auto& each : told.as_array())
-    out.push_back({term_id{number_in(each, "term")},
-                   log_index{number_in(each, "index")}});
+    out.push_back(
+        {term_id{count_in(each, "term")}, log_index{count_in(each, "index")}});
   return out;
 }
 

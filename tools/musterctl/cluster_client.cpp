@@ -13,7 +13,7 @@ namespace json = boost::json;
 
 constexpr const char* members_path = "/muster/v1/cluster/members";
 
-std::string shown(const json::object& row, const char* name) {
+std::string cell_text(const json::object& row, const char* name) {
   const auto* value = row.if_contains(name);
   if (!value)
     return "?";
@@ -28,16 +28,16 @@ std::optional<wall_time> time_in(const json::object& row) {
   return wall_time(milliseconds(value->get_int64()));
 }
 
-member_row row_of(const json::object& row) {
+member_row member_of(const json::object& row) {
   // Older nodes write IPv6 addresses without brackets.
-  return {.address = to_ask(shown(row, "address")),
-          .wish = shown(row, "wish"),
-          .state = shown(row, "state"),
-          .held = shown(row, "held"),
-          .votes = shown(row, "votes"),
-          .leads = shown(row, "leads"),
-          .drained = shown(row, "drained"),
-          .entered = shown(row, "entered"),
+  return {.address = to_ask(cell_text(row, "address")),
+          .wish = cell_text(row, "wish"),
+          .state = cell_text(row, "state"),
+          .held = cell_text(row, "held"),
+          .votes = cell_text(row, "votes"),
+          .leads = cell_text(row, "leads"),
+          .drained = cell_text(row, "drained"),
+          .entered = cell_text(row, "entered"),
           .since = time_in(row)};
 }
 
@@ -58,9 +58,9 @@ result<member_table> parse_members(const std::string& body) {
   member_table out;
   for (const auto& each : rows->get_array())
     if (each.is_object())
-      out.rows.push_back(row_of(each.get_object()));
+      out.rows.push_back(member_of(each.get_object()));
   // Older nodes do not say it: they answer only if it is so.
-  out.confirmed = shown(*whole, "confirmed") != "false";
+  out.confirmed = cell_text(*whole, "confirmed") != "false";
   if (const auto* lost = whole->if_contains("leaderless");
       lost && lost->is_array())
     for (const auto& each : lost->get_array())
@@ -131,7 +131,7 @@ result<bool> cluster_client::change(const member_change& what,
   if (fields == nullptr)
     return fail(errc::data_loss,
                 node_.name() + " answered something else than a change");
-  return shown(*fields, "changed") == "true";
+  return cell_text(*fields, "changed") == "true";
 }
 
 } // namespace muster::ctl

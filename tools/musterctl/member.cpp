@@ -48,7 +48,7 @@ std::string plain(const std::string& address) {
   return at ? cluster::address_text(at->host, at->port) : address;
 }
 
-result<std::string> list(const member_request& wanted) {
+result<std::string> list_members(const member_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
     return std::unexpected(node.error());
@@ -107,7 +107,8 @@ result<bool> add_once_gone(const member_request& wanted, const command& what,
   return cluster.change(what.change, wanted.address);
 }
 
-result<std::string> change(const member_request& wanted, const command& what) {
+result<std::string> change_member(const member_request& wanted,
+                                  const command& what) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
     return std::unexpected(node.error());
@@ -136,8 +137,9 @@ void add_member(CLI::App& app, action& chosen) {
   auto* all = member->add_subcommand(
       "list", "Shows the members, and the groups they hold, vote in and lead");
   add_output_option(*all, wanted->format);
-  all->callback(
-      [wanted, &chosen] { chosen = [wanted] { return list(*wanted); }; });
+  all->callback([wanted, &chosen] {
+    chosen = [wanted] { return list_members(*wanted); };
+  });
   const std::vector<command> changes{
       {"add",
        "Takes a node in, or back that was draining",
@@ -160,7 +162,7 @@ void add_member(CLI::App& app, action& chosen) {
     command->add_option("--timeout", wanted->timeout_s,
                         "Seconds to wait at most (300)");
     command->callback([wanted, each, &chosen] {
-      chosen = [wanted, each] { return change(*wanted, each); };
+      chosen = [wanted, each] { return change_member(*wanted, each); };
     });
   }
 }

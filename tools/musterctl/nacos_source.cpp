@@ -18,7 +18,7 @@ namespace {
 namespace json = boost::json;
 using imports::record;
 using storage::sql::must;
-using storage::sql::row;
+using sql_row = storage::sql::row;
 
 /// v1 lists configs with their contents.
 const http_client::bounds within{milliseconds{60'000}, 256U << 20U};
@@ -109,8 +109,8 @@ std::string unix_ms_of(const std::string& time) {
   return std::to_string((::timegm(&parts) - zone.tm_gmtoff) * 1000 + ms);
 }
 
-row row_of(const json::value& item) {
-  row out;
+sql_row row_of(const json::value& item) {
+  sql_row out;
   if (const auto* members = item.if_object())
     for (const auto& each : *members) {
       const auto& value = each.value();
@@ -196,16 +196,16 @@ private:
   }
 
   /// An empty row is of something that is not there, or no longer.
-  void give(imports::record_kind kind, const row& one) const {
+  void give(imports::record_kind kind, const sql_row& one) const {
     if (!one.empty())
       must(take_(storage::sql::to_record(kind, one)));
   }
 
   /// All pages, without contents.
-  std::vector<row> list(const char* path, const parameters& query) const {
+  std::vector<sql_row> list(const char* path, const parameters& query) const {
     const auto paged =
         with(with(query, "search", "accurate"), "pageSize", page_size);
-    std::vector<row> all;
+    std::vector<sql_row> all;
     for (int number = 1;; ++number) {
       const auto page =
           get(path, with(paged, "pageNo", std::to_string(number)));

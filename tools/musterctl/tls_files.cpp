@@ -26,14 +26,14 @@ constexpr std::uint32_t authority_days = 3650;
 /// Clocks of nodes may be so much behind the one here.
 constexpr std::chrono::hours clocks_apart{1};
 constexpr std::size_t host_bytes_max = 253;
-constexpr std::size_t common_name_max = 64;
+constexpr std::size_t subject_bytes_max = 64;
 
 struct named_file {
   fs::path path;
   std::string content;
 };
 
-std::unexpected<error> of_system(const fs::path& path, const char* what) {
+std::unexpected<error> file_error(const fs::path& path, const char* what) {
   return fail(errc::failed_precondition,
               path.string() + " " + what + ": "
                   + std::system_category().message(errno));
@@ -92,7 +92,7 @@ result<void> check(const tls_request& wanted) {
 
 result<void> make_directory(const fs::path& directory) {
   if (mkdir(directory.c_str(), S_IRWXU) != 0 && errno != EEXIST)
-    return of_system(directory, "cannot be made");
+    return file_error(directory, "cannot be made");
   return {};
 }
 
@@ -102,7 +102,7 @@ result<void> write_new(const named_file& file) {
                          O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW,
                          S_IRUSR | S_IWUSR);
   if (fd < 0)
-    return of_system(file.path, "cannot be made");
+    return file_error(file.path, "cannot be made");
   const auto size = static_cast<ssize_t>(file.content.size());
   const auto whole =
       ::write(fd, file.content.data(), file.content.size()) == size
@@ -110,7 +110,7 @@ result<void> write_new(const named_file& file) {
   const auto closed = ::close(fd) == 0;
   if (whole && closed)
     return {};
-  auto why = of_system(file.path, "cannot be written");
+  auto why = file_error(file.path, "cannot be written");
   ::unlink(file.path.c_str());
   return why;
 }
@@ -119,7 +119,7 @@ result<std::string> read(const fs::path& path) {
   std::ifstream in(path, std::ios::binary);
   std::string text{std::istreambuf_iterator<char>(in), {}};
   if (!in)
-    return of_system(path, "cannot be read");
+    return file_error(path, "cannot be read");
   return text;
 }
 
@@ -184,7 +184,7 @@ result<identity> authority(const file_pair& files, wall_time now,
 
 result<identity> issue_for(const std::string& node, const validity& when,
                            const identity& by) {
-  return issue({.common_name = node.substr(0, common_name_max),
+  return issue({.common_name = node.substr(0, subject_bytes_max),
                 .hosts = {node},
                 .uris = {cluster::node_role}},
                when, &by);

@@ -44,7 +44,7 @@ std::string told(const std::string& user, bool drawn,
   return password + '\n';
 }
 
-result<std::string> add(const user_request& wanted) {
+result<std::string> add_user(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
     return std::unexpected(node.error());
@@ -63,7 +63,7 @@ result<std::string> add(const user_request& wanted) {
   return told(wanted.name, !wanted.asks_password, *password);
 }
 
-result<std::string> remove(const user_request& wanted) {
+result<std::string> remove_user(const user_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
     return std::unexpected(node.error());
@@ -131,7 +131,7 @@ void add_user_add(CLI::App& user, const std::shared_ptr<user_request>& wanted,
       wanted->name = "nacos";
     if (wanted->name.empty())
       throw CLI::RequiredError("name");
-    chosen = [wanted] { return add(*wanted); };
+    chosen = [wanted] { return add_user(*wanted); };
   });
 }
 
@@ -149,8 +149,9 @@ void add_user(CLI::App& app, action& chosen) {
   add_user_add(*user, wanted, chosen);
   auto* removal = user->add_subcommand("remove", "Deletes a user");
   removal->add_option("name", wanted->name, "The user")->required();
-  removal->callback(
-      [wanted, &chosen] { chosen = [wanted] { return remove(*wanted); }; });
+  removal->callback([wanted, &chosen] {
+    chosen = [wanted] { return remove_user(*wanted); };
+  });
   auto* password = user->add_subcommand(
       "password", "Reads a new password, from the terminal or standard input");
   password->add_option("name", wanted->name, "Whose it is")->required();

@@ -12,8 +12,8 @@ constexpr std::string_view blanks = " \t";
 constexpr std::string_view callback_path = "/v3/auth/oauth/callback/";
 constexpr std::string_view login_path = "/v3/auth/oauth/login/";
 
-std::unexpected<error> wrong(std::string_view setting,
-                             std::string_view problem) {
+std::unexpected<error> invalid_setting(std::string_view setting,
+                                       std::string_view problem) {
   return fail(errc::invalid_argument, "core.auth.plugin.oidc."
                                           + std::string(setting) + ": "
                                           + std::string(problem));
@@ -49,13 +49,15 @@ bool is_name(std::string_view text) {
 result<void> read_issuer(configuration& into) {
   const auto parsed = parse_url(into.values.issuer);
   if (!parsed || !parsed->query.empty())
-    return wrong("issuer-uri", "wanted is an address like "
-                               "https://login.example.com/realms/main");
+    return invalid_setting("issuer-uri",
+                           "wanted is an address like "
+                           "https://login.example.com/realms/main");
   if (!parsed->is_secure && !parsed->is_loopback() && !into.values.plaintext)
-    return wrong("issuer-uri", "a provider on another host needs https://, or "
-                               "core.auth.plugin.oidc.plaintext=true, with "
-                               "which whoever is on the way can log in as "
-                               "anybody");
+    return invalid_setting("issuer-uri",
+                           "a provider on another host needs https://, or "
+                           "core.auth.plugin.oidc.plaintext=true, with "
+                           "which whoever is on the way can log in as "
+                           "anybody");
   into.issuer = *parsed;
   return {};
 }
@@ -66,10 +68,11 @@ result<void> read_redirect(configuration& into) {
   // The path also stands in a cookie, where ';' would end it.
   if (!parsed || !parsed->query.empty() || !parsed->path.ends_with(end)
       || parsed->path.contains(';'))
-    return wrong("redirect-uri", "wanted is the address at which browsers "
-                                 "reach this cluster, like "
-                                 "https://muster.example.com/nacos"
-                                     + end);
+    return invalid_setting("redirect-uri",
+                           "wanted is the address at which browsers "
+                           "reach this cluster, like "
+                           "https://muster.example.com/nacos"
+                               + end);
   into.redirect = *parsed;
   return {};
 }
@@ -82,14 +85,16 @@ result<void> read_roles(configuration& into) {
     const auto value = trimmed(rule.substr(0, colon));
     const auto role = trimmed(rule.substr(std::min(colon + 1, rule.size())));
     if (value.empty() || role.empty())
-      return wrong("role-mapping", "wanted is VALUE:ROLE, or several of them "
-                                   "separated by ';', like ops:operators");
+      return invalid_setting("role-mapping",
+                             "wanted is VALUE:ROLE, or several of them "
+                             "separated by ';', like ops:operators");
     into.roles.push_back({std::string(value), std::string(role)});
   }
   if (!v.admin_role.empty())
     into.roles.push_back({v.admin_role, std::string(admin_role)});
   if (!into.roles.empty() && v.roles_claim.empty())
-    return wrong("roles-claim", "is missing: where the provider's roles are");
+    return invalid_setting("roles-claim",
+                           "is missing: where the provider's roles are");
   return {};
 }
 
@@ -128,22 +133,26 @@ result<configuration> check(oidc_settings values) {
   out.values = std::move(values);
   const auto& v = out.values;
   if (!is_name(v.name))
-    return wrong("name", "wanted are at most 32 letters, digits and '-'");
+    return invalid_setting("name",
+                           "wanted are at most 32 letters, digits and '-'");
   if (auto fine = read_issuer(out); !fine)
     return std::unexpected(std::move(fine.error()));
   if (v.client_id.empty())
-    return wrong("client-id", "is missing: how the provider knows this server");
+    return invalid_setting("client-id",
+                           "is missing: how the provider knows this server");
   if (v.client_secret.text.empty())
-    return wrong("client-secret", "is missing: the provider gives one along "
-                                  "with the client's id");
+    return invalid_setting("client-secret",
+                           "is missing: the provider gives one along "
+                           "with the client's id");
   if (auto fine = read_redirect(out); !fine)
     return std::unexpected(std::move(fine.error()));
   if (const auto scopes = parts_of(v.scope, ' ');
       std::ranges::find(scopes, "openid") == scopes.end())
-    return wrong("scope", "wanted are words separated by blanks, openid among "
-                          "them");
+    return invalid_setting("scope",
+                           "wanted are words separated by blanks, openid among "
+                           "them");
   if (v.username_claim.empty())
-    return wrong("username-claim", "is missing");
+    return invalid_setting("username-claim", "is missing");
   if (auto fine = read_roles(out); !fine)
     return std::unexpected(std::move(fine.error()));
   return out;

@@ -12,12 +12,12 @@ namespace {
 
 namespace json = boost::json;
 
-std::unexpected<error> wrong(std::string_view what) {
+std::unexpected<error> invalid_metadata(std::string_view what) {
   return fail(errc::unavailable,
               "in the provider's openid-configuration " + std::string(what));
 }
 
-std::string_view text_of(const json::object& in, std::string_view name) {
+std::string_view metadata_text(const json::object& in, std::string_view name) {
   const auto* value = in.if_contains(name);
   const auto* text = value ? value->if_string() : nullptr;
   return text ? std::string_view(*text) : std::string_view{};
@@ -26,7 +26,7 @@ std::string_view text_of(const json::object& in, std::string_view name) {
 /// An endpoint that is as well protected as the issuer.
 std::optional<url> endpoint_of(const json::object& in, std::string_view name,
                                const configuration& of) {
-  auto parsed = parse_url(text_of(in, name));
+  auto parsed = parse_url(metadata_text(in, name));
   if (!parsed)
     return std::nullopt;
   const bool may_be_plain =
@@ -65,29 +65,32 @@ result<provider_metadata> read_metadata(std::string_view text,
   boost::system::error_code broken;
   const auto parsed = json::parse(text, broken);
   if (broken || !parsed.is_object())
-    return wrong("there is no JSON object");
+    return invalid_metadata("there is no JSON object");
   const auto& in = parsed.get_object();
   // Else one provider could speak for another.
-  if (text_of(in, "issuer") != of.values.issuer)
-    return wrong("`issuer` is not what core.auth.plugin.oidc.issuer-uri says, "
-                 "letter by letter");
+  if (metadata_text(in, "issuer") != of.values.issuer)
+    return invalid_metadata(
+        "`issuer` is not what core.auth.plugin.oidc.issuer-uri says, "
+        "letter by letter");
   provider_metadata out;
   for (const auto& [name, into] :
        {std::pair{"token_endpoint", &out.token_endpoint},
         {"jwks_uri", &out.jwks}}) {
     auto found = endpoint_of(in, name, of);
     if (!found)
-      return wrong('`' + std::string(name)
-                   + "` is no address, or one without TLS");
+      return invalid_metadata('`' + std::string(name)
+                              + "` is no address, or one without TLS");
     *into = std::move(*found);
   }
   if (!endpoint_of(in, "authorization_endpoint", of))
-    return wrong("`authorization_endpoint` is no address, or one without TLS");
-  out.authorization_endpoint = text_of(in, "authorization_endpoint");
+    return invalid_metadata(
+        "`authorization_endpoint` is no address, or one without TLS");
+  out.authorization_endpoint = metadata_text(in, "authorization_endpoint");
   const auto basic = takes_basic(in);
   if (!basic)
-    return wrong("`token_endpoint_auth_methods_supported` has neither "
-                 "client_secret_basic nor client_secret_post");
+    return invalid_metadata(
+        "`token_endpoint_auth_methods_supported` has neither "
+        "client_secret_basic nor client_secret_post");
   out.takes_basic = *basic;
   const auto* names_issuer =
       in.if_contains("authorization_response_iss_parameter_supported");

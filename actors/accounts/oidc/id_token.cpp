@@ -36,7 +36,7 @@ std::optional<json::object> read_part(std::string_view encoded) {
 }
 
 /// Empty if it is no text, or not there.
-std::string_view text_of(const json::object& in, std::string_view name) {
+std::string_view claim_text(const json::object& in, std::string_view name) {
   const auto* value = in.if_contains(name);
   const auto* text = value ? value->if_string() : nullptr;
   return text ? std::string_view(*text) : std::string_view{};
@@ -71,12 +71,12 @@ result<void> check_audience(const json::object& claims,
                                       return each.is_string()
                                              && each.get_string() == client;
                                     })
-              : text_of(claims, "aud") == client;
+              : claim_text(claims, "aud") == client;
   if (!is_ours)
     return refuse("is for another client (aud)");
   const bool has_party = claims.contains("azp");
   if ((several && several->size() > 1 && !has_party)
-      || (has_party && text_of(claims, "azp") != client))
+      || (has_party && claim_text(claims, "azp") != client))
     return refuse("was asked for by another client (azp)");
   return {};
 }
@@ -102,10 +102,10 @@ result<void> check_signature(std::string_view token, const key_set& keys) {
   const auto signature = decode(base64::url, token.substr(last + 1));
   if (!head || !signature || head->contains("crit"))
     return refuse("cannot be read");
-  const auto how = algorithm_of(text_of(*head, "alg"));
+  const auto how = algorithm_of(claim_text(*head, "alg"));
   if (!how)
     return refuse("is signed otherwise than by RS256, ES256 or EdDSA");
-  const auto* key = keys.find(*how, text_of(*head, "kid"));
+  const auto* key = keys.find(*how, claim_text(*head, "kid"));
   if (!key)
     return fail(errc::not_found, "the ID token is signed by a key that the "
                                  "provider does not publish");
@@ -127,13 +127,13 @@ result<json::object> check_id_token(std::string_view token, const key_set& keys,
   auto claims = read_part(token.substr(first, token.rfind('.') - first));
   if (!claims)
     return refuse("cannot be read");
-  if (text_of(*claims, "iss") != of.values.issuer)
+  if (claim_text(*claims, "iss") != of.values.issuer)
     return refuse("is of another issuer (iss)");
   if (auto fine = check_audience(*claims, of.values.client_id); !fine)
     return std::unexpected(std::move(fine.error()));
   if (auto fine = check_times(*claims, what, now); !fine)
     return std::unexpected(std::move(fine.error()));
-  if (!is_same(text_of(*claims, "nonce"), what.nonce))
+  if (!is_same(claim_text(*claims, "nonce"), what.nonce))
     return refuse("is for another log-in (nonce)");
   return std::move(*claims);
 }

@@ -38,7 +38,7 @@ struct freed_by {
     Free(what);
   }
 };
-using number = std::unique_ptr<BIGNUM, freed_by<BN_free>>;
+using big_number = std::unique_ptr<BIGNUM, freed_by<BN_free>>;
 using parameter_builder =
     std::unique_ptr<OSSL_PARAM_BLD, freed_by<OSSL_PARAM_BLD_free>>;
 using parameters = std::unique_ptr<OSSL_PARAM, freed_by<OSSL_PARAM_free>>;
@@ -46,13 +46,13 @@ using key_context = std::unique_ptr<EVP_PKEY_CTX, freed_by<EVP_PKEY_CTX_free>>;
 using digest_context = std::unique_ptr<EVP_MD_CTX, freed_by<EVP_MD_CTX_free>>;
 using key_ptr = std::shared_ptr<EVP_PKEY>;
 
-const unsigned char* bytes_of(std::string_view text) {
+const unsigned char* as_bytes(std::string_view text) {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
-number number_of(std::string_view bytes) {
-  return number{
-      BN_bin2bn(bytes_of(bytes), static_cast<int>(bytes.size()), nullptr)};
+big_number number_of(std::string_view bytes) {
+  return big_number{
+      BN_bin2bn(as_bytes(bytes), static_cast<int>(bytes.size()), nullptr)};
 }
 
 std::string_view text_of(const json::object& in, std::string_view name) {
@@ -62,7 +62,7 @@ std::string_view text_of(const json::object& in, std::string_view name) {
 }
 
 /// A part of a key; empty if it is not there.
-std::string bytes_in(const json::object& key, std::string_view name) {
+std::string decoded_member(const json::object& key, std::string_view name) {
   return decode(base64::url, text_of(key, name)).value_or(std::string{});
 }
 
@@ -78,8 +78,8 @@ key_ptr make_key(const char* kind, OSSL_PARAM_BLD* from) {
 }
 
 key_ptr rsa_key(const json::object& in) {
-  const auto modulus = number_of(bytes_in(in, "n"));
-  const auto exponent = number_of(bytes_in(in, "e"));
+  const auto modulus = number_of(decoded_member(in, "n"));
+  const auto exponent = number_of(decoded_member(in, "e"));
   const parameter_builder all{OSSL_PARAM_BLD_new()};
   if (!modulus || !exponent || !all || BN_num_bits(modulus.get()) < rsa_bits_min
       || BN_is_odd(exponent.get()) != 1 || BN_is_one(exponent.get()) == 1
@@ -93,8 +93,8 @@ key_ptr rsa_key(const json::object& in) {
 }
 
 key_ptr ec_key(const json::object& in) {
-  const auto x = bytes_in(in, "x");
-  const auto y = bytes_in(in, "y");
+  const auto x = decoded_member(in, "x");
+  const auto y = decoded_member(in, "y");
   if (text_of(in, "crv") != "P-256" || x.size() != ec_bytes
       || y.size() != ec_bytes)
     return nullptr;
@@ -112,10 +112,10 @@ key_ptr ec_key(const json::object& in) {
 }
 
 key_ptr ed25519_key(const json::object& in) {
-  const auto x = bytes_in(in, "x");
+  const auto x = decoded_member(in, "x");
   if (text_of(in, "crv") != "Ed25519")
     return nullptr;
-  return {EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, bytes_of(x),
+  return {EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, as_bytes(x),
                                       x.size()),
           EVP_PKEY_free};
 }
@@ -184,8 +184,8 @@ bool public_key::has_signed(std::string_view text,
       with && !shown.empty()
       && EVP_DigestVerifyInit(with.get(), nullptr, digest, nullptr, key.get())
              == 1
-      && EVP_DigestVerify(with.get(), bytes_of(shown), shown.size(),
-                          bytes_of(text), text.size())
+      && EVP_DigestVerify(with.get(), as_bytes(shown), shown.size(),
+                          as_bytes(text), text.size())
              == 1;
   ERR_clear_error();
   return is_right;

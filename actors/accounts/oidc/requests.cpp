@@ -15,7 +15,7 @@ namespace {
 
 namespace json = boost::json;
 
-constexpr unsigned http_ok = 200;
+constexpr unsigned status_ok = 200;
 
 using fields = std::vector<std::pair<std::string_view, std::string_view>>;
 
@@ -46,7 +46,7 @@ std::string basic_credentials(const configuration& of) {
                       + percent_encode(of.values.client_secret.text));
 }
 
-std::string text_of(const json::value& in, std::string_view name) {
+std::string field_text(const json::value& in, std::string_view name) {
   const auto* all = in.if_object();
   const auto* value = all ? all->if_contains(name) : nullptr;
   const auto* text = value ? value->if_string() : nullptr;
@@ -101,13 +101,13 @@ result<std::string> read_token_answer(const http_answer& from) {
   if (broken || !answer.is_object())
     return fail(errc::unavailable, "the provider's token endpoint answers "
                                        + status + " without JSON");
-  if (from.status != http_ok) {
-    const auto code = text_of(answer, "error");
+  if (from.status != status_ok) {
+    const auto code = field_text(answer, "error");
     return fail(code.empty() ? errc::unavailable : errc::unauthenticated,
                 "the provider's token endpoint answers " + status + ' '
                     + shown_error(code));
   }
-  auto token = text_of(answer, "id_token");
+  auto token = field_text(answer, "id_token");
   if (token.empty())
     return fail(errc::unavailable,
                 "the provider gives no ID token; the scope has to have openid");

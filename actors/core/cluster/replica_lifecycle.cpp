@@ -15,7 +15,7 @@ constexpr partition_id meta{0};
 /// After what did not work.
 constexpr milliseconds again_after{500};
 
-std::string name_of(partition_id p) {
+std::string group_name(partition_id p) {
   return "partition " + std::to_string(p.value);
 }
 
@@ -249,7 +249,7 @@ void replica_lifecycle::caught_up(partition_id p, steady_time now) {
 
 void replica_lifecycle::rebuilt(partition_id p, group& g) {
   if (std::exchange(g.rebuild, rebuilding::no) != rebuilding::no)
-    remark(weight::news, name_of(p) + " is rebuilt");
+    remark(weight::news, group_name(p) + " is rebuilt");
 }
 
 void replica_lifecycle::stands_in(partition_id p) {
@@ -267,7 +267,7 @@ void replica_lifecycle::called(partition_id p,
            return raft::fsm::calls_back(each, g->floor);
          }))
     return;
-  remark(weight::news, name_of(p) + " gets a replica here");
+  remark(weight::news, group_name(p) + " gets a replica here");
   g->at = stage::coming;
   go_on(p, now);
 }
@@ -305,13 +305,13 @@ void replica_lifecycle::differs(partition_id p, const std::string& reason,
     return;
   if (!settings_.in_cluster) {
     remark(weight::fault,
-           name_of(p) + " cannot be rebuilt, nobody else has it: " + reason);
+           group_name(p) + " cannot be rebuilt, nobody else has it: " + reason);
     return;
   }
   if (g->at != stage::held || g->rebuild == rebuilding::wanted)
     return;
   remark(weight::fault,
-         name_of(p) + " is not read here until it is rebuilt: " + reason);
+         group_name(p) + " is not read here until it is rebuilt: " + reason);
   g->rebuild = rebuilding::wanted;
   g->offered = g->caught_up = false;
   g->trouble.clear();
@@ -329,8 +329,8 @@ void replica_lifecycle::ended(partition_id p, const std::string& reason,
     g->start_at = now + wait;
     // What ends with the stores is no news.
     if (stores_work_)
-      remark(weight::fault, "the replica of " + name_of(p) + " ended (" + reason
-                                + "), starting it anew in "
+      remark(weight::fault, "the replica of " + group_name(p) + " ended ("
+                                + reason + "), starting it anew in "
                                 + std::to_string(wait.count()) + " ms");
   }
   go_on(p, now);
@@ -358,7 +358,7 @@ void replica_lifecycle::made_way(partition_id p,
     return;
   g->asked.reset();
   remark(weight::warning,
-         name_of(p) + " is forgotten here, to be learned anew");
+         group_name(p) + " is forgotten here, to be learned anew");
   g->rebuild = rebuilding::begun;
   leave(*g, floor);
   go_on(p, now);
@@ -405,7 +405,7 @@ void replica_lifecycle::done(const replica_order& order, steady_time now) {
     rebuilt(p, *g);
     break;
   case what::ask_to_leave:
-    remark(weight::news, "the replica of " + name_of(p) + " is given up");
+    remark(weight::news, "the replica of " + group_name(p) + " is given up");
     leave(*g, order.floor);
     break;
   case what::forget_log:
@@ -436,20 +436,21 @@ void replica_lifecycle::failed(const replica_order& order, const error& why,
   case what::ask_to_leave:
     // Said again, if it still holds.
     g->removal.reset();
-    remark(weight::news, "the replica of " + name_of(p)
+    remark(weight::news, "the replica of " + group_name(p)
                              + " is not given up now: " + why.message);
     break;
   case what::ask_to_learn:
-    complain(*g, name_of(p) + " cannot be rebuilt yet", why);
+    complain(*g, group_name(p) + " cannot be rebuilt yet", why);
     break;
   case what::forget_log:
-    complain(*g, "the log of " + name_of(p) + " cannot be given up yet", why);
+    complain(*g, "the log of " + group_name(p) + " cannot be given up yet",
+             why);
     break;
   case what::forget_tables:
-    complain(*g, "the tables of " + name_of(p) + " are still here", why);
+    complain(*g, "the tables of " + group_name(p) + " are still here", why);
     break;
   case what::begin_log:
-    complain(*g, "a replica of " + name_of(p) + " cannot be begun yet", why);
+    complain(*g, "a replica of " + group_name(p) + " cannot be begun yet", why);
     break;
   default:
     break;

@@ -10,7 +10,7 @@ namespace muster::distro {
 
 namespace {
 
-publication_name name_of(const pb::DistroName& n) {
+publication_name wire_name(const pb::DistroName& n) {
   const auto& s = n.service();
   return {{s.space(), s.group(), s.service()}, n.client_id()};
 }
@@ -120,7 +120,7 @@ void distro_core::on_pull(node_id from, std::uint64_t boot,
                           const pb::DistroPull& m, steady_time now) {
   std::unordered_map<publication_name, std::uint64_t, name_hash> have;
   for (const auto& n : m.have())
-    have.emplace(name_of(n), n.revision());
+    have.emplace(wire_name(n), n.revision());
   pb::DistroPulled out;
   out.set_round(m.round());
   std::size_t bytes = 0;
@@ -136,7 +136,7 @@ void distro_core::on_pull(node_id from, std::uint64_t boot,
     bool complete = true;
     const auto consider = [&](const publication_ptr& p) {
       const bool own = p->from.owner == self_;
-      const auto known = have.find(distro::name_of(*p));
+      const auto known = have.find(name_of(*p));
       const bool wanted = m.all() || own || known != have.end();
       if (!wanted || p->from.owner == asker)
         return;
@@ -162,7 +162,7 @@ void distro_core::on_pull(node_id from, std::uint64_t boot,
   // What it takes for ours and is not, unless it just learned whose it is.
   if (!m.all())
     for (const auto& n : m.have()) {
-      const auto here = table_.find(name_of(n));
+      const auto here = table_.find(wire_name(n));
       if (!here
           || (here->from.owner != self_ && here->from.revision <= n.revision()))
         *out.add_gone() = n;
@@ -193,7 +193,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
   if (told_all) {
     p.told.insert(p.told.end(), memories.begin(), memories.end());
     const auto is_done = [&](const publication_ptr& each) {
-      const auto part = bucket_of(distro::name_of(*each));
+      const auto part = bucket_of(name_of(*each));
       return std::ranges::find(m.parts(), part) != m.parts().end();
     };
     std::erase_if(p.told, is_done);
@@ -203,7 +203,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
     remember(std::move(memories),
              now - milliseconds(static_cast<std::int64_t>(ago)));
   for (const auto& n : m.gone()) {
-    const auto mine = table_.find(name_of(n));
+    const auto mine = table_.find(wire_name(n));
     if (!mine || mine->from.owner != node_life{from, boot}
         || mine->from.revision != n.revision())
       continue;
@@ -264,7 +264,7 @@ void distro_core::remember(std::vector<publication_ptr> all,
     remembered_ = {};
   until_ = std::max(until_.value_or(until), until);
   for (auto& p : all) {
-    const auto known = remembered_.find(distro::name_of(*p));
+    const auto known = remembered_.find(name_of(*p));
     if (!known || known->from < p->from)
       remembered_.put(std::move(p));
   }
@@ -283,7 +283,7 @@ void distro_core::take_remembered() {
   all.each([&](const publication_ptr& p) {
     if (speaks(p->from.owner))
       return; // and has told what it still has
-    const auto known = table_.find(distro::name_of(*p));
+    const auto known = table_.find(name_of(*p));
     // Who lives knows better, whatever the clocks made of the revisions.
     if (known
         && (p->from <= known->from || ring_->may_live(known->from.owner)))

@@ -20,7 +20,7 @@ constexpr int values_max = 4;
 constexpr int depth_max = 4;
 
 /// Fields that say what or who; all others stay out.
-constexpr std::array<std::string_view, 15> told{
+constexpr std::array<std::string_view, 15> descriptions{
     "id",        "name", "ip",        "port",     "cluster",
     "user",      "host", "http_port", "node",     "kind",
     "source_ip", "role", "roles",     "resource", "action"};
@@ -127,7 +127,7 @@ void tell(const Message& of, int depth, std::string& out) {
       else if (is_in(looked_into, field) && depth < depth_max)
         for (int n = 0; n < std::min(values.size(), values_max); ++n)
           tell(values.message(n), depth + 1, out);
-    } else if (is_in(told, field)) {
+    } else if (is_in(descriptions, field)) {
       const auto all =
           list(values.size(), ",", [&](int n) { return values.text(n); });
       if (!all.empty())

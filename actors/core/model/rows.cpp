@@ -13,8 +13,8 @@ namespace {
 constexpr std::size_t rows_max = 1'000;
 constexpr std::size_t page_bytes_max = 4U << 20U;
 
-void add(pb::Rows& answer, std::uint32_t table, std::string_view key,
-         std::optional<std::string> record) {
+void add_row(pb::Rows& answer, std::uint32_t table, std::string_view key,
+             std::optional<std::string> record) {
   auto& row = *answer.add_rows();
   row.mutable_key()->set_table(table);
   row.mutable_key()->set_key(std::string(key));
@@ -61,7 +61,7 @@ void read_rows(const state_reader& state, std::span<const table_id> tables,
   for (const auto& key : what.keys())
     for (const auto table : tables)
       if (static_cast<std::uint32_t>(table) == key.table())
-        add(answer, key.table(), key.key(), state.get(table, key.key()));
+        add_row(answer, key.table(), key.key(), state.get(table, key.key()));
   if (!what.keys().empty())
     return;
   auto rows_left = std::clamp<std::size_t>(what.limit(), 1, rows_max);
@@ -78,7 +78,7 @@ void read_rows(const state_reader& state, std::span<const table_id> tables,
         answer.mutable_next()->set_key(std::string(key));
         return false;
       }
-      add(answer, number, key, std::string(value));
+      add_row(answer, number, key, std::string(value));
       --rows_left;
       bytes += key.size() + value.size();
       return true;

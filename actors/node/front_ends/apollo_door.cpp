@@ -23,8 +23,8 @@ namespace muster {
 namespace {
 
 /// `door` is null where routes are only listed.
-void add_routes(std::vector<common::product>& products,
-                const std::shared_ptr<const apollo::door>& door) {
+void add_products(std::vector<common::product>& products,
+                  const std::shared_ptr<const apollo::door>& door) {
   using namespace apollo;
   for (const auto rows :
        {permission_routes(), caller_routes(), user_token_routes(),
@@ -86,7 +86,7 @@ public:
     door_->chores = std::move(*chores);
     apollo::add_client_metrics(*parts_.metrics, *door_);
     add_client_routes(products, door_, !s.conflux.enabled);
-    add_routes(products, door_);
+    add_products(products, door_);
     return {};
   }
 
@@ -107,7 +107,7 @@ private:
 std::string list_apollo_routes() {
   std::vector<common::product> products;
   add_client_routes(products, nullptr, true);
-  add_routes(products, nullptr);
+  add_products(products, nullptr);
   return list_routes(products);
 }
 
@@ -115,7 +115,7 @@ void add_apollo_for_console(std::vector<common::product>& products,
                             const apollo::door& door) {
   auto own = std::make_shared<apollo::door>(door);
   own->is_consoles = true;
-  add_routes(products, own);
+  add_products(products, own);
 }
 
 std::shared_ptr<apollo::door> make_apollo_parts(const settings& chosen) {

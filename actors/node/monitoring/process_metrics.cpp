@@ -104,9 +104,10 @@ void add_tallies(metric_list& out) {
               all.store_stops.get());
 }
 
-class collector final : public prometheus::Collectable {
+class process_collector final : public prometheus::Collectable {
 public:
-  explicit collector(std::string data_dir) : data_dir_(std::move(data_dir)) {}
+  explicit process_collector(std::string data_dir)
+      : data_dir_(std::move(data_dir)) {}
 
   metric_list::families Collect() const override {
     metric_list out;
@@ -170,7 +171,7 @@ private:
 } // namespace
 
 std::shared_ptr<prometheus::Collectable> process_metrics(std::string data_dir) {
-  return std::make_shared<collector>(std::move(data_dir));
+  return std::make_shared<process_collector>(std::move(data_dir));
 }
 
 } // namespace muster

@@ -7,7 +7,7 @@
 namespace muster::source {
 namespace {
 
-constexpr int depth_max = 16;
+constexpr int nesting_max = 16;
 constexpr std::size_t value_bytes_max = 1024 * 1024;
 
 /// Position of the brace that closes the one before `from`, or npos.
@@ -57,7 +57,7 @@ private:
   result<std::string> replace(std::string_view body, int depth) const {
     const auto colon = body.find(':');
     const std::string name(body.substr(0, colon));
-    if (depth == depth_max)
+    if (depth == nesting_max)
       return fail(errc::invalid_argument,
                   "placeholder ${" + name + "} needs itself");
     // A variable that is set but empty counts as not set, as the scripts of

@@ -14,7 +14,7 @@ namespace muster::runtime {
 
 namespace {
 
-using keeper_actor =
+using accounts_impl =
     api::account_keeper_actor::extend<caf::reacts_to<model::event>,
                                       caf::reacts_to<keeper_turn>>;
 
@@ -36,13 +36,13 @@ struct kept_accounts {
   }
 };
 
-struct account_keeper : row_keeper<kept_accounts, keeper_actor::pointer> {
+struct account_keeper : row_keeper<kept_accounts, accounts_impl::pointer> {
   static constexpr const char* actor_name = "account_keeper";
   using row_keeper::row_keeper;
 };
 
-keeper_actor::behavior_type
-run_account_keeper(keeper_actor::stateful_pointer<holder<account_keeper>> self,
+accounts_impl::behavior_type
+run_account_keeper(accounts_impl::stateful_pointer<holder<account_keeper>> self,
                    node_context* node) {
   auto& s = self->state.it.emplace(self, *node);
   drop_unexpected(self);

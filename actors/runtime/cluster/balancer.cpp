@@ -33,7 +33,7 @@ namespace {
 using balancer_impl =
     api::balancer_actor::extend<caf::reacts_to<look_at_drain>>;
 
-constexpr milliseconds look_every{500};
+constexpr milliseconds balance_interval{500};
 /// What Nacos waits for members.
 constexpr milliseconds survey_timeout{1'000};
 constexpr milliseconds move_timeout{2'000};
@@ -155,8 +155,8 @@ balancer_state::ask_others(const std::string& question) {
     if (each.id == members->self || each.state == cluster::member_state::down)
       continue;
     ++job->missing;
-    const auto take = [job, from = each.address()](
-                          const pb::ClientsReport& report) {
+    const auto take = [job,
+                       from = each.address()](const pb::ClientsReport& report) {
       if (report.has_answer())
         job->found.answers.push_back(report.answer());
       else
@@ -221,7 +221,7 @@ void balancer_state::move(const std::vector<cluster::client_move>& moves,
 }
 
 void balancer_state::look() {
-  self_->delayed_send(self_, look_every, look_at_drain{});
+  self_->delayed_send(self_, balance_interval, look_at_drain{});
   const auto members = parts_.context.members.load();
   const auto streams = parts_.handles.clients.load();
   const auto* own = members->find(members->self);
@@ -237,9 +237,9 @@ void balancer_state::look() {
   streams->shed(here - some, targets);
 }
 
-using pointer = balancer_impl::stateful_pointer<holder<balancer_state>>;
+using balancer_ptr = balancer_impl::stateful_pointer<holder<balancer_state>>;
 
-balancer_impl::behavior_type balancer(pointer self,
+balancer_impl::behavior_type balancer(balancer_ptr self,
                                       const balancer_parts& parts) {
   auto& s = self->state.it.emplace(self, parts);
   drop_unexpected(self);

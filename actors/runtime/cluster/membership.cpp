@@ -42,7 +42,7 @@ using membership_impl = membership_actor::extend<caf::reacts_to<look_at_self>,
                                                  caf::reacts_to<grow_older>>;
 
 /// How soon others learn that this node serves, or goes.
-constexpr milliseconds look_every{200};
+constexpr milliseconds membership_interval{200};
 constexpr milliseconds read_every{1'000};
 /// Operators wait for the first record: nobody can be added before.
 constexpr milliseconds read_first_every{200};
@@ -108,7 +108,7 @@ public:
     tell();
     // If it could not be written down before.
     let_groups_begin();
-    self_->delayed_send(self_, look_every, look_at_self{});
+    self_->delayed_send(self_, membership_interval, look_at_self{});
   }
   void greeted(const pb::PeerHello& hello);
   void age();
@@ -375,9 +375,9 @@ void membership_state::enter() {
           [this](const caf::error&) { entering_ = false; });
 }
 
-using pointer = membership_impl::stateful_pointer<membership_state>;
+using membership_ptr = membership_impl::stateful_pointer<membership_state>;
 
-membership_impl::behavior_type membership(pointer self,
+membership_impl::behavior_type membership(membership_ptr self,
                                           const membership_parts& parts) {
   auto& s = self->state;
   s.start(parts);

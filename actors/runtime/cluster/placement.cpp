@@ -66,8 +66,7 @@ std::string told(const pb::GroupOrder& what) {
   if (what.dismiss() != 0)
     return of + ": dismiss node " + std::to_string(what.dismiss());
   if (what.transfer_to() != 0)
-    return of + ": node " + std::to_string(what.transfer_to())
-           + " is to lead";
+    return of + ": node " + std::to_string(what.transfer_to()) + " is to lead";
   return of + ": members are to be" + nodes(what.to()) + " instead of"
          + nodes(what.from());
 }
@@ -468,8 +467,7 @@ void placement_state::order(node_id leader, const pb::GroupOrder& what) {
   *call.mutable_order() = what;
   auto bytes = call.SerializeAsString();
   if (spdlog::should_log(spdlog::level::debug))
-    spdlog::debug("placement asks of node {}: {}", leader.value,
-                  told(what));
+    spdlog::debug("placement asks of node {}: {}", leader.value, told(what));
   const auto done = [](const std::string&) {};
   const auto failed = [partition = what.group()](const caf::error& e) {
     spdlog::info("partition {} is not changed now: {}", partition,
@@ -658,9 +656,9 @@ placement_state::survey(const api::survey_members&) {
   return caf::delegated<api::member_survey>{};
 }
 
-using pointer = placement_impl::stateful_pointer<placement_state>;
+using placement_ptr = placement_impl::stateful_pointer<placement_state>;
 
-placement_impl::behavior_type placement(pointer self,
+placement_impl::behavior_type placement(placement_ptr self,
                                         const placement_parts& parts) {
   auto& s = self->state;
   s.start(parts);

@@ -57,13 +57,13 @@ namespace muster::runtime {
 namespace {
 
 using impl_actor = api::service_actor::extend<
-  caf::replies_to<distro_orders>::with<api::done>, caf::reacts_to<flush_view>,
-  caf::reacts_to<service_tick>, caf::reacts_to<push_view>,
-  caf::reacts_to<push_more>,
-  caf::reacts_to<reload_stored>, caf::reacts_to<retired_long_enough>>;
+    caf::replies_to<distro_orders>::with<api::done>, caf::reacts_to<flush_view>,
+    caf::reacts_to<service_tick>, caf::reacts_to<push_view>,
+    caf::reacts_to<push_more>, caf::reacts_to<reload_stored>,
+    caf::reacts_to<retired_long_enough>>;
 
 /// Ticks closer together than this are merged into one.
-constexpr milliseconds tick_min{500};
+constexpr milliseconds service_tick_min{500};
 
 class service {
 public:
@@ -92,8 +92,7 @@ public:
   std::size_t watchers() const { return hub_.size(); }
 
 private:
-  using answer
-    = std::variant<api::done, api::beat_answer, model::outcome>;
+  using answer = std::variant<api::done, api::beat_answer, model::outcome>;
   struct owed_answer {
     reply to;
     answer value;
@@ -103,8 +102,8 @@ private:
     reply to;
   };
 
-  /// Takes a request: now, or later, or not at all because this service has been
-  /// forgotten and has a successor.
+  /// Takes a request: now, or later, or not at all because this service has
+  /// been forgotten and has a successor.
   template <class Answer, class M>
   void take(const M& m, reply to) {
     if (retired_)
@@ -234,16 +233,13 @@ private:
 };
 
 service::service(impl_actor::pointer self, service_parts parts)
-  : self_(self),
-    parts_(std::move(parts)),
-    rules_(parts_.node.naming),
-    share_(parts_.node.distro),
-    early_(!share_ && parts_.node.shown
-           && parts_.node.shown->open_since() == shown_services::not_yet),
-    core_(parts_.slot->key(), rules_.service, now(),
-          share_ ? &share_->sharing : nullptr),
-    monitored_(self),
-    hub_(rules_.watches_max) {
+    : self_(self), parts_(std::move(parts)), rules_(parts_.node.naming),
+      share_(parts_.node.distro),
+      early_(!share_ && parts_.node.shown
+             && parts_.node.shown->open_since() == shown_services::not_yet),
+      core_(parts_.slot->key(), rules_.service, now(),
+            share_ ? &share_->sharing : nullptr),
+      monitored_(self), hub_(rules_.watches_max) {
   core_.take_over(*parts_.slot->view(), now());
   load();
 }
@@ -257,8 +253,8 @@ void service::handle(const api::publish_instances& m, reply to) {
                     std::move(to));
     return;
   }
-  const auto kind = m.owner ? naming::client_kind::stream
-                            : naming::client_kind::heart_beat;
+  const auto kind =
+      m.owner ? naming::client_kind::stream : naming::client_kind::heart_beat;
   if (auto ok = core_.publish(m.client_id, kind, m.instances, now()); !ok) {
     if (m.owner)
       caf::anon_send(m.owner,
@@ -348,8 +344,8 @@ void service::on_down(const caf::down_msg& m) {
     return;
   }
   if (const auto owner = owners_.find(m.source); owner != owners_.end()) {
-    // When this node stops, its clients connect to others or to its next process:
-    // it is not said that they ended.
+    // When this node stops, its clients connect to others or to its next
+    // process: it is not said that they ended.
     if (m.reason != caf::exit_reason::user_shutdown)
       core_.retract(owner->second, now());
     owners_.erase(owner);
@@ -409,7 +405,7 @@ void service::push() {
   if (api::naming_paused().pushes) {
     newcomers_.clear(); // all are told afterwards
     untold_ = true;
-    self_->delayed_send(self_, tick_min, push_view{});
+    self_->delayed_send(self_, service_tick_min, push_view{});
     return;
   }
   push_armed_ = false;
@@ -461,21 +457,21 @@ void service::call(node_id node, M m, distro::client_call call, reply to) {
     return;
   }
   self_
-    ->request(distro, rules_.request_timeout,
-              call_elsewhere{node, std::move(call), m.meta.trace})
-    .then(
-      [this, owed, do_here](const distro::call_answer& a) {
-        const auto code = a.failure.code;
-        if (code == errc::unavailable || code == errc::unknown)
-          do_here();
-        else if (code != errc::ok)
-          owed->fail(a.failure);
-        else if constexpr (std::is_same_v<Answer, api::beat_answer>)
-          answer_shown(std::move(*owed), Answer{a.known, a.interval});
-        else
-          answer_shown(std::move(*owed), Answer{});
-      },
-      [do_here](const caf::error&) { do_here(); });
+      ->request(distro, rules_.request_timeout,
+                call_elsewhere{node, std::move(call), m.meta.trace})
+      .then(
+          [this, owed, do_here](const distro::call_answer& a) {
+            const auto code = a.failure.code;
+            if (code == errc::unavailable || code == errc::unknown)
+              do_here();
+            else if (code != errc::ok)
+              owed->fail(a.failure);
+            else if constexpr (std::is_same_v<Answer, api::beat_answer>)
+              answer_shown(std::move(*owed), Answer{a.known, a.interval});
+            else
+              answer_shown(std::move(*owed), Answer{});
+          },
+          [do_here](const caf::error&) { do_here(); });
 }
 
 void service::handle(const distro_orders& m, reply to) {
@@ -483,18 +479,18 @@ void service::handle(const distro_orders& m, reply to) {
   for (const auto& o : m.all) {
     const auto& p = *o.publication;
     switch (o.kind) {
-      case what::apply:
-        core_.apply(p, o.responsible, now());
-        break;
-      case what::remove:
-        core_.apply_removal(p, now());
-        break;
-      case what::adopt:
-        core_.adopt(p.client_id, p.from.revision, now());
-        break;
-      case what::abandon:
-        core_.abandon(p.client_id, p.from.revision, now());
-        break;
+    case what::apply:
+      core_.apply(p, o.responsible, now());
+      break;
+    case what::remove:
+      core_.apply_removal(p, now());
+      break;
+    case what::adopt:
+      core_.adopt(p.client_id, p.from.revision, now());
+      break;
+    case what::abandon:
+      core_.abandon(p.client_id, p.from.revision, now());
+      break;
     }
   }
   answer_shown(std::move(to), api::done{});
@@ -551,10 +547,10 @@ void service::load() {
     return;
   }
   self_
-    ->request(tables, rules_.request_timeout,
-              api::load_service{{}, parts_.slot->key()})
-    .then([this](const api::service_state& s) { stored(s); },
-          [this](const caf::error& e) { load_failed(api::from_caf(e)); });
+      ->request(tables, rules_.request_timeout,
+                api::load_service{{}, parts_.slot->key()})
+      .then([this](const api::service_state& s) { stored(s); },
+            [this](const caf::error& e) { load_failed(api::from_caf(e)); });
 }
 
 void service::stored(const api::service_state& state) {
@@ -606,24 +602,24 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
   };
   auto owed = share(std::move(to));
   self_
-    ->request(replica, rules_.request_timeout,
-              api::propose{{}, std::move(command)})
-    .then(
-      [this, owed, settled](const model::outcome& outcome) {
-        proposed(outcome, *owed);
-        settled();
-      },
-      [owed, settled](const caf::error& e) {
-        // Without an answer it may have happened; "unavailable" from the
-        // replica itself says that it did not.
-        const bool silent = e == caf::sec::request_timeout
-                            || e == caf::sec::request_receiver_down;
-        if (silent)
-          owed->fail({errc::unknown, "no answer from partition 0"});
-        else
-          owed->fail(api::from_caf(e));
-        settled();
-      });
+      ->request(replica, rules_.request_timeout,
+                api::propose{{}, std::move(command)})
+      .then(
+          [this, owed, settled](const model::outcome& outcome) {
+            proposed(outcome, *owed);
+            settled();
+          },
+          [owed, settled](const caf::error& e) {
+            // Without an answer it may have happened; "unavailable" from the
+            // replica itself says that it did not.
+            const bool silent = e == caf::sec::request_timeout
+                                || e == caf::sec::request_receiver_down;
+            if (silent)
+              owed->fail({errc::unknown, "no answer from partition 0"});
+            else
+              owed->fail(api::from_caf(e));
+            settled();
+          });
 }
 
 void service::proposed(const model::outcome& outcome, reply& to) {
@@ -650,7 +646,7 @@ void service::schedule() {
   // What is overdue must not put off the tick that is on its way: each beat
   // comes here.
   const auto at = now();
-  const auto wait = std::max(*due - at, tick_min);
+  const auto wait = std::max(*due - at, service_tick_min);
   if (tick_at_ && *tick_at_ <= at + wait)
     return;
   tick_at_ = at + wait;
@@ -715,14 +711,14 @@ void service::tidy(steady_time at) {
 void service::ask_to_retire() {
   asked_to_retire_ = true;
   self_
-    ->request(parts_.parent, rules_.request_timeout,
-              retire_service{parts_.slot})
-    .then([this](const api::done&) { retire(); },
-          [this](const caf::error&) {
-            asked_to_retire_ = false;
-            run_waiting();
-            schedule();
-          });
+      ->request(parts_.parent, rules_.request_timeout,
+                retire_service{parts_.slot})
+      .then([this](const api::done&) { retire(); },
+            [this](const caf::error&) {
+              asked_to_retire_ = false;
+              run_waiting();
+              schedule();
+            });
 }
 
 /// The directory has forgotten this service: what waits, and what still comes,
@@ -739,17 +735,17 @@ void service::retire() {
 template <class Answer, class M>
 void service::pass_on(const M& m, owed_reply to) {
   self_
-    ->request(parts_.parent, rules_.request_timeout,
-              api::open_service{{}, parts_.slot->key()})
-    .then(
-      [this, m, to](const api::service_opened& next) {
-        // Untyped: orders of distro are known in this folder only.
-        self_
-          ->request(caf::actor_cast<caf::actor>(next.slot->actor()),
-                    rules_.request_timeout, m)
-          .then([to](const Answer& a) { to->deliver(a); }, fail_with(to));
-      },
-      fail_with(to));
+      ->request(parts_.parent, rules_.request_timeout,
+                api::open_service{{}, parts_.slot->key()})
+      .then(
+          [this, m, to](const api::service_opened& next) {
+            // Untyped: orders of distro are known in this folder only.
+            self_
+                ->request(caf::actor_cast<caf::actor>(next.slot->actor()),
+                          rules_.request_timeout, m)
+                .then([to](const Answer& a) { to->deliver(a); }, fail_with(to));
+          },
+          fail_with(to));
 }
 
 impl_actor::behavior_type
@@ -760,23 +756,27 @@ run_service(impl_actor::stateful_pointer<holder<service>> self,
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
   using api::done;
   return {
-    [&s](const api::publish_instances& m) { return s.accept<done>(m); },
-    [&s](const api::retract_instances& m) { return s.accept<done>(m); },
-    [&s](const api::beat_instance& m) { return s.accept<api::beat_answer>(m); },
-    [&s](const api::change_service& m) { return s.accept<model::outcome>(m); },
-    [&s](const distro_orders& m) { return s.accept<done>(m); },
-    [&s](const api::watch_service& m) {
-      return s.accept<naming::service_view_ptr>(m);
-    },
-    [&s](const api::unwatch_service& m) { return s.accept<done>(m); },
-    [&s](const api::count_watchers&) { return s.watchers(); },
-    [&s](const model::event& e) { s.on_event(e); },
-    [&s](flush_view) { s.flush(); },
-    [&s](const service_tick& m) { s.tick(m); },
-    [&s](push_view) { s.push(); },
-    [&s](push_more) { s.push_more_now(); },
-    [&s](reload_stored) { s.reload(); },
-    [self](retired_long_enough) { self->quit(); },
+      [&s](const api::publish_instances& m) { return s.accept<done>(m); },
+      [&s](const api::retract_instances& m) { return s.accept<done>(m); },
+      [&s](const api::beat_instance& m) {
+        return s.accept<api::beat_answer>(m);
+      },
+      [&s](const api::change_service& m) {
+        return s.accept<model::outcome>(m);
+      },
+      [&s](const distro_orders& m) { return s.accept<done>(m); },
+      [&s](const api::watch_service& m) {
+        return s.accept<naming::service_view_ptr>(m);
+      },
+      [&s](const api::unwatch_service& m) { return s.accept<done>(m); },
+      [&s](const api::count_watchers&) { return s.watchers(); },
+      [&s](const model::event& e) { s.on_event(e); },
+      [&s](flush_view) { s.flush(); },
+      [&s](const service_tick& m) { s.tick(m); },
+      [&s](push_view) { s.push(); },
+      [&s](push_more) { s.push_more_now(); },
+      [&s](reload_stored) { s.reload(); },
+      [self](retired_long_enough) { self->quit(); },
   };
 }
 

@@ -105,8 +105,8 @@ void housekeeper_state::look_around() {
       continue;
     ++answers_missing_;
     self_->request(worker, ask_timeout, get_applied{partition_id{p}})
-      .then([this, p](const raft::log_position& at) { seen(p, at); },
-            [this, p](const caf::error&) { seen(p, applied_[p]); });
+        .then([this, p](const raft::log_position& at) { seen(p, at); },
+              [this, p](const caf::error&) { seen(p, applied_[p]); });
   }
 }
 
@@ -193,18 +193,18 @@ void housekeeper_state::trim_history(partition_id partition) {
   body.set_limit(trim_rows);
   // Of several members the one that leads does it.
   self_->request(replica, ask_timeout, propose_here{std::move(command)})
-    .then(
-      [this, again](const model::outcome& o) {
-        // `existed`: the limit was reached, there may be more.
-        again(o.existed ? parts_->settings.look_every
-                        : parts_->settings.trim_every);
-      },
-      [this, again](const caf::error& e) {
-        const auto why = api::from_caf(e);
-        if (why.code != errc::unavailable)
-          spdlog::warn("old history was not removed: {}", why.message);
-        again(parts_->settings.trim_every);
-      });
+      .then(
+          [this, again](const model::outcome& o) {
+            // `existed`: the limit was reached, there may be more.
+            again(o.existed ? parts_->settings.look_every
+                            : parts_->settings.trim_every);
+          },
+          [this, again](const caf::error& e) {
+            const auto why = api::from_caf(e);
+            if (why.code != errc::unavailable)
+              spdlog::warn("old history was not removed: {}", why.message);
+            again(parts_->settings.trim_every);
+          });
 }
 
 void housekeeper_state::prune_later(partition_id partition, bool from_start) {
@@ -266,9 +266,10 @@ void housekeeper_state::remove_excess(partition_id partition,
             });
 }
 
-using pointer = caf::stateful_actor<housekeeper_state>*;
+using housekeeper_ptr = caf::stateful_actor<housekeeper_state>*;
 
-caf::behavior housekeeper(pointer self, const housekeeper_parts& parts) {
+caf::behavior housekeeper(housekeeper_ptr self,
+                          const housekeeper_parts& parts) {
   auto& s = self->state;
   s.start(parts);
   return {
@@ -296,7 +297,7 @@ void compact_all(raft::log_store& logs, raft::state_store& tables, node_id self,
     if (!at || at->index == log_index{})
       continue;
     const raft::snapshot_meta meta{
-      *at, {.voters = {self}, .outgoing = {}, .learners = {}}};
+        *at, {.voters = {self}, .outgoing = {}, .learners = {}}};
     if (const auto done = logs.compact(partition_id{p}, meta); !done)
       spdlog::error("log of partition {} could not be compacted: {}", p,
                     done.error().message);

@@ -15,7 +15,7 @@ namespace {
 using listener = std::function<void(partition_id, const model::row_changed&)>;
 
 /// Readers are replaced seldom, and those that end say so at once.
-constexpr milliseconds look_every{500};
+constexpr milliseconds relay_interval{500};
 
 class relay final : public caf::event_based_actor {
 public:
@@ -33,7 +33,7 @@ public:
             },
             [this](caf::tick_atom /*tick*/) {
               look();
-              delayed_send(this, look_every, caf::tick_atom::value);
+              delayed_send(this, relay_interval, caf::tick_atom::value);
             }};
   }
 

@@ -136,9 +136,10 @@ void store_keeper_state::end() {
   refuse({});
 }
 
-using pointer = caf::stateful_actor<store_keeper_state>*;
+using store_keeper_ptr = caf::stateful_actor<store_keeper_state>*;
 
-caf::behavior store_keeper(pointer self, const store_keeper_parts& parts) {
+caf::behavior store_keeper(store_keeper_ptr self,
+                           const store_keeper_parts& parts) {
   auto& s = self->state;
   s.start(parts);
   self->set_exit_handler([self, &s](const caf::exit_msg& m) {

@@ -237,9 +237,9 @@ void supervisor_state::stop() {
 namespace {
 
 using cluster::replica_lifecycle;
-using pointer = caf::stateful_actor<supervisor_state>*;
+using supervisor_ptr = caf::stateful_actor<supervisor_state>*;
 
-caf::behavior supervisor(pointer self, const supervisor_parts& parts) {
+caf::behavior supervisor(supervisor_ptr self, const supervisor_parts& parts) {
   auto& s = self->state;
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
   self->set_exit_handler([self, &s](const caf::exit_msg& m) {

@@ -44,12 +44,12 @@ namespace {
 
 using proxy_impl = partition_proxy_actor::extend<caf::reacts_to<proxy_tick>>;
 
-constexpr milliseconds tick_every{100};
+constexpr milliseconds tick_interval{100};
 /// As long as all goes well: there are many partitions.
 constexpr milliseconds idle_tick_every{2'000};
 constexpr milliseconds worker_timeout{5'000};
 /// A node that does not answer for so long is left.
-constexpr milliseconds read_timeout{1'500};
+constexpr milliseconds proxy_read_timeout{1'500};
 /// More than a server holds back an answer without news.
 constexpr milliseconds feed_timeout{4'000};
 /// A replica that is here is waited for at start: it may be a member's.
@@ -60,7 +60,7 @@ constexpr milliseconds told_wait{10'000};
 /// knows its leader has what is committed sooner.
 constexpr milliseconds floor_trusted_for{2'000};
 
-std::uint64_t draw() {
+std::uint64_t random_id() {
   std::random_device source;
   return (std::uint64_t{source()} << 32U) ^ source();
 }
@@ -160,7 +160,7 @@ private:
 
 leader_forwarder_parts partition_proxy_state::forwarder_parts() {
   return {.partition = parts_.partition,
-          .client = draw(),
+          .client = random_id(),
           .time = parts_.context.time,
           .times = parts_.times,
           .leader = [this] { return leader_; },
@@ -277,7 +277,7 @@ void partition_proxy_state::start_read(const remote_read_ptr& r) {
   }
   r->what.set_at_least(view().floor().value);
   ask(
-      to, r->what, read_timeout,
+      to, r->what, proxy_read_timeout,
       [this, r](pb::Answer answer) {
         if (!view().admit(log_index{answer.read_at()})) {
           park(r);
@@ -397,7 +397,7 @@ void partition_proxy_state::ask_leader() {
   pb::Query what;
   what.mutable_feed();
   ask(
-      to, what, read_timeout,
+      to, what, proxy_read_timeout,
       [this](const pb::Answer& answer) {
         led_by(node_id{answer.feed().leader()});
       },
@@ -588,7 +588,7 @@ void partition_proxy_state::arm(milliseconds wait) {
 
 void partition_proxy_state::hurry() {
   if (std::exchange(idle_, false))
-    arm(tick_every);
+    arm(tick_interval);
 }
 
 void partition_proxy_state::retry_parked() {
@@ -600,8 +600,8 @@ void partition_proxy_state::retry_parked() {
       start_read(r);
     } else {
       --reads_;
-      r->to->fail({errc::unavailable,
-                   "no node that has the partition can be reached"});
+      r->to->fail(
+          {errc::unavailable, "no node that has the partition can be reached"});
     }
 }
 
@@ -619,14 +619,14 @@ void partition_proxy_state::tick(const proxy_tick& m) {
   forwarder_.tick();
   forwarder_.answer_late();
   idle_ = is_settled();
-  arm(idle_ ? idle_tick_every : tick_every);
+  arm(idle_ ? idle_tick_every : tick_interval);
 }
 
 // -- the actor ----------------------------------------------------------------
 
-proxy_impl::behavior_type
-partition_proxy(proxy_impl::stateful_pointer<holder<partition_proxy_state>> self,
-                const partition_proxy_parts& parts) {
+proxy_impl::behavior_type partition_proxy(
+    proxy_impl::stateful_pointer<holder<partition_proxy_state>> self,
+    const partition_proxy_parts& parts) {
   auto& s = self->state.it.emplace(self, parts);
   drop_unexpected(self);
   return {

@@ -32,7 +32,7 @@ using server_impl =
     partition_server_actor::extend<caf::reacts_to<serve_overdue>>;
 
 constexpr milliseconds look_every{100};
-constexpr milliseconds worker_timeout{3'000};
+constexpr milliseconds state_timeout{3'000};
 
 class partition_server_state {
 public:
@@ -94,7 +94,7 @@ void partition_server_state::begin(partition_id partition, served& s) {
     return;
   parts_.handles.followed[partition.value] = true;
   self_->monitor(s.worker);
-  self_->request(s.worker, worker_timeout, get_applied{partition})
+  self_->request(s.worker, state_timeout, get_applied{partition})
       .then(
           [this, partition, &s,
            asked = s.worker.address()](const raft::log_position& at) {
@@ -144,8 +144,7 @@ void partition_server_state::advanced(const tables_advanced& m) {
 
 // -- reads --------------------------------------------------------------------
 
-caf::result<std::string>
-partition_server_state::read(const read_partition& m) {
+caf::result<std::string> partition_server_state::read(const read_partition& m) {
   if (!shows(m.partition))
     return api::to_caf({errc::unavailable, "the partition is not here"});
   auto& s = served_
@@ -155,11 +154,11 @@ partition_server_state::read(const read_partition& m) {
                                     false,
                                     {}})
                 .first->second;
-  waiting_read r{m.what,
-                 parts_.time.steady()
-                     + (m.what->has_feed() ? parts_.feed_wait
-                                           : parts_.read_wait),
-                 share(reply{self_})};
+  waiting_read r{
+      m.what,
+      parts_.time.steady()
+          + (m.what->has_feed() ? parts_.feed_wait : parts_.read_wait),
+      share(reply{self_})};
   if (!s.worker)
     begin(m.partition, s);
   if (!serve(m.partition, s, r, false))
@@ -178,7 +177,7 @@ bool partition_server_state::serve(partition_id partition, const served& s,
   if (!s.begun || s.feed.reached().value < r.what->at_least())
     return false;
   if (!r.what->has_feed()) {
-    self_->request(s.worker, worker_timeout, read_partition{partition, r.what})
+    self_->request(s.worker, state_timeout, read_partition{partition, r.what})
         .then([to = r.to](const std::string& found) { to->deliver(found); },
               fail_with(r.to));
     return true;
@@ -227,15 +226,14 @@ void partition_server_state::give_part(
     give(std::move(answer), {});
     return;
   }
-  self_->request(replica, worker_timeout, get_group{})
+  self_->request(replica, state_timeout, get_group{})
       .then([give, answer](const group_status& g) { give(answer, g.leader); },
             [give, answer](const caf::error&) { give(answer, {}); });
 }
 
-server_impl::behavior_type
-partition_server(server_impl::stateful_pointer<holder<partition_server_state>>
-                     self,
-                 const partition_server_parts& parts) {
+server_impl::behavior_type partition_server(
+    server_impl::stateful_pointer<holder<partition_server_state>> self,
+    const partition_server_parts& parts) {
   auto& s = self->state.it.emplace(self, parts);
   drop_unexpected(self);
   return {

@@ -106,8 +106,8 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
     self_->send(membership,
                 record_heard{
                     std::make_shared<const pb::MembershipRecord>(in.record())});
-  auto fine = check_hello(in, own, from, known.get(),
-                          parts_->directories().get());
+  auto fine =
+      check_hello(in, own, from, known.get(), parts_->directories().get());
   if (fine && !is_peer(from))
     fine = fail(errc::failed_precondition,
                 "node " + std::to_string(from.value) + " is not a member here");
@@ -173,9 +173,8 @@ void peer_receiver_state::take_sums(node_id from, pb::RaftTraffic& in) {
   if (!comparer)
     return;
   for (auto& each : *in.mutable_sums())
-    self_->send(comparer,
-                sum_heard{from, std::make_shared<const pb::TablesSum>(
-                                    std::move(each))});
+    self_->send(comparer, sum_heard{from, std::make_shared<const pb::TablesSum>(
+                                              std::move(each))});
 }
 
 /// Not for each: that would be as many messages again.
@@ -327,9 +326,9 @@ peer_receiver_state::ask_clients(const peer_clients& m) {
   return serve_clients_call(call, streams.get()).SerializeAsString();
 }
 
-using pointer = caf::stateful_actor<peer_receiver_state>*;
+using receiver_ptr = caf::stateful_actor<peer_receiver_state>*;
 
-caf::behavior peer_receiver(pointer self, const peer_parts& parts) {
+caf::behavior peer_receiver(receiver_ptr self, const peer_parts& parts) {
   auto& s = self->state;
   s.start(parts);
   return {
@@ -473,9 +472,8 @@ result<void> publish_peer_receiver(caf::actor_system& system,
                                    std::uint16_t port,
                                    tls_credentials_ptr tls) {
   caf::scoped_actor self{system};
-  const auto sockets =
-      spawn_peer_sockets(system, caf::actor_cast<caf::actor>(self),
-                         std::move(tls));
+  const auto sockets = spawn_peer_sockets(
+      system, caf::actor_cast<caf::actor>(self), std::move(tls));
   result<void> done;
   self->request(sockets, peer_answer_timeout, caf::publish_atom::value, port,
                 caf::actor_cast<caf::strong_actor_ptr>(peer_receiver),

@@ -48,7 +48,7 @@ constexpr milliseconds reconnect_longest{1'000};
 /// A connection over which so many probes fail is given up.
 constexpr unsigned probes_lost_max = 2;
 
-std::uint64_t draw() {
+std::uint64_t random_number() {
   std::random_device source;
   return (std::uint64_t{source()} << 32U) ^ source();
 }
@@ -106,8 +106,8 @@ private:
     caf::actor peer_receiver; ///< null while there is no connection
     bool connecting = false;
     unsigned probes_lost = 0;
-    bool replaced = false;   ///< another node answered there last
-    std::string trouble; ///< why it was not reached last
+    bool replaced = false; ///< another node answered there last
+    std::string trouble;   ///< why it was not reached last
     backoff delay{reconnect_longest};
     pb::RaftTraffic due;
     std::uint64_t unread = 0; ///< bytes sent and not reported as received
@@ -137,7 +137,7 @@ private:
   gate_impl::pointer self_;
   std::optional<peer_parts> parts_;
   std::map<node_id, link> links_;
-  peer_calls calls_{draw()};
+  peer_calls calls_{random_number()};
   bool flush_due_ = false;
 };
 
@@ -176,9 +176,8 @@ void peer_sender_state::connect(node_id to) {
   if (!l.wanted || l.peer_receiver || std::exchange(l.connecting, true))
     return;
   l.delay.started(parts_->time.steady());
-  const auto sockets =
-      spawn_peer_sockets(self_->system(), caf::actor_cast<caf::actor>(self_),
-                         parts_->tls);
+  const auto sockets = spawn_peer_sockets(
+      self_->system(), caf::actor_cast<caf::actor>(self_), parts_->tls);
   self_
       ->request(sockets, connect_timeout, caf::connect_atom::value, l.peer.host,
                 l.peer.cluster_port)
@@ -468,9 +467,10 @@ caf::result<Answer> peer_sender_state::ask(node_id to, const M& m) {
   return caf::delegated<Answer>{};
 }
 
-using pointer = gate_impl::stateful_pointer<peer_sender_state>;
+using peer_sender_ptr = gate_impl::stateful_pointer<peer_sender_state>;
 
-gate_impl::behavior_type peer_sender(pointer self, const peer_parts& parts) {
+gate_impl::behavior_type peer_sender(peer_sender_ptr self,
+                                     const peer_parts& parts) {
   auto& s = self->state;
   s.start(parts);
   return {

@@ -41,11 +41,11 @@ namespace {
 using comparer_impl = comparer_actor::extend<caf::reacts_to<look_at_groups>,
                                              caf::reacts_to<add_more>>;
 
-constexpr milliseconds replica_timeout{10'000};
+constexpr milliseconds compare_timeout{10'000};
 constexpr std::size_t bytes_at_once = std::size_t{2} << 20U;
 
-void to_wire(partition_id partition, const compare::tables_sum& in,
-             pb::TablesSum& out) {
+void encode_sum(partition_id partition, const compare::tables_sum& in,
+                pb::TablesSum& out) {
   out.set_group(partition.value);
   out.mutable_at()->set_term(in.at.term.value);
   out.mutable_at()->set_index(in.at.index.value);
@@ -54,14 +54,14 @@ void to_wire(partition_id partition, const compare::tables_sum& in,
   out.set_checksum(in.checksum);
 }
 
-compare::tables_sum from_wire(const pb::TablesSum& in) {
+compare::tables_sum decoded(const pb::TablesSum& in) {
   return {.at = {term_id{in.at().term()}, log_index{in.at().index()}},
           .rows = in.rows(),
           .bytes = in.bytes(),
           .checksum = in.checksum()};
 }
 
-compare::members from_wire(const pb::CompareTables& in) {
+compare::members decoded(const pb::CompareTables& in) {
   compare::members out;
   for (const auto node : in.voters())
     out.voters.emplace_back(node);
@@ -164,7 +164,7 @@ void comparer_state::consider(partition_id p) {
   if (!replica || g.is_asked || std::ranges::any_of(jobs_, is_added_up))
     return;
   g.is_asked = true;
-  self_->request(replica, replica_timeout, get_group{})
+  self_->request(replica, compare_timeout, get_group{})
       .then(
           [this, p, &g](const group_status& s) {
             g.is_asked = false;
@@ -200,7 +200,7 @@ void comparer_state::propose(partition_id p,
     return;
   auto& g = groups_[p.value];
   g.is_asked = true;
-  self_->request(replica, replica_timeout, propose_here{std::move(command)})
+  self_->request(replica, compare_timeout, propose_here{std::move(command)})
       .then([&g](const model::outcome&) { g.is_asked = false; },
             [&g](const caf::error&) { g.is_asked = false; });
 }
@@ -239,7 +239,7 @@ comparer_state::comparable(const std::vector<node_id>& members) const {
 void comparer_state::take(const compare_tables& m) {
   if (is_rebuilding(m.partition))
     return; // counted as silent
-  auto asked = from_wire(*m.asked);
+  auto asked = decoded(*m.asked);
   const auto all = all_of(asked);
   if (std::ranges::find(all, parts_->self) == all.end())
     return; // became a member since: nobody waits for its answer
@@ -292,7 +292,7 @@ void comparer_state::added_up(job done) {
   g.schedule.added_up(done.took);
   if (const auto peer_sender = parts_->handles.peer_sender.load()) {
     auto out = std::make_shared<pb::TablesSum>();
-    to_wire(done.partition, sum, *out);
+    encode_sum(done.partition, sum, *out);
     for (const auto node : all_of(done.asked))
       if (node != parts_->self)
         self_->send(peer_sender, sum_out{node, out});
@@ -305,7 +305,7 @@ void comparer_state::added_up(job done) {
 void comparer_state::heard(const sum_heard& m) {
   if (m.sum->group() >= groups_.size())
     return;
-  groups_[m.sum->group()].known.heard(m.from, from_wire(*m.sum));
+  groups_[m.sum->group()].known.heard(m.from, decoded(*m.sum));
   review(partition_id{m.sum->group()});
 }
 
@@ -367,9 +367,9 @@ void comparer_state::report_end(partition_id p,
                 p.value, n.at.value);
 }
 
-using pointer = comparer_impl::stateful_pointer<comparer_state>;
+using comparer_ptr = comparer_impl::stateful_pointer<comparer_state>;
 
-comparer_impl::behavior_type comparer(pointer self,
+comparer_impl::behavior_type comparer(comparer_ptr self,
                                       const comparer_parts& parts) {
   auto& s = self->state;
   s.start(parts);

@@ -29,7 +29,7 @@ namespace muster::runtime {
 
 namespace {
 
-using actor_type = log_writer_actor::extend<caf::reacts_to<flush_log>>;
+using log_writer_impl = log_writer_actor::extend<caf::reacts_to<flush_log>>;
 
 struct log_writer_state {
   static inline const char* name = "log_writer";
@@ -42,7 +42,7 @@ struct log_writer_state {
   std::vector<notice> notices;
 };
 
-using pointer = actor_type::stateful_pointer<log_writer_state>;
+using log_writer_ptr = log_writer_impl::stateful_pointer<log_writer_state>;
 
 /// One for each sampled command, though all share one sync.
 std::vector<trace::span> spans_of(const std::vector<raft::append_batch>& all) {
@@ -57,7 +57,7 @@ std::vector<trace::span> spans_of(const std::vector<raft::append_batch>& all) {
   return out;
 }
 
-void flush(pointer self, raft::log_store& logs, node_figures& figures) {
+void flush(log_writer_ptr self, raft::log_store& logs, node_figures& figures) {
   if (self->state.batches.empty())
     return;
   auto batches = std::exchange(self->state.batches, {});
@@ -80,10 +80,10 @@ void flush(pointer self, raft::log_store& logs, node_figures& figures) {
                                                 log_written{n.write});
 }
 
-/// After the appends that came before. A store that refuses what does not fit to
-/// its log goes on; any other error is like one of an append.
+/// After the appends that came before. A store that refuses what does not fit
+/// to its log goes on; any other error is like one of an append.
 template <class F>
-caf::result<api::done> change(pointer self, F&& f, raft::log_store& logs,
+caf::result<api::done> change(log_writer_ptr self, F&& f, raft::log_store& logs,
                               node_figures& figures) {
   flush(self, logs, figures);
   const result<void> done = f();
@@ -97,8 +97,8 @@ caf::result<api::done> change(pointer self, F&& f, raft::log_store& logs,
   return api::to_caf(done.error());
 }
 
-actor_type::behavior_type log_writer(pointer self, raft::log_store* logs,
-                                     node_figures* figures) {
+log_writer_impl::behavior_type
+log_writer(log_writer_ptr self, raft::log_store* logs, node_figures* figures) {
   return {
       [=](const append_log& m) {
         auto& s = self->state;

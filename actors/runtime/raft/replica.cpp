@@ -421,9 +421,10 @@ void replica_state::announce() {
 
 namespace {
 
-using pointer = replica_impl::stateful_pointer<replica_state>;
+using replica_ptr = replica_impl::stateful_pointer<replica_state>;
 
-replica_impl::behavior_type replica(pointer self, const replica_parts& parts) {
+replica_impl::behavior_type replica(replica_ptr self,
+                                    const replica_parts& parts) {
   auto& s = self->state;
   s.start(parts);
   return {

@@ -37,7 +37,7 @@ using receiver_impl =
 
 constexpr milliseconds answer_timeout{5'000};
 /// The replica waits for a write and for the worker.
-constexpr auto install_timeout = std::chrono::minutes(6);
+constexpr auto receive_install_timeout = std::chrono::minutes(6);
 
 class snapshot_receiver_state {
 public:
@@ -224,7 +224,7 @@ void snapshot_receiver_state::hand_over(transfer& t) {
     return;
   }
   self_
-      ->request(replica, install_timeout,
+      ->request(replica, receive_install_timeout,
                 take_snapshot{t.what.meta, t.what.from, t.rows})
       .then([this,
              partition](const api::done&) { end(partition, "is installed"); },
@@ -258,9 +258,10 @@ void snapshot_receiver_state::end(partition_id partition,
   transfers_.erase(found);
 }
 
-using pointer = receiver_impl::stateful_pointer<snapshot_receiver_state>;
+using snapshot_receiver_ptr =
+    receiver_impl::stateful_pointer<snapshot_receiver_state>;
 
-receiver_impl::behavior_type snapshot_receiver(pointer self,
+receiver_impl::behavior_type snapshot_receiver(snapshot_receiver_ptr self,
                                                const snapshot_parts& parts) {
   auto& s = self->state;
   s.start(parts);

@@ -34,8 +34,8 @@ namespace {
 
 using sender_impl = snapshot_sender_actor::extend<caf::reacts_to<look_after>>;
 
-constexpr milliseconds answer_timeout{5'000};
-constexpr milliseconds look_every{200};
+constexpr milliseconds reply_timeout{5'000};
+constexpr milliseconds progress_interval{200};
 
 /// Nobody else's number, not that of a predecessor either.
 std::uint64_t draw_id() {
@@ -106,7 +106,7 @@ caf::result<api::done> snapshot_sender_state::send(const send_snapshot& m) {
           .first->second;
   describe(id, made);
   if (!std::exchange(looking_, true))
-    self_->delayed_send(self_, look_every, look_after{});
+    self_->delayed_send(self_, progress_interval, look_after{});
   return caf::delegated<api::done>{};
 }
 
@@ -118,7 +118,7 @@ void snapshot_sender_state::describe(std::uint64_t id, session& s) {
   if (!replica)
     return; // asked again
   self_
-      ->request(replica, answer_timeout,
+      ->request(replica, reply_timeout,
                 describe_snapshot{s.to, s.tables.position()})
       .then([this, id](const snapshot_terms& t) { offer(id, t); },
             [this, id](const caf::error&) { end(id, "is of no use"); });
@@ -141,7 +141,7 @@ void snapshot_sender_state::offer(std::uint64_t id,
   out.mutable_last()->set_index(meta.last.index.value);
   out.set_members(*raft::encode(meta.members));
   self_
-      ->request(peer_sender, answer_timeout,
+      ->request(peer_sender, reply_timeout,
                 offer_at{s.to, out.SerializeAsString()})
       .then(
           [this, id](std::uint64_t answer) {
@@ -187,7 +187,7 @@ void snapshot_sender_state::look() {
   if (sessions_.empty())
     return;
   looking_ = true;
-  self_->delayed_send(self_, look_every, look_after{});
+  self_->delayed_send(self_, progress_interval, look_after{});
 }
 
 void snapshot_sender_state::end(std::uint64_t id, const char* how) {
@@ -203,9 +203,10 @@ void snapshot_sender_state::end(std::uint64_t id, const char* how) {
   sessions_.erase(found);
 }
 
-using pointer = sender_impl::stateful_pointer<snapshot_sender_state>;
+using snapshot_sender_ptr =
+    sender_impl::stateful_pointer<snapshot_sender_state>;
 
-sender_impl::behavior_type snapshot_sender(pointer self,
+sender_impl::behavior_type snapshot_sender(snapshot_sender_ptr self,
                                            const snapshot_parts& parts) {
   auto& s = self->state;
   s.start(parts);

@@ -52,8 +52,7 @@ class state_worker_state {
 public:
   static inline const char* name = "state_worker";
 
-  explicit state_worker_state(actor_type::pointer self)
-    : self_(self) {}
+  explicit state_worker_state(actor_type::pointer self) : self_(self) {}
 
   void start(state_worker_parts parts) {
     parts_.emplace(std::move(parts));
@@ -170,7 +169,7 @@ void state_worker_state::enqueue(const apply_committed& m) {
   if (queued_.empty())
     self_->send(self_, apply_queued{});
   queued_.push_back(
-    {m.work, caf::actor_cast<caf::actor>(self_->current_sender())});
+      {m.work, caf::actor_cast<caf::actor>(self_->current_sender())});
 }
 
 /// Works of many groups have come together by now: one commit for all.
@@ -207,8 +206,8 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
   const auto from = applied(work.partition);
   if (!from)
     return std::unexpected(from.error());
-  const auto first = work.entries.empty() ? work.upto.next()
-                                          : work.entries.front().index;
+  const auto first =
+      work.entries.empty() ? work.upto.next() : work.entries.front().index;
   // What the replica no longer had in memory stands in the log. Who waits for
   // something there proposed it long ago, while this node led.
   std::erase_if(work.waiting, [first](waiting_proposal& w) {
@@ -371,8 +370,7 @@ caf::result<log_index> state_worker_state::hide(const stop_serving& m) {
 caf::result<api::done> state_worker_state::drop(const drop_group& m) {
   // Partition 0 is shown before it is here.
   if (m.partition != meta_partition && shows(m.partition))
-    return api::to_caf(
-        {errc::failed_precondition, "readers get these tables"});
+    return api::to_caf({errc::failed_precondition, "readers get these tables"});
   // What waits for its turn came from the replica that has gone. Who waits for
   // that hears that the outcome is not known.
   dropped_.insert(m.partition);
@@ -416,9 +414,9 @@ state_worker_state::settle(partition_id partition) {
   return *at;
 }
 
-/// First the tables, then the log: a crash in between leaves a log that is older
-/// than the tables, which `settle` finds out. The other way round the entries
-/// would be missing.
+/// First the tables, then the log: a crash in between leaves a log that is
+/// older than the tables, which `settle` finds out. The other way round the
+/// entries would be missing.
 result<void> state_worker_state::replace(const install_tables& m) {
   if (dropped_.contains(m.partition))
     return fail(errc::failed_precondition, "the tables were dropped");
@@ -532,21 +530,21 @@ caf::result<log_entries> state_worker_state::read_entries(const read_log& m) {
   return log_entries{std::move(*found)};
 }
 
-api::service_state service_of(const state_reader& state,
-                              const service_key& key, log_index index) {
+api::service_state service_of(const state_reader& state, const service_key& key,
+                              log_index index) {
   api::service_state found;
   found.index = index;
   found.record = model::service(state, key);
   found.instances = model::instances(state, key);
   for (auto& o : model::overrides(state, key))
     found.overrides.push_back(
-      {std::move(o.ip), o.port, std::move(o.cluster), std::move(o.values)});
+        {std::move(o.ip), o.port, std::move(o.cluster), std::move(o.values)});
   return found;
 }
 
-using pointer = actor_type::stateful_pointer<state_worker_state>;
+using state_worker_ptr = actor_type::stateful_pointer<state_worker_state>;
 
-actor_type::behavior_type state_worker(pointer self,
+actor_type::behavior_type state_worker(state_worker_ptr self,
                                        const state_worker_parts& p) {
   auto& s = self->state;
   s.start(p);

@@ -10,6 +10,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace audit_api {
 
 using http::method;
 using model::apollo::lower;
@@ -165,10 +166,11 @@ constexpr std::array rows{
                                     AUDIT "/logs/dataInfluences/field"),
 };
 
+} // namespace audit_api
 } // namespace
 
 std::span<const common::route> audit_routes() {
-  return rows;
+  return audit_api::rows;
 }
 
 } // namespace muster::apollo

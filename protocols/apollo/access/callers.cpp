@@ -16,6 +16,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace caller_api {
 
 using changed = access_domain::changed;
 using found = access_domain::found;
@@ -377,6 +378,7 @@ std::string in_one_form(std::string text) {
   return text;
 }
 
+} // namespace caller_api
 } // namespace
 
 json::object view_of(const acc::Person& row) {
@@ -403,14 +405,15 @@ std::optional<std::uint64_t> moment_in(call& in, std::string_view name,
       ms && text.size() == millisecond_digits)
     return ms;
   google::protobuf::Timestamp moment;
-  in.require(TimeUtil::FromString(in_one_form(std::string(text)), &moment),
-             std::string(name)
-                 + " is no time like 20300131100000 or 2030-01-31T10:00:00Z");
+  in.require(
+      TimeUtil::FromString(caller_api::in_one_form(std::string(text)), &moment),
+      std::string(name)
+          + " is no time like 20300131100000 or 2030-01-31T10:00:00Z");
   return std::max<std::int64_t>(TimeUtil::TimestampToMilliseconds(moment), 0);
 }
 
 std::span<const common::route> caller_routes() {
-  return rows;
+  return caller_api::rows;
 }
 
 } // namespace muster::apollo

@@ -45,7 +45,7 @@ private:
 
 namespace {
 
-using domain = model::apollo_access_domain;
+using standing_domain = model::apollo_access_domain;
 using model::apollo::built_in_user;
 using model::apollo::user_token_front;
 using who_asks = acc::Read::Who;
@@ -157,18 +157,18 @@ bool counts(const common::context& request, const acc::Standing& who) {
                  : !shared.auth.any() || !shared.admin_token.empty());
 }
 
-awaitable<result<acc::Standing>> standing_of(const common::context& request,
-                                             who_asks who) {
+awaitable<result<acc::Standing>> load_standing(const common::context& request,
+                                               who_asks who) {
   const auto& meta = request.request.meta;
   const auto caught_up = co_await catch_up(request.node, meta);
   if (!caught_up)
     co_return std::unexpected(caught_up.error());
-  domain::read what;
+  standing_domain::read what;
   *what.mutable_who() = std::move(who);
   *what.mutable_who()->mutable_about() = place_in(request.request);
-  const auto bytes = co_await read(request.node, meta, domain::number,
+  const auto bytes = co_await read(request.node, meta, standing_domain::number,
                                    what.SerializeAsString());
-  auto found = parsed<domain::found>(bytes);
+  auto found = parsed<standing_domain::found>(bytes);
   if (!found)
     co_return std::unexpected(found.error());
   if (!found->has_standing() || !counts(request, found->standing()))
@@ -194,8 +194,8 @@ http::response too_often(std::string_view cause, const http::request& asked) {
   return out;
 }
 
-http::response turn_away(const error& why, std::string_view field,
-                         const http::request& asked) {
+http::response deny(const error& why, std::string_view field,
+                    const http::request& asked) {
   if (why.code == errc::resource_exhausted)
     return too_often(why.message, asked);
   // Nothing was done, whatever became of the question.
@@ -218,10 +218,10 @@ identify(const common::context& request, audience wanted) {
   if (!shown)
     shown = co_await log_in(request, field);
   if (!*shown)
-    co_return turn_away(shown->error(), field, asked);
-  auto standing = co_await standing_of(request, std::move(**shown));
+    co_return deny(shown->error(), field, asked);
+  auto standing = co_await load_standing(request, std::move(**shown));
   if (!standing)
-    co_return turn_away(standing.error(), field, asked);
+    co_return deny(standing.error(), field, asked);
   auto who = visitor_of(std::move(*standing));
   who.caller.from = asked.peer_ip;
   // With their rights at other doors, for what reaches over there.
@@ -245,7 +245,8 @@ bool is_user(const api::node& node, std::string_view name) {
   if (name == built_in_user)
     return true;
   const auto book = node.account_book();
-  return !name.empty() && name.size() <= domain::text_bytes_max && is_utf8(name)
+  return !name.empty() && name.size() <= standing_domain::text_bytes_max
+         && is_utf8(name)
          && (!book || book->users().empty() || book->users().find(name));
 }
 

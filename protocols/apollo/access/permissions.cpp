@@ -8,6 +8,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace permission_api {
 
 using found = access_domain::found;
 using http::method;
@@ -301,10 +302,11 @@ constexpr std::array rows{
                            APOLLO_V1 "/system/role/manage-app-master"),
 };
 
+} // namespace permission_api
 } // namespace
 
 std::span<const common::route> permission_routes() {
-  return rows;
+  return permission_api::rows;
 }
 
 } // namespace muster::apollo

@@ -12,6 +12,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace user_token_api {
 
 using changed = access_domain::changed;
 using found = access_domain::found;
@@ -332,10 +333,11 @@ constexpr std::array rows{
     row<rotate_token, people>(method::post, TOKENS "/{id}/rotate"),
 };
 
+} // namespace user_token_api
 } // namespace
 
 std::span<const common::route> user_token_routes() {
-  return rows;
+  return user_token_api::rows;
 }
 
 } // namespace muster::apollo

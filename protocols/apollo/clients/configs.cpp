@@ -13,6 +13,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace config_api {
 
 /// Enough for an election; then another server is the better try.
 constexpr milliseconds lag_patience{2'000};
@@ -182,10 +183,11 @@ constexpr common::route rows[] = {
     APOLLO_CLIENT_ROWS(get, "/configfiles/raw/{appId}/{cluster}/{namespace}",
                        .call = &serve_as<form::raw>)};
 
+} // namespace config_api
 } // namespace
 
 std::span<const common::route> config_routes() {
-  return rows;
+  return config_api::rows;
 }
 
 } // namespace muster::apollo

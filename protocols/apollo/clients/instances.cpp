@@ -12,6 +12,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace instance_api {
 
 constexpr std::uint32_t usual_page_size = 20;
 constexpr int release_ids_max = 1'000;
@@ -153,10 +154,11 @@ constexpr common::route rows[] = {
         get,
         APOLLO_V1 "/envs/{env}/instances/by-namespace-and-releases-not-in")};
 
+} // namespace instance_api
 } // namespace
 
 std::span<const common::route> instance_routes() {
-  return rows;
+  return instance_api::rows;
 }
 
 } // namespace muster::apollo

@@ -7,6 +7,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace meta_api {
 
 /// Java's client gives the meta service a second.
 constexpr milliseconds doors_patience{500};
@@ -124,14 +125,15 @@ constexpr common::route rows[] = {
 constexpr common::route health_rows[] = {
     {.verb = get, .pattern = "/health", .needs = {}, .call = &health}};
 
+} // namespace meta_api
 } // namespace
 
 std::span<const common::route> meta_routes() {
-  return rows;
+  return meta_api::rows;
 }
 
 std::span<const common::route> health_routes() {
-  return health_rows;
+  return meta_api::health_rows;
 }
 
 } // namespace muster::apollo

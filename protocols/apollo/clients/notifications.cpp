@@ -16,6 +16,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace notification_api {
 
 using std::chrono::seconds;
 
@@ -243,10 +244,11 @@ constexpr common::route rows[] = {
     APOLLO_CLIENT_ROWS(http::method::get, "/notifications/v2",
                        .call = &hold_as<version::v2>, .long_poll = true)};
 
+} // namespace notification_api
 } // namespace
 
 std::span<const common::route> notification_routes() {
-  return rows;
+  return notification_api::rows;
 }
 
 } // namespace muster::apollo

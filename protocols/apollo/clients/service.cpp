@@ -16,7 +16,7 @@ namespace {
 
 constexpr milliseconds start_every{100};
 constexpr milliseconds write_every{1'000};
-constexpr milliseconds look_every{60'000};
+constexpr milliseconds poll_interval{60'000};
 
 result<std::vector<std::string>> urls_in(std::string_view list) {
   std::vector<std::string> out;
@@ -96,7 +96,7 @@ awaitable<void> do_chores(api::node& node, std::string address,
       const bool is_shown = co_await show_door(node, address);
       has_old = co_await has_old_visits(node);
       if (is_shown && !has_old)
-        look_at = node.time().steady() + look_every;
+        look_at = node.time().steady() + poll_interval;
     }
     if (has_old || visits->waiting() > 0)
       co_await write_visits(node, *visits);

@@ -9,9 +9,9 @@ namespace muster::apollo {
 
 namespace {
 
-using domain = model::apollo_clients_domain;
+using visits_domain = model::apollo_clients_domain;
 
-std::uint64_t key_of(const visit_log::visit& one) {
+std::uint64_t visit_key(const visit_log::visit& one) {
   const auto& who = one.client();
   const auto& where = one.place();
   std::uint64_t key = 0;
@@ -25,14 +25,14 @@ std::uint64_t key_of(const visit_log::visit& one) {
 } // namespace
 
 void visit_log::add(visit one, bool had_another) {
-  const auto key = key_of(one);
+  const auto key = visit_key(one);
   const std::lock_guard held(lock_);
   if (const auto last = recent_.find(key);
       !had_another && last != recent_.end()
       && last->second.release == one.release()
-      && one.seen_ms() < last->second.time_ms + domain::quiet_ms)
+      && one.seen_ms() < last->second.time_ms + visits_domain::quiet_ms)
     return;
-  if (!domain::fits(one)
+  if (!visits_domain::fits(one)
       || (waiting_.size() >= waiting_max && !waiting_.contains(key))) {
     ++dropped;
     return;
@@ -47,7 +47,7 @@ void visit_log::add(visit one, bool had_another) {
 visit_log::batch visit_log::take() {
   batch out;
   const std::lock_guard held(lock_);
-  while (!waiting_.empty() && out.all_size() < domain::batch_max)
+  while (!waiting_.empty() && out.all_size() < visits_domain::batch_max)
     *out.add_all() = std::move(waiting_.extract(waiting_.begin()).mapped());
   return out;
 }
@@ -56,9 +56,9 @@ void visit_log::give_back(const batch& taken) {
   const std::lock_guard held(lock_);
   for (const auto& one : taken.all()) {
     if (waiting_.size() < waiting_max) {
-      waiting_.try_emplace(key_of(one), one);
+      waiting_.try_emplace(visit_key(one), one);
     } else {
-      recent_.erase(key_of(one));
+      recent_.erase(visit_key(one));
       ++dropped;
     }
   }

@@ -17,6 +17,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace item_api {
 
 using namespace itemwork;
 using common::blank;
@@ -402,10 +403,11 @@ constexpr std::array rows{
                                         APOLLO_APP_NAMESPACE "/commits"),
 };
 
+} // namespace item_api
 } // namespace
 
 std::span<const common::route> item_routes() {
-  return rows;
+  return item_api::rows;
 }
 
 } // namespace muster::apollo

@@ -18,6 +18,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace transfer_api {
 
 using namespace itemwork;
 using ap::items::Import;
@@ -359,10 +360,11 @@ constexpr std::array rows{
     get<search_items>(APOLLO_V1 "/global-search/item-info/by-key-or-value"),
 };
 
+} // namespace transfer_api
 } // namespace
 
 std::span<const common::route> transfer_routes() {
-  return rows;
+  return transfer_api::rows;
 }
 
 } // namespace muster::apollo

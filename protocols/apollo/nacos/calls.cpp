@@ -14,7 +14,7 @@ namespace muster::apollo {
 
 namespace {
 
-using domain = model::apollo_nacos_domain;
+using links_domain = model::apollo_nacos_domain;
 
 constexpr milliseconds ask_timeout{5'000};
 /// A longer text would hold up the other connections of the thread.
@@ -84,15 +84,15 @@ partition_id partition_of(const api::node& node, const ap::Link& config) {
 
 awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read what) {
   const auto meta = soon(node);
-  co_return parsed<nx::Found>(
-      co_await read(node, meta, domain::number, what.SerializeAsString()));
+  co_return parsed<nx::Found>(co_await read(node, meta, links_domain::number,
+                                            what.SerializeAsString()));
 }
 
 awaitable<result<nx::Changed>> change_nacos(api::node& node, nx::Change what) {
   const auto meta = soon(node);
   *what.mutable_by() = author_named("nacos");
-  co_return parsed<nx::Changed>(
-      co_await change(node, meta, domain::number, what.SerializeAsString()));
+  co_return parsed<nx::Changed>(co_await change(
+      node, meta, links_domain::number, what.SerializeAsString()));
 }
 
 awaitable<result<nx::Found>> read_versions(api::node& node,
@@ -106,7 +106,7 @@ awaitable<result<nx::Found>> read_versions(api::node& node,
   nx::Read whole;
   *whole.mutable_versions() = std::move(what);
   api::query query{soon(node), partition, {}};
-  model::pack(domain::number, whole, query.what);
+  model::pack(links_domain::number, whole, query.what);
   const auto answer =
       co_await common::ask(node.tables(partition), std::move(query));
   if (!answer)

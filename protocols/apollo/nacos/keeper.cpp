@@ -15,7 +15,7 @@ namespace muster::apollo {
 
 namespace {
 
-using domain = model::apollo_nacos_domain;
+using links_domain = model::apollo_nacos_domain;
 
 constexpr std::size_t space_bytes_max = 64;
 
@@ -83,7 +83,7 @@ awaitable<bool> show_all(api::node& node, const nx::Owed& owed) {
     *what.mutable_show() = *sent[i];
     auto command = std::make_shared<muster::pb::Command>();
     command->set_time_ms(to_unix_ms(node.time().wall()));
-    model::pack(domain::number, what, *command);
+    model::pack(links_domain::number, what, *command);
     return api::propose{soon(node), std::move(command)};
   };
   const auto said = co_await common::ask_each(std::move(replicas), make);
@@ -108,7 +108,7 @@ public:
 
   void start(common::io_pool& pool, const common::listen_to_rows& listen) {
     job_.wake_on(listen, model::apollo::notice_table);
-    job_.wake_on(listen, domain::progress_table);
+    job_.wake_on(listen, links_domain::progress_table);
     job_.start(pool, pool.next(), [self = shared_from_this()](bool /*first*/) {
       return self->mirror();
     });

@@ -10,6 +10,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace link_api {
 
 using domain = model::apollo_nacos_domain;
 using model::apollo::format_of;
@@ -171,10 +172,11 @@ constexpr std::array rows{
     row<delete_link>(http::method::del, APOLLO_LINKS "/{namespaceName}"),
 };
 
+} // namespace link_api
 } // namespace
 
 std::span<const common::route> link_routes() {
-  return rows;
+  return link_api::rows;
 }
 
 } // namespace muster::apollo

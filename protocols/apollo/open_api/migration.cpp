@@ -8,6 +8,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace migration_api {
 
 using domain = model::apollo_migration_domain;
 
@@ -49,10 +50,11 @@ constexpr std::array rows{
     row<compare, audience::people, body_is::anything>(
         http::method::post, APOLLO_V1 "/envs/{env}/migration/comparison")};
 
+} // namespace migration_api
 } // namespace
 
 std::span<const common::route> migration_routes() {
-  return rows;
+  return migration_api::rows;
 }
 
 } // namespace muster::apollo

@@ -9,7 +9,7 @@ void add_comment(json::object& to, const std::string& comment) {
     to["comment"] = comment;
 }
 
-json::object view_of(const ap::Place& place) {
+json::object place_view(const ap::Place& place) {
   return {{"appId", place.app()},
           {"clusterName", place.cluster()},
           {"namespaceName", place.name()}};
@@ -34,7 +34,7 @@ json::object view_of(const ap::Item& row) {
 }
 
 json::object view_of(const ap::Release& row) {
-  auto out = view_of(row.place());
+  auto out = place_view(row.place());
   out["id"] = row.id();
   out["name"] = row.title();
   auto& values = out["configurations"].emplace_object();
@@ -46,7 +46,7 @@ json::object view_of(const ap::Release& row) {
 }
 
 json::object view_of(const ap::Namespace& row, const ap::Definition& kind) {
-  auto out = view_of(row.place());
+  auto out = place_view(row.place());
   out["format"] = model::apollo::format_of(row.place().name());
   out["isPublic"] = kind.is_public();
   add_comment(out, kind.comment());

@@ -15,6 +15,7 @@
 namespace muster::apollo {
 
 namespace {
+namespace release_api {
 
 namespace rp = pb::apollo::releasing;
 using domain = model::apollo_releases_domain;
@@ -370,10 +371,11 @@ constexpr common::route rows[] = {
     row<set_rules>(put, BRANCH "/rules"),
 };
 
+} // namespace release_api
 } // namespace
 
 std::span<const common::route> release_routes() {
-  return rows;
+  return release_api::rows;
 }
 
 } // namespace muster::apollo

@@ -361,7 +361,7 @@ using enum http::method;
 
 #define APOLLO_KEYS APOLLO_APP "/envs/{env}/accesskeys"
 
-constexpr std::array rows{
+constexpr std::array app_rows{
     row<create_app>(post, APOLLO_V1 "/apps"),
     row<find_apps>(get, APOLLO_V1 "/apps"),
     row<find_authorized>(get, APOLLO_V1 "/apps/authorized"),
@@ -389,5 +389,5 @@ constexpr std::array rows{
 } // namespace muster::apollo::structure
 
 std::span<const muster::common::route> muster::apollo::app_routes() {
-  return structure::rows;
+  return structure::app_rows;
 }

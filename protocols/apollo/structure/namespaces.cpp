@@ -312,7 +312,7 @@ using enum http::method;
 
 #define APOLLO_DEFINITION APOLLO_APP "/appnamespaces/{namespaceName}"
 
-constexpr std::array rows{
+constexpr std::array namespace_rows{
     row<create_namespaces>(post, APOLLO_V1 "/namespaces"),
     row<find_namespaces>(get, APOLLO_CLUSTER "/namespaces"),
     row<find_namespace>(get, APOLLO_NAMESPACE),
@@ -345,5 +345,5 @@ step show_namespace(call& in, const ap::Place& place) {
 } // namespace muster::apollo::structure
 
 std::span<const muster::common::route> muster::apollo::namespace_routes() {
-  return structure::rows;
+  return structure::namespace_rows;
 }

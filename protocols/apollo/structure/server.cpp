@@ -176,7 +176,7 @@ constexpr auto people = audience::people;
 #define APOLLO_PORTAL_DB APOLLO_V1 "/server/portal-db/config"
 #define APOLLO_CONFIG_DB APOLLO_V1 "/server/envs/{env}/config-db/config"
 
-constexpr std::array rows{
+constexpr std::array server_rows{
     row<list_envs>(get, APOLLO_V1 "/envs"),
     row<list_organizations>(get, APOLLO_V1 "/organizations"),
     // As the Java library builds it.
@@ -195,5 +195,5 @@ constexpr std::array rows{
 } // namespace muster::apollo::structure
 
 std::span<const muster::common::route> muster::apollo::server_routes() {
-  return structure::rows;
+  return structure::server_rows;
 }

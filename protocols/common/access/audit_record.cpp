@@ -36,7 +36,7 @@ record::Subject subject_of(const audited_request& what) {
   }
 }
 
-std::string joined(std::span<const std::string> names) {
+std::string joined_names(std::span<const std::string> names) {
   std::string out;
   for (const auto& one : names) {
     if (out.size() > audit::text_bytes_max)
@@ -67,7 +67,7 @@ record audit_record(const audited_request& what,
   else if (is_change(what))
     out.set_operation(what.changes);
   out.set_resource(resources.empty() ? std::string(what.needs.fixed_name)
-                                     : audit::clip(joined(resources)));
+                                     : audit::clip(joined_names(resources)));
   return out;
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 /// Nobody tells of a new leader. Also the pause after a failure.
 constexpr std::uint64_t look_every_ms = 250;
-constexpr auto never = std::numeric_limits<std::uint64_t>::max();
+constexpr auto no_deadline = std::numeric_limits<std::uint64_t>::max();
 
 } // namespace
 
@@ -61,7 +61,7 @@ struct leader_job::state : std::enable_shared_from_this<state> {
     const bool insists = is_wanted_anywhere.exchange(false);
     if (insists || is_first
         || (is_leader && (has_news || due_ms <= now_ms()))) {
-      due_ms = never;
+      due_ms = no_deadline;
       if (co_await work(is_first)) {
         is_first = false;
       } else {
@@ -72,7 +72,8 @@ struct leader_job::state : std::enable_shared_from_this<state> {
       }
     }
     const auto now = now_ms();
-    const auto left = is_leader ? std::max(due_ms.load(), now) - now : never;
+    const auto left =
+        is_leader ? std::max(due_ms.load(), now) - now : no_deadline;
     co_return in_ms(std::min(left, look_every_ms));
   }
 
@@ -96,7 +97,7 @@ struct leader_job::state : std::enable_shared_from_this<state> {
   std::atomic<bool> has_led{false}; ///< at the last look
   std::atomic<bool> is_wanted{false};
   std::atomic<bool> is_wanted_anywhere{false};
-  std::atomic<std::uint64_t> due_ms{never};
+  std::atomic<std::uint64_t> due_ms{no_deadline};
 
   // On its own thread.
   actor_bridge::inbox* pause = nullptr;

@@ -149,7 +149,7 @@ bool overlaps(zip_t* archive, std::size_t count, std::size_t bytes) {
   return false;
 }
 
-bool add(zip_t* archive, const zip_entry& file) {
+bool add_entry(zip_t* archive, const zip_entry& file) {
   // Setting up the compressor costs more than it saves of less.
   constexpr std::size_t deflated_from = 256;
   constexpr zip_uint32_t level = 6;
@@ -230,7 +230,7 @@ result<std::string> write_zip(std::span<const zip_entry> files) {
   if (!archive)
     return fail(errc::internal, archive.error().message);
   for (const auto& file : files)
-    if (!add(archive->get(), file))
+    if (!add_entry(archive->get(), file))
       return bad(file.name + ": " + zip_strerror(archive->get()));
   // Closing frees it, unless that fails.
   auto* closing = archive->release();

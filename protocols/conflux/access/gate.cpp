@@ -40,8 +40,8 @@ std::string detail_of(const pb::Change& what) {
   return field != nullptr ? field->name() : std::string();
 }
 
-result<void> decide(const call& by, act wants, const pb::Name& what,
-                    const pb::Tenant* tenant) {
+result<void> authorize(const call& by, act wants, const pb::Name& what,
+                       const pb::Tenant* tenant) {
   auto& rates = *by.shared.rates;
   const bool is_allowed = may(by.caller, wants, what);
   (is_allowed ? rates.allowed : rates.denied)
@@ -71,7 +71,7 @@ result<void> decide(const call& by, act wants, const pb::Name& what,
 
 result<void> admit(const call& by, act wants, const pb::Name& what,
                    const pb::Tenant* tenant) {
-  auto verdict = decide(by, wants, what, tenant);
+  auto verdict = authorize(by, wants, what, tenant);
   if (!verdict)
     tell_audit(by, wants, what, &verdict.error());
   return verdict;

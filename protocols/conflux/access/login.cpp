@@ -76,7 +76,7 @@ http::response nobody_is_asked(const common::context& c,
   return token_answer(c, "AUTH_DISABLED", "AUTH_DISABLED", user);
 }
 
-http::response refuse(const error& why) {
+http::response login_error(const error& why) {
   return why.code == errc::unauthenticated
              ? respond(error{why.code, "Authentication failed: wrong name, "
                                        "password or refresh token"})
@@ -132,14 +132,14 @@ awaitable<http::response> log_in(common::context& request) {
   const auto known = co_await shared.who_is->log_in(
       std::move(user), std::move(password), std::move(from));
   if (!known)
-    co_return refuse(known.error());
+    co_return login_error(known.error());
   request.request.caller.who = known->who;
   const auto token = co_await shared.who_is->make_token(*known);
   if (!token)
-    co_return refuse(token.error());
+    co_return login_error(token.error());
   const auto with = co_await refresh_tokens(shared);
   if (!with)
-    co_return refuse(with.error());
+    co_return login_error(with.error());
   const auto& name = known->who->name;
   const auto lasting =
       is_local(request.node, *known)
@@ -163,14 +163,14 @@ awaitable<http::response> refresh(common::context& request) {
     co_return nobody_is_asked(request, {});
   const auto with = co_await refresh_tokens(shared);
   if (!with)
-    co_return refuse(with.error());
+    co_return login_error(with.error());
   const auto known = owner_of(request, *with, shown);
   if (!known)
-    co_return refuse(known.error());
+    co_return login_error(known.error());
   request.request.caller.who = known->who;
   const auto token = co_await shared.who_is->make_token(*known);
   if (!token)
-    co_return refuse(token.error());
+    co_return login_error(token.error());
   co_return token_answer(request, *token, shown, known->who->name);
 }
 

@@ -8,7 +8,7 @@ namespace muster::conflux {
 
 namespace {
 
-constexpr std::string_view front = "conflux/";
+constexpr std::string_view resource_prefix = "conflux/";
 constexpr std::array<std::string_view, 6> acts{"read", "write",   "delete",
                                                "list", "publish", "admin"};
 constexpr std::array<std::string_view, 5> cluster_acts{
@@ -16,7 +16,7 @@ constexpr std::array<std::string_view, 5> cluster_acts{
 constexpr std::array<std::string_view, 4> levels{"tenants", "apps", "envs",
                                                  "configs"};
 constexpr std::size_t name_bytes_max = 255;
-constexpr std::size_t pattern_bytes_max = 400;
+constexpr std::size_t rule_bytes_max = 400;
 /// Stands for `:name` in a permission; no name has it.
 constexpr std::string_view any_segment = ":";
 
@@ -52,7 +52,7 @@ bool only_looks(act one) {
 }
 
 std::string resource_of(act does, std::string_view object) {
-  return std::string(front).append(name_of(does)).append(object);
+  return std::string(resource_prefix).append(name_of(does)).append(object);
 }
 
 /// Only a permission that spells out `conflux/` counts, so that none which was
@@ -63,7 +63,7 @@ bool is_granted(const access::principal& one, access::action what,
   for (const auto& role : one.roles)
     found = std::max(found, role->find(what, resource));
   return found.says == access::verdict::allowed
-         && found.exactness > front.size();
+         && found.exactness > resource_prefix.size();
 }
 
 bool has_role(const access::principal& one, std::string_view tenant,
@@ -160,7 +160,9 @@ bool is_plain_name(std::string_view text, std::size_t bytes_max) {
 }
 
 std::string roles_front(std::string_view tenant) {
-  return std::string(front).append(tenant).append(tenant.empty() ? "" : "/");
+  return std::string(resource_prefix)
+      .append(tenant)
+      .append(tenant.empty() ? "" : "/");
 }
 
 bool is_door_role(std::string_view role) {
@@ -217,7 +219,7 @@ result<accounts::permission> permission_of(std::string_view tenant,
       || all == std::vector<std::string_view>{"tenants", "*"})
     all = {"tenants", tenant, "*"};
   auto object = "/tenants/" + std::string(tenant);
-  if (!is_plain_name(tenant) || pattern.size() > pattern_bytes_max
+  if (!is_plain_name(tenant) || pattern.size() > rule_bytes_max
       || all.size() < 3 || all[0] != "tenants"
       || (all[1] != tenant && !all[1].starts_with(':')))
     return fail(errc::invalid_argument, "resource has to begin with " + object
@@ -242,11 +244,12 @@ result<accounts::permission> permission_of(std::string_view tenant,
 }
 
 std::optional<policy_line> line_of(std::string_view resource) {
-  const auto slash = resource.find('/', front.size());
-  if (!resource.starts_with(front) || slash == std::string_view::npos)
+  const auto slash = resource.find('/', resource_prefix.size());
+  if (!resource.starts_with(resource_prefix) || slash == std::string_view::npos)
     return std::nullopt;
-  policy_line out{{},
-                  std::string(resource.substr(0, slash).substr(front.size()))};
+  policy_line out{
+      {},
+      std::string(resource.substr(0, slash).substr(resource_prefix.size()))};
   for (const auto one : segments_of(resource.substr(slash)))
     out.resource.append("/").append(one == any_segment ? ":name" : one);
   return out;

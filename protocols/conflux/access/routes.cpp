@@ -6,6 +6,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace access_api {
 
 using common::route;
 using http::method;
@@ -64,12 +65,13 @@ constexpr route rows[] = {
 constexpr route older_rows[] = {
     row(method::post, "/v1/login", logs_in, &log_in)};
 
+} // namespace access_api
 } // namespace
 
 std::vector<common::product>
 access_products(const std::shared_ptr<const door>& shared) {
-  return {product_of("/api/v1", rows, shared),
-          product_of({}, older_rows, shared)};
+  return {product_of("/api/v1", access_api::rows, shared),
+          product_of({}, access_api::older_rows, shared)};
 }
 
 } // namespace muster::conflux

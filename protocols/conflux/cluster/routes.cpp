@@ -20,6 +20,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace cluster_api {
 
 using model::releases::home;
 using kind = api::change_member::what;
@@ -325,11 +326,12 @@ constexpr route rows[] = {
     sends<restore>("/mgt/cluster/restore-from-backup"),
 };
 
+} // namespace cluster_api
 } // namespace
 
 std::vector<common::product>
 cluster_products(const std::shared_ptr<const door>& shared) {
-  return {product_of("/api/v1", rows, shared)};
+  return {product_of("/api/v1", cluster_api::rows, shared)};
 }
 
 } // namespace muster::conflux

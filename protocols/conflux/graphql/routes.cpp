@@ -19,6 +19,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace graphql_api {
 
 constexpr std::size_t body_bytes_max = std::size_t{4} << 20;
 constexpr milliseconds field_patience{5'000};
@@ -231,11 +232,12 @@ constexpr std::array rows{
         http::method::get, "/api/v1/graphql/schema", reads, {}, &serve_schema},
 };
 
+} // namespace graphql_api
 } // namespace
 
 common::product graphql_product(std::shared_ptr<const door> shared) {
-  auto out = product_of("", rows, std::move(shared));
-  out.refuse = &refuse;
+  auto out = product_of("", graphql_api::rows, std::move(shared));
+  out.refuse = &graphql_api::refuse;
   return out;
 }
 

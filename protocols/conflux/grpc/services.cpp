@@ -152,7 +152,7 @@ awaitable<result<std::string>> fetch_config(const call& by,
   co_return out.SerializeAsString();
 }
 
-json::object given_of(const v1::ConfigIdentifier& config) {
+json::object arguments_of(const v1::ConfigIdentifier& config) {
   json::object out;
   out["tenant"] = config.tenant();
   out["app"] = config.app();
@@ -161,8 +161,8 @@ json::object given_of(const v1::ConfigIdentifier& config) {
   return out;
 }
 
-json::object given_of(const v1::PublishConfigRequest& wanted) {
-  auto out = given_of(wanted.identifier());
+json::object arguments_of(const v1::PublishConfigRequest& wanted) {
+  auto out = arguments_of(wanted.identifier());
   if (wanted.has_content())
     out["content"] = wanted.content();
   if (wanted.has_version())
@@ -185,8 +185,8 @@ json::object given_of(const v1::PublishConfigRequest& wanted) {
   return out;
 }
 
-json::object given_of(const v1::RollbackConfigRequest& wanted) {
-  auto out = given_of(wanted.identifier());
+json::object arguments_of(const v1::RollbackConfigRequest& wanted) {
+  auto out = arguments_of(wanted.identifier());
   out["version_id"] = wanted.version();
   out["mode"] = wanted.emergency() ? "emergency" : "stable_only";
   out["comment"] = wanted.comment();
@@ -199,7 +199,7 @@ awaitable<result<std::string>> release(const call& by,
   const auto wanted = parse<Request>(asked.request());
   if (!wanted)
     co_return std::unexpected(wanted.error());
-  auto given = given_of(*wanted);
+  auto given = arguments_of(*wanted);
   const auto done = co_await What(by, std::move(given));
   if (!done)
     co_return std::unexpected(done.error());

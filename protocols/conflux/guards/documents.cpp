@@ -30,7 +30,7 @@ namespace {
 using common::nesting_max;
 using common::trim;
 
-std::unexpected<error> fault(std::size_t line, std::string cause) {
+std::unexpected<error> syntax_error(std::size_t line, std::string cause) {
   return fail(errc::invalid_argument,
               common::syntax_fault{line, std::move(cause)}.text());
 }
@@ -314,7 +314,7 @@ result<std::vector<json::value>> yaml_as_values(std::string_view text) {
   yaml_builder builder;
   while (in.next() != YAML_NO_EVENT)
     if (auto cause = builder.take(in); !cause.empty())
-      return fault(in.line(), std::move(cause));
+      return syntax_error(in.line(), std::move(cause));
   // A `---` at the end begins no document that anybody meant.
   while (builder.documents.size() > 1 && builder.documents.back().is_null())
     builder.documents.pop_back();
@@ -344,7 +344,7 @@ result<json::value> ini_as_value(std::string_view text) {
   for (std::size_t number = 1; !text.empty(); ++number) {
     const auto line = text.substr(0, text.find_first_of("\r\n"));
     if (const auto cause = builder.take(line); !cause.empty())
-      return fault(number, std::string(cause));
+      return syntax_error(number, std::string(cause));
     text.remove_prefix(line.size());
     text.remove_prefix(
         std::min<std::size_t>(text.size(), text.starts_with("\r\n") ? 2 : 1));

@@ -12,6 +12,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace guard_api {
 
 constexpr milliseconds work_for{2'000};
 constexpr milliseconds ask_timeout{5'000};
@@ -234,10 +235,11 @@ constexpr common::route rows[] = {{.verb = http::method::post,
                                    .needs = gated,
                                    .call = &serve<rewrap_all>}};
 
+} // namespace guard_api
 } // namespace
 
 common::product rewrap_product(std::shared_ptr<const door> shared) {
-  return product_of("/api/v1", rows, std::move(shared));
+  return product_of("/api/v1", guard_api::rows, std::move(shared));
 }
 
 } // namespace muster::conflux

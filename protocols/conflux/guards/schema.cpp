@@ -30,7 +30,7 @@ using valijson::ValidationResults;
 constexpr std::size_t steps_max = 20'000'000;
 constexpr std::size_t steps_of_a_visit = 16;
 constexpr std::size_t bytes_per_step = 16;
-constexpr std::size_t depth_max = 400;
+constexpr std::size_t nesting_max = 400;
 constexpr std::size_t faults_max = 5;
 
 /// Thrown within this file only.
@@ -122,7 +122,7 @@ bool is_echo(std::string_view said) {
 }
 
 /// Its steps are `<root>`, `[name]`, and the places that we handed back.
-std::string place_of(const std::vector<std::string>& context) {
+std::string json_path(const std::vector<std::string>& context) {
   std::string out;
   for (const std::string_view step : context)
     if (step.starts_with('['))
@@ -141,7 +141,7 @@ public:
     spend(steps_[number] + steps_of(value));
     if (piece.is_false)
       return {{"", "is not allowed"}};
-    if (++depth_ > depth_max)
+    if (++depth_ > nesting_max)
       throw refusal{"it has too many levels for this schema"};
     auto found = ask_library(number, value);
     if (piece.reference)
@@ -200,7 +200,7 @@ private:
       if (cause.starts_with("Value type not permitted"))
         cause = "must be of the type "
                 + json::serialize(pieces_[number].for_library.at("type"));
-      add(out, {}, {{place_of(each.context), shortened(cause)}});
+      add(out, {}, {{json_path(each.context), shortened(cause)}});
     }
     if (out.empty())
       out.push_back({"", "does not fit"});
@@ -280,7 +280,7 @@ public:
         by_->check(number_, dynamic_cast<const adapter&>(target));
     if (results != nullptr && results->numErrors() < 4 * faults_max)
       for (const auto& each : found)
-        results->pushError({place_of(context) + each.place}, each.cause);
+        results->pushError({json_path(context) + each.place}, each.cause);
     return found.empty();
   }
 

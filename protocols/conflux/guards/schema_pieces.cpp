@@ -49,16 +49,16 @@ const std::map<std::string, RE2, std::less<>>& format_patterns() {
 }
 
 /// Thrown within this file only.
-struct refusal {
+struct unsupported {
   std::string cause;
 };
 
 void require(bool holds, const char* otherwise) {
   if (!holds)
-    throw refusal{otherwise};
+    throw unsupported{otherwise};
 }
 
-const json::object& object_of(const json::value& value) {
+const json::object& as_object(const json::value& value) {
   require(value.is_object(), "must be an object");
   return value.get_object();
 }
@@ -68,7 +68,7 @@ const json::array& array_of(const json::value& value) {
   return value.get_array();
 }
 
-std::string text_of(const json::value& value) {
+std::string as_text(const json::value& value) {
   require(value.is_string(), "must be a text");
   return std::string(value.get_string().subview());
 }
@@ -81,7 +81,7 @@ const json::value& names_of(const json::value& value) {
 
 const json::value& types_of(const json::value& value) {
   const auto check = [](const json::value& one) {
-    require(is_among(text_of(one),
+    require(is_among(as_text(one),
                      " array boolean integer null number object string "),
             "must be array, boolean, integer, null, number, object or string");
   };
@@ -161,8 +161,8 @@ private:
       place = sources_[now_].place + '/' + shortened(word);
       if (!take_note(word, value) && !take_bound(word, value)
           && !take_own(word, value) && !take_parts(word, value))
-        throw refusal{"this keyword is not supported; names of your own "
-                      "begin with x-"};
+        throw unsupported{"this keyword is not supported; names of your own "
+                          "begin with x-"};
     }
     // Draft 4 says by a flag that the bound itself is out.
     auto& out = pieces_[now_].for_library;
@@ -178,11 +178,11 @@ private:
 
   bool take_note(std::string_view word, const json::value& value) {
     if (word == "$schema") {
-      require_known_draft(text_of(value));
+      require_known_draft(as_text(value));
     } else if (word == "$id" || word == "id") {
       require(now_ == 0, "is supported at the top only");
     } else if (word == "definitions" || word == "$defs") {
-      for (const auto& [name, schema] : object_of(value))
+      for (const auto& [name, schema] : as_object(value))
         part(schema, name);
     } else {
       return word.starts_with("x-")
@@ -219,17 +219,17 @@ private:
   bool take_own(std::string_view word, const json::value& value) {
     auto& piece = pieces_[now_];
     if (word == "$ref") {
-      piece.reference = beside(referred_to(text_of(value)));
+      piece.reference = beside(referred_to(as_text(value)));
     } else if (word == "pattern") {
-      piece.pattern = compiled(text_of(value));
+      piece.pattern = compiled(as_text(value));
     } else if (word == "format") {
-      piece.format = text_of(value);
+      piece.format = as_text(value);
       require(format_patterns().contains(piece.format)
                   || is_among(piece.format, " ipv4 ipv6 "),
               "only date, time, date-time, email, hostname, ipv4, ipv6, uri, "
               "uri-reference and uuid are supported");
     } else if (word == "patternProperties") {
-      for (const auto& [name, schema] : object_of(value))
+      for (const auto& [name, schema] : as_object(value))
         piece.pattern_properties.emplace_back(compiled(std::string(name)),
                                               part(schema, name));
     } else if (word == "additionalProperties"
@@ -267,11 +267,11 @@ private:
       made = stub(part(value));
     } else if (word == "properties") {
       auto& stubs = made.emplace_object();
-      for (const auto& [name, schema] : object_of(value))
+      for (const auto& [name, schema] : as_object(value))
         stubs[name] = stub(part(schema, name));
     } else if (word == "dependencies") {
       auto& stubs = made.emplace_object();
-      for (const auto& [name, needs] : object_of(value))
+      for (const auto& [name, needs] : as_object(value))
         stubs[name] = needs.is_array() ? names_of(needs)
                                        : stub(beside(part(needs, name)));
     } else {
@@ -308,9 +308,9 @@ private:
     options.set_never_capture(true);
     out = std::make_shared<const RE2>(pattern, options);
     if (!out->ok())
-      throw refusal{"no pattern of RE2, which has no look-around and no "
-                    "back-references: "
-                    + shortened(out->error())};
+      throw unsupported{"no pattern of RE2, which has no look-around and no "
+                        "back-references: "
+                        + shortened(out->error())};
     instructions_ += out->ProgramSize();
     require(instructions_ <= instructions_max,
             "the patterns are too involved together");
@@ -345,7 +345,7 @@ result<std::deque<schema_piece>> cut_schema(const json::value& schema) {
   cutter one(schema);
   try {
     return one.run();
-  } catch (const refusal& refused) {
+  } catch (const unsupported& refused) {
     return fail(errc::invalid_argument, one.place + ": " + refused.cause);
   }
 }

@@ -25,7 +25,7 @@ namespace asio = boost::asio;
 
 constexpr std::string_view of_file = "file:";
 constexpr std::string_view of_kms = "kms:";
-constexpr std::size_t name_bytes_max = 128;
+constexpr std::size_t key_name_bytes_max = 128;
 constexpr std::size_t kms_threads = 4;
 constexpr std::size_t jobs_max = 256;
 constexpr std::size_t remembered_max = 10'000;
@@ -38,7 +38,7 @@ std::string_view name_in(std::string_view kek) {
 
 /// It becomes a segment of the KMS' URL.
 bool is_key_name(std::string_view name) {
-  return !name.empty() && name.size() <= name_bytes_max
+  return !name.empty() && name.size() <= key_name_bytes_max
          && name.find_first_not_of('.') != name.npos
          && std::ranges::all_of(name, [](char c) {
               return c == '.' || is_letter(base64::url, c);

@@ -18,6 +18,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace config_api {
 
 using common::context;
 using common::same_letters;
@@ -346,12 +347,13 @@ table bare_rows() {
   return out;
 }
 
+} // namespace config_api
 } // namespace
 
 std::vector<common::product>
 config_products(const std::shared_ptr<const door>& shared) {
-  static const auto versioned = versioned_rows();
-  static const auto bare = bare_rows();
+  static const auto versioned = config_api::versioned_rows();
+  static const auto bare = config_api::bare_rows();
   return {product_of("/api", versioned.rows(), shared),
           product_of("/api/v1", bare.rows(), shared)};
 }

@@ -14,6 +14,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace retention_api {
 
 using http::method;
 
@@ -154,10 +155,11 @@ constexpr std::array rows{
     get("/mgt/configs/{id}/nacos", &serve<in_nacos>),
 };
 
+} // namespace retention_api
 } // namespace
 
 common::product keeper_product(const std::shared_ptr<const door>& shared) {
-  return product_of("/api/v1", rows, shared);
+  return product_of("/api/v1", retention_api::rows, shared);
 }
 
 } // namespace muster::conflux

@@ -16,6 +16,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace watch_api {
 
 using key_list = std::vector<std::string>;
 
@@ -288,11 +289,12 @@ constexpr std::array rows{common::route{.verb = http::method::get,
                                         .call = &watch,
                                         .long_poll = true}};
 
+} // namespace watch_api
 } // namespace
 
 common::product watch_product(std::shared_ptr<const door> shared) {
-  auto out = product_of("", rows, std::move(shared));
-  out.read_credentials = &read_token;
+  auto out = product_of("", watch_api::rows, std::move(shared));
+  out.read_credentials = &watch_api::read_token;
   return out;
 }
 

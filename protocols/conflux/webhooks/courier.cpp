@@ -24,7 +24,7 @@ namespace {
 
 constexpr std::size_t calls_max = 64;
 constexpr milliseconds call_timeout{10'000};
-constexpr milliseconds ask_timeout{5'000};
+constexpr milliseconds store_timeout{5'000};
 constexpr std::uint64_t no_thread_pause_ms = 500;
 constexpr std::uint32_t page_rows = 1'000;
 constexpr auto never = std::numeric_limits<std::uint64_t>::max();
@@ -110,7 +110,7 @@ private:
   }
 
   api::request_meta meta() const {
-    return {{}, node_.time().steady() + ask_timeout};
+    return {{}, node_.time().steady() + store_timeout};
   }
 
   awaitable<bool> do_round() {

@@ -15,6 +15,7 @@
 namespace muster::conflux {
 
 namespace {
+namespace webhook_api {
 
 using steps::change_by;
 using steps::page_of;
@@ -350,18 +351,19 @@ awaitable<http::response> decide(common::context& request, bool approves) {
   co_return done ? respond(done->status, done->body) : respond(done.error());
 }
 
+} // namespace webhook_api
 } // namespace
 
 common::product webhook_product(std::shared_ptr<const door> shared) {
-  return product_of("/api/v1", rows, std::move(shared));
+  return product_of("/api/v1", webhook_api::rows, std::move(shared));
 }
 
 awaitable<http::response> serve_approve(common::context& request) {
-  return decide(request, true);
+  return webhook_api::decide(request, true);
 }
 
 awaitable<http::response> serve_reject(common::context& request) {
-  return decide(request, false);
+  return webhook_api::decide(request, false);
 }
 
 } // namespace muster::conflux

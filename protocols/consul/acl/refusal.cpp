@@ -4,7 +4,7 @@ namespace muster::consul::acl {
 
 namespace {
 
-std::string_view word_of(access::action what) noexcept {
+std::string_view need_word(access::action what) noexcept {
   if (what == access::action::write)
     return to_string(level::write);
   return to_string(what == access::action::list ? level::list : level::read);
@@ -23,7 +23,7 @@ std::string refusal(const access::caller& who, access::action what, kind of,
   out += " lacks permission '";
   out += to_string(of);
   out += ':';
-  out += word_of(what);
+  out += need_word(what);
   out += '\'';
   if (!name.empty()) {
     out += " on \"";

@@ -15,8 +15,8 @@ constexpr std::array<std::string_view, 14> kinds{
     "key",      "service",   "node", "session",  "agent",   "event", "query",
     "identity", "intention", "acl",  "operator", "keyring", "mesh",  "peering"};
 /// By the numbers of `level`.
-constexpr std::array<std::string_view, 5> levels{"", "read", "list", "write",
-                                                 "deny"};
+constexpr std::array<std::string_view, 5> level_names{"", "read", "list",
+                                                      "write", "deny"};
 
 } // namespace
 
@@ -42,12 +42,12 @@ std::string resource(kind of, std::string_view name) {
 }
 
 std::string_view to_string(level what) noexcept {
-  return levels[static_cast<std::size_t>(what)];
+  return level_names[static_cast<std::size_t>(what)];
 }
 
 std::optional<level> find_level(std::string_view word) noexcept {
-  for (std::size_t i = 1; i < levels.size(); ++i)
-    if (std::ranges::equal(word, levels[i], {}, common::to_lower))
+  for (std::size_t i = 1; i < level_names.size(); ++i)
+    if (std::ranges::equal(word, level_names[i], {}, common::to_lower))
       return static_cast<level>(i);
   return std::nullopt;
 }

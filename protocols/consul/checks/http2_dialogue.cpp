@@ -12,11 +12,11 @@ namespace muster::consul::checks {
 
 namespace {
 
-using byte = std::uint8_t;
+using octet = std::uint8_t;
 using google::protobuf::UnknownField;
 using google::protobuf::UnknownFieldSet;
 
-std::string_view text_of(const byte* bytes, std::size_t size) {
+std::string_view as_text(const octet* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
@@ -39,15 +39,15 @@ public:
 
   std::string say() override {
     std::string out;
-    const byte* bytes = nullptr;
+    const octet* bytes = nullptr;
     for (ssize_t n = 0; (n = nghttp2_session_mem_send(session_, &bytes)) > 0;)
-      out += text_of(bytes, static_cast<std::size_t>(n));
+      out += as_text(bytes, static_cast<std::size_t>(n));
     return out;
   }
 
   std::optional<finding> hear(std::string_view bytes) override {
     const auto read = nghttp2_session_mem_recv(
-        session_, reinterpret_cast<const byte*>(bytes.data()), bytes.size());
+        session_, reinterpret_cast<const octet*>(bytes.data()), bytes.size());
     if (!found_ && (read < 0 || nghttp2_session_want_read(session_) == 0))
       return broken("the target does not go on with HTTP/2");
     return found_;
@@ -74,17 +74,17 @@ private:
           return 0;
         });
     nghttp2_session_callbacks_set_on_header_callback(
-        calls, [](nghttp2_session*, const nghttp2_frame*, const byte* name,
-                  std::size_t name_size, const byte* value,
-                  std::size_t value_size, byte, void* self) {
-          of(self).on_header(text_of(name, name_size),
-                             text_of(value, value_size));
+        calls, [](nghttp2_session*, const nghttp2_frame*, const octet* name,
+                  std::size_t name_size, const octet* value,
+                  std::size_t value_size, octet, void* self) {
+          of(self).on_header(as_text(name, name_size),
+                             as_text(value, value_size));
           return 0;
         });
     nghttp2_session_callbacks_set_on_data_chunk_recv_callback(
-        calls, [](nghttp2_session*, byte, std::int32_t, const byte* data,
+        calls, [](nghttp2_session*, octet, std::int32_t, const octet* data,
                   std::size_t size, void* self) {
-          of(self).on_data(text_of(data, size));
+          of(self).on_data(as_text(data, size));
           return 0;
         });
     nghttp2_session_callbacks_set_on_stream_close_callback(
@@ -113,7 +113,7 @@ private:
 /// nghttp2 copies both texts, and changes neither.
 nghttp2_nv header(std::string_view name, std::string_view value) {
   const auto bytes = [](std::string_view text) {
-    return reinterpret_cast<byte*>(const_cast<char*>(text.data()));
+    return reinterpret_cast<octet*>(const_cast<char*>(text.data()));
   };
   return {bytes(name), bytes(value), name.size(), value.size(),
           NGHTTP2_NV_FLAG_NONE};
@@ -191,7 +191,7 @@ public:
   }
 
 private:
-  static ssize_t give(nghttp2_session*, std::int32_t, byte* into,
+  static ssize_t give(nghttp2_session*, std::int32_t, octet* into,
                       std::size_t room, std::uint32_t* flags,
                       nghttp2_data_source* source, void*) {
     auto& rest = *static_cast<std::string*>(source->ptr);

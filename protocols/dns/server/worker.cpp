@@ -27,7 +27,7 @@ using boost::system::error_code;
 constexpr int slice = 64;
 constexpr common::rule_number rule = 0;
 
-auto use(error_code& ec) {
+auto errors_to(error_code& ec) {
   return asio::redirect_error(asio::use_awaitable, ec);
 }
 
@@ -72,7 +72,7 @@ response worker::respond(std::string_view message, transport by,
 awaitable<void> worker::serve_datagrams() {
   while (!closed_) {
     error_code ec;
-    co_await socket_.async_wait(datagram_socket::wait_read, use(ec));
+    co_await socket_.async_wait(datagram_socket::wait_read, errors_to(ec));
     bool more = !closed_;
     for (int i = 0; i < slice && more; ++i) {
       try {
@@ -201,10 +201,12 @@ awaitable<void> worker::serve(net::tcp_socket socket,
   while (!ec && !closed_) {
     close_after(with, core_->idle);
     length_bytes length{};
-    co_await asio::async_read(with->socket, asio::buffer(length), use(ec));
+    co_await asio::async_read(with->socket, asio::buffer(length),
+                              errors_to(ec));
     std::string message(ec ? 0 : read_length(length), '\0');
     if (!ec)
-      co_await asio::async_read(with->socket, asio::buffer(message), use(ec));
+      co_await asio::async_read(with->socket, asio::buffer(message),
+                                errors_to(ec));
     if (ec)
       break;
     const auto answer = co_await answer_stream(std::move(message), sender);
@@ -212,7 +214,8 @@ awaitable<void> worker::serve(net::tcp_socket socket,
       break; // it speaks something else
     const auto framed = with_length(answer);
     close_after(with, core_->idle);
-    co_await asio::async_write(with->socket, asio::buffer(framed), use(ec));
+    co_await asio::async_write(with->socket, asio::buffer(framed),
+                               errors_to(ec));
   }
 }
 

@@ -14,6 +14,7 @@
 namespace muster::nacos::clients {
 
 namespace {
+namespace listener_api {
 
 using common::json_out;
 using texts = std::map<std::string, std::string>;
@@ -170,11 +171,13 @@ constexpr common::route table[] = {
      &served<&caches_of_client>},
 };
 
+} // namespace listener_api
 } // namespace
 
 common::product listeners_product(std::shared_ptr<const http_parts> parts,
                                   std::string context_path) {
-  auto out = product_beside(table, std::move(parts), std::move(context_path));
+  auto out = product_beside(listener_api::table, std::move(parts),
+                            std::move(context_path));
   out.name_resources = &resources_of;
   return out;
 }

@@ -16,6 +16,7 @@
 namespace muster::nacos::clients {
 
 namespace {
+namespace naming_api {
 
 using common::json_out;
 /// The JSON of an answer, without its envelope.
@@ -396,11 +397,13 @@ constexpr common::route table[] = {
      compat_switch::none, &served<&responsible_server>},
 };
 
+} // namespace naming_api
 } // namespace
 
 common::product naming_product(std::shared_ptr<const http_parts> parts,
                                std::string context_path) {
-  auto out = product_beside(table, std::move(parts), std::move(context_path));
+  auto out = product_beside(naming_api::table, std::move(parts),
+                            std::move(context_path));
   out.name_resources = &resources_of;
   return out;
 }

@@ -16,7 +16,7 @@ using naming::check_kind;
 constexpr std::array<std::string_view, 4> type_names{"TCP", "HTTP", "MYSQL",
                                                      "NONE"};
 
-std::unexpected<error> wrong(const std::string& why) {
+std::unexpected<error> invalid_checker(const std::string& why) {
   return fail(errc::invalid_argument, "healthChecker: " + why);
 }
 
@@ -28,10 +28,10 @@ bool is_visible(char c) {
 result<void> read_http(json_fields& in, naming::health_checker& out) {
   out.path = common::trim(in.text_or("path"));
   if (!std::ranges::all_of(out.path, is_visible))
-    return wrong("path has a character that must be percent-encoded");
+    return invalid_checker("path has a character that must be percent-encoded");
   const auto status = in.number("expectedResponseCode", 200);
   if (status < 200 || status > 599)
-    return wrong("expectedResponseCode is not from 200 to 599");
+    return invalid_checker("expectedResponseCode is not from 200 to 599");
   out.expected_status = static_cast<unsigned>(status);
   for (auto rest = in.text_or("headers"); !common::blank(rest);) {
     const auto one = rest.substr(0, rest.find('|'));
@@ -41,7 +41,7 @@ result<void> read_http(json_fields& in, naming::health_checker& out) {
     if (colon == std::string_view::npos || name.empty()
         || !std::ranges::all_of(name, is_visible)
         || std::ranges::any_of(one, [](unsigned char c) { return c < ' '; }))
-      return wrong("headers are not like name:value|name:value");
+      return invalid_checker("headers are not like name:value|name:value");
     out.headers.emplace_back(name, common::trim(one.substr(colon + 1)));
   }
   return {};
@@ -55,14 +55,14 @@ result<naming::health_checker> parse_checker(std::string_view text) {
     return out;
   const auto value = common::parse_json(text, client_json);
   if (!value || !(*value)->is(common::json_kind::object))
-    return wrong("not a JSON object");
+    return invalid_checker("not a JSON object");
   json_fields in(**value);
   const auto type = in.text_or("type");
   const auto named = std::ranges::find_if(type_names, [type](auto name) {
     return common::same_letters(name, type);
   });
   if (named == type_names.end())
-    return wrong("type is none of TCP, HTTP, MYSQL and NONE");
+    return invalid_checker("type is none of TCP, HTTP, MYSQL and NONE");
   out.kind = static_cast<check_kind>(named - type_names.begin());
   if (out.kind == check_kind::http) {
     if (const auto fine = read_http(in, out); !fine)
@@ -72,10 +72,10 @@ result<naming::health_checker> parse_checker(std::string_view text) {
     out.password = in.text_or("pwd");
     out.statement = in.text_or("cmd");
     if (out.user.empty())
-      return wrong("MYSQL needs a user");
+      return invalid_checker("MYSQL needs a user");
   }
   if (!in.good())
-    return wrong("a member has the wrong type");
+    return invalid_checker("a member has the wrong type");
   return out;
 }
 

@@ -19,7 +19,8 @@ constexpr common::json_limits rule_json{.text_bytes_max = 1U << 20U,
                                         .depth_max = 16,
                                         .memory_bytes_max = 4U << 20U};
 
-std::unexpected<error> wrong(std::string_view member, std::string_view is) {
+std::unexpected<error> invalid_rule(std::string_view member,
+                                    std::string_view is) {
   return fail(errc::invalid_argument,
               std::string(member) + " is " + std::string(is));
 }
@@ -39,7 +40,7 @@ result<std::int64_t> number(const json_value& in, std::string_view name) {
                         ? parse_number<std::int64_t>(value->text())
                         : std::nullopt;
   if (!read)
-    return wrong(name, "no whole number");
+    return invalid_rule(name, "no whole number");
   return *read;
 }
 
@@ -53,7 +54,7 @@ result<milliseconds> period(const json_value& in) {
     return minutes{1};
   if (text == "HOURS")
     return hours{1};
-  return wrong("period", "none of SECONDS, MINUTES and HOURS");
+  return invalid_rule("period", "none of SECONDS, MINUTES and HOURS");
 }
 
 /// Whether it refuses nothing.
@@ -64,13 +65,13 @@ result<bool> monitors(const json_value& in) {
     return false;
   if (text == "monitor" || (text.empty() && !(value && value->is_structure())))
     return true;
-  return wrong("monitorType", "neither monitor nor intercept");
+  return invalid_rule("monitorType", "neither monitor nor intercept");
 }
 
 result<common::json_document> parse(std::string_view text) {
   auto read = common::parse_json(text, rule_json);
   if (read && !(*read)->is(json_kind::object))
-    return wrong("the file", "no JSON object");
+    return invalid_rule("the file", "no JSON object");
   return read;
 }
 
@@ -87,7 +88,7 @@ read_point_rule(std::string_view text) {
   if (rule == nullptr)
     return std::nullopt;
   if (!rule->is(json_kind::object))
-    return wrong("pointRule", "no JSON object");
+    return invalid_rule("pointRule", "no JSON object");
   const auto count = number(*rule, "maxCount");
   if (!count)
     return std::unexpected(count.error());
@@ -120,10 +121,10 @@ result<connection_rule> read_connection_rule(std::string_view text) {
   if (watched == nullptr)
     return out;
   if (!watched->is(json_kind::array))
-    return wrong("monitorIpList", "no list");
+    return invalid_rule("monitorIpList", "no list");
   for (const auto& one : watched->items()) {
     if (!one.is(json_kind::text))
-      return wrong("monitorIpList", "no list of texts");
+      return invalid_rule("monitorIpList", "no list of texts");
     out.watched.emplace(common::trim(one.text()));
   }
   return out;

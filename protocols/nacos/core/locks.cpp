@@ -19,7 +19,7 @@ using pb::LockChange;
 
 constexpr std::int64_t wait_ms_max = 60'000;
 constexpr std::int64_t unbounded = std::numeric_limits<std::int64_t>::max();
-constexpr milliseconds look_every{100};
+constexpr milliseconds expiry_interval{100};
 constexpr milliseconds ask_timeout{10'000};
 
 /// What a request says about one lock, in a JSON body or in parameters.
@@ -118,7 +118,7 @@ awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
   const auto pause = common::actor_bridge::here().open_inbox();
   const auto& time = c.node.time();
   while (time.steady() < until) {
-    const auto next = std::min(until, time.steady() + look_every);
+    const auto next = std::min(until, time.steady() + expiry_interval);
     co_await pause->wait(next, c.client);
     c.request.meta.deadline = time.steady() + ask_timeout;
     const auto found =

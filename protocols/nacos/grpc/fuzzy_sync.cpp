@@ -6,9 +6,9 @@ namespace muster::nacos::remote {
 
 namespace {
 
-using change = api::name_batch::change;
+using name_change = api::name_batch::change;
 
-void append_missing(std::vector<change>& out, const name_set& in,
+void append_missing(std::vector<name_change>& out, const name_set& in,
                     const name_set& from, bool added) {
   for (const auto& [group, name] : in)
     if (!from.contains({group, name}))
@@ -31,7 +31,7 @@ std::shared_ptr<api::name_batch> empty_batch(const fuzzy_sync& sync) {
 std::vector<std::shared_ptr<const api::name_batch>>
 plan_sync(const fuzzy_sync& sync, const name_set& present,
           const name_set& known, std::size_t batch_max) {
-  std::vector<change> changes;
+  std::vector<name_change> changes;
   if (!sync.over_limit)
     append_missing(changes, known, present, false);
   append_missing(changes, present, known, true);

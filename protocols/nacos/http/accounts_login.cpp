@@ -141,7 +141,7 @@ awaitable<response> first_admin(context& c) {
   if (!book)
     co_return accounts_error(c, book.error());
   // Before anything is hashed for somebody unknown.
-  if (has_admin(**book))
+  if (nacos::has_admin(**book))
     co_return admin_is_there(c);
   const auto given = c.request.params().get("password");
   const auto drawn =
@@ -159,8 +159,8 @@ awaitable<response> first_admin(context& c) {
     co_return first_admin_reply(c, drawn);
   // Somebody else was faster.
   const auto now = accounts_now(c);
-  co_return now&& has_admin(**now) ? admin_is_there(c)
-                                   : accounts_error(c, done.error());
+  co_return now&& nacos::has_admin(**now) ? admin_is_there(c)
+                                          : accounts_error(c, done.error());
 }
 
 } // namespace muster::nacos

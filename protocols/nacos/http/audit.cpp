@@ -20,6 +20,7 @@
 namespace muster::nacos {
 
 namespace {
+namespace audit_api {
 
 using common::json_out;
 using http::response;
@@ -316,11 +317,13 @@ constexpr common::route table[] = {
      common::compat_switch::none, &audit_stats},
 };
 
+} // namespace audit_api
 } // namespace
 
 common::product audit_product(std::shared_ptr<const audit_parts> parts,
                               std::string context_path) {
-  return product_beside(table, std::move(parts), std::move(context_path));
+  return product_beside(audit_api::table, std::move(parts),
+                        std::move(context_path));
 }
 
 } // namespace muster::nacos

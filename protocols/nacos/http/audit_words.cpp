@@ -7,7 +7,7 @@ namespace muster::nacos {
 namespace {
 
 /// Of requests to accounts, namespaces, clients' streams and the log's level.
-constexpr std::string_view params[] = {
+constexpr std::string_view audited_params[] = {
     "username",          "role",         "resource",        "action",
     "namespaceId",       "connectionId", "redirectAddress", "count",
     "customNamespaceId", "logName",      "logLevel"};
@@ -27,7 +27,7 @@ bool says_not_done(std::string_view body) {
 } // namespace
 
 common::audit_words audit_words() noexcept {
-  return {.params = params, .says_not_done = &says_not_done};
+  return {.params = audited_params, .says_not_done = &says_not_done};
 }
 
 } // namespace muster::nacos

@@ -54,7 +54,7 @@ std::string self_json(const context& c) {
   return body;
 }
 
-std::string list_json(const context& c,
+std::string members_json(const context& c,
                       const std::function<bool(const member&)>& wanted) {
   std::string body;
   json_out out(body);
@@ -69,7 +69,7 @@ std::string list_json(const context& c,
 
 /// Those whose address contains `keyword`.
 std::string found_by(const context& c, std::string_view keyword) {
-  return list_json(c, [&](const member& m) {
+  return members_json(c, [&](const member& m) {
     return m.address().find(keyword) != std::string::npos;
   });
 }
@@ -141,7 +141,7 @@ awaitable<response> member_list(context& c) {
     co_return error_reply(family::envelope, c.request,
                           {400, wire_code::illegal_state,
                            "Illegal state: " + std::string{state}});
-  co_return envelope(list_json(c, [&](const member& m) {
+  co_return envelope(members_json(c, [&](const member& m) {
     return m.address().starts_with(address)
            && (wanted.empty() || name_of(m.state) == wanted);
   }));

@@ -14,7 +14,7 @@ namespace muster::nacos {
 
 namespace {
 
-namespace slot = common::config_slot;
+namespace config_slot = common::config_slot;
 
 constexpr std::string_view absent_text = "config data not exist";
 
@@ -59,11 +59,11 @@ response content_reply(const config_snapshot& snapshot,
 
 /// What every client gets of a config without grays is rendered once.
 response cached_content(const config_snapshot& snapshot) {
-  if (auto kept = snapshot.rendered.find(slot::http_content))
+  if (auto kept = snapshot.rendered.find(config_slot::http_content))
     return http::reply(std::move(kept));
   const auto answer = content_reply(snapshot, {snapshot.formal.get(), nullptr});
   return http::reply(
-      snapshot.rendered.keep(slot::http_content, http::render(answer)));
+      snapshot.rendered.keep(config_slot::http_content, http::render(answer)));
 }
 
 /// ConfigInfo4Beta of the beta, or null.
@@ -105,7 +105,7 @@ awaitable<response> beta_get(context& c, key_view key) {
   co_return answer;
 }
 
-awaitable<result<model::outcome>> remove(context& c, key_view key,
+awaitable<result<model::outcome>> remove_config(context& c, key_view key,
                                          std::string gray) {
   const auto& request = c.request;
   auto command = remove_command(key, gray, configs::author_of(c),
@@ -116,7 +116,7 @@ awaitable<result<model::outcome>> remove(context& c, key_view key,
 
 awaitable<response> beta_stop(context& c, key_view key) {
   std::string gray{beta_gray_name};
-  const auto done = co_await remove(c, key, std::move(gray));
+  const auto done = co_await remove_config(c, key, std::move(gray));
   if (!done && done.error().code != errc::not_found)
     co_return error_reply(family::config_v1, c.request,
                           to_api_error(done.error()));
@@ -130,7 +130,7 @@ awaitable<response> beta_stop(context& c, key_view key) {
 awaitable<or_error<void>> remove_by_form(context& c, key_view key) {
   const auto tag = trim(c.request.params().get("tag"));
   auto gray = tag.empty() ? std::string{} : tag_gray_name(tag);
-  const auto done = co_await remove(c, key, std::move(gray));
+  const auto done = co_await remove_config(c, key, std::move(gray));
   if (!done && done.error().code != errc::not_found)
     co_return refuse(to_api_error(done.error()));
   co_return or_error<void>{};

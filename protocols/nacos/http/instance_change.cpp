@@ -53,7 +53,7 @@ awaitable<or_error<void>> lay_over(context& c, const service_key& key,
 
 /// PUT: weight, enabled and metadata all replace what was laid over before; the
 /// instance need not be there, the service must.
-awaitable<or_error<void>> update(context& c, naming_names how) {
+awaitable<or_error<void>> update_instance(context& c, naming_names how) {
   const auto key = read_service_key(c, how);
   if (!key)
     co_return refuse(key.error());
@@ -222,13 +222,13 @@ response batch_reply(context& c, naming_names how, or_error<std::string> done) {
 } // namespace
 
 awaitable<response> instance_update_v1(context& c) {
-  const auto done = co_await update(c, naming_names::v1);
+  const auto done = co_await update_instance(c, naming_names::v1);
   co_return done ? text_reply(200, "ok")
                  : error_reply(family::naming_v1, c.request, done.error());
 }
 
 awaitable<response> instance_update_v2(context& c) {
-  const auto done = co_await update(c, naming_names::v2);
+  const auto done = co_await update_instance(c, naming_names::v2);
   co_return done ? envelope(R"("ok")")
                  : error_reply(family::envelope, c.request, done.error());
 }
@@ -280,7 +280,7 @@ awaitable<response> instance_metadata_remove_v2(context& c) {
 }
 
 awaitable<response> instance_update_admin(context& c) {
-  const auto done = co_await update(c, naming_names::v3);
+  const auto done = co_await update_instance(c, naming_names::v3);
   co_return done ? envelope(R"("ok")")
                  : error_reply(family::envelope, c.request, done.error());
 }

@@ -66,7 +66,7 @@ awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
   co_return rows;
 }
 
-awaitable<or_error<std::string>> list_json(context& c) {
+awaitable<or_error<std::string>> namespaces_json(context& c) {
   const auto rows = co_await load_spaces(c);
   if (!rows)
     co_return refuse(to_api_error(rows.error()));
@@ -251,7 +251,7 @@ awaitable<response> namespace_get_v1(context& c) {
   if (truth(params.get("checkNamespaceIdExist")))
     co_return co_await namespace_exists_v1(c);
   if (params.get("show") != "all") {
-    const auto rows = co_await list_json(c);
+    const auto rows = co_await namespaces_json(c);
     co_return rows ? rest_result(200, {}, *rows)
                    : console_error(c, rows.error());
   }
@@ -305,7 +305,7 @@ awaitable<response> namespace_remove_v1(context& c) {
 }
 
 awaitable<response> namespace_list_v2(context& c) {
-  const auto rows = co_await list_json(c);
+  const auto rows = co_await namespaces_json(c);
   co_return rows ? envelope(*rows) : v2_error(c, rows.error());
 }
 

@@ -11,6 +11,7 @@
 namespace muster::nacos {
 
 namespace {
+namespace oauth_api {
 
 using boost::asio::awaitable;
 using common::context;
@@ -147,6 +148,7 @@ constexpr common::route table[] = {
      common::compat_switch::none, &oauth_callback},
 };
 
+} // namespace oauth_api
 } // namespace
 
 std::string console_login_url(const common::oidc_log_in& by) {
@@ -155,7 +157,8 @@ std::string console_login_url(const common::oidc_log_in& by) {
 
 common::product oauth_product(std::shared_ptr<const oauth_parts> parts,
                               std::string context_path) {
-  return product_beside(table, std::move(parts), std::move(context_path));
+  return product_beside(oauth_api::table, std::move(parts),
+                        std::move(context_path));
 }
 
 } // namespace muster::nacos

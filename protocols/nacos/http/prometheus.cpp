@@ -191,13 +191,13 @@ struct whole_paths final : common::product_parts {
   std::vector<common::route> rows;
 };
 
-constexpr common::permission metrics_read{
+constexpr common::permission may_scrape{
     common::scope::metrics, common::action::read, common::resource::fixed,
     "nacos/metrics"};
 /// Everybody is shown the services whose instances they may list.
-constexpr common::permission somebody{common::scope::open, common::action::read,
-                                      common::resource::identity,
-                                      "nacos/prometheus"};
+constexpr common::permission signed_in{
+    common::scope::open, common::action::read, common::resource::identity,
+    "nacos/prometheus"};
 
 } // namespace
 
@@ -213,13 +213,13 @@ common::product prometheus_product(const std::string& context_path,
     for (const auto* path :
          {"/prometheus", "/prometheus/namespaceId/{namespaceId}",
           "/prometheus/namespaceId/{namespaceId}/service/{service}"})
-      paths->add(context_path + path, somebody, &discover);
-  paths->add("/metrics", metrics_read, &own_metrics);
-  paths->add("/prometheus", metrics_read, &batata_metrics);
+      paths->add(context_path + path, signed_in, &discover);
+  paths->add("/metrics", may_scrape, &own_metrics);
+  paths->add("/prometheus", may_scrape, &batata_metrics);
   for (const auto* path :
        {"/v3/console/metrics", "/v3/console/prometheus/metrics"}) {
-    paths->add(path, metrics_read, &batata_metrics);
-    paths->add(context_path + path, metrics_read, &batata_metrics);
+    paths->add(path, may_scrape, &batata_metrics);
+    paths->add(context_path + path, may_scrape, &batata_metrics);
   }
   auto out = product_beside(paths->rows, paths, {});
   out.read_credentials = &read_basic;

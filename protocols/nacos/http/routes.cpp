@@ -34,7 +34,7 @@ constexpr permission configs_read{scope::open, action::read,
                                   resource::config_list};
 constexpr permission naming_read{scope::open, action::read, resource::naming};
 constexpr permission naming_write{scope::open, action::write, resource::naming};
-constexpr permission beat{.where = scope::open,
+constexpr permission beat_write{.where = scope::open,
                           .what = action::write,
                           .of = resource::naming,
                           .recorded = common::audited::nothing};
@@ -103,7 +103,7 @@ constexpr route rows[] = {
      &instance_get_v1},
     {method::get, "/v1/ns/instance/list", naming_read, compat_switch::client,
      &instance_list_v1},
-    {method::put, "/v1/ns/instance/beat", beat, compat_switch::client,
+    {method::put, "/v1/ns/instance/beat", beat_write, compat_switch::client,
      &instance_beat_v1},
     {method::put, "/v1/ns/instance/metadata/batch", naming_write,
      compat_switch::admin, &instance_metadata_put_v1},
@@ -122,7 +122,7 @@ constexpr route rows[] = {
      &instance_get_v2},
     {method::get, "/v2/ns/instance/list", naming_read, compat_switch::admin,
      &instance_list_v2},
-    {method::put, "/v2/ns/instance/beat", beat, compat_switch::admin,
+    {method::put, "/v2/ns/instance/beat", beat_write, compat_switch::admin,
      &instance_beat_v2},
     {method::put, "/v2/ns/instance/metadata/batch", naming_write,
      compat_switch::admin, &instance_metadata_put_v2},

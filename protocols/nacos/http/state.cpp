@@ -15,7 +15,7 @@ using common::json_out;
 constexpr std::string_view nacos_version = "3.1.0";
 
 constexpr std::string_view console_policy = "script-src 'self'";
-constexpr std::string_view ok_json = R"("ok")";
+constexpr std::string_view ok_literal = R"("ok")";
 
 /// Settings that no request changes and that this node does not vary.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6>
@@ -35,7 +35,7 @@ constexpr std::string_view word(bool is) noexcept {
 /// Whether a console has to ask for the first administrator's password.
 bool wants_admin(const context& c) {
   const auto book = c.node.account_book();
-  return parts_of(c).asks_who && book && !has_admin(*book);
+  return parts_of(c).asks_who && book && !nacos::has_admin(*book);
 }
 
 std::string state_json(const context& c) {
@@ -87,7 +87,7 @@ response with_policy(response answer) {
 }
 
 response ready_envelope(context& c) {
-  return ready(c) ? envelope(ok_json)
+  return ready(c) ? envelope(ok_literal)
                   : error_reply(family::envelope, c.request, not_ready(500));
 }
 
@@ -167,7 +167,7 @@ awaitable<response> readiness_v1(context& c) {
 }
 
 awaitable<response> liveness_envelope(context&) {
-  co_return envelope(ok_json);
+  co_return envelope(ok_literal);
 }
 
 awaitable<response> readiness_v2(context& c) {
@@ -181,7 +181,7 @@ awaitable<response> readiness_admin(context& c) {
 }
 
 awaitable<response> liveness_console(context&) {
-  co_return with_policy(envelope(ok_json));
+  co_return with_policy(envelope(ok_literal));
 }
 
 awaitable<response> readiness_console(context& c) {

@@ -15,6 +15,7 @@
 namespace muster::nacos {
 
 namespace {
+namespace topology_api {
 
 using common::ask;
 using common::json_out;
@@ -340,11 +341,13 @@ constexpr common::route table[] = {
      compat_switch::none, &switch_lookup},
 };
 
+} // namespace topology_api
 } // namespace
 
 common::product topology_product(std::shared_ptr<const topology_parts> parts,
                                  std::string context_path) {
-  return product_beside(table, std::move(parts), std::move(context_path));
+  return product_beside(topology_api::table, std::move(parts),
+                        std::move(context_path));
 }
 
 } // namespace muster::nacos

@@ -29,7 +29,7 @@ struct spread {
 };
 
 /// What does not hold once nothing is left to do; empty = all well.
-std::string judge(const std::vector<cluster::placed_node>& nodes,
+std::string judge_growth(const std::vector<cluster::placed_node>& nodes,
                   const std::vector<cluster::placed_group>& groups) {
   std::map<node_id, std::size_t> votes;
   std::map<node_id, std::size_t> leads;
@@ -67,7 +67,7 @@ void even_out(fleet& f, growth_report& r) {
         std::ranges::all_of(groups, &cluster::placed_group::settled);
     if (steps.changes.empty() && steps.moves.empty() && settled) {
       r.rebalance_ms = passed;
-      if (const auto wrong = judge(nodes, groups); !wrong.empty())
+      if (const auto wrong = judge_growth(nodes, groups); !wrong.empty())
         throw violation{wrong};
       return;
     }

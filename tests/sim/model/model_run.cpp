@@ -30,7 +30,7 @@ std::string printable(std::string text) {
   return text;
 }
 
-std::uint64_t hash_of(const map_state& state) {
+std::uint64_t state_hash(const map_state& state) {
   std::uint64_t hash = 0;
   const auto mix = [&hash](std::uint64_t value) {
     hash = random(hash ^ value).next();
@@ -75,7 +75,7 @@ public:
     map_state again;
     replay(again, 0, "the log once more");
     replay(snapshot, taken_at, "a snapshot and the rest of the log");
-    report_.trace = hash_of(live_);
+    report_.trace = state_hash(live_);
     return report_;
   }
   /// What was applied last.

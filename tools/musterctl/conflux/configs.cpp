@@ -49,7 +49,7 @@ std::string released(const wishes& wanted, const json::value& answer) {
              : shown_as("table", answer, {"proposal_id", "approval_status"});
 }
 
-json::object content_given(const wishes& wanted) {
+json::object content_fields(const wishes& wanted) {
   const auto content = must(read_file(wanted.file));
   json::object out{{"description", wanted.description}};
   if (content.starts_with("\xFF\xFE") || content.starts_with("\xFE\xFF"))
@@ -126,7 +126,7 @@ std::string list_versions(const wishes& wanted) {
 
 std::string create_config(const wishes& wanted) {
   const auto path = path_to_put(wanted);
-  const auto given = content_given(wanted);
+  const auto given = content_fields(wanted);
   const auto door = client::of_user(wanted);
   const auto answer =
       wanted.holds_back

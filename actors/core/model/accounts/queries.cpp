@@ -11,11 +11,11 @@ namespace muster::model {
 
 namespace {
 
-constexpr std::size_t rows_max = 1'000;
+constexpr std::size_t page_rows_max = 1'000;
 
 /// No page is empty, so that whoever asks for pages comes to an end.
 std::size_t page_size(std::uint32_t asked) {
-  return std::clamp<std::size_t>(asked, 1, rows_max);
+  return std::clamp<std::size_t>(asked, 1, page_rows_max);
 }
 
 } // namespace

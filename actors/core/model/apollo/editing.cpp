@@ -31,8 +31,8 @@ bool says_the_same(const ap::Item& a, const ap::Item& b) {
 }
 
 /// Notes what makes `was`, which may be null, into `wanted` in that line.
-void note(ap::Commit& to, const ap::Item* was, const ap::Item& wanted,
-          std::uint32_t line) {
+void note_change(ap::Commit& to, const ap::Item* was, const ap::Item& wanted,
+                 std::uint32_t line) {
   if (was != nullptr && was->line() == line && says_the_same(*was, wanted))
     return;
   ap::Item* is = nullptr;
@@ -67,9 +67,9 @@ ap::Commit replacement_of(item_list present, item_list wanted) {
   std::uint32_t line = 0;
   for (const auto& one : wanted) {
     if (one.key().empty())
-      note(out, take(remarks, one.comment()), one, ++line);
+      note_change(out, take(remarks, one.comment()), one, ++line);
     else if (last.at(one.key()) == &one)
-      note(out, take(keyed, one.key()), one, ++line);
+      note_change(out, take(keyed, one.key()), one, ++line);
   }
   for (const auto& [_, gone] : keyed)
     *out.add_deleted() = *gone;
@@ -221,8 +221,8 @@ ap::Commit write(work& on, std::uint64_t namespace_id, ap::Commit change) {
   return told;
 }
 
-result<ap::Commit> carry_out(work& on, ap::Namespace& in, item_list present,
-                             ap::Commit change, edited_by whom) {
+result<ap::Commit> apply_commit(work& on, ap::Namespace& in, item_list present,
+                                ap::Commit change, edited_by whom) {
   if (change.ByteSizeLong() == 0)
     return change;
   const auto all = whom == edited_by::copying
@@ -280,9 +280,9 @@ ap::Commit difference_of(item_list present, item_list wanted,
                           : last.at(one.key()) != &one)
       continue;
     if (const auto was = known.find(one.key()); was != known.end())
-      note(out, was->second, one, was->second->line());
+      note_change(out, was->second, one, was->second->line());
     else
-      note(out, nullptr, one, ++line);
+      note_change(out, nullptr, one, ++line);
   }
   return out;
 }
@@ -290,15 +290,15 @@ ap::Commit difference_of(item_list present, item_list wanted,
 result<ap::Commit> set_items(work& on, ap::Namespace& in, item_list wanted,
                              edited_by whom) {
   const auto present = items_of(on.state, in.id());
-  return carry_out(on, in, present, replacement_of(present, wanted), whom);
+  return apply_commit(on, in, present, replacement_of(present, wanted), whom);
 }
 
 result<ap::Commit> change_items(work& on, ap::Namespace& in, item_list wanted,
                                 std::span<const std::string> erased,
                                 edited_by whom) {
   const auto present = rows_of<items>(on.state, encode(in.id()));
-  return carry_out(on, in, present, difference_of(present, wanted, erased),
-                   whom);
+  return apply_commit(on, in, present, difference_of(present, wanted, erased),
+                      whom);
 }
 
 } // namespace muster::model::apollo

@@ -17,7 +17,8 @@ bool holds(const state_reader& state, const pb::DocumentChange::Guard& guard) {
   return guard.index() == (newest ? newest->index() : 0);
 }
 
-void write(const apply_step& step, const pb::DocumentChange::Write& what) {
+void write_document(const apply_step& step,
+                    const pb::DocumentChange::Write& what) {
   const auto key = document_key(what.kind(), what.name());
   const auto was = document_table::get(step.state, key);
   if (what.has_body()) {
@@ -54,7 +55,7 @@ applied change_documents(const apply_step& step,
       return step.refuse(errc::failed_precondition,
                          "invalid session \"" + each.session() + '"');
   for (const auto& each : what.writes())
-    write(step, each);
+    write_document(step, each);
   return step.done(0, false);
 }
 

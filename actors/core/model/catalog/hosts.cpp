@@ -15,7 +15,7 @@ std::string host_key(std::string_view name) {
 }
 
 template <class Record>
-bool is_same(const Record& a, Record b) {
+bool is_same_row(const Record& a, Record b) {
   b.set_create_index(a.create_index());
   b.set_modify_index(a.modify_index());
   return to_bytes(a) == to_bytes(b);
@@ -23,9 +23,9 @@ bool is_same(const Record& a, Record b) {
 
 /// False: nothing changed.
 template <class Table, class Record>
-bool write(const apply_step& step, const std::string& key, Record record,
-           const std::optional<Record>& was) {
-  if (was && is_same(*was, record))
+bool write_row(const apply_step& step, const std::string& key, Record record,
+               const std::optional<Record>& was) {
+  if (was && is_same_row(*was, record))
     return false;
   record.set_create_index(was ? was->create_index() : step.index.value);
   record.set_modify_index(step.index.value);
@@ -101,8 +101,8 @@ refusal put_host(const apply_step& step, pb::HostRecord record) {
       erase_host(step, renamed->name());
     }
   }
-  if (write<host_table>(step, key, std::move(record),
-                        host_table::get(step.state, key))) {
+  if (write_row<host_table>(step, key, std::move(record),
+                            host_table::get(step.state, key))) {
     touch(step, all_hosts);
     touch_services_on(step, key);
   }
@@ -117,7 +117,7 @@ refusal put_service(const apply_step& step, pb::HostedServiceRecord record) {
   const auto key = on_host(record.host(), record.id());
   const auto was = service_table::get(step.state, key);
   const auto name = record.name();
-  if (!write<service_table>(step, key, std::move(record), was))
+  if (!write_row<service_table>(step, key, std::move(record), was))
     return std::nullopt;
   touch(step, all_services);
   touch(step, index_of_service(name));
@@ -158,7 +158,7 @@ refusal put_check(const apply_step& step, pb::CheckRecord record,
   record.set_critical_since_ms(!is_critical   ? 0
                                : was_critical ? was->critical_since_ms()
                                               : step.time_ms);
-  if (write<check_table>(step, key, std::move(record), was)) {
+  if (write_row<check_table>(step, key, std::move(record), was)) {
     touch(step, all_checks);
     // Whom it was about before has lost a check.
     if (about.empty() || (was && was->service_name() != about))

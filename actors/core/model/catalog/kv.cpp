@@ -46,8 +46,8 @@ bool is_same(const pb::KvRecord& a, const pb::KvRecord& b) {
          && a.session() == b.session() && a.lock_index() == b.lock_index();
 }
 
-pb::KvRecord write(const apply_step& step, const std::string& key,
-                   pb::KvRecord record, const stored& was) {
+pb::KvRecord write_key(const apply_step& step, const std::string& key,
+                       pb::KvRecord record, const stored& was) {
   if (was && is_same(record, *was))
     return *was;
   record.set_create_index(was ? was->create_index() : step.index.value);
@@ -91,7 +91,7 @@ pb::KvRecord set(const apply_step& step, const pb::KvOp& op,
   auto record = wanted(op);
   if (was)
     record.set_session(was->session());
-  return write(step, op.key(), std::move(record), was);
+  return write_key(step, op.key(), std::move(record), was);
 }
 
 bool is_delayed(const apply_step& step, const std::string& key) {
@@ -115,7 +115,8 @@ failure lock(const apply_step& step, const pb::KvOp& op, const stored& was,
   auto record = wanted(op);
   record.set_session(op.session());
   record.set_lock_index((was ? was->lock_index() : 0) + (is_held ? 0 : 1));
-  show(shown, op.key(), write(step, op.key(), std::move(record), was), false);
+  show(shown, op.key(), write_key(step, op.key(), std::move(record), was),
+       false);
   return std::nullopt;
 }
 
@@ -128,7 +129,8 @@ failure unlock(const apply_step& step, const pb::KvOp& op, const stored& was,
                       + ", lock isn't held, or is held by another session"};
   auto record = wanted(op);
   record.set_lock_index(was->lock_index());
-  show(shown, op.key(), write(step, op.key(), std::move(record), was), false);
+  show(shown, op.key(), write_key(step, op.key(), std::move(record), was),
+       false);
   return std::nullopt;
 }
 
@@ -268,7 +270,7 @@ void free_keys(const apply_step& step, const std::string& session, bool deletes,
     } else {
       auto record = *was;
       record.clear_session();
-      write(step, key, std::move(record), was);
+      write_key(step, key, std::move(record), was);
     }
     if (delay_ms == 0)
       continue;

@@ -15,8 +15,8 @@ pb::MemberRecord* find(pb::MembershipRecord& record, std::uint64_t node) {
   return found != all.end() ? &*found : nullptr;
 }
 
-void add(pb::MembershipRecord& record, std::uint64_t node,
-         const pb::MemberAddress& address, bool founder) {
+void add_member(pb::MembershipRecord& record, std::uint64_t node,
+                const pb::MemberAddress& address, bool founder) {
   auto& m = *record.add_members();
   m.set_node(node);
   *m.mutable_address() = address;
@@ -30,9 +30,9 @@ pb::MembershipRecord founded_by(const pb::EnterCluster& command) {
   record.set_id(command.cluster());
   for (const auto& each : command.founders())
     if (!find(record, each.node()))
-      add(record, each.node(), each.address(), true);
+      add_member(record, each.node(), each.address(), true);
   if (!find(record, command.node()))
-    add(record, command.node(), command.address(), true);
+    add_member(record, command.node(), command.address(), true);
   return record;
 }
 
@@ -88,7 +88,8 @@ applied cluster_domain::apply(const apply_step& step,
     if (record->members_size() >= members_max)
       return step.refuse(errc::resource_exhausted,
                          "the cluster has as many members as it may");
-    add(*record, command.member().node(), command.member().address(), false);
+    add_member(*record, command.member().node(), command.member().address(),
+               false);
     return keep(step, *record);
   }
   switch (known->state()) {

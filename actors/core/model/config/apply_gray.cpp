@@ -9,8 +9,9 @@ namespace {
 
 constexpr std::uint32_t default_versions_max = 10;
 
-pb::GrayRecord to_record(const apply_step& step, const pb::GrayPublish& command,
-                         const pb::GrayRecord* stored) {
+pb::GrayRecord gray_record(const apply_step& step,
+                           const pb::GrayPublish& command,
+                           const pb::GrayRecord* stored) {
   pb::GrayRecord record;
   record.set_id(stored ? stored->id() : step.new_id());
   record.set_rule_type(command.rule_type());
@@ -102,7 +103,7 @@ applied config_domain::apply(const apply_step& step,
     return step.refuse(errc::out_of_range,
                        "gray config version is over max count :"
                            + std::to_string(versions_max));
-  auto record = to_record(step, command, stored ? &*stored : nullptr);
+  auto record = gray_record(step, command, stored ? &*stored : nullptr);
   const bool existed = stored.has_value();
   const bool content_changed = !existed || !same_delivery(*stored, record);
   gray_table::put(step.state, key, record);

@@ -5,7 +5,7 @@ namespace muster::model {
 
 namespace {
 
-result<void> check_key(const pb::ConfigKey& key) {
+result<void> check_config_key(const pb::ConfigKey& key) {
   if (key.namespace_id().empty())
     return missing("namespace");
   if (key.group().empty())
@@ -16,20 +16,20 @@ result<void> check_key(const pb::ConfigKey& key) {
 } // namespace
 
 result<void> config_domain::check(const pb::ConfigPublish& command) {
-  return check_key(command.key());
+  return check_config_key(command.key());
 }
 
 result<void> config_domain::check(const pb::ConfigRemove& command) {
-  return check_key(command.key());
+  return check_config_key(command.key());
 }
 
 result<void> config_domain::check(const pb::GrayPublish& command) {
   return command.name().empty() ? missing("name of the gray version")
-                                : check_key(command.key());
+                                : check_config_key(command.key());
 }
 
 result<void> config_domain::check(const pb::GrayRemove& command) {
-  return check_key(command.key());
+  return check_config_key(command.key());
 }
 
 result<void> config_domain::check(const pb::HistoryTrim&) {

@@ -25,8 +25,8 @@ bool same_formal(const std::string& was, const std::string& is) {
          == config_table::parse(is).content();
 }
 
-config_changed changed(const state_reader& after, config_key key,
-                       bool created = false, bool removed = false) {
+config_changed config_event(const state_reader& after, config_key key,
+                            bool created = false, bool removed = false) {
   auto now = load_config(after, key);
   return {std::move(now), std::move(key), true, created, removed};
 }
@@ -40,7 +40,7 @@ void config_domain::differences(const state_reader& before,
       before, after, table_id::config,
       [&](std::string_view key, const auto* was, const auto* is) {
         if (!was || !is || !same_formal(*was, *is))
-          tell(changed(after, config_of(key), !was, !is));
+          tell(config_event(after, config_of(key), !was, !is));
       });
   std::optional<config_key> told;
   visit_row_differences(
@@ -52,7 +52,7 @@ void config_domain::differences(const state_reader& before,
                 && same_delivery(gray_table::parse(*was),
                                  gray_table::parse(*is))))
           return;
-        tell(changed(after, config));
+        tell(config_event(after, config));
         told = config;
       });
 }

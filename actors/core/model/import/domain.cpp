@@ -220,7 +220,7 @@ pb::UserRecord new_user(const apply_step& step, const record& one) {
   return row;
 }
 
-void store(const apply_step& step, record& one, applied& out) {
+void store_imported(const apply_step& step, record& one, applied& out) {
   switch (one.what_case()) {
   case record::kConfig:
   case record::kGray: {
@@ -277,7 +277,7 @@ applied import_domain::apply(const apply_step& step, const std::string& bytes) {
   auto out = step.done(0, said.kind() != verdict::ADDED);
   out.result.data = to_bytes(said);
   if (writes(said))
-    store(step, one, out);
+    store_imported(step, one, out);
   return out;
 }
 

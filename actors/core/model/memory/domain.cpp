@@ -58,8 +58,8 @@ result<void> check_consumed(const Consumed& consumed) {
   const auto& through = consumed.through();
   if (through.topic().empty() || through.partition() < 0)
     return missing("topic and partition");
-  for (const auto& record : consumed.records())
-    if (auto fine = check_write(record.write()); !fine)
+  for (const auto& item : consumed.records())
+    if (auto fine = check_write(item.write()); !fine)
       return fine;
   return {};
 }
@@ -86,10 +86,10 @@ applied consume(const apply_step& step, const Consumed& consumed) {
     return step.refuse(errc::aborted, "the topic was made anew meanwhile");
   const bool goes_on = was && was->epoch() == through.epoch();
   std::uint64_t count = 0;
-  for (const auto& record : consumed.records()) {
-    if (goes_on && record.offset() <= was->offset())
+  for (const auto& item : consumed.records()) {
+    if (goes_on && item.offset() <= was->offset())
       continue;
-    store(step.state, record.write());
+    store(step.state, item.write());
     ++count;
   }
   if (!goes_on || through.offset() > was->offset())

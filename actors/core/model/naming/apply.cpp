@@ -11,8 +11,8 @@ std::string name_of(const pb::ServiceKey& key) {
   return key.group() + "@@" + key.service();
 }
 
-applied changed(const apply_step& step, const pb::ServiceKey& key, bool existed,
-                bool removed = false) {
+applied service_applied(const apply_step& step, const pb::ServiceKey& key,
+                        bool existed, bool removed = false) {
   auto out = step.done(0, existed);
   step.tell(out, service_changed{to_service_key(key), removed});
   return out;
@@ -79,7 +79,7 @@ applied naming_domain::apply(const apply_step& step,
   auto record = merged(command, stored);
   record.set_revision(step.index.value);
   service_table::put(step.state, key, record);
-  return changed(step, command.key(), stored.has_value());
+  return service_applied(step, command.key(), stored.has_value());
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -94,7 +94,7 @@ applied naming_domain::apply(const apply_step& step,
                            + " has persistent instances");
   service_table::erase(step.state, key);
   override_table::erase_prefix(step.state, key);
-  return changed(step, command.key(), true, true);
+  return service_applied(step, command.key(), true, true);
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -120,7 +120,7 @@ applied naming_domain::apply(const apply_step& step,
       step.state,
       endpoint_key(service, record.ip(), record.port(), record.cluster()),
       record);
-  return changed(step, command.key(), replaced > 0);
+  return service_applied(step, command.key(), replaced > 0);
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -130,7 +130,7 @@ applied naming_domain::apply(const apply_step& step,
       endpoint_prefix(key_of(command.key()), command.ip(), command.port()));
   if (removed == 0)
     return step.done(0, false);
-  return changed(step, command.key(), true);
+  return service_applied(step, command.key(), true);
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -148,7 +148,7 @@ applied naming_domain::apply(const apply_step& step,
   lay_metadata(record, command);
   record.set_revision(step.index.value);
   override_table::put(step.state, key, record);
-  return changed(step, command.key(), existed);
+  return service_applied(step, command.key(), existed);
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -158,7 +158,7 @@ applied naming_domain::apply(const apply_step& step,
   if (!step.state.get(table_id::instance_override, key))
     return step.done(0, false);
   override_table::erase(step.state, key);
-  return changed(step, command.key(), true);
+  return service_applied(step, command.key(), true);
 }
 
 } // namespace muster::model

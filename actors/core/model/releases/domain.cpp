@@ -91,7 +91,7 @@ result<void> check_part_if_any(const char* what, std::string_view text) {
   return text.empty() ? result<void>{} : check_part(what, text);
 }
 
-result<void> check_webhook(const cx::Webhook& hook) {
+result<void> check_webhook_change(const cx::Webhook& hook) {
   return all({check_part_if_any("tenant", hook.tenant()),
               require(!hook.url().empty(), "the webhook's URL is missing"),
               check_text("name", hook.name()), check_text("URL", hook.url()),
@@ -124,7 +124,7 @@ result<void> check_body(const Change& change) {
     return all({check_part("tenant", change.put_tenant().name()),
                 check_part_if_any("app", change.put_tenant().application())});
   case Change::kAddWebhook:
-    return check_webhook(change.add_webhook());
+    return check_webhook_change(change.add_webhook());
   case Change::kRewrap:
     return check_envelope(change.rewrap().envelope());
   case Change::WHAT_NOT_SET:

@@ -31,6 +31,7 @@ struct muster::consul::filter::fields<muster::consul::v1::identity>
 namespace muster::consul::v1 {
 
 namespace {
+namespace login_api {
 
 using namespace std::chrono_literals;
 
@@ -309,10 +310,11 @@ constexpr endpoint table[] = {
     {"POST", "/v1/acl/logout", log_out, {}, of_acls | tokenless},
 };
 
+} // namespace login_api
 } // namespace
 
 endpoint_list login_endpoints() {
-  return table;
+  return login_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -9,6 +9,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace policy_api {
 
 constexpr acl_resource policies{acl_policies, "policy"};
 constexpr acl_resource roles{acl_roles, "role"};
@@ -210,10 +211,11 @@ constexpr endpoint table[] = {
     {"POST", "/v1/internal/acl/authorize", authorize, {}, of_acls},
 };
 
+} // namespace policy_api
 } // namespace
 
 endpoint_list policy_endpoints() {
-  return table;
+  return policy_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -11,6 +11,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace token_api {
 
 using namespace std::chrono_literals;
 
@@ -268,31 +269,34 @@ constexpr endpoint table[] = {
     {"PUT", "/v1/acl/token/{accessor}/clone", clone, write, of_acls},
 };
 
+} // namespace token_api
 } // namespace
 
 endpoint_list token_endpoints() {
-  return table;
+  return token_api::table;
 }
 
 reply store_token(const call& c, json::object one, edit with) {
-  const auto accessor = add_token(c, std::move(one), with);
+  const auto accessor = token_api::add_token(c, std::move(one), with);
   return after(with.take(), [accessor](call& next) {
-    return answer(existing(next, accessor));
+    return answer(token_api::existing(next, accessor));
   });
 }
 
 void erase_token(const json::object& one, edit& with) {
   with.erase(acl_tokens, text_of(one, "AccessorID"))
-      .erase(acl_secrets, link_of(text_of(one, "SecretID")));
+      .erase(acl_secrets, token_api::link_of(text_of(one, "SecretID")));
 }
 
 std::optional<pb::CatalogChange> seed_tokens(const call& c) {
   const auto& secret = c.at.management_token;
   if (!c.at.acl_enabled || secret.empty()
-      || c.stored->find_document(acl_secrets, link_of(secret)))
+      || c.stored->find_document(acl_secrets, token_api::link_of(secret)))
     return std::nullopt;
   edit change(c);
-  add_token(c, management_token("Initial Management Token", secret), change);
+  token_api::add_token(
+      c, token_api::management_token("Initial Management Token", secret),
+      change);
   return change.put(acl_bootstrap, {}, {}).take();
 }
 
@@ -300,7 +304,7 @@ std::optional<pb::CatalogChange> reap_tokens(const call& c) {
   edit change(c);
   std::size_t count = 0;
   for (const auto* each : c.stored->documents_of(acl_tokens))
-    if (count < reaped_at_once
+    if (count < token_api::reaped_at_once
         && each->record.body().contains("ExpirationTime"))
       if (const auto one = shown(*each); has_expired(c, one)) {
         erase_token(one, change);

@@ -24,8 +24,8 @@ std::size_t sum_of(const reply& one) {
                                            : 0;
 }
 
-milliseconds span_of(const call& c, std::string_view parameter,
-                     const std::string& fault) {
+milliseconds duration_param(const call& c, std::string_view parameter,
+                            const std::string& fault) {
   const auto span = read_duration(c.get(parameter));
   if (!span)
     refuse(400, fault);
@@ -48,8 +48,8 @@ query_options read_query_options(const call& c,
                                  std::string_view cache_control) {
   query_options out;
   if (const auto text = c.get("max_stale"); !text.empty())
-    out.stale_max =
-        span_of(c, "max_stale", "Invalid max_stale value " + quote(text));
+    out.stale_max = duration_param(c, "max_stale",
+                                   "Invalid max_stale value " + quote(text));
   out.is_stale = c.has("stale") || out.stale_max > 0ms;
   out.is_consistent = c.has("consistent");
   if (out.is_consistent && (out.is_stale || c.has("cached")))
@@ -58,7 +58,7 @@ query_options read_query_options(const call& c,
                     + " with ?consistent, conflicting semantics.");
   check_cache_control(cache_control);
   if (!c.get("wait").empty())
-    out.wait = span_of(c, "wait", "Invalid wait time");
+    out.wait = duration_param(c, "wait", "Invalid wait time");
   out.wait = out.wait > 0ms ? std::min(out.wait, wait_max) : wait_default;
   if (const auto text = c.get("index"); !text.empty()) {
     const auto index = parse_number<std::uint64_t>(text);

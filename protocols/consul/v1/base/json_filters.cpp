@@ -18,7 +18,7 @@ struct member_row : json_row {};
 struct intention_row : json_row {};
 struct entry_row : json_row {};
 struct instance_row : json_row {};
-struct check_row : json_row {};
+struct check_shape : json_row {};
 struct node_summary_row : json_row {};
 struct service_summary_row : json_row {};
 
@@ -109,7 +109,7 @@ struct filter::fields<instance_row> : json_fields<instance_row> {
 };
 
 template <>
-struct filter::fields<check_row> : json_fields<check_row> {
+struct filter::fields<check_shape> : json_fields<check_shape> {
   static constexpr member all[] = {
       named<"CheckID", v1::text_of>,     named<"Name", v1::text_of>,
       named<"Status", v1::text_of>,      named<"ServiceID", v1::text_of>,
@@ -124,7 +124,7 @@ struct filter::fields<node_summary_row> : json_fields<node_summary_row> {
                                    named<"TaggedAddresses", map_of>,
                                    named<"Meta", map_of>,
                                    named<"Services", rows_of<instance_row>>,
-                                   named<"Checks", rows_of<check_row>>};
+                                   named<"Checks", rows_of<check_shape>>};
 };
 
 template <>

@@ -11,6 +11,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace agent_api {
 
 constexpr std::string_view no_date = "1970-01-01T00:00:01Z";
 /// Serf's states.
@@ -208,10 +209,11 @@ constexpr endpoint table[] = {
      of_server | lasts, "no finer than the node's log"},
 };
 
+} // namespace agent_api
 } // namespace
 
 endpoint_list agent_endpoints() {
-  return table;
+  return agent_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -12,6 +12,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace coordinate_api {
 
 constexpr std::string_view coordinates = "coordinate";
 constexpr std::size_t dimensions = 8;
@@ -99,14 +100,15 @@ constexpr endpoint table[] = {
     {"PUT", "/v1/coordinate/update", update, writes(kind::node)},
 };
 
+} // namespace coordinate_api
 } // namespace
 
 endpoint_list coordinate_endpoints() {
-  return table;
+  return coordinate_api::table;
 }
 
 json::object origin() {
-  return {{"Vec", json::array(dimensions, 0)},
+  return {{"Vec", json::array(coordinate_api::dimensions, 0)},
           {"Error", 1.5},
           {"Adjustment", 0},
           {"Height", 1e-5}};
@@ -118,15 +120,16 @@ double distance(const call& c, std::string_view from, std::string_view to) {
   if (const auto on = from == to ? c.merged->find_host(to) : nullptr;
       on && on->checks.contains(groups::host_is_alive))
     return 0;
-  const auto a = find_document(c, coordinates, from);
-  const auto b = a ? find_document(c, coordinates, to) : std::nullopt;
+  const auto a = find_document(c, coordinate_api::coordinates, from);
+  const auto b =
+      a ? find_document(c, coordinate_api::coordinates, to) : std::nullopt;
   if (!b)
     return unknown;
   const auto both = [&](std::string_view name) {
     return a->at(name).to_number<double>() + b->at(name).to_number<double>();
   };
   double apart = 0;
-  for (std::size_t i = 0; i < dimensions; ++i)
+  for (std::size_t i = 0; i < coordinate_api::dimensions; ++i)
     apart = std::hypot(apart, a->at("Vec").at(i).to_number<double>()
                                   - b->at("Vec").at(i).to_number<double>());
   apart += both("Height");

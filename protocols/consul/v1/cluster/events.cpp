@@ -12,6 +12,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace event_api {
 
 constexpr std::string_view events = "event";
 constexpr std::size_t kept_max = 256;
@@ -124,10 +125,11 @@ constexpr endpoint table[] = {
     {"GET", "/v1/event/list", list, reads(kind::event), lenient | lasts},
 };
 
+} // namespace event_api
 } // namespace
 
 endpoint_list event_endpoints() {
-  return table;
+  return event_api::table;
 }
 
 } // namespace muster::consul::v1

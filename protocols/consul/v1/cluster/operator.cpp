@@ -10,6 +10,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace operator_api {
 
 constexpr std::string_view settings = "operator";
 constexpr std::string_view autopilot = "autopilot";
@@ -268,10 +269,11 @@ constexpr endpoint table[] = {
     {"GET", "/v1/operator/usage", usage, read, blocks | discovers},
 };
 
+} // namespace operator_api
 } // namespace
 
 endpoint_list operator_endpoints() {
-  return table;
+  return operator_api::table;
 }
 
 } // namespace muster::consul::v1

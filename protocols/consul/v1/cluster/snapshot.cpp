@@ -7,6 +7,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace snapshot_api {
 
 reply save(call& c) {
   const auto now = c.cluster();
@@ -51,10 +52,11 @@ constexpr endpoint table[] = {
      "of Muster's snapshots only"},
 };
 
+} // namespace snapshot_api
 } // namespace
 
 endpoint_list snapshot_endpoints() {
-  return table;
+  return snapshot_api::table;
 }
 
 } // namespace muster::consul::v1

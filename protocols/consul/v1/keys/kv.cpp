@@ -10,6 +10,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace kv_api {
 
 constexpr std::string_view missing_key = "Missing key name";
 
@@ -133,10 +134,11 @@ constexpr endpoint table[] = {
     {"DELETE", "/v1/kv/{key...}", erase, writes(kind::key), blind | scoped},
 };
 
+} // namespace kv_api
 } // namespace
 
 endpoint_list kv_endpoints() {
-  return table;
+  return kv_api::table;
 }
 
 void limit_body(const call& c, std::string_view setting) {

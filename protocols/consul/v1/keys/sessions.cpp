@@ -9,6 +9,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace session_api {
 
 using namespace std::chrono_literals;
 
@@ -179,10 +180,11 @@ constexpr endpoint table[] = {
     {"GET", "/v1/session/list", list, read, blocks | scoped},
 };
 
+} // namespace session_api
 } // namespace
 
 endpoint_list session_endpoints() {
-  return table;
+  return session_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -12,6 +12,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace txn_api {
 
 constexpr std::size_t operations_max = 128;
 constexpr std::string_view parse_failed = "Failed to parse body: ";
@@ -213,10 +214,11 @@ reply transact(call& c) {
 
 constexpr endpoint table[] = {{"PUT", "/v1/txn", transact, writes(kind::key)}};
 
+} // namespace txn_api
 } // namespace
 
 endpoint_list txn_endpoints() {
-  return table;
+  return txn_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -11,6 +11,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace connect_api {
 
 constexpr std::string_view roots = "ca";
 constexpr std::string_view active = "root";
@@ -223,10 +224,11 @@ constexpr endpoint table[] = {
      peerless},
 };
 
+} // namespace connect_api
 } // namespace
 
 endpoint_list connect_endpoints() {
-  return table;
+  return connect_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -11,6 +11,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace entry_api {
 
 struct entry_kind {
   std::string_view name;
@@ -147,10 +148,11 @@ constexpr endpoint table[] = {
     {"DELETE", "/v1/config/{entry...}", erase, writes(kind::service), scoped},
 };
 
+} // namespace entry_api
 } // namespace
 
 endpoint_list config_endpoints() {
-  return table;
+  return entry_api::table;
 }
 
 std::string entries_of(std::string_view entry_kind) {

@@ -12,6 +12,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace intention_api {
 
 constexpr std::string_view any = "*";
 constexpr field intention_fields[] = {{"SourceName"},
@@ -234,10 +235,11 @@ constexpr endpoint table[] = {
     {"DELETE", "/v1/connect/intentions/{id}", erase, write},
 };
 
+} // namespace intention_api
 } // namespace
 
 endpoint_list intention_endpoints() {
-  return table;
+  return intention_api::table;
 }
 
 void settle_intentions(json::object& entry) {
@@ -254,17 +256,17 @@ void settle_intentions(json::object& entry) {
       refuse(500, place + " defines " + quote(name) + " more than once");
     const auto permissions = objects_of(one, "Permissions");
     if (permissions.empty())
-      require_action(one, place);
+      intention_api::require_action(one, place);
     else if (!text_of(one, "Action").empty())
       refuse(500,
              place + ".Action must be omitted if Permissions are specified");
     for (std::size_t at = 0; at < permissions.size(); ++at)
-      require_action(permissions[at],
-                     place + ".Permissions[" + std::to_string(at) + ']');
+      intention_api::require_action(
+          permissions[at], place + ".Permissions[" + std::to_string(at) + ']');
     one["Type"] = "consul";
     // Consul's numbers: an exact destination counts more than an exact source.
-    one["Precedence"] =
-        (text_of(entry, "Name") == any ? 6 : 9) - (name == any ? 1 : 0);
+    one["Precedence"] = (text_of(entry, "Name") == intention_api::any ? 6 : 9)
+                        - (name == intention_api::any ? 1 : 0);
   }
   entry["Sources"] = json::array(sources.begin(), sources.end());
 }

@@ -13,6 +13,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace agent_service_api {
 
 using host_ptr = std::shared_ptr<const catalog::host>;
 using status = pb::CheckRecord::Status;
@@ -418,10 +419,11 @@ constexpr endpoint table[] = {
      looks},
 };
 
+} // namespace agent_service_api
 } // namespace
 
 endpoint_list agent_service_endpoints() {
-  return table;
+  return agent_service_api::table;
 }
 
 } // namespace muster::consul::v1

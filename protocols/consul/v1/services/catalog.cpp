@@ -14,6 +14,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace catalog_api {
 
 constexpr field register_fields[] = {
     {"Datacenter"},
@@ -219,10 +220,11 @@ constexpr endpoint table[] = {
     {"GET", "/v1/catalog/node-services/{node...}", node<true>, of_nodes, query},
 };
 
+} // namespace catalog_api
 } // namespace
 
 endpoint_list catalog_endpoints() {
-  return table;
+  return catalog_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -13,6 +13,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace ui_api {
 
 /// How many there are, by the number of their status.
 using tally = std::array<std::size_t, 3>;
@@ -174,10 +175,11 @@ constexpr endpoint table[] = {
      reads(kind::node), local, "404, as while it is off"},
 };
 
+} // namespace ui_api
 } // namespace
 
 endpoint_list console_endpoints() {
-  return table;
+  return ui_api::table;
 }
 
 } // namespace muster::consul::v1

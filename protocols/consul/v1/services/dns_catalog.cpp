@@ -23,7 +23,7 @@ struct entry {
 static_assert(std::is_trivially_copyable_v<entry>);
 
 /// RFC 1464.
-std::vector<std::string> texts_of(const pb::HostRecord& one) {
+std::vector<std::string> txt_records(const pb::HostRecord& one) {
   std::vector<std::string> out;
   for (const auto& [key, value] : one.meta()) {
     auto& text = out.emplace_back();
@@ -39,7 +39,7 @@ std::vector<std::string> texts_of(const pb::HostRecord& one) {
 }
 
 listed_node listed(const pb::HostRecord& one) {
-  return {one.name(), one.address(), texts_of(one)};
+  return {one.name(), one.address(), txt_records(one)};
 }
 
 /// As bytes, so that they can be kept with their service.

@@ -10,6 +10,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace health_api {
 
 bool wants_passing(const call& c) {
   const auto given = c.query.find("passing");
@@ -115,10 +116,11 @@ constexpr endpoint table[] = {
     {"GET", "/v1/health/state/{state...}", state, reads(kind::node), query},
 };
 
+} // namespace health_api
 } // namespace
 
 endpoint_list health_endpoints() {
-  return table;
+  return health_api::table;
 }
 
 } // namespace muster::consul::v1

@@ -14,6 +14,7 @@
 namespace muster::consul::v1 {
 
 namespace {
+namespace query_api {
 
 constexpr std::string_view queries = "query";
 constexpr std::string_view not_applied = "raft apply failed: ";
@@ -300,26 +301,28 @@ constexpr endpoint table[] = {
     {"GET", "/v1/query/{name}/explain", explain, read, asks},
 };
 
+} // namespace query_api
 } // namespace
 
 endpoint_list query_endpoints() {
-  return table;
+  return query_api::table;
 }
 
 std::optional<json::object> find_query(const call& c, std::string_view name) {
   const auto wanted = groups::lower(name);
-  if (auto one = find_document(c, queries, wanted); one && !is_template(*one))
+  if (auto one = find_document(c, query_api::queries, wanted);
+      one && !query_api::is_template(*one))
     return one;
   std::optional<json::object> best;
-  for (auto& each : all_documents(c, queries)) {
+  for (auto& each : all_documents(c, query_api::queries)) {
     const auto own = groups::lower(text_of(each, "Name"));
-    if (!is_template(each) && own == wanted)
+    if (!query_api::is_template(each) && own == wanted)
       return std::move(each);
-    if (is_template(each) && wanted.starts_with(own)
+    if (query_api::is_template(each) && wanted.starts_with(own)
         && (!best || text_of(*best, "Name").size() < own.size()))
       best = std::move(each);
   }
-  return best ? std::optional(rendered(*best, name)) : std::nullopt;
+  return best ? std::optional(query_api::rendered(*best, name)) : std::nullopt;
 }
 
 instances run_query(call& c, const json::object& query, std::string_view near) {
@@ -334,7 +337,8 @@ instances run_query(call& c, const json::object& query, std::string_view near) {
       instances_of(by, text_of(wanted, "Service"),
                    flag_of(wanted, "Connect") || c.get("connect") == "true");
   c.is_filtered = by.is_filtered;
-  std::erase_if(out, [&](const auto* one) { return !fits(wanted, *one); });
+  std::erase_if(
+      out, [&](const auto* one) { return !query_api::fits(wanted, *one); });
   std::ranges::shuffle(out, std::minstd_rand(draw_number()));
   sort_near(c, near.empty() ? text_of(wanted, "Near") : std::string(near), out);
   return out;

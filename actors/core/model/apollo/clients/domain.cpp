@@ -14,7 +14,7 @@ namespace apollo {
 namespace {
 
 namespace cl = pb::apollo::clients;
-using domain = apollo_clients_domain;
+using clients_domain = apollo_clients_domain;
 
 std::string client_key(const cl::Client& of) {
   return encode(lower(of.app()), lower(of.cluster()), lower(of.data_center()),
@@ -65,13 +65,14 @@ void forget_old(const apply_step& step) {
   std::vector<std::string> old;
   const auto front = encode("seen");
   const auto young =
-      front + encode(step.time_ms - std::min(step.time_ms, domain::kept_ms));
+      front
+      + encode(step.time_ms - std::min(step.time_ms, clients_domain::kept_ms));
   scan_prefix(step.state, visit_index::id, front,
               [&](std::string_view at, std::string_view key) {
                 if (at < young)
                   old.emplace_back(key);
                 return at < young
-                       && std::cmp_less(old.size(), domain::batch_max);
+                       && std::cmp_less(old.size(), clients_domain::batch_max);
               });
   for (const auto& key : old)
     visits::erase(step.state, key);
@@ -82,9 +83,11 @@ bool note(state_writer& state, cl::Visit row) {
   auto was = row_by<visits, visit_index>(state, reader_key(row));
   const bool is_same = was && was->release() == row.release();
   // Another node may have written of a later read.
-  if (was && row.seen_ms() < was->seen_ms() + (is_same ? domain::quiet_ms : 0))
+  if (was
+      && row.seen_ms()
+             < was->seen_ms() + (is_same ? clients_domain::quiet_ms : 0))
     return true;
-  if (!was && count_at(state, encode("all")) >= domain::visits_max)
+  if (!was && count_at(state, encode("all")) >= clients_domain::visits_max)
     return false;
   row.set_created_ms(was ? was->created_ms() : row.seen_ms());
   row.set_delivered_ms(was && is_same ? was->delivered_ms() : row.seen_ms());
@@ -126,7 +129,8 @@ void scan_page(const state_reader& state, table_id in, std::string_view prefix,
                   if (at >= what.skip())
                     take(value);
                   return ++at < what.skip()
-                                    + std::min(what.limit(), domain::page_max);
+                                    + std::min(what.limit(),
+                                               clients_domain::page_max);
                 });
 }
 
@@ -188,7 +192,7 @@ void find_behind(const state_reader& state, const cl::Read::Instances& what,
                   *answer.add_visits() = std::move(one);
                   answer.set_total(answer.total() + 1);
                 }
-                return answer.total() <= domain::page_max;
+                return answer.total() <= clients_domain::page_max;
               });
   for (const auto id : held)
     add_release(state, env, id, answer);

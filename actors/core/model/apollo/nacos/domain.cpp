@@ -13,7 +13,7 @@ namespace apollo {
 
 namespace {
 
-using domain = apollo_nacos_domain;
+using links_domain = apollo_nacos_domain;
 
 constexpr std::size_t name_bytes_max = 256;
 constexpr int envs_max = 1'000;
@@ -38,7 +38,7 @@ bool is_good(const nx::Target& target) {
 
 bool is_good(const nx::Version& version) {
   return version.md5().size() <= name_bytes_max
-         && version.problem().size() <= domain::problem_bytes_max
+         && version.problem().size() <= links_domain::problem_bytes_max
          && version.content().empty()
          && std::cmp_less_equal(version.values_size(), namespace_items_max)
          && version.ByteSizeLong() <= 2 * namespace_bytes_max;
@@ -58,7 +58,7 @@ bool is_good(const nx::Change& what) {
   case nx::Change::kClaim:
     return is_part(what.claim().space());
   case nx::Change::kPassed:
-    return are_good(what.passed().spelled(), domain::page_rows_max);
+    return are_good(what.passed().spelled(), links_domain::page_rows_max);
   case nx::Change::kShow:
     return is_good(what.show().config());
   case nx::Change::kLink:

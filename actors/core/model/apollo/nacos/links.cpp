@@ -15,7 +15,7 @@ namespace muster::model::apollo {
 
 namespace {
 
-using domain = apollo_nacos_domain;
+using links_domain = apollo_nacos_domain;
 /// Keys are those of the namespaces; a row counts while that one is linked.
 using followed_rows = table<table_id{196}, nx::Followed>;
 
@@ -32,7 +32,7 @@ nx::Linked linked_of(const state_reader& state, ap::Namespace row) {
 }
 
 void tell_of_links(work& on) {
-  on.state.put(domain::link_news_table, "links", encode(on.draw("link")));
+  on.state.put(links_domain::link_news_table, "links", encode(on.draw("link")));
 }
 
 result<void> release_version(work& on, ap::Namespace& row,
@@ -90,9 +90,9 @@ result<void> define_public(work& on, const nx::Change::MakeLink& wanted) {
 
 bool has_room_for_link(const state_reader& state) {
   return read_page(state, namespace_index::id, encode("link"), {},
-                   domain::links_max)
+                   links_domain::links_max)
              .rows.size()
-         < domain::links_max;
+         < links_domain::links_max;
 }
 
 bool is_used(const state_reader& state, const ap::Namespace& row) {
@@ -136,7 +136,8 @@ std::vector<nx::Version> replaced_since(const state_reader& state,
     if (row.op() != "I" && row.gray_name().empty() && row.source_nid() == 0)
       out.push_back(version_of(config, std::move(row), changed_at - 1));
     bytes += raw.size();
-    return ++rows < domain::versions_max && bytes < domain::versions_bytes_max;
+    return ++rows < links_domain::versions_max
+           && bytes < links_domain::versions_bytes_max;
   };
   scan_prefix(state, history_table::id, model::key_of(nacos_key(config)), take);
   std::ranges::reverse(out);
@@ -163,7 +164,7 @@ result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted) {
     return refuse("this namespace has items, releases or a branch of its own: "
                   "delete it first, or choose another name");
   if (!has_room_for_link(on.state))
-    return refuse("there are " + std::to_string(domain::links_max)
+    return refuse("there are " + std::to_string(links_domain::links_max)
                   + " links already");
   *row->mutable_link() = wanted.config();
   on.stamp(*row->mutable_stamps());
@@ -215,7 +216,7 @@ void list_links(const state_reader& state, const ap::Place& below,
   const auto prefix =
       encode("link") + (below.app().empty() ? std::string() : key_of(below));
   auto all = namespaces::read_by<namespace_index>(state, prefix, {},
-                                                  domain::links_max);
+                                                  links_domain::links_max);
   for (auto& [_, row] : all.rows)
     *into.add_links() = linked_of(state, std::move(row));
 }

@@ -14,8 +14,8 @@ namespace muster::model::apollo {
 
 namespace {
 
-using domain = apollo_nacos_domain;
-using progress_row = table<domain::progress_table, nx::Progress>;
+using links_domain = apollo_nacos_domain;
+using progress_row = table<links_domain::progress_table, nx::Progress>;
 /// Nacos minds the case of letters and Apollo does not, so a namespace that is
 /// made anew may have another config. Keys are those of the notices.
 using spellings = table<table_id{195}, ap::Place>;
@@ -77,8 +77,8 @@ public:
       : state_(state), progress_(progress), out_(out) {}
 
   bool is_full() const {
-    return notices_ >= domain::page_rows_max
-           || bytes_ >= domain::page_bytes_max;
+    return notices_ >= links_domain::page_rows_max
+           || bytes_ >= links_domain::page_bytes_max;
   }
 
   void add(const ap::Notice& notice) {
@@ -187,7 +187,7 @@ nx::Owed owed_to_mirror(const state_reader& state, const nx::Rules& rules) {
       out.add_taken(target.space());
   const auto behind =
       read_page(state, notices_by_id::id, {}, encode(progress.cursor() + 1),
-                domain::page_rows_max);
+                links_domain::page_rows_max);
   owing page(state, progress, out);
   for (const auto& [_, key] : behind.rows) {
     if (page.is_full())

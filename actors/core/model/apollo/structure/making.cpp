@@ -51,7 +51,7 @@ void add_definition(work& on, ap::Definition& row) {
 }
 
 /// `list` has commas between its words, and maybe blanks.
-bool is_listed(std::string_view word, std::string list) {
+bool is_in_list(std::string_view word, std::string list) {
   std::erase_if(list, [](unsigned char c) { return c <= ' '; });
   return ("," + lower(list) + ",").contains("," + lower(word) + ",");
 }
@@ -67,7 +67,8 @@ std::int64_t namespaces_in(const state_reader& state,
 result<void> check_room(const state_reader& state, const ap::Place& cluster) {
   const auto chosen = settings_of(state, cluster.env());
   if (!flag_in(chosen, "namespace.num.limit.enabled")
-      || is_listed(cluster.app(), text_in(chosen, "namespace.num.limit.white")))
+      || is_in_list(cluster.app(),
+                    text_in(chosen, "namespace.num.limit.white")))
     return {};
   const auto most = number_in(chosen, "namespace.num.limit", 200);
   const auto count = namespaces_in(state, cluster);
