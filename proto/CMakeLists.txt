@@ -1,16 +1,20 @@
-# Generated code lives in the build tree only. `muster/x.pb.h` is the include.
-set(out "${CMAKE_CURRENT_BINARY_DIR}")
-file(GLOB protos CONFIGURE_DEPENDS muster/*.proto)
-add_library(muster_proto STATIC ${protos})
-protobuf_generate(TARGET muster_proto LANGUAGE cpp
-  IMPORT_DIRS ${CMAKE_CURRENT_SOURCE_DIR} PROTOC_OUT_DIR ${out})
-target_include_directories(muster_proto SYSTEM PUBLIC ${out})
-target_link_libraries(muster_proto PUBLIC protobuf::libprotobuf)
+# Generated code lives in the build tree only.
+function(add_proto_library name folder)
+  set(out "${CMAKE_CURRENT_BINARY_DIR}")
+  file(GLOB protos CONFIGURE_DEPENDS ${folder}/*.proto)
+  protobuf_generate(PROTOS ${protos} OUT_VAR generated LANGUAGE cpp
+    IMPORT_DIRS ${CMAKE_CURRENT_SOURCE_DIR} PROTOC_OUT_DIR ${out})
+  set(headers ${generated})
+  list(FILTER headers INCLUDE REGEX "\\.h$")
+  list(FILTER generated INCLUDE REGEX "\\.cc$")
+  add_library(${name} STATIC ${headers})
+  muster_unity(${name} SOURCES ${generated} NUMBERED schemas file_default_instances)
+  target_compile_options(${name} PRIVATE ${MUSTER_COVERAGE})
+  target_include_directories(${name} SYSTEM PUBLIC ${out})
+  target_link_libraries(${name} PUBLIC protobuf::libprotobuf)
+endfunction()
 
-# What other products' clients are generated from: `doors/x.pb.h`.
-file(GLOB door_protos CONFIGURE_DEPENDS doors/*.proto)
-add_library(muster_door_proto STATIC ${door_protos})
-protobuf_generate(TARGET muster_door_proto LANGUAGE cpp
-  IMPORT_DIRS ${CMAKE_CURRENT_SOURCE_DIR} PROTOC_OUT_DIR ${out})
-target_include_directories(muster_door_proto SYSTEM PUBLIC ${out})
-target_link_libraries(muster_door_proto PUBLIC protobuf::libprotobuf)
+# Included as `muster/x.pb.h`.
+add_proto_library(muster_proto muster)
+# The definitions that other products' clients are generated from: `doors/x.pb.h`.
+add_proto_library(muster_door_proto doors)

@@ -6,6 +6,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 enable_testing()
+add_custom_target(unit_tests)
 find_package(doctest REQUIRED)
 add_library(muster_test_main STATIC support/main.cpp)
 target_link_libraries(muster_test_main PUBLIC doctest::doctest)
@@ -19,11 +20,16 @@ list(TRANSFORM MUSTER_ALWAYS_SANITIZED APPEND _test)
 add_custom_target(always_sanitized)
 add_dependencies(always_sanitized ${MUSTER_ALWAYS_SANITIZED})
 
+# The server and the programs that suites start beside it.
+add_custom_target(suite_programs)
+add_dependencies(suite_programs musterd musterctl musterd-fault musterd-change-row
+  history_check stored_rows ldap-log-in grpc-interop-server)
+
 # Every folder with a CMakeLists.txt is one test program.
 file(GLOB parts CONFIGURE_DEPENDS "*/CMakeLists.txt" "unit/*/CMakeLists.txt")
 foreach(part ${parts})
   get_filename_component(folder ${part} DIRECTORY)
-  if(NOT folder MATCHES "/fuzz$")
+  if(MUSTER_COVERAGE OR NOT folder MATCHES "/fuzz$")
     add_subdirectory(${folder})
   endif()
 endforeach()

@@ -1,1 +1,1 @@
-muster_library(muster_api DEPS muster_core muster_trace CAF::core PCH model)
+muster_library(muster_api DEPS muster_core muster_trace CAF::core PCH actors)

@@ -1,10 +1,11 @@
+muster_optimize_less()
 add_subdirectory(version)
 add_subdirectory(settings)
 add_subdirectory(database)
 
 # Everything but main() is a library, so that a test can run a whole server on
 # a faulty file system.
-add_library(muster_application STATIC accounts.cpp address_server.cpp
+muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
   front_ends/console_parts.cpp front_ends/side_port.cpp
@@ -27,9 +28,7 @@ target_link_libraries(muster_application
     muster_protocols_dns_server muster_node_database
     muster_protocols_nacos_ai_http muster_protocols_console
     muster_protocols_apollo muster_protocols_conflux muster_protocols_memquorum
-    muster_protocols_muster muster_options)
-muster_use_pch(muster_application net)
-muster_without_pch(accounts.cpp own_data.cpp)
+    muster_protocols_muster)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.
 if(NOT MUSTER_SANITIZE)

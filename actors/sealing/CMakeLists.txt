@@ -1,2 +1,1 @@
-muster_library(muster_sealing DEPS muster_core OpenSSL::Crypto)
-muster_without_pch(keys.cpp)
+muster_library(muster_sealing DEPS muster_core OpenSSL::Crypto ALONE keys.cpp)

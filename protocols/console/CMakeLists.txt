@@ -1,3 +1,4 @@
+muster_optimize_less()
 muster_library(muster_protocols_console DEPS muster_protocols_http PCH net)
 
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/web" "web/*")

@@ -1,4 +1,5 @@
 # Sockets are in server/ only: all else compiles fast without their headers.
+add_subdirectory(server)
+muster_check_closely()
 muster_library(muster_protocols_dns
   DEPS muster_protocols_common PkgConfig::LDNS)
-add_subdirectory(server)

@@ -1,4 +1,5 @@
 # Every .cpp here is one libFuzzer target, fuzz_NAME. tests/fuzz/run.sh runs them.
+muster_check_closely()
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
 add_custom_target(fuzz_targets)
 foreach(source ${sources})
@@ -10,6 +11,7 @@ foreach(source ${sources})
     muster_protocols_consul_filter
     muster_protocols_nacos_dns muster_protocols_consul_dns
     muster_options)
+  muster_use_pch(fuzz_${name} json)
   target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
   add_dependencies(fuzz_targets fuzz_${name})
 endforeach()

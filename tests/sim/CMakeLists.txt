@@ -2,10 +2,7 @@
 muster_check_closely()
 file(GLOB sim_sources CONFIGURE_DEPENDS
   "distro/*.cpp" "groups/*.cpp" "model/*.cpp" "raft/*.cpp" "script/*.cpp")
-add_library(muster_sim STATIC ${sim_sources})
-target_link_libraries(muster_sim PUBLIC muster_core PRIVATE muster_options)
-muster_use_pch(muster_sim plain)
-muster_without_pch(script/text.cpp)
+muster_library(muster_sim SOURCES ${sim_sources} DEPS muster_core PCH model)
 add_executable(raft_sim tool/main.cpp)
 target_link_libraries(raft_sim PRIVATE muster_sim muster_options)
 muster_test(sim_test DEPS muster_sim LABELS fast)

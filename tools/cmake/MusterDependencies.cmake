@@ -37,25 +37,32 @@ find_package(ZLIB REQUIRED)
 find_package(prometheus-cpp REQUIRED COMPONENTS core)
 find_library(MUSTER_TCMALLOC libtcmalloc_minimal.a REQUIRED)
 
-# Parsing is half of a file's time. Of our own headers only those belong here that
-# most users of the kind include: a change of one compiles all of them again.
+# Third-party code that is compiled once for all targets.
+add_compile_definitions(BOOST_ASIO_SEPARATE_COMPILATION)
+file(GLOB instances CONFIGURE_DEPENDS "${CMAKE_CURRENT_LIST_DIR}/instances/*.cpp")
+add_library(muster_instances STATIC ${instances})
+target_include_directories(muster_instances PRIVATE ${CMAKE_SOURCE_DIR})
+target_link_libraries(muster_instances PRIVATE Boost::headers OpenSSL::SSL fmt::fmt)
+target_link_libraries(muster_options INTERFACE muster_instances)
+
+# Precompiled headers hold third-party code only: a header of ours in one of them would
+# recompile every user of that kind whenever it changes.
 set(standard <algorithm> <array> <atomic> <charconv> <chrono> <compare> <deque>
   <expected> <functional> <map> <memory> <mutex> <optional> <set> <span> <string>
-  <string_view> <unordered_map> <variant> <vector>)
-set(commands <muster/command.pb.h> <muster/query.pb.h> <muster/record.pb.h>)
-set(messages <caf/actor_system.hpp> <caf/typed_actor.hpp> <actors/api/actors.hpp>
-  <actors/api/messages.hpp>)
+  <string_view> <unordered_map> <variant> <vector> <tools/cmake/instances/fmt.hpp>)
+set(protobuf <google/protobuf/generated_message_bases.h>
+  <google/protobuf/generated_message_reflection.h> <google/protobuf/extension_set.h>
+  <google/protobuf/map_field_inl.h> <google/protobuf/message.h>)
+set(caf <caf/actor_system.hpp> <caf/send.hpp> <caf/typed_actor.hpp>)
+set(asio <boost/asio/awaitable.hpp> <boost/asio/io_context.hpp> <boost/asio/post.hpp>
+  <boost/asio/steady_timer.hpp> <boost/asio/use_awaitable.hpp>)
 muster_add_pch(plain HEADERS ${standard})
-muster_add_pch(json DEPS Boost::headers Boost::json
-  HEADERS ${standard} <boost/json.hpp>)
-muster_add_pch(model DEPS muster_proto HEADERS ${standard} ${commands})
-muster_add_pch(records DEPS Boost::headers Boost::json muster_proto
-  HEADERS ${standard} <boost/json.hpp> <muster/catalog.pb.h>)
-muster_add_pch(actors DEPS CAF::core muster_proto spdlog::spdlog
-  HEADERS ${standard} ${commands} ${messages} <caf/event_based_actor.hpp>
+muster_add_pch(model DEPS protobuf::libprotobuf HEADERS ${standard} ${protobuf})
+muster_add_pch(json DEPS Boost::headers Boost::json protobuf::libprotobuf
+  HEADERS ${standard} ${protobuf} <boost/json.hpp>)
+muster_add_pch(actors DEPS CAF::core protobuf::libprotobuf spdlog::spdlog
+  HEADERS ${standard} ${protobuf} ${caf} <caf/event_based_actor.hpp>
   <caf/stateful_actor.hpp> <caf/typed_event_based_actor.hpp> <spdlog/spdlog.h>)
-muster_add_pch(net DEPS CAF::core Boost::headers Boost::json OpenSSL::SSL
-  Threads::Threads muster_proto
-  HEADERS ${standard} ${commands} ${messages} <caf/actor_companion.hpp>
-  <boost/asio.hpp> <boost/json.hpp> <actors/api/node.hpp>
-  <protocols/common/requests/route.hpp>)
+muster_add_pch(net DEPS CAF::core Boost::headers Boost::json protobuf::libprotobuf
+  spdlog::spdlog
+  HEADERS ${standard} ${protobuf} ${caf} ${asio} <boost/json.hpp> <spdlog/spdlog.h>)

@@ -5,7 +5,6 @@ set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
 
 set(MUSTER_SANITIZE "" CACHE STRING "address (with undefined), thread or empty")
-option(MUSTER_FUZZ "Build the libFuzzer targets (clang only)" OFF)
 
 find_program(MUSTER_CCACHE ccache)
 if(MUSTER_CCACHE)
@@ -28,11 +27,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # and again took a sixth of its time.
   add_compile_options("SHELL:--param ggc-min-heapsize=2000000")
 else()
-  # libstdc++ 12 hides std::expected from clang, which tells an older number of
-  # concepts than it has. And a precompiled header with a time in it is never cached.
-  add_compile_options(-U__cpp_concepts -D__cpp_concepts=202002L
-    -Wno-macro-redefined -Wno-builtin-macro-redefined
-    "SHELL:-Xclang -fno-pch-timestamp")
+  # A precompiled header with a timestamp in it is never cached. GCC's -Wconversion
+  # leaves signs alone.
+  add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
+  target_compile_options(muster_options INTERFACE -Wno-sign-conversion)
   # CMake also names the header's source, by a path that ccache leaves absolute.
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
@@ -45,36 +43,40 @@ if(CMAKE_BUILD_TYPE STREQUAL "Release")
 endif()
 
 find_program(MUSTER_MOLD mold)
-if(MUSTER_MOLD AND NOT MUSTER_FUZZ)
+if(MUSTER_MOLD)
   add_link_options(-fuse-ld=mold)
 endif()
 
+# Sanitizer builds are not optimized, because the templates of CAF and Asio would take
+# longer to optimize than the tests take to run. muster_check_closely makes exceptions.
+# MUSTER_CLOSE_CHECKS is one string, because CMake drops an option that it has seen.
 if(MUSTER_SANITIZE STREQUAL "address")
   # CAF 0.17.6 forms a null reference in its spawn header; vptr checks need RTTI
   # of libraries that are not instrumented.
   add_compile_options(-fsanitize=address,undefined -fno-omit-frame-pointer
-    -fno-sanitize-recover=all -O1 "-fno-sanitize=vptr,null$<$<CXX_COMPILER_ID:Clang>:,function>")
-  if(NOT MUSTER_FUZZ)
-    # Optimising, and these three checks, more than double the time in which actors
-    # and front-ends compile, for templates of CAF and Boost (muster_check_closely).
-    add_compile_options(-O0 -fno-sanitize=alignment,object-size,pointer-overflow)
-    # One string: CMake drops an option that was given before.
-    set(MUSTER_CLOSE_CHECKS
-      "SHELL:-O1 -fsanitize=alignment,object-size,pointer-overflow")
-  endif()
+    -fno-sanitize-recover=all -fno-sanitize=vptr,null,function
+    -fno-sanitize=alignment,object-size,pointer-overflow)
   add_link_options(-fsanitize=address,undefined)
+  set(MUSTER_BYTE_CHECKS "SHELL:-fsanitize=alignment,pointer-overflow")
+  # The fuzz targets link these libraries, so one build serves them and the tests.
+  set(MUSTER_COVERAGE -fsanitize=fuzzer-no-link)
+  set(MUSTER_CLOSE_CHECKS
+    "SHELL:-O1 -fsanitize=alignment,object-size,pointer-overflow ${MUSTER_COVERAGE}")
 elseif(MUSTER_SANITIZE STREQUAL "thread")
-  add_compile_options(-fsanitize=thread -O1)
+  add_compile_options(-fsanitize=thread)
   add_link_options(-fsanitize=thread)
 endif()
-if(MUSTER_FUZZ)
-  add_compile_options(-fsanitize=fuzzer-no-link)
-endif()
 
-# muster_check_closely(): the targets of the calling folder and below it run all
-# checks of the sanitizers, and fast enough to compute a lot: code that handles
-# bytes, and simulations.
+# muster_check_closely(): in the ASan build, the libraries of the calling folder and its
+# subfolders are optimized, run all checks and guide the fuzzers. This is for code that
+# parses bytes or computes a lot.
 macro(muster_check_closely)
   set(MUSTER_COMPUTES ON)
-  add_compile_options(${MUSTER_CLOSE_CHECKS})
+endmacro()
+
+# muster_optimize_less(): the release build compiles the calling folder and its subfolders
+# at -O1, which takes a quarter less time. This is for code that runs at startup, for an
+# operator, or while it waits for another server.
+macro(muster_optimize_less)
+  add_compile_options($<$<CONFIG:Release>:-O1>)
 endmacro()

@@ -20,11 +20,15 @@ function(muster_link_statically pattern)
   endforeach()
 endfunction()
 
-# muster_library(name DEPS … [PCH kind]): a static library of all
-# .cpp files of the calling folder, with ROOMS also of its sub-folders.
+# muster_library(name DEPS … [PCH kind] [ROOMS] [BATCH n] [ALONE file…] [SOURCES file…]):
+# a static library of the .cpp files of the calling folder, with ROOMS also of its
+# subfolders, or of SOURCES. BATCH and ALONE: see muster_unity.
 function(muster_library name)
-  cmake_parse_arguments(ARG "ROOMS" "PCH" "DEPS" ${ARGN})
-  file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
+  cmake_parse_arguments(ARG "ROOMS" "PCH;BATCH" "DEPS;ALONE;SOURCES" ${ARGN})
+  set(sources ${ARG_SOURCES})
+  if(NOT sources)
+    file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
+  endif()
   if(ARG_ROOMS)
     file(GLOB rooms CONFIGURE_DEPENDS "*/*.cpp")
     list(APPEND sources ${rooms})
@@ -34,7 +38,8 @@ function(muster_library name)
     target_link_libraries(${name} INTERFACE ${ARG_DEPS})
     return()
   endif()
-  add_library(${name} STATIC ${sources})
+  add_library(${name} STATIC)
+  muster_unity(${name} SOURCES ${sources} BATCH ${ARG_BATCH} ALONE ${ARG_ALONE})
   target_link_libraries(${name} PUBLIC ${ARG_DEPS} PRIVATE muster_options)
   muster_use_pch(${name} "${ARG_PCH}")
 endfunction()
@@ -48,6 +53,7 @@ function(muster_use_pch name kind)
   set(pch muster_pch_${kind})
   if(MUSTER_COMPUTES AND MUSTER_CLOSE_CHECKS)
     string(APPEND pch _closely)
+    target_compile_options(${name} PRIVATE ${MUSTER_CLOSE_CHECKS})
   endif()
   get_target_property(type ${name} TYPE)
   if(type STREQUAL "EXECUTABLE")
@@ -59,12 +65,6 @@ function(muster_use_pch name kind)
   target_compile_definitions(${name} PRIVATE
     $<TARGET_PROPERTY:${pch},COMPILE_DEFINITIONS>)
   target_precompile_headers(${name} REUSE_FROM ${pch})
-endfunction()
-
-# muster_without_pch(file…): behind a precompiled header GCC 12 sees, in some sums of
-# strings, a copy out of bounds that is none. So the warning can stay on.
-function(muster_without_pch)
-  set_source_files_properties(${ARGN} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 endfunction()
 
 function(muster_add_pch kind)
@@ -80,7 +80,7 @@ function(muster_add_pch kind)
   # The second is for `muster_check_closely`. Each is made only if it is used.
   foreach(pch muster_pch_${kind} muster_pch_${kind}_closely)
     add_library(${pch} STATIC EXCLUDE_FROM_ALL "${stub}")
-    target_link_libraries(${pch} PUBLIC ${ARG_DEPS} PRIVATE muster_options)
+    target_link_libraries(${pch} PUBLIC ${ARG_DEPS} fmt::fmt PRIVATE muster_options)
     target_precompile_headers(${pch} PRIVATE ${ARG_HEADERS})
     if(MUSTER_CCACHE)
       set_property(TARGET ${pch} PROPERTY CXX_COMPILER_LAUNCHER ${launcher})
@@ -89,20 +89,24 @@ function(muster_add_pch kind)
   target_compile_options(muster_pch_${kind}_closely PRIVATE ${MUSTER_CLOSE_CHECKS})
 endfunction()
 
-# muster_test(name DEPS … [PCH kind] [LABELS …]): a doctest program of all .cpp
-# files of the calling folder, registered with ctest.
+# muster_test(name DEPS … [PCH kind] [LABELS …] [BATCH n] [ALONE file…]): a doctest
+# program of all .cpp files of the calling folder, registered with ctest.
 function(muster_test name)
-  cmake_parse_arguments(ARG "" "PCH" "DEPS;LABELS" ${ARGN})
+  cmake_parse_arguments(ARG "" "PCH;BATCH" "DEPS;LABELS;ALONE" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS "*.cpp")
-  add_executable(${name} ${sources})
+  add_executable(${name})
+  muster_unity(${name} SOURCES ${sources} BATCH ${ARG_BATCH} ALONE ${ARG_ALONE} ISOLATED)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} muster_test_main
     muster_options)
-  muster_use_pch(${name} "${ARG_PCH}")
-  if(NOT MUSTER_COMPUTES)
-    # A third less to compile. The code under test stays optimised.
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-Og>)
+  # Test code takes longer to optimize than to run. The code under test stays optimized.
+  target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:-Og;-g0>")
+  if(MUSTER_COMPUTES)
+    target_compile_options(${name} PRIVATE ${MUSTER_BYTE_CHECKS})
+    set(MUSTER_COMPUTES OFF)
   endif()
+  muster_use_pch(${name} "${ARG_PCH}")
   add_test(NAME ${name} COMMAND ${name})
+  add_dependencies(unit_tests ${name})
   if(name IN_LIST MUSTER_ALWAYS_SANITIZED)
     list(APPEND ARG_LABELS always_sanitized)
   endif()

@@ -1,5 +1,4 @@
 muster_check_closely()
 muster_library(muster_history DEPS muster_core Boost::json)
-muster_without_pch(lines.cpp)
 add_executable(history_check tool/main.cpp)
 target_link_libraries(history_check PRIVATE muster_history muster_options)

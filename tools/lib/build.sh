@@ -5,22 +5,37 @@
 build() {
   local preset=$1
   shift
-  configure "$preset"
-  ninja -C "$ROOT/build/$preset" "$@" >&2
+  mkdir -p "$ROOT/build"
+  # Two ninjas in one folder would corrupt its logs.
+  with_lock "$ROOT/build/$preset.lock" _configure_and_build "$preset" "$@" >&2
 }
 
-configure() {
-  if [ ! -f "$ROOT/build/$1/build.ninja" ]; then
-    say "configuring build/$1"
-    (cd "$ROOT" && cmake --preset "$1" >&2)
+_configure_and_build() {
+  local preset=$1 folder="$ROOT/build/$1"
+  shift
+  # CMake cannot switch a folder to the compiler of a changed preset.
+  if ! cmp -s "$ROOT/CMakePresets.json" "$folder/presets.json"; then
+    say "configuring build/$preset"
+    (cd "$ROOT" && cmake --fresh --preset "$preset") || return
+    cp "$ROOT/CMakePresets.json" "$folder/presets.json"
   fi
+  ninja -C "$folder" -j "$(nproc)" "$@"
 }
 
-# build_ahead PRESET TARGET: the same as a job in the background, with the CPU
-# that nobody else wants. What fails is told by the next `build`.
-build_ahead() {
-  (
-    configure "$1"
-    exec nice -n 19 ninja -C "$ROOT/build/$1" -j "$(nproc)" "$2"
-  ) >/dev/null 2>&1 &
+# build_sanitized PRESET: builds that preset's musterd. Suites look for musterctl
+# beside it, and get that of the release build.
+build_sanitized() {
+  build "$1" musterd
+  ln -sf ../release/musterctl "$ROOT/build/$1/musterctl"
+}
+
+# announce_first_build: says how long to wait, unless the server has been built.
+announce_first_build() {
+  local cpu_minutes=22 cores minutes
+  [ ! -x "$ROOT/build/release/musterd" ] || return 0
+  cores=$(nproc)
+  # The longest chain of compiler runs takes about three minutes.
+  minutes=$((cpu_minutes / cores > 3 ? cpu_minutes / cores : 3))
+  say "the first build takes about $minutes minutes with $cores cores, and up to three times" \
+    "as long on a slow machine; later starts take seconds"
 }

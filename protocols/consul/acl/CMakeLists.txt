@@ -1,1 +1,2 @@
+muster_check_closely()
 muster_library(muster_protocols_consul_acl DEPS muster_core)

@@ -1,3 +1,4 @@
+muster_optimize_less()
 add_subdirectory(model)
 muster_library(muster_protocols_nacos_ai
   DEPS muster_protocols_nacos_ai_model muster_protocols_nacos_configs PCH net)

@@ -1,1 +1,1 @@
-muster_test(consul_v1_test DEPS muster_protocols_consul_v1 PCH records)
+muster_test(consul_v1_test DEPS muster_protocols_consul_v1 PCH json)

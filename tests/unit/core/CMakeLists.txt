@@ -8,4 +8,3 @@ target_link_libraries(notes_proto PUBLIC protobuf::libprotobuf)
 
 muster_check_closely()
 muster_test(core_test PCH model DEPS muster_core notes_proto)
-muster_without_pch(describe_test.cpp host_port_test.cpp)

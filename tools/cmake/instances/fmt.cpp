@@ -1,0 +1,7 @@
+#include "tools/cmake/instances/fmt.hpp"
+
+#include <fmt/format.h>
+
+template void fmt::detail::vformat_to<char>(fmt::detail::buffer<char>&,
+                                            fmt::string_view, fmt::format_args,
+                                            fmt::detail::locale_ref);
