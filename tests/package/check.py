@@ -59,6 +59,26 @@ def contents(package, unpacked):
     assert newer.returncode == 0, f"{version} is no upgrade of {RELEASED}"
 
 
+def is_stripped(program):
+    return not re.search(r"\.(symtab|debug_)", run("readelf", "-SW", program))
+
+
+def symbols_are_apart(package, unpacked):
+    """The programs are stripped, and the second package has their functions and lines."""
+    symbols = package.replace("/muster_", "/muster-dbgsym_")
+    version = run("dpkg-deb", "-f", package, "Version").strip()
+    assert run("dpkg-deb", "-f", symbols, "Depends").strip() == f"muster (= {version})"
+    run("dpkg-deb", "-x", symbols, unpacked)
+    for name in ("musterd", "musterctl"):
+        program = unpacked / "usr/bin" / name
+        assert is_stripped(program), f"{name} is not stripped"
+        build_id = re.search(r"Build ID: (\w+)", run("readelf", "-n", program))[1]
+        debug = unpacked / f"usr/lib/debug/.build-id/{build_id[:2]}/{build_id[2:]}.debug"
+        main = re.search(r"^(\w+) [Tt] main$", run("nm", "--no-sort", debug), re.M)[1]
+        place = run("addr2line", "-e", debug, main)
+        assert re.search(r"main\.cpp:\d+", place), f"main of {name} is at {place}"
+
+
 def anchors(page):
     """What links can name in a page: its headings, as GitHub writes them."""
     headings = re.findall(r"^#+ (.+)$", page.read_text(), re.MULTILINE)
@@ -102,6 +122,7 @@ def installs_below_prefix(_, unpacked):
     assert f"ExecStart={prefix}/bin/musterd --config {settings}" in unit, unit
     for name in ("bin/musterctl", "lib/sysusers.d/muster.conf", "share/doc/muster/README.md"):
         assert (prefix / name).is_file(), f"{name} is not there"
+    assert is_stripped(prefix / "bin/musterd"), "musterd is not stripped"
     # What was changed there is an operator's; and the prefix may be relative.
     settings.write_text("muster: {}\n")
     run("env", "-C", unpacked, "cmake", "--install", ROOT / "build/release", "--prefix",
@@ -125,8 +146,8 @@ def main():
         unpacked = Path(folder) / "root"
         package = run(ROOT / "deploy/package", folder).splitlines()[-1]
         run("dpkg-deb", "-x", package, unpacked)
-        for check in (contents, links_lead_somewhere, unit_is_valid, unit_starts,
-                      installs_below_prefix):
+        for check in (contents, symbols_are_apart, links_lead_somewhere, unit_is_valid,
+                      unit_starts, installs_below_prefix):
             try:
                 check(package, unpacked)
                 passed += 1

@@ -1,5 +1,7 @@
 # What `cmake --install` puts below its prefix, and `cpack -G DEB` into the
 # package for Debian 12 (deploy/package), whose prefix is /usr.
+# The programs are always stripped; deploy/package puts their symbols into a second package.
+install(CODE "set(CMAKE_INSTALL_DO_STRIP ON)")
 install(TARGETS musterd musterctl RUNTIME DESTINATION bin)
 install(FILES deploy/systemd/muster.sysusers DESTINATION lib/sysusers.d
   RENAME muster.conf)
@@ -27,7 +29,6 @@ set(CPACK_PACKAGE_NAME muster)
 set(CPACK_PACKAGE_CONTACT "Muster")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY
   "service registry and configuration centre for Nacos clients")
-set(CPACK_STRIP_FILES ON)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
