@@ -462,7 +462,10 @@ RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_as
 
 def main():
     tree = Tree(Path(sys.argv[1]).resolve())
-    rules = RULES + ([shellcheck] if shutil.which("shellcheck") else [])
+    skipped = 0 if shutil.which("shellcheck") else 1
+    if skipped:
+        print("SKIP: shellcheck is not installed")
+    rules = RULES + ([] if skipped else [shellcheck])
     passed = failed = 0
     for rule in rules:
         found = list(rule(tree))
@@ -471,7 +474,7 @@ def main():
         print(f"{rule.__name__}: {len(found) or 'no'} findings")
         passed, failed = passed + (not found), failed + bool(found)
     missing_readmes(tree)
-    print(f"{passed} passed, {failed} failed, 0 skipped")
+    print(f"{passed} passed, {failed} failed, {skipped} skipped")
     return 1 if failed else 0
 
 

@@ -90,7 +90,9 @@ def main() -> int:
         print(f"{name}: {len(those)} files, {'findings' if findings else 'nothing found'}",
               flush=True)
         failed += bool(findings)
-    print(f"{len(checks) - failed} passed, {failed} failed, 0 skipped")
+    if not tidy:
+        print("SKIP: clang-tidy, because of --no-tidy")
+    print(f"{len(checks) - failed} passed, {failed} failed, {int(not tidy)} skipped")
     return 1 if failed else 0
 
 
