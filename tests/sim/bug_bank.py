@@ -5,11 +5,14 @@ Each tests/sim/bugs/NN-name.patch is one mistake: what is wrong and which rule i
 breaks, the world that has to find it (a line `World: name`; without one, random),
 then a diff. It is applied to a copy of its files, and raft_sim, built with
 those, runs seeds until one breaks a promise or the budget of seeds is used up. The
-unpatched one has to pass all of them first, else a catch proves nothing. A verdict
+unpatched one has to pass the same seeds, else a catch proves nothing. A verdict
 depends on the seeds only, not on how fast the machine is.
+
+Without --all and names, every patch must apply, but only a sample is built and run.
 """
 
 import argparse
+import functools
 import os
 import re
 import resource
@@ -28,11 +31,12 @@ PATCHES = ROOT / "tests/sim/bugs"
 
 BUILT = ("actors/core/cluster", "actors/core/raft", "tests/sim/groups", "tests/sim/model",
          "tests/sim/raft", "tests/sim/tool")
-# All the rest. The linker takes of them only what no object defines.
+# All the rest. Their unity batches also define what is built here; the first definition wins.
 LIBRARIES = (RELEASE / "actors/core/libmuster_core.a", RELEASE / "proto/libmuster_proto.a")
 # What would be undefined behaviour in a container ends the program instead.
 FLAGS = ("-std=c++23", "-O1", "-D_GLIBCXX_ASSERTIONS", "-w")
 PROCESSES = 2
+SAMPLE_STEP = 8
 FIRST_BATCH = 25
 # Seeds of the other worlds take longer and are not as many.
 WORLDS_OF_ONE_GROUP = ("random", "departures", "mistakes")
@@ -72,40 +76,74 @@ def compile_all(sources, include, out):
 
 
 def link(objects, program):
-    run([os.environ.get("CXX", "c++"), "-o", str(program),
+    run([os.environ.get("CXX", "c++"), "-o", str(program), "-Wl,--allow-multiple-definition",
+         *(["-fuse-ld=mold"] if shutil.which("mold") else []),
          *map(str, (*objects.values(), *LIBRARIES)), "-lprotobuf", "-pthread"])
     return program
 
 
+def changed_by(patch):
+    return re.findall(r"^\+\+\+ b/(\S+)", patch.read_text(), re.M)
+
+
+@functools.cache
+def common_sources():
+    """Pairs of (file, name): each file that some patch changes, and one batch of the others
+    for each of the two libraries."""
+    alone = {name for patch in PATCHES.glob("*.patch") for name in changed_by(patch)}
+    names = [str(path.relative_to(ROOT))
+             for folder in BUILT for path in sorted((ROOT / folder).rglob("*.cpp"))]
+    alone.add("tests/sim/tool/main.cpp")
+    sources = [(ROOT / name, name) for name in names if name in alone]
+    for top in ("actors", "tests"):
+        joined = BANK / f"{top}.cpp"
+        joined.write_text("".join(f'#include "{name}"\n' for name in names
+                                  if name.startswith(top) and name not in alone))
+        sources.insert(0, (joined, top))
+    return sources
+
+
 def build_common():
     """Objects of the unpatched sources by their names."""
-    shutil.rmtree(BANK, ignore_errors=True)
-    sources = [(path, str(path.relative_to(ROOT)))
-               for folder in BUILT for path in sorted((ROOT / folder).rglob("*.cpp"))]
-    halves = [sources[n::PROCESSES] for n in range(PROCESSES)]
     objects = {}
     with ThreadPoolExecutor(PROCESSES) as pool:
-        for made in pool.map(lambda part: compile_all(part, (), BANK / "objects"), halves):
+        for made in pool.map(lambda source: compile_all([source], (), BANK / "objects"),
+                             common_sources()):
             objects.update(made)
-    return dict(sorted(objects.items()))
+    return objects
+
+
+def apply(patch):
+    """Writes the patched files into a folder of the patch's name."""
+    folder = BANK / patch.stem
+    if not changed_by(patch):
+        raise Broken(f"{patch.stem} changes nothing")
+    for name in changed_by(patch):
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copyfile(ROOT / name, folder / name)
+    run(["patch", "-p1", "--fuzz=0", "--force", "--silent", "-i", str(patch)], cwd=folder)
+
+
+def unit_of(name, folder):
+    """What to compile for a patched file. A file of the libraries takes its whole batch,
+    because the files beside it there may have inlined the unpatched code."""
+    if not name.startswith(BUILT):
+        for joined in (RELEASE / "actors/core").glob("muster_core_batch_*.cpp"):
+            if f'"{name}"' in joined.read_text():
+                return joined
+    return folder / name
 
 
 def build_patched(patch, objects):
     """A raft_sim with the bug; only what the patch changes is compiled again."""
     folder = BANK / patch.stem
-    changed = re.findall(r"^\+\+\+ b/(\S+)", patch.read_text(), re.M)
-    if not changed:
-        raise Broken("the patch changes nothing")
-    for name in changed:
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copyfile(ROOT / name, folder / name)
-    run(["patch", "-p1", "--fuzz=0", "--force", "--silent", "-i", str(patch)], cwd=folder)
-    sources = [(folder / name, name) for name in changed if name.endswith(".cpp")]
+    changed = changed_by(patch)
+    sources = [(unit_of(name, folder), name) for name in changed if name.endswith(".cpp")]
     if headers := [name for name in changed if name.endswith(".hpp")]:
         if not all(name.startswith(BUILT) for name in headers):
             raise Broken("a header of the libraries cannot be patched: add its folder to BUILT")
         known = {name for _, name in sources}
-        sources += [(ROOT / name, name) for name in objects if name not in known]
+        sources += [source for source in common_sources() if source[1] not in known]
     made = compile_all(sources, (folder,), folder / "objects")
     return link({**objects, **made}, folder / "raft_sim")
 
@@ -149,11 +187,11 @@ def first_failure(program, world, options):
     return None
 
 
-def check_unpatched(objects, worlds, options):
+def check_unpatched(objects, seeds_by_world, options):
     program = link(objects, BANK / "raft_sim")
     parts = []
-    for world in worlds:
-        part = -(-seeds_of(world, options) // PROCESSES)
+    for world, seeds in seeds_by_world.items():
+        part = -(-seeds // PROCESSES)
         parts += [(world, n * part + 1, part) for n in range(PROCESSES)]
     with ThreadPoolExecutor(PROCESSES) as pool:
         for failure in pool.map(lambda part: batch(program, *part, options.ms), parts):
@@ -162,7 +200,7 @@ def check_unpatched(objects, worlds, options):
 
 
 def judge(patch, objects, options):
-    """(caught, line about it)"""
+    """(the seed that caught it or None, line about it)"""
     begun = time.monotonic()
     world = world_of(patch)
     try:
@@ -170,13 +208,13 @@ def judge(patch, objects, options):
         built = time.monotonic()
         failure = first_failure(program, world, options)
     except (Broken, OSError) as problem:
-        return False, f"FAIL: {patch.stem}: {problem}"
+        return None, f"FAIL: {patch.stem}: {problem}"
     now = time.monotonic()
     if not failure:
-        return False, (f"FAIL: {patch.stem}: NOT CAUGHT by "
-                       f"{seeds_of(world, options)} seeds of {world} in {now - built:.1f} s")
-    return True, (f"{patch.stem}: caught within {failure[0]} seeds, {now - built:.1f} s "
-                  f"(built in {built - begun:.1f} s): {failure[1]}")
+        return None, (f"FAIL: {patch.stem}: NOT CAUGHT by "
+                      f"{seeds_of(world, options)} seeds of {world} in {now - built:.1f} s")
+    return failure[0], (f"{patch.stem}: caught within {failure[0]} seeds, {now - built:.1f} s "
+                        f"(built in {built - begun:.1f} s): {failure[1]}")
 
 
 def main():
@@ -184,31 +222,39 @@ def main():
     parser.add_argument("names", nargs="*", help="only patches whose name has this in it")
     parser.add_argument("--seeds", type=int, default=4000, help="budget of each bug, in a world of one group")
     parser.add_argument("--ms", type=int, default=60_000, help="of trouble, per seed")
+    parser.add_argument("--all", action="store_true",
+                        help="every patch, and the whole budget of seeds without a bug")
     options = parser.parse_args()
-    patches = [each for each in sorted(PATCHES.glob("*.patch"))
-               if not options.names or any(name in each.stem for name in options.names)]
+    bank = sorted(PATCHES.glob("*.patch"))
+    patches = [each for each in bank if any(name in each.stem for name in options.names)]
+    if not options.names:
+        patches = bank if options.all else bank[::SAMPLE_STEP]
     # Of this process and all it starts; many of them are meant to abort.
     resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES_MAX, MEMORY_BYTES_MAX))
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     # The hard limit kills without a name, so it comes later.
     resource.setrlimit(resource.RLIMIT_CPU, (BATCH_CPU_S_MAX, 2 * BATCH_CPU_S_MAX))
     begun = time.monotonic()
+    shutil.rmtree(BANK, ignore_errors=True)
+    caught, seeds_by_world = 0, {}
     try:
+        for patch in bank:
+            apply(patch)
         objects = build_common()
         print(f"unpatched: built in {time.monotonic() - begun:.1f} s", flush=True)
-        worlds = sorted({world_of(each) for each in patches})
-        check_unpatched(objects, worlds, options)
+        with ThreadPoolExecutor(PROCESSES) as pool:
+            verdicts = pool.map(lambda each: judge(each, objects, options), patches)
+            for world, (seed, line) in zip(map(world_of, patches), verdicts):
+                print(line, flush=True)
+                caught += seed is not None
+                seeds = seeds_of(world, options) if options.all else seed or 1
+                seeds_by_world[world] = max(seeds, seeds_by_world.get(world, 0))
+        check_unpatched(objects, seeds_by_world, options)
     except (Broken, OSError) as problem:
         print(f"FAIL: {problem}\n0 passed, 1 failed, {len(patches)} skipped")
         return 1
-    print("unpatched: " + ", ".join(f"{seeds_of(each, options)} seeds of {each}"
-                                    for each in worlds)
-          + f" pass, after {time.monotonic() - begun:.1f} s", flush=True)
-    caught = 0
-    with ThreadPoolExecutor(PROCESSES) as pool:
-        for good, line in pool.map(lambda each: judge(each, objects, options), patches):
-            caught += good
-            print(line, flush=True)
+    print("unpatched: " + ", ".join(f"{seeds} seeds of {world}"
+                                    for world, seeds in seeds_by_world.items()) + " pass")
     failed = len(patches) - caught
     if not patches:
         failed = 1
