@@ -11,7 +11,8 @@ from support.server import ROOT
 
 from . import loadgen
 from .clusters import CLUSTERS
-from .rates import RATES, measure
+from .peers import Muster
+from .rates import OTHER_BUILD, RATES, measure
 from .resources import RESOURCES, Row, raise_file_limit
 
 OUTPUT = ROOT / "build/bench"
@@ -44,6 +45,17 @@ def rate_rows(rate):
             yield Row(f"{rate.name} / {name}", ratio, "x", smallest, at_least=True)
 
 
+def side_by_side(function, sizes, name):
+    """The rows of a work, each with the value that the other build gets."""
+    Muster.binary_path = sizes["against"]
+    try:
+        others = {row.name: row.value for row in function(sizes, name)}
+    finally:
+        Muster.binary_path = None
+    for row in function(sizes, name):
+        yield Row(row.name, row.value, row.unit, note=f"{OTHER_BUILD}: {others[row.name]:,.2f}")
+
+
 def parse(arguments):
     of_one = [rate.name for rate in RATES if rate.nodes == 1] + list(RESOURCES)
     of_many = [rate.name for rate in RATES if rate.nodes > 1] + list(CLUSTERS)
@@ -61,12 +73,17 @@ def parse(arguments):
     parser.add_argument("--seconds", type=float, help="of each round, default 5")
     parser.add_argument("--quick", action="store_true",
                         help="one short round and small numbers: shows that it works")
+    parser.add_argument("--against", metavar="MUSTERD",
+                        help="compare the works of one node with this other build of the server, "
+                             "instead of with the peers")
     options = parser.parse_args(arguments)
     only = [name for each in options.only for name in each.split(",")]
     for name in only:
         if name not in names:
             parser.error(f"unknown work {name!r}; there are: {', '.join(names)}")
-    sizes = dict(QUICK if options.quick else FULL)
+    if options.against and (options.cluster or set(only) & set(of_many)):
+        parser.error("--against compares only the works of one node")
+    sizes = dict(QUICK if options.quick else FULL, against=options.against)
     for key in ("rounds", "seconds"):
         if getattr(options, key):
             sizes[key] = getattr(options, key)
@@ -91,12 +108,13 @@ def main(arguments):
     for rate in RATES:
         if rate.name in wanted:
             def produce(rate=rate):
-                measure(rate, sizes["rounds"], sizes["seconds"])
+                measure(rate, sizes["rounds"], sizes["seconds"], sizes["against"])
                 return rate_rows(rate)
             collect(rate.name, produce)
     for name, function in (RESOURCES | CLUSTERS).items():
         if name in wanted:
-            collect(name, lambda: function(sizes, name))
+            collect(name, lambda: side_by_side(function, sizes, name) if sizes["against"]
+                    else function(sizes, name))
     return report(rows, failures, sizes)
 
 

@@ -1,6 +1,7 @@
 """Requests per second of Muster beside its peers, round by round in one run."""
 
 import http.client
+import os
 import statistics
 from contextlib import ExitStack
 from dataclasses import dataclass, field
@@ -20,6 +21,7 @@ BEAT = ("PUT", "/nacos/v1/ns/instance/beat?serviceName=DEFAULT_GROUP%40%40svc-0&
         "%7B%22ip%22%3A%2210.1.0.0%22%2C%22port%22%3A8080%2C%22serviceName%22%3A%22svc-0%22%7D", None)
 
 PLAIN = "as it comes"
+OTHER_BUILD = "other build"
 ACCOUNTS = {"core.auth.enabled": "true"}
 AUDIT = {"audit.enabled": "true"}
 TRACES = {"otel.traces.sampler.arg": "0.01"}
@@ -81,7 +83,7 @@ def ask(address, method, path, body):
     return {"body": text, "headers": answer.getheaders()}
 
 
-def _start(stack, rate):
+def _start(stack, rate, against=None):
     """Muster and the peers that this work is compared with, as far as they are there."""
     kinds = ((Muster, "muster"), (Rnacos, "r-nacos"), (Etcd, "etcd"))
     if rate.nodes > 1:
@@ -96,6 +98,10 @@ def _start(stack, rate):
             peer = kind(**{"settings": settings} if settings else {})
             stack.callback(peer.close)
             peers.append(peer.start())
+    if against:
+        other = Muster(OTHER_BUILD, settings)
+        other.binary = os.path.abspath(against)
+        peers.append(stack.enter_context(other))
     if PLAIN in rate.targets:
         peers.append(stack.enter_context(Muster(PLAIN)))
     for peer in peers:
@@ -117,10 +123,13 @@ def _fill(stack, rate, peer):
         stack.enter_context(loadgen.held(peer, "hold-instances"))
 
 
-def measure(rate, rounds, seconds):
-    """Fills `rate.figures`: peer -> the median round, as the generator reports it."""
+def measure(rate, rounds, seconds, against=None):
+    """Fills `rate.figures`: peer -> the median round, as the generator reports it. With
+    `against`, that build of the server is the only peer."""
+    if against:
+        rate.targets = {OTHER_BUILD: 0.97}
     with ExitStack() as stack:
-        peers = _start(stack, rate)
+        peers = _start(stack, rate, against)
         results = {peer.name: [] for peer in peers}
         for _ in range(rounds):
             for peer in peers:
