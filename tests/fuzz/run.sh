@@ -1,18 +1,17 @@
 #!/usr/bin/env bash
-# tests/fuzz/run.sh SECONDS [TARGET...]: builds the fuzz targets with clang and
-# runs each for so long, two at a time, from the inputs in tests/fuzz/corpus/
-# (folder of the target's name). What breaks a target is kept in
-# build/fuzz-findings/; run the target with that file to see it again.
+# tests/fuzz/run.sh SECONDS [TARGET...]: runs each fuzz target for so long, from
+# the inputs in tests/fuzz/corpus/ (folder of the target's name), FUZZ_JOBS at a
+# time (default 1). `tools/test --only step-asan-tests` builds the targets. What
+# breaks a target is kept in build/fuzz-findings/; run the target with that file
+# to see it again.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/../../tools/lib/common.sh"
-. "$ROOT/tools/lib/build.sh"
 
 seconds=$1
 shift
 findings="$ROOT/build/fuzz-findings"
-logs="$ROOT/build/test-logs"
+logs="${MUSTER_TEST_LOGS:-$ROOT/build/test-logs}"
 mkdir -p "$findings" "$logs"
-build fuzz fuzz_targets 2>&1
 
 run_target() {
   local program=$1 name options=()
@@ -38,12 +37,12 @@ targets=()
 while read -r program; do
   [ $# -gt 0 ] && [[ " $* " != *" $(basename "$program") "* ]] && continue
   targets+=("$program")
-done < <(find "$ROOT/build/fuzz/tests/fuzz" -maxdepth 1 -type f -executable |
+done < <(find "$ROOT/build/asan/tests/fuzz" -maxdepth 1 -type f -executable |
   sort)
 [ ${#targets[@]} -gt 0 ] || die "no fuzz targets were built"
 
 for program in "${targets[@]}"; do
-  while [ "$(jobs -rp | wc -l)" -ge 2 ]; do wait -n; done
+  while [ "$(jobs -rp | wc -l)" -ge "${FUZZ_JOBS:-1}" ]; do wait -n; done
   run_target "$program" &
 done
 wait
@@ -58,7 +57,7 @@ for program in "${targets[@]}"; do
     echo "$name: $runs inputs in $seconds s"
   else
     failed=$((failed + 1))
-    echo "FAIL: $name, see build/test-logs/fuzz-$name.log"
+    echo "FAIL: $name, see $logs/fuzz-$name.log"
     tail -25 "$logs/fuzz-$name.log"
   fi
 done

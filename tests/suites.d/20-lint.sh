@@ -1,4 +1,7 @@
 # about: rules of the source tree: who may include whom, sizes, banned calls
 # lane: fast
-# minutes: 5
+# cpu: 1
+# seconds: 25
+# minutes: 10
+# covers: *
 exec python3 "$ROOT/tests/lint/lint.py" "$ROOT"

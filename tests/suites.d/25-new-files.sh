@@ -1,6 +1,8 @@
 # about: clang-format, clang-tidy, ruff and mypy for files newer than the first release
-# lane: full
-# needs: release test-packages
+# needs: unit-tests lint-venv
+# background: yes
+# cpu: 2
+# seconds: 240
 # minutes: 45
-. "$ROOT/tools/lib/venv.sh"
-exec "$(python_with lint-venv "$ROOT/tests/lint/requirements.txt")" "$ROOT/tests/lint/new_files.py"
+# covers: *
+exec "$ROOT/build/lint-venv/bin/python" "$ROOT/tests/lint/new_files.py"

@@ -1,5 +1,8 @@
-# about: the Debian package: what is in it, its unit, a start from it
-# lane: full
-# needs: release test-packages
-# minutes: 10
+# about: the Debian packages: their contents, the unit, and a start from them
+# needs: release unit-tests
+# cpu: 0.9
+# seconds: 40
+# minutes: 15
+# covers: tests/package/ deploy/ conf/ README.md LICENSE
+# It runs ninja in the release build, and would otherwise wait for the unit tests' build.
 exec python3 "$ROOT/tests/package/check.py"

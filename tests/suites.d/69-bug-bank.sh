@@ -1,6 +1,10 @@
-# about: bugs planted into the core one by one: the simulation must find each
-# lane: full
+# about: a sample of the bugs planted in the core (with --long all): the simulation must find each
 # needs: release
-# beside: cluster
-# minutes: 60
-exec python3 "$ROOT/tests/sim/bug_bank.py"
+# background: yes
+# cpu: 2
+# seconds: 90
+# minutes: 40
+# covers: tests/sim/
+which=()
+[ "${MUSTER_TEST_LONG:-0}" = 0 ] || which=(--all)
+exec python3 "$ROOT/tests/sim/bug_bank.py" "${which[@]}"

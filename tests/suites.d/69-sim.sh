@@ -1,8 +1,10 @@
 # about: the simulation's worlds with more seeds than the unit tests; new ones each day with --long
-# lane: full
-# needs: release
-# beside: cluster
+# needs: unit-tests
+# background: yes
+# cpu: 1
+# seconds: 120
 # minutes: 60
+# covers: tests/sim/ tests/unit/partition_views/ tests/unit/core/
 first=1001 times=1
 if [ "${MUSTER_TEST_LONG:-0}" = 1 ]; then
   first=$(date +%Y%m%d)000 times=20

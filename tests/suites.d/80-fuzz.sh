@@ -1,8 +1,10 @@
-# about: every fuzz target for 15 seconds (with --long: ten minutes)
-# lane: full
-# needs: test-packages
-# builds: fuzz fuzz_targets
-# minutes: 60
-seconds=15
-[ "${MUSTER_TEST_LONG:-0}" = 0 ] || seconds=600
+# about: every fuzz target for 10 seconds (with --long: ten minutes)
+# needs: asan-tests
+# cpu: 1
+# seconds: 180
+# minutes: 15
+# long-minutes: 120
+# covers: protocols/ tests/fuzz/ tests/unit/consul_filter/
+seconds=10
+[ "${MUSTER_TEST_LONG:-0}" = 0 ] || { seconds=600 && export FUZZ_JOBS=2; }
 exec bash "$ROOT/tests/fuzz/run.sh" $seconds

@@ -1,0 +1,10 @@
+# shellcheck shell=bash
+# about: every source file compiles outside its unity batch
+# lane: long
+# needs: unit-tests
+# background: yes
+# cpu: 2
+# seconds: 420
+# minutes: 30
+# covers: protocols/ tools/ tests/unit/ tests/contract/ tests/sim/ tests/lint/
+exec python3 "$ROOT/tests/lint/standalone.py"
