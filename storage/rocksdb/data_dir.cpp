@@ -176,7 +176,7 @@ bool take_line(std::string_view& text, std::string_view name,
   return true;
 }
 
-bool parse_number(std::string_view text, std::uint64_t& number) {
+bool read_number(std::string_view text, std::uint64_t& number) {
   const auto [end, ec]
     = std::from_chars(text.data(), text.data() + text.size(), number);
   return ec == std::errc{} && end == text.data() + text.size();
@@ -220,7 +220,7 @@ result<identity> read_identity(const fs::path& path) {
   rest.remove_prefix(first_line.size() + 1);
   std::string_view value;
   std::uint64_t format = 0;
-  if (!take_line(rest, "format", value) || !parse_number(value, format))
+  if (!take_line(rest, "format", value) || !read_number(value, format))
     return broken("has no readable format line");
   if (format > data_dir::sealed_format)
     return refuse(errc::failed_precondition, path,
@@ -231,13 +231,13 @@ result<identity> read_identity(const fs::path& path) {
     return broken("format 0 does not exist");
   identity id;
   std::string_view number;
-  if (!take_line(rest, "node", value) || !parse_number(value, id.node.value)
+  if (!take_line(rest, "node", value) || !read_number(value, id.node.value)
       || id.node.value == 0)
     return broken("has no readable node line");
   if (!take_line(rest, "cluster", value) || !valid_cluster(value))
     return broken("has no readable cluster line");
   std::uint64_t partitions = 0;
-  if (!take_line(rest, "partitions", number) || !parse_number(number, partitions)
+  if (!take_line(rest, "partitions", number) || !read_number(number, partitions)
       || partitions == 0 || partitions > partitions_max)
     return broken("has no readable partitions line");
   if (!rest.empty())

@@ -12,7 +12,7 @@
 namespace muster::storage {
 namespace {
 
-constexpr std::string_view what = "import tables";
+constexpr std::string_view import_action = "import tables";
 
 class file_importer : public raft::state_store::importer {
 public:
@@ -56,7 +56,7 @@ public:
     if (status.ok())
       status = writer_.Finish();
     if (!status.ok())
-      return failed(status, what);
+      return failed(status, import_action);
     rocksdb::IngestExternalFileOptions options;
     options.move_files = true;
     options.failed_move_fall_back_to_copy = true;
@@ -71,7 +71,7 @@ public:
 private:
   static result<void> checked(const rocksdb::Status& status) {
     if (!status.ok())
-      return failed(status, what);
+      return failed(status, import_action);
     return {};
   }
 

@@ -13,7 +13,7 @@ namespace muster::runtime {
 
 using cluster::replica_lifecycle;
 using cluster::replica_order;
-using what = replica_order::what;
+using order_kind = replica_order::what;
 
 namespace {
 
@@ -153,48 +153,48 @@ void supervisor_state::obey(const replica_order& o) {
   auto& h = parts_->handles;
   const auto replica = h.replicas[p.value].load();
   switch (o.todo) {
-  case what::load_log:
+  case order_kind::load_log:
     ask<raft::stored_group>(o, h.writer.load(), load_group{p},
                             [p](replica_lifecycle& life,
                                 const raft::stored_group& found,
                                 steady_time at) { life.loaded(p, found, at); });
     return;
-  case what::hide_tables:
+  case order_kind::hide_tables:
     hide_tables(o);
     return;
-  case what::show_tables:
+  case order_kind::show_tables:
     show_tables(o);
     return;
-  case what::ask_to_leave:
+  case order_kind::ask_to_leave:
     ask(o, replica, give_up_group{p, o.floor});
     return;
-  case what::ask_to_learn:
+  case order_kind::ask_to_learn:
     ask<raft::log_position>(
         o, replica, make_way{},
         [p](replica_lifecycle& life, const raft::log_position& floor,
             steady_time at) { life.made_way(p, floor, at); });
     return;
-  case what::forget_log:
+  case order_kind::forget_log:
     h.figures.partitions[p.value].held.set(0);
     h.figures.partitions[p.value].leads.set(0);
     ask(o, h.writer.load(), give_up_log{p, o.floor, o.disowned});
     return;
-  case what::forget_tables:
+  case order_kind::forget_tables:
     ask(o, h.worker_of(p), drop_group{p});
     return;
-  case what::begin_log:
+  case order_kind::begin_log:
     ask(o, h.writer.load(), begin_log_anew{p});
     return;
-  case what::start_replica:
+  case order_kind::start_replica:
     start_replica(p);
     return;
-  case what::end_replica:
+  case order_kind::end_replica:
     self_->send_exit(replicas_[p.value], caf::exit_reason::user_shutdown);
     return;
-  case what::answer_at_once:
+  case order_kind::answer_at_once:
     self_->send(replica, answer_at_once{});
     return;
-  case what::offer_tables:
+  case order_kind::offer_tables:
     if (const auto proxy = h.proxies[p.value].load())
       self_->send(proxy, replica_ready{p});
     return;

@@ -30,7 +30,7 @@ using valijson::ValidationResults;
 constexpr std::size_t steps_max = 20'000'000;
 constexpr std::size_t steps_of_a_visit = 16;
 constexpr std::size_t bytes_per_step = 16;
-constexpr std::size_t nesting_max = 400;
+constexpr std::size_t schema_depth_max = 400;
 constexpr std::size_t faults_max = 5;
 
 /// Thrown within this file only.
@@ -141,7 +141,7 @@ public:
     spend(steps_[number] + steps_of(value));
     if (piece.is_false)
       return {{"", "is not allowed"}};
-    if (++depth_ > nesting_max)
+    if (++depth_ > schema_depth_max)
       throw refusal{"it has too many levels for this schema"};
     auto found = ask_library(number, value);
     if (piece.reference)

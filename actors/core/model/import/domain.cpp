@@ -12,7 +12,7 @@ namespace muster::model {
 namespace {
 
 using imports::make_verdict;
-using imports::record;
+using imported = imports::record;
 using imports::verdict;
 
 // -- what differs: times and authors alone do not count -----------------------
@@ -47,7 +47,7 @@ bool same(const pb::CapacityRecord& a, const pb::CapacityRecord& b) {
 
 /// When this config or gray was last changed here and not at the source.
 std::optional<std::uint64_t> own_change_ms(const state_reader& state,
-                                           const record& one) {
+                                           const imported& one) {
   std::optional<std::uint64_t> found;
   scan_prefix(state, table_id::history, key_of(one.key()),
               [&](std::string_view, std::string_view value) {
@@ -60,7 +60,7 @@ std::optional<std::uint64_t> own_change_ms(const state_reader& state,
 }
 
 /// A row without `source_nid` was made here, and comes back from a mirror.
-bool has_history(const state_reader& state, const record& one) {
+bool has_history(const state_reader& state, const imported& one) {
   const auto config = key_of(one.key());
   const auto& given = one.history();
   const auto time = key_codec::encode(given.change_time_ms());
@@ -82,12 +82,12 @@ bool has_history(const state_reader& state, const record& one) {
 }
 
 template <class Table>
-verdict judge_row(const state_reader& state, const record& one,
+verdict judge_row(const state_reader& state, const imported& one,
                   const typename Table::value_type& given) {
   const auto stored = Table::get(state, imports::key_of(one));
   if (stored && same(*stored, given))
     return make_verdict(verdict::SAME);
-  if (one.policy() != record::OVERWRITE) {
+  if (one.policy() != imported::OVERWRITE) {
     // Of namespaces and users no source says when they changed.
     if constexpr (Table::id == table_id::name_space
                   || Table::id == table_id::user) {
@@ -103,29 +103,29 @@ verdict judge_row(const state_reader& state, const record& one,
   return make_verdict(stored ? verdict::UPDATED : verdict::ADDED);
 }
 
-verdict compare(const state_reader& state, const record& one) {
+verdict compare(const state_reader& state, const imported& one) {
   const auto by_presence = [](bool is_there) {
     return make_verdict(is_there ? verdict::SAME : verdict::ADDED);
   };
   switch (one.what_case()) {
-  case record::kConfig:
+  case imported::kConfig:
     return judge_row<config_table>(state, one, one.config());
-  case record::kGray:
+  case imported::kGray:
     return judge_row<gray_table>(state, one, one.gray());
-  case record::kHistory:
+  case imported::kHistory:
     return by_presence(has_history(state, one));
-  case record::kSpace:
+  case imported::kSpace:
     return judge_row<namespace_table>(state, one, one.space());
-  case record::kUser:
+  case imported::kUser:
     return judge_row<user_table>(state, one, one.user());
-  case record::kGroupCapacity:
+  case imported::kGroupCapacity:
     return judge_row<imports::group_capacity_table>(state, one,
                                                     one.group_capacity());
-  case record::kSpaceCapacity:
+  case imported::kSpaceCapacity:
     return judge_row<imports::space_capacity_table>(state, one,
                                                     one.space_capacity());
-  case record::kRole:
-  case record::kPermission:
+  case imported::kRole:
+  case imported::kPermission:
     return by_presence(
         state.get(imports::table_of(one.what_case()), imports::key_of(one))
             .has_value());
@@ -138,9 +138,9 @@ bool writes(const verdict& said) {
   return said.kind() == verdict::ADDED || said.kind() == verdict::UPDATED;
 }
 
-verdict judge(const state_reader& state, const record& one) {
+verdict judge(const state_reader& state, const imported& one) {
   auto said = compare(state, one);
-  if (writes(said) && one.policy() == record::COMPARE_ONLY)
+  if (writes(said) && one.policy() == imported::COMPARE_ONLY)
     return make_verdict(verdict::KEPT, "depends on what was not taken");
   if (writes(said) && (one.has_config() || one.has_gray()))
     if (const auto* manager = manager_of(state, key_of(one.key())))
@@ -155,14 +155,14 @@ verdict judge(const state_reader& state, const record& one) {
 // -- writing ------------------------------------------------------------------
 
 /// The source's history knows nothing of a version that was published here.
-void keep_own_version(const apply_step& step, const record& one,
+void keep_own_version(const apply_step& step, const imported& one,
                       pb::HistoryRecord replaced) {
   if (own_change_ms(step.state, one))
     write_history(step, key_of(one.key()), "U", "import", "",
                   std::move(replaced));
 }
 
-config_changed store_config(const apply_step& step, record& one) {
+config_changed store_config(const apply_step& step, imported& one) {
   const auto key = key_of(one.key());
   auto stored = config_table::get(step.state, key);
   auto& row = *one.mutable_config();
@@ -178,7 +178,7 @@ config_changed store_config(const apply_step& step, record& one) {
   return change;
 }
 
-config_changed store_gray(const apply_step& step, record& one) {
+config_changed store_gray(const apply_step& step, imported& one) {
   const auto config = key_of(one.key());
   const auto key = gray_key(config, one.name());
   auto stored = gray_table::get(step.state, key);
@@ -200,7 +200,7 @@ config_changed store_gray(const apply_step& step, record& one) {
 }
 
 template <class Table>
-void put_row(const apply_step& step, const record& one,
+void put_row(const apply_step& step, const imported& one,
              typename Table::value_type row, applied& out) {
   static constexpr std::array told{table_id::name_space, table_id::user,
                                    table_id::role_binding,
@@ -211,7 +211,7 @@ void put_row(const apply_step& step, const record& one,
   rows.tell(step, out);
 }
 
-pb::UserRecord new_user(const apply_step& step, const record& one) {
+pb::UserRecord new_user(const apply_step& step, const imported& one) {
   pb::UserRecord row;
   row.set_password_hash(one.user().password_hash());
   row.set_create_time_ms(step.time_ms);
@@ -220,42 +220,42 @@ pb::UserRecord new_user(const apply_step& step, const record& one) {
   return row;
 }
 
-void store_imported(const apply_step& step, record& one, applied& out) {
+void store_imported(const apply_step& step, imported& one, applied& out) {
   switch (one.what_case()) {
-  case record::kConfig:
-  case record::kGray: {
+  case imported::kConfig:
+  case imported::kGray: {
     auto change =
         one.has_config() ? store_config(step, one) : store_gray(step, one);
     change.key = to_config_key(one.key());
     change.now = load_config(step.state, change.key);
     return step.tell(out, std::move(change));
   }
-  case record::kHistory:
+  case imported::kHistory:
     one.mutable_history()->set_nid(step.new_id());
     return history_table::put(step.state, imports::key_of(one), one.history(),
                               std::nullopt);
-  case record::kSpace:
+  case imported::kSpace:
     return put_row<namespace_table>(step, one, one.space(), out);
-  case record::kUser:
+  case imported::kUser:
     return put_row<user_table>(step, one, new_user(step, one), out);
-  case record::kRole:
+  case imported::kRole:
     return put_row<role_binding_table>(step, one, {}, out);
-  case record::kPermission:
+  case imported::kPermission:
     return put_row<permission_table>(step, one, {}, out);
-  case record::kGroupCapacity:
+  case imported::kGroupCapacity:
     return put_row<imports::group_capacity_table>(step, one,
                                                   one.group_capacity(), out);
-  case record::kSpaceCapacity:
+  case imported::kSpaceCapacity:
     return put_row<imports::space_capacity_table>(step, one,
                                                   one.space_capacity(), out);
-  case record::WHAT_NOT_SET:
+  case imported::WHAT_NOT_SET:
     return;
   }
 }
 
 /// Of no kind if the bytes are no record.
-record parse(const std::string& bytes) {
-  record one;
+imported parse(const std::string& bytes) {
+  imported one;
   if (!one.ParseFromString(bytes))
     one.Clear();
   return one;

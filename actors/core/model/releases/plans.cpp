@@ -15,9 +15,9 @@ namespace {
 constexpr std::int64_t priority_step = 10;
 
 std::int32_t as_priority(std::int64_t wanted) {
-  using limits = std::numeric_limits<std::int32_t>;
+  using range = std::numeric_limits<std::int32_t>;
   return static_cast<std::int32_t>(
-      std::clamp<std::int64_t>(wanted, limits::min(), limits::max()));
+      std::clamp<std::int64_t>(wanted, range::min(), range::max()));
 }
 
 template <class Predicate>
