@@ -25,9 +25,10 @@ class Program:
     version: Version
 
 
-def find() -> Program:
+def find() -> Program | None:
     path = shutil.which(os.environ.get("CONSUL") or shutil.which("consul") or INSTALLED)
-    assert path, "no Consul: set CONSUL to its program, or run the step consul-server"
+    if not path:
+        return None
     told = subprocess.run([path, "version"], capture_output=True, text=True, check=True).stdout
     found = re.match(r"Consul v?(\d+)\.(\d+)", told)
     assert found, f"no version in {told}"

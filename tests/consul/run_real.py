@@ -17,7 +17,12 @@ from support.consul_tally import Tally
 
 
 def main() -> int:
-    program = real.find()
+    found = real.find()
+    if not found:
+        print("SKIP: there is no real Consul: set CONSUL, or put consul or micromamba on the PATH")
+        print("0 passed, 0 failed, 1 skipped")
+        return 0
+    program = found
 
     def sequences(tally: Tally) -> None:
         tally.in_turn([differential.planted_differences_are_found], program)

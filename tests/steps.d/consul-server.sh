@@ -1,6 +1,5 @@
 # shellcheck shell=bash
 # about: a real Consul from conda-forge, unless CONSUL or PATH names one
-# lane: long
 # cpu: 0.5
 # seconds: 15
 # minutes: 15
@@ -20,6 +19,7 @@ install_consul() {
 }
 
 if [ -n "${CONSUL:-}" ] || command -v consul >/dev/null; then exit 0; fi
-command -v micromamba >/dev/null || die "no Consul: set CONSUL, or put consul or micromamba on PATH"
+# Without a Consul, the suite reports a skip.
+command -v micromamba >/dev/null || exit 0
 prefix="$(cache_folder conda)/consul-$version"
 with_lock "$prefix.lock" install_consul "$prefix"

@@ -1,6 +1,5 @@
 # shellcheck shell=bash
 # about: the same random requests to a real Consul and to Muster; Consul's command line
-# lane: long
 # needs: release consul-server
 # cpu: 0.8
 # seconds: 50
