@@ -7,10 +7,8 @@
 
 Environment: MUSTERD = the program (default build/release/musterd),
 MUSTER_TEST_LOGS = where logs of nodes go (default build/test-logs).
-As a program: `server.py ports` prints a free port; see `server.py --help`.
 """
 
-import argparse
 import fcntl
 import os
 import random
@@ -18,7 +16,6 @@ import shutil
 import signal
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 import urllib.error
@@ -247,14 +244,3 @@ class Server:
 
     def log_tail(self, lines=30):
         return "\n".join(self.log_text().splitlines()[-lines:])
-
-
-def main():
-    parser = argparse.ArgumentParser(description="Helpers for shell tests.")
-    parser.add_argument("what", choices=["ports"], help="ports: print a free HTTP port")
-    parser.parse_args()
-    print(PortFamily().port)
-
-
-if __name__ == "__main__":
-    sys.exit(main())
