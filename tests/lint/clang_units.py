@@ -16,9 +16,10 @@ ROOT = Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build/release"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "muster"
 CLANG = "clang++-22"
-# GCC's -Wconversion leaves signs alone.
+# GCC's -Wconversion leaves signs alone, and libstdc++ 12 calls deprecated functions itself.
 FLAGS = ("-std=c++23", "-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wshadow",
-         "-Wnon-virtual-dtor", "-Wno-sign-conversion", "-Wno-overlength-strings")
+         "-Wnon-virtual-dtor", "-Wno-sign-conversion", "-Wno-overlength-strings",
+         "-Wno-deprecated-declarations")
 BATCH = re.compile(r"_batch_\d+\.cpp$")
 
 

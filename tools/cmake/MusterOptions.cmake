@@ -28,9 +28,10 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options("SHELL:--param ggc-min-heapsize=2000000")
 else()
   # A precompiled header with a timestamp in it is never cached. GCC's -Wconversion
-  # leaves signs alone.
+  # leaves signs alone, and std::stable_sort of libstdc++ 12 calls a deprecated function.
   add_compile_options("SHELL:-Xclang -fno-pch-timestamp")
-  target_compile_options(muster_options INTERFACE -Wno-sign-conversion)
+  target_compile_options(muster_options INTERFACE -Wno-sign-conversion
+    -Wno-deprecated-declarations)
   # CMake also names the header's source, by a path that ccache leaves absolute.
   set(CMAKE_CXX_COMPILE_OPTIONS_USE_PCH -Xclang -include-pch -Xclang <PCH_FILE>)
 endif()
