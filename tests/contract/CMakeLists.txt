@@ -1,3 +1,3 @@
 muster_check_closely()
 muster_test(contract_test DEPS muster_storage_memory muster_storage_rocksdb
-  LABELS fast)
+  BATCH 1 LABELS fast)

@@ -14,7 +14,7 @@ namespace {
 
 using model::lock_domain;
 
-constexpr partition_id home{0};
+constexpr partition_id lock_partition{0};
 constexpr milliseconds look_every{100};
 constexpr milliseconds ask_timeout{5'000};
 
@@ -43,7 +43,7 @@ public:
   explicit lock_keeper(api::node& node) : node_(node) {}
 
   awaitable<void> look() {
-    const auto group = node_.group(home);
+    const auto group = node_.group(lock_partition);
     const bool leads =
         node_.facts().standalone || group.leader == node_.members()->self;
     if (leads != std::exchange(leads_, leads)) {
@@ -107,7 +107,7 @@ awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change) {
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(by.node.time().wall()));
   model::pack(lock_domain::number, change, *command);
-  const auto done = co_await propose(by, home, std::move(command));
+  const auto done = co_await propose(by, lock_partition, std::move(command));
   lock_outcome out;
   out.is_done = done && done->id != 0;
   count(change.kind(), out.is_done);
@@ -119,9 +119,10 @@ awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change) {
 }
 
 awaitable<result<pb::Locks>> read_locks(asker by, pb::LocksRead what) {
-  api::query query{by.meta, home, {}};
+  api::query query{by.meta, lock_partition, {}};
   model::pack(lock_domain::number, what, query.what);
-  const auto answer = co_await ask(by.node.tables(home), std::move(query));
+  const auto answer =
+      co_await ask(by.node.tables(lock_partition), std::move(query));
   if (!answer)
     co_return std::unexpected(answer.error());
   auto locks = model::unpack<pb::Locks>(lock_domain::number, *answer->what);

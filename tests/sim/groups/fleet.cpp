@@ -15,8 +15,8 @@ namespace muster::sim {
 namespace {
 
 // A machine and a network of today, roughly; what is compared ran on the same.
-constexpr std::uint64_t ms = 1'000;              ///< in µs
-constexpr std::uint64_t gate_tick_us = 100 * ms; ///< runtime's peer_parts
+constexpr std::uint64_t one_ms = 1'000;              ///< in µs
+constexpr std::uint64_t gate_tick_us = 100 * one_ms; ///< runtime's peer_parts
 constexpr milliseconds heartbeat_every{200};     ///< runtime's replica_times
 constexpr std::uint64_t latency_us = 200;        ///< of a link
 constexpr std::uint64_t link_bytes_per_us = 125; ///< 1 Gbit/s
@@ -26,7 +26,7 @@ constexpr std::uint64_t message_us = 2; ///< to handle or make one
 constexpr std::uint64_t ticks_per_us = 5;
 constexpr std::size_t members = 3;
 constexpr milliseconds election_after{1'000};
-constexpr std::uint64_t elected_within_us = 10'000 * ms;
+constexpr std::uint64_t elected_within_us = 10'000 * one_ms;
 constexpr std::size_t value_bytes = 200;
 /// All groups but the idle ones together.
 constexpr std::uint64_t writes_per_s = 1'000;
@@ -83,10 +83,10 @@ fleet_figures fleet::measure(std::uint64_t for_ms) {
   while (!all_led()) {
     if (now_ > elected_within_us)
       throw violation{"a group elects nobody"};
-    run_until(now_ + 100 * ms);
+    run_until(now_ + 100 * one_ms);
   }
   // What came with the elections is over.
-  run_until(now_ + 2'000 * ms);
+  run_until(now_ + 2'000 * one_ms);
   measuring_ = true;
   pass(for_ms);
   measuring_ = false;
@@ -94,9 +94,9 @@ fleet_figures fleet::measure(std::uint64_t for_ms) {
 }
 
 void fleet::pass(std::uint64_t for_ms) {
-  for (const auto end = now_ + for_ms * ms; now_ < end;) {
+  for (const auto end = now_ + for_ms * one_ms; now_ < end;) {
     offer_writes();
-    run_until(now_ + ms);
+    run_until(now_ + one_ms);
   }
 }
 
@@ -130,7 +130,7 @@ void fleet::tick(node& n) {
   figures_.replica_ticks += n.replicas.size();
   use_processor(n, n.replicas.size() / ticks_per_us + 1);
   for (auto& [_, r] : n.replicas) {
-    r.core->tick(steady_time{milliseconds(now_ / ms)});
+    r.core->tick(steady_time{milliseconds(now_ / one_ms)});
     drain(n, r);
   }
   n.tick_due = now_ + gate_tick_us;
@@ -299,7 +299,7 @@ fleet::node* fleet::leader_of(std::size_t group) {
 void fleet::offer_writes() {
   const auto offer = [this](std::size_t group) {
     if (auto* n = leader_of(group))
-      schedule(now_ + chance_.between(1, ms), *n,
+      schedule(now_ + chance_.between(1, one_ms), *n,
                [this, n, group] { write(*n, group); });
   };
   for (auto left = writes_per_s / 1'000; left > 0; --left)

@@ -1,2 +1,3 @@
 muster_check_closely()
-muster_test(catalog_test PCH model DEPS muster_core)
+# One file brings muster::catalog into view, which the others know by an alias of that name.
+muster_test(catalog_test PCH model BATCH 1 DEPS muster_core)

@@ -136,8 +136,8 @@ TEST_CASE("distro: nodes agree on who is responsible, and few clients move") {
 
 TEST_CASE("distro: sums tell contents, not the order in which they came") {
   const node_life owner{node_id{1}, 7};
-  table one;
-  table two;
+  distro::table one;
+  distro::table two;
   for (std::size_t n = 0; n < 100; ++n)
     one.put(made(n, owner, 1'000 + n));
   for (std::size_t n = 100; n > 0; --n) {

@@ -1,2 +1,2 @@
 muster_test(storage_test DEPS muster_storage_rocksdb muster_storage_memory
-  muster_storage_fault LABELS fast)
+  muster_storage_fault BATCH 1 LABELS fast)
