@@ -85,6 +85,10 @@ public:
     call_.fail(std::move(status));
   }
   bool decode();
+  bool is_server_check_while_draining() const {
+    return wire_.type == server_check
+           && parts_.streams.node.state() == api::node_state::draining;
+  }
 
 private:
   std::optional<reply> check_sender();
@@ -400,6 +404,12 @@ void serve_unary(const unary_parts& parts, rpc::unary_call& call) {
   }
   if (!work->decode()) {
     work->fail({errc::invalid_argument, "not a Payload message"});
+    return;
+  }
+  // An SDK that passes this check gives up its old connection. Its stream would
+  // be refused here, and its instances would vanish while it searches again.
+  if (work->is_server_check_while_draining()) {
+    work->fail({errc::unavailable, "the server is stopping"});
     return;
   }
   if (const auto done = work->open()) {

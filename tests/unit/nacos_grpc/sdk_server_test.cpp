@@ -84,8 +84,9 @@ message read(const std::string& bytes) {
 struct sdk_client {
   explicit sdk_client(served_node& to, std::string module = "config",
                       bool ability = true)
-    : wire(to.sdk->port()), stream(wire.open(bidi)) {
-    json::object setup{{"labels", {{"source", "sdk"}, {"module", json::string(module)}}}};
+      : wire(to.sdk->port()), stream(wire.open(bidi)) {
+    json::object setup{
+        {"labels", {{"source", "sdk"}, {"module", json::string(module)}}}};
     if (ability)
       setup["abilityTable"] = json::object{};
     send("ConnectionSetupRequest", setup);
@@ -141,8 +142,9 @@ json::object config_of(std::string_view data_id) {
   return {{"dataId", data_id}, {"group", "G"}, {"tenant", ""}};
 }
 
-json::object with(json::object object,
-                  std::initializer_list<std::pair<const char*, json::value>> more) {
+json::object
+with(json::object object,
+     std::initializer_list<std::pair<const char*, json::value>> more) {
   for (const auto& [name, value] : more)
     object[name] = value;
   return object;
@@ -183,17 +185,29 @@ TEST_CASE("checks come in Nacos' order") {
 
   sdk_client client(node);
   check_error(client.ask_text("ConfigQueryRequest", "{"), "ErrorResponse", 502);
-  check_error(client.ask_text("ConfigQueryRequest", "[]"), "ErrorResponse", 502);
+  check_error(client.ask_text("ConfigQueryRequest", "[]"), "ErrorResponse",
+              502);
   CHECK(client.ask("HealthCheckRequest", json::object{}).body.at("success")
         == true);
+}
+
+TEST_CASE("a stopping node fails the server check, so that SDKs go elsewhere") {
+  served_node node;
+  test::grpc_client wire(node.sdk->port());
+  const auto check = [&] {
+    return wire.call(unary, encode_envelope("ServerCheckRequest", "{}")).status;
+  };
+  CHECK(check().ok());
+  node.node->drain();
+  CHECK(check().error_code() == grpc::StatusCode::UNAVAILABLE);
 }
 
 TEST_CASE("the id asked for before the set-up is the client's") {
   served_node node;
   test::grpc_client wire(node.sdk->port());
   const auto id_now = [&] {
-    const auto answer
-      = wire.call(unary, encode_envelope("ServerCheckRequest", "{}"));
+    const auto answer =
+        wire.call(unary, encode_envelope("ServerCheckRequest", "{}"));
     return std::string{read(answer.bytes).body.at("connectionId").as_string()};
   };
   const auto id = id_now();
@@ -205,8 +219,8 @@ TEST_CASE("the id asked for before the set-up is the client's") {
   CHECK(streams->reset(id, "10.1.1.1:8848"));
   CHECK_FALSE(streams->reset("another", ""));
   // A reset waits until the client has made its first call.
-  const auto answer
-    = wire.call(unary, encode_envelope("HealthCheckRequest", "{}"));
+  const auto answer =
+      wire.call(unary, encode_envelope("HealthCheckRequest", "{}"));
   CHECK(answer.status.ok());
   const auto bytes = stream->receive();
   REQUIRE(bytes);
@@ -223,11 +237,11 @@ struct guest {
       : wire(node.sdk->port()), stream(wire.open(bidi)) {
     stream->send(encode_envelope("ConnectionSetupRequest",
                                  R"({"clientVersion":"v1","labels":)"
-                                   + std::string{labels} + '}'));
+                                     + std::string{labels} + '}'));
     // A reset waits for the first call.
     wait([&] {
       const auto answer =
-        wire.call(unary, encode_envelope("HealthCheckRequest", "{}"));
+          wire.call(unary, encode_envelope("HealthCheckRequest", "{}"));
       return read(answer.bytes).type == "HealthCheckResponse";
     });
   }
@@ -330,12 +344,12 @@ TEST_CASE("publish, query, CAS, remove") {
   check_error(client.ask("ConfigQueryRequest", config_of("a")),
               "ConfigQueryResponse", 300);
   const auto publish = [&](const char* content, const char* cas) {
-    return client.ask("ConfigPublishRequest",
-                      with(config_of("a"), {{"content", content},
-                                            {"casMd5", cas},
-                                            {"additionMap",
-                                             {{"type", "yaml"},
-                                              {"appName", nullptr}}}}));
+    return client.ask(
+        "ConfigPublishRequest",
+        with(config_of("a"),
+             {{"content", content},
+              {"casMd5", cas},
+              {"additionMap", {{"type", "yaml"}, {"appName", nullptr}}}}));
   };
   CHECK(publish("one", "no such md5").body.at("success") == true);
   for (int i = 0; i < 2; ++i) { // made, then kept
@@ -365,17 +379,19 @@ TEST_CASE("a content may be long, a message not; escapes do not count") {
   sdk_client client(node);
   const auto publish = [&](const std::string& content) {
     return client.wire
-      .call(unary, encode_envelope("ConfigPublishRequest",
-                                   json::serialize(with(config_of("big"),
-                                                        {{"content", json::string(content)}}))))
-      .status;
+        .call(unary,
+              encode_envelope(
+                  "ConfigPublishRequest",
+                  json::serialize(with(config_of("big"),
+                                       {{"content", json::string(content)}}))))
+        .status;
   };
   CHECK(publish(std::string(99'000, 'x')).ok());
   CHECK(publish(std::string(99'000, '"')).ok());
   const auto refused = publish(std::string(100'000, 'x'));
   CHECK(refused.error_code() == grpc::StatusCode::RESOURCE_EXHAUSTED);
   CHECK(refused.error_message().starts_with(
-    "gRPC message exceeds maximum size 100000: "));
+      "gRPC message exceeds maximum size 100000: "));
   CHECK(publish(std::string(1'000'000, 'x')).error_code()
         == grpc::StatusCode::RESOURCE_EXHAUSTED);
   CHECK(client.ask("HealthCheckRequest", json::object{}).body.at("success")
@@ -388,7 +404,7 @@ TEST_CASE("bytes being worked on are bounded, and given back") {
   served_node node(settings);
   sdk_client client(node);
   const auto too_big = client.wire.call(
-    unary, encode_envelope("HealthCheckRequest", std::string(2000, ' ')));
+      unary, encode_envelope("HealthCheckRequest", std::string(2000, ' ')));
   CHECK(too_big.status.error_code() == grpc::StatusCode::RESOURCE_EXHAUSTED);
   for (int i = 0; i < 50; ++i)
     CHECK(client.ask("HealthCheckRequest", json::object{}).body.at("success")
@@ -404,12 +420,18 @@ TEST_CASE("a listener is told, in the spelling it uses") {
     auto context = config_of(data_id);
     context["tenant"] = tenant;
     context["md5"] = md5;
-    return listener.ask("ConfigBatchListenRequest",
-                        {{"listen", true},
-                         {"configListenContexts", json::array{context}}});
+    return listener.ask(
+        "ConfigBatchListenRequest",
+        {{"listen", true}, {"configListenContexts", json::array{context}}});
   };
-  CHECK(listen("blank", nullptr, "").body.at("changedConfigs").as_array().empty());
-  CHECK(listen("named", "public", "").body.at("changedConfigs").as_array().empty());
+  CHECK(listen("blank", nullptr, "")
+            .body.at("changedConfigs")
+            .as_array()
+            .empty());
+  CHECK(listen("named", "public", "")
+            .body.at("changedConfigs")
+            .as_array()
+            .empty());
   const auto changed = listen("named", "public", "other");
   REQUIRE(changed.body.at("changedConfigs").as_array().size() == 1);
   CHECK(changed.body.at("changedConfigs").at(0).at("tenant") == "public");
@@ -433,8 +455,9 @@ TEST_CASE("instances come and go with their connection") {
   };
   {
     sdk_client publisher(node, "naming", false);
-    auto request = with(service_of("s"), {{"type", "registerInstance"},
-                                          {"instance", instance_of("1.1.1.1", 1)}});
+    auto request =
+        with(service_of("s"), {{"type", "registerInstance"},
+                               {"instance", instance_of("1.1.1.1", 1)}});
     CHECK(publisher.ask("InstanceRequest", request).body.at("type")
           == "registerInstance");
     CHECK(query("s").size() == 1);
@@ -443,8 +466,8 @@ TEST_CASE("instances come and go with their connection") {
     REQUIRE(query("s").size() == 1);
     CHECK(query("s").at(0).at("ip") == "2.2.2.2");
     CHECK(query("s").at(0).at("instanceId") == "2.2.2.2#2#DEFAULT#G@@s");
-    const json::object batch
-      = with(service_of("s"),
+    const json::object batch =
+        with(service_of("s"),
              {{"type", "batchRegisterInstance"},
               {"instances", json::array{instance_of("1.1.1.1", 1),
                                         instance_of("1.1.1.2", 2)}}});
@@ -458,14 +481,15 @@ TEST_CASE("subscribers see joins; a service may not exist yet") {
   served_node node;
   sdk_client subscriber(node, "naming");
   sdk_client publisher(node, "naming");
-  const auto first = subscriber.ask("SubscribeServiceRequest",
-                                    with(service_of("s"), {{"subscribe", true},
-                                                           {"clusters", ""}}));
+  const auto first = subscriber.ask(
+      "SubscribeServiceRequest",
+      with(service_of("s"), {{"subscribe", true}, {"clusters", ""}}));
   CHECK(first.body.at("message") == "success");
   CHECK(hosts_of(first).empty());
-  publisher.ask("InstanceRequest",
-                with(service_of("s"), {{"type", "registerInstance"},
-                                       {"instance", instance_of("1.1.1.1", 1)}}));
+  publisher.ask(
+      "InstanceRequest",
+      with(service_of("s"), {{"type", "registerInstance"},
+                             {"instance", instance_of("1.1.1.1", 1)}}));
   for (auto seen = false; !seen;) {
     const auto told = subscriber.push();
     REQUIRE(told);
@@ -485,7 +509,7 @@ TEST_CASE("a client takes away what it published before a restart, no more") {
   instance.ip = "1.1.1.1";
   instance.port = 1;
   before->instances.push_back(
-    std::make_shared<const naming::instance>(instance));
+      std::make_shared<const naming::instance>(instance));
   test::memory_records file;
   distro::journal journal(file, {});
   journal.update(key, distro::views_of({before}).front());
@@ -495,9 +519,9 @@ TEST_CASE("a client takes away what it published before a restart, no more") {
   const auto view = [&] {
     return node.node->services().find(key.view())->view();
   };
-  const auto put = with(service_of("s"),
-                        {{"type", "registerInstance"},
-                         {"instance", instance_of("1.1.1.1", 1)}});
+  const auto put =
+      with(service_of("s"), {{"type", "registerInstance"},
+                             {"instance", instance_of("1.1.1.1", 1)}});
   auto remove = put;
   remove["type"] = "deregisterInstance";
   const auto restored = view();
@@ -520,8 +544,9 @@ TEST_CASE("a client takes away what it published before a restart, no more") {
 TEST_CASE("persistent instances stay, and the kind of a service is fixed") {
   served_node node;
   sdk_client reader(node, "naming");
-  const auto put = with(service_of("p"), {{"type", "registerInstance"},
-                                          {"instance", instance_of("1.1.1.1", 1)}});
+  const auto put =
+      with(service_of("p"), {{"type", "registerInstance"},
+                             {"instance", instance_of("1.1.1.1", 1)}});
   {
     sdk_client publisher(node, "naming");
     CHECK(publisher.ask("PersistentInstanceRequest", put).type
@@ -529,7 +554,8 @@ TEST_CASE("persistent instances stay, and the kind of a service is fixed") {
     check_error(publisher.ask("InstanceRequest", put), "InstanceResponse", 400);
   }
   wait([&] { return node.sdk->clients() == 1; });
-  CHECK(hosts_of(reader.ask("ServiceQueryRequest", service_of("p"))).size() == 1);
+  CHECK(hosts_of(reader.ask("ServiceQueryRequest", service_of("p"))).size()
+        == 1);
   auto remove = put;
   remove["type"] = "deregisterInstance";
   CHECK(reader.ask("PersistentInstanceRequest", remove).body.at("success")
@@ -554,9 +580,9 @@ TEST_CASE("bad names and values are refused with their type, nothing changes") {
               "InstanceResponse", 400);
   check_error(client.ask("InstanceRequest", service_of("")), "InstanceResponse",
               400);
-  check_error(client.ask("InstanceRequest",
-                         with(service_of("s"), {{"type", "bogus"}})),
-              "InstanceResponse", 400);
+  check_error(
+      client.ask("InstanceRequest", with(service_of("s"), {{"type", "bogus"}})),
+      "InstanceResponse", 400);
   CHECK(hosts_of(client.ask("ServiceQueryRequest", service_of("s"))).empty());
   CHECK(try_instance({{"ip", "1.1.1.1"},
                       {"port", "8080"},
@@ -565,18 +591,19 @@ TEST_CASE("bad names and values are refused with their type, nothing changes") {
                       {"metadata", {{"v", 3}}}})
             .body.at("success")
         == true);
-  const auto host
-    = hosts_of(client.ask("ServiceQueryRequest", service_of("s"))).at(0);
+  const auto host =
+      hosts_of(client.ask("ServiceQueryRequest", service_of("s"))).at(0);
   CHECK(host.at("port") == 8080);
   CHECK(host.at("weight") == 0.0);
   CHECK(host.at("metadata") == json::value({{"v", "3"}}));
   const json::value unreadable[] = {{{"ip", "1.1.1.1"}, {"port", "x"}},
                                     json::array{}};
   for (const auto& instance : unreadable) {
-    check_error(client.ask("InstanceRequest",
-                           with(service_of("s"), {{"type", "deregisterInstance"},
-                                                  {"instance", instance}})),
-                "ErrorResponse", 502);
+    check_error(
+        client.ask("InstanceRequest",
+                   with(service_of("s"), {{"type", "deregisterInstance"},
+                                          {"instance", instance}})),
+        "ErrorResponse", 502);
     CHECK(hosts_of(client.ask("ServiceQueryRequest", service_of("s"))).size()
           == 1);
   }
@@ -622,14 +649,16 @@ TEST_CASE("services are listed in pages, beyond the end there is nothing") {
   served_node node;
   sdk_client client(node, "naming");
   for (const auto* name : {"a", "b", "c"})
-    client.ask("InstanceRequest",
-               with(service_of(name), {{"type", "registerInstance"},
-                                       {"instance", instance_of("1.1.1.1", 1)}}));
+    client.ask(
+        "InstanceRequest",
+        with(service_of(name), {{"type", "registerInstance"},
+                                {"instance", instance_of("1.1.1.1", 1)}}));
   const auto page = [&](std::int64_t number, std::int64_t size) {
-    auto body = client.ask("ServiceListRequest",
-                           with(service_of(""), {{"pageNo", number},
-                                                 {"pageSize", size}}))
-                  .body;
+    auto body =
+        client
+            .ask("ServiceListRequest",
+                 with(service_of(""), {{"pageNo", number}, {"pageSize", size}}))
+            .body;
     CHECK(body.at("count") == 3);
     return json::serialize(body.at("serviceNames"));
   };
@@ -649,7 +678,8 @@ TEST_CASE("a fuzzy watch synchronises and follows; the limit is told") {
   sdk_client writer(node);
   sdk_client watcher(node);
   const auto publish = [&](const char* name) {
-    writer.ask("ConfigPublishRequest", with(config_of(name), {{"content", "x"}}));
+    writer.ask("ConfigPublishRequest",
+               with(config_of(name), {{"content", "x"}}));
   };
   publish("fz-1");
   const auto watch = [&](std::string pattern) {
@@ -683,7 +713,8 @@ TEST_CASE("the newest stream of a transport wins") {
   served_node node;
   sdk_client client(node);
   const auto second = client.wire.open(bidi);
-  second->send(encode_envelope("ConnectionSetupRequest", R"({"abilityTable":{}})"));
+  second->send(
+      encode_envelope("ConnectionSetupRequest", R"({"abilityTable":{}})"));
   const auto ack = second->receive();
   REQUIRE(ack);
   CHECK(read(*ack).type == "SetupAckRequest");
