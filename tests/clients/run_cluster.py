@@ -109,6 +109,8 @@ class Stage:
     def note(self, moments):
         """All SDKs are back after faults at these moments: how long they were away, and
         whether they are told of something new."""
+        # A fault lasts until its node has caught up, because an SDK can move there at any time.
+        self._each(lambda sdk: cluster_probe.wait_for_contents(self.nodes, sdk.keys))
         for sdk in self.sdks:
             sdk.note_disturbance(moments[0])
             for since in moments:

@@ -8,6 +8,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 from collections import Counter, defaultdict
+from functools import partial
 
 from cluster.client import HttpClient
 from cluster.history import OK, History
@@ -46,14 +47,18 @@ def probing(nodes, seed, outages_ms):
 
 
 def wait_for_contents(nodes, keys):
-    """Until each node shows the last acknowledged write of all keys."""
+    """Until each node shows the last acknowledged write of all keys, or a later one."""
+
+    def shows(client, key, number):
+        outcome, content = client.get(f"{key.group}/{key.data_id}")
+        return outcome == OK and content is not None and key.number(content) >= number
+
     for node in nodes:
         client = HttpClient(node, History().recorder("agreement"))
         for key in keys:
-            wanted = (OK, key.content(key.last_acknowledged))
-            wait_until(lambda key=key, wanted=wanted, client=client:
-                       client.get(f"{key.group}/{key.data_id}") == wanted,
-                       RETURN_S_MAX, f"{node.name} shows {wanted[1]!r}")
+            number = key.last_acknowledged
+            wait_until(partial(shows, client, key, number), RETURN_S_MAX,
+                       f"{node.name} shows {key.content(number)!r}")
         client.close()
 
 
