@@ -165,6 +165,7 @@ listener::open(common::io_pool& pool, const std::string& address,
     return std::unexpected(cannot_listen(address, port, ec));
   port = acceptors.front().local_endpoint().port();
   std::vector<std::shared_ptr<door>> doors;
+  doors.reserve(acceptors.size());
   for (std::size_t i = 0; i < acceptors.size(); ++i)
     doors.push_back(
         std::make_shared<door>(pool, i, std::move(acceptors[i]), guests));

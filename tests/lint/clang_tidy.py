@@ -80,7 +80,9 @@ def check(files: list[Path]) -> list[str]:
     """The findings in these files, and those about unity builds in any file."""
     groups: dict[str, list[Unit]] = {}
     for unit in clang_units.units():
-        groups.setdefault(unit.target if unit.is_batch() else str(unit.file), []).append(unit)
+        # The files of a test program are isolated from each other, so each batch will do.
+        whole = unit.is_batch() and not unit.target.endswith("_test")
+        groups.setdefault(unit.target if whole else str(unit.file), []).append(unit)
     built = {source for unit in clang_units.units() for source in unit.sources()}
     # Only the sanitizer build has the fuzz targets.
     missing = {file for file in files if file.suffix == ".cpp"

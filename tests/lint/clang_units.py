@@ -16,10 +16,13 @@ ROOT = Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build/release"
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "muster"
 CLANG = "clang++-22"
-# GCC's -Wconversion leaves signs alone, and libstdc++ 12 calls deprecated functions itself.
+# GCC's -Wconversion leaves signs alone, libstdc++ 12 calls deprecated functions itself, and
+# doctest uses __COUNTER__.
 FLAGS = ("-std=c++23", "-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Wshadow",
          "-Wnon-virtual-dtor", "-Wno-sign-conversion", "-Wno-overlength-strings",
-         "-Wno-deprecated-declarations")
+         "-Wno-deprecated-declarations", "-Wno-c2y-extensions")
+# dtl 1.20 has an error in a template that we do not use.
+TARGET_FLAGS = {"muster_ctl": ["-fdelayed-template-parsing"]}
 BATCH = re.compile(r"_batch_\d+\.cpp$")
 
 
@@ -69,7 +72,9 @@ def _all_units() -> list[Unit]:
         flags = [word for before, word in zip(["", *words], words, strict=False)
                  if word.startswith(("-I", "-D", "-isystem")) or before == "-isystem"]
         pch = re.search(r"(muster_pch_\w+)\.dir/cmake_pch", entry["command"])
-        found.append(Unit(output.partition(".dir/")[0].rpartition("/")[2], Path(entry["file"]),
+        target = output.partition(".dir/")[0].rpartition("/")[2]
+        flags += TARGET_FLAGS.get(target, [])
+        found.append(Unit(target, Path(entry["file"]),
                           [flag for flag in flags if "_FORTIFY_SOURCE" not in flag],
                           pch[1] if pch else None, inputs.get(output, [])))
     return found

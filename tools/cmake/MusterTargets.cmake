@@ -98,6 +98,10 @@ function(muster_test name)
   muster_unity(${name} SOURCES ${sources} BATCH ${ARG_BATCH} ALONE ${ARG_ALONE} ISOLATED)
   target_link_libraries(${name} PRIVATE ${ARG_DEPS} muster_test_main
     muster_options)
+  # doctest's macros use __COUNTER__. A source's options come after those of muster_options.
+  get_target_property(units ${name} SOURCES)
+  set_source_files_properties(${units} PROPERTIES
+    COMPILE_OPTIONS $<$<CXX_COMPILER_ID:Clang>:-Wno-c2y-extensions>)
   # Test code takes longer to optimize than to run. The code under test stays optimized.
   target_compile_options(${name} PRIVATE "$<$<CONFIG:Release>:-Og;-g0>")
   if(MUSTER_COMPUTES)

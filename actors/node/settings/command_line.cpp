@@ -16,7 +16,7 @@
 namespace muster {
 namespace {
 
-constexpr const char* place = "command line";
+constexpr const char* origin_name = "command line";
 
 /// `--a.b=c`, `-Da.b=c`, `-Dname=c`: the dotted form of any setting. Flags have
 /// no dot in their name.
@@ -34,7 +34,7 @@ bool take_dotted(std::string_view argument, command_line& out) {
   // `-Dname` without a value is true, as a JVM has it.
   const auto value
     = equal == argument.npos ? "true" : argument.substr(equal + 1);
-  out.entries.push_back({std::string(name), std::string(value), place});
+  out.entries.push_back({std::string(name), std::string(value), origin_name});
   return true;
 }
 
@@ -102,7 +102,7 @@ void collect(flags& given, command_line& out) {
   source::entries entries;
   const auto add = [&](const char* key, const std::string& value) {
     if (!value.empty())
-      entries.push_back({key, value, place});
+      entries.push_back({key, value, origin_name});
   };
   for (const auto& each : given.plain)
     add(each.key, each.value);

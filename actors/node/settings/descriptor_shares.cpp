@@ -9,7 +9,7 @@ namespace {
 
 /// Logs, outgoing calls, listening sockets; and what each core's threads wait
 /// on.
-constexpr std::uint64_t own = 48;
+constexpr std::uint64_t reserved_files = 48;
 constexpr std::uint64_t own_per_core = 10;
 /// Two ways to each of a few other nodes, and as many while they begin anew.
 constexpr std::uint64_t other_nodes = 32;
@@ -27,7 +27,7 @@ result<descriptor_shares> divide_descriptors(std::uint64_t allowed,
                                              unsigned cores,
                                              std::uint32_t http_wanted,
                                              std::uint32_t grpc_wanted) {
-  const auto not_stored = own + own_per_core * cores + other_nodes;
+  const auto not_stored = reserved_files + own_per_core * cores + other_nodes;
   const auto least =
       not_stored + written_files + 2 * table_files_min + clients_min;
   if (allowed < least)

@@ -31,7 +31,7 @@ constexpr auto pause = 100ms;
 constexpr auto between_reports = 1s;
 
 /// Of what is polled, the first two; then come the guests.
-enum : std::size_t { waker, listener, first_guest };
+enum : std::size_t { waker, acceptor_slot, first_guest };
 
 std::string name_of(int fd) {
   sockaddr_storage at{};
@@ -97,7 +97,7 @@ void tls_listener::run(const std::stop_token& stop) {
         refuse(each, "no handshake in time", now);
     }
     std::erase_if(guests_, [](const guest& each) { return each.gone; });
-    if (all[listener].revents != 0)
+    if (all[acceptor_slot].revents != 0)
       accept_one(now);
   }
 }

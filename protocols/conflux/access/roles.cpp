@@ -138,7 +138,7 @@ json::array names_below(const accounts::user_roles& of,
 }
 
 /// The short form may leave it to the resource to name the tenant.
-std::string tenant_in(const json::object& given) {
+std::string tenant_named(const json::object& given) {
   for (const auto* name : {"tenant", "tenant_id"})
     if (auto found = text_in(given, name); !found.empty())
       return found;
@@ -174,7 +174,7 @@ result<act> act_in(const json::object& given) {
 }
 
 awaitable<result<grant>> grant_of(const call& by, json::object given) {
-  auto name = tenant_in(given);
+  auto name = tenant_named(given);
   if (name.empty())
     co_return fail(errc::invalid_argument, "tenant is missing");
   const auto tenant = co_await enter(by, act::admin, std::move(name));
@@ -476,7 +476,7 @@ awaitable<result<answer>> remove_permission(const call& by,
 
 awaitable<result<answer>> check_permission(const call& by, json::object given) {
   const auto user = text_in(given, "user_id");
-  const auto tenant = tenant_in(given);
+  const auto tenant = tenant_named(given);
   if (user.empty() || tenant.empty())
     co_return fail(errc::invalid_argument,
                    "the body needs the texts user_id and tenant");

@@ -46,7 +46,7 @@ using faults = std::vector<fault>;
 
 /// Writes 1.0 as 1, which JSON Schema means to be the same, and looks for what
 /// the library misreads. Gives the length of the longest text.
-std::size_t prepare(json::value& value) {
+std::size_t prepare_schema(json::value& value) {
   const auto length = [](std::string_view text) {
     if (text.contains('\0'))
       throw refusal{"texts with U+0000 cannot be checked"};
@@ -56,10 +56,11 @@ std::size_t prepare(json::value& value) {
   std::size_t longest = 0;
   if (auto* members = value.if_object())
     for (auto& each : *members)
-      longest = std::max({longest, length(each.key()), prepare(each.value())});
+      longest =
+          std::max({longest, length(each.key()), prepare_schema(each.value())});
   else if (auto* items = value.if_array())
     for (auto& each : *items)
-      longest = std::max(longest, prepare(each));
+      longest = std::max(longest, prepare_schema(each));
   else if (const auto* text = value.if_string())
     longest = length(*text);
   else if (value.is_uint64())
@@ -342,7 +343,7 @@ std::string told(const faults& found) {
 result<void> fit_schema(json::value& schema, std::span<json::value> documents) {
   std::string about = "the schema is not valid: ";
   try {
-    prepare(schema);
+    prepare_schema(schema);
     auto pieces = cut_schema(schema);
     if (!pieces)
       return fail(errc::invalid_argument, about + pieces.error().message);
@@ -350,7 +351,7 @@ result<void> fit_schema(json::value& schema, std::span<json::value> documents) {
       about = "the content does not fit the schema: ";
     std::size_t longest_text = 0;
     for (auto& each : documents)
-      longest_text = std::max(longest_text, prepare(each));
+      longest_text = std::max(longest_text, prepare_schema(each));
     judge by(std::move(*pieces), longest_text);
     for (std::size_t at = 0; at < documents.size(); ++at) {
       const auto found = by.check(0, adapter(documents[at]));

@@ -7,7 +7,7 @@ namespace muster::consul::acl {
 
 namespace {
 
-constexpr std::array<builtin_policy, 2> policies{
+constexpr std::array<builtin_policy, 2> builtin_table{
     {{"00000000-0000-0000-0000-000000000001", "global-management",
       "A built-in policy that grants read and write access to all Consul "
       "features",
@@ -78,7 +78,7 @@ std::vector<rule> consul_rules(level allows) {
 } // namespace
 
 std::span<const builtin_policy> builtin_policies() noexcept {
-  return policies;
+  return builtin_table;
 }
 
 std::vector<rule> rules_of(const builtin_policy& one) {

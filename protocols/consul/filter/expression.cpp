@@ -29,7 +29,7 @@ struct question {
   bool negated = false;
   std::string text;
   std::int64_t number = 0; ///< `text`, converted, if the field is no text
-  std::unique_ptr<const RE2> pattern;
+  std::unique_ptr<const RE2> pattern = {};
 };
 
 std::unexpected<error> refused(std::string message) {

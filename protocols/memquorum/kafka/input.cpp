@@ -125,6 +125,7 @@ struct shard_access {
     stored::Read what;
     what.set_positions_of(topic);
     std::vector<shard_call<stored::Found>> calls;
+    calls.reserve(count);
     for (std::uint32_t shard = 0; shard < count; ++shard)
       calls.emplace_back([shard, what](common::asker by) {
         return read_shard(by, shard, what);

@@ -18,7 +18,7 @@ using reading = api::timing::reading;
 
 constexpr std::string_view http_times = "http_server_requests_seconds";
 constexpr std::string_view grpc_times = "grpc_server_requests_seconds";
-constexpr std::string_view help = "Of Muster, by another product's name";
+constexpr std::string_view help_text = "Of Muster, by another product's name";
 constexpr double ms_per_second = 1'000;
 /// For queues, tasks and collectors that Muster does not have.
 constexpr double no_such_thing = 0;
@@ -56,7 +56,7 @@ double answered_with(const metric_list& all, const char* status) {
 void repeat(metric_list& all, std::string_view name, std::string_view from,
             metric_labels labels = {}, const metric_labels& wanted = {}) {
   if (!all.find(from).empty())
-    all.gauge(name, help, all.sum(from, wanted), std::move(labels));
+    all.gauge(name, help_text, all.sum(from, wanted), std::move(labels));
 }
 
 metric_labels in_module(const char* module_name, const char* name) {
@@ -65,12 +65,12 @@ metric_labels in_module(const char* module_name, const char* name) {
 
 void monitor(metric_list& all, const char* module_name, named_values values) {
   for (const auto& [name, value] : values)
-    all.gauge("nacos_monitor", help, value, in_module(module_name, name));
+    all.gauge("nacos_monitor", help_text, value, in_module(module_name, name));
 }
 
 void by_version(metric_list& all, std::string_view name, double v1, double v2) {
-  all.gauge(name, help, v1, {{"version", "v1"}});
-  all.gauge(name, help, v2, {{"version", "v2"}});
+  all.gauge(name, help_text, v1, {{"version", "v1"}});
+  all.gauge(name, help_text, v2, {{"version", "v2"}});
 }
 
 void add_config(metric_list& all) {
@@ -94,7 +94,8 @@ void add_config(metric_list& all) {
         {"writeConfigRt", writes},
         {"notifyRt", counted.config_pushes.acknowledged.read()},
         {"dumpRt", reading{}}})
-    all.timer("nacos_timer_seconds", help, times, in_module("config", name));
+    all.timer("nacos_timer_seconds", help_text, times,
+              in_module("config", name));
   by_version(all, "nacos_config_subscriber", counted.polled_configs.get(),
              counted.listens.get());
 }
@@ -150,7 +151,7 @@ void add_locks(metric_list& all) {
            {"grpcLockSuccess", all.sum("muster_lock_acquired_total")},
            {"grpcUnLockTotal", all.sum("muster_lock_releases_total")},
            {"grpcUnLockSuccess", all.sum("muster_lock_released_total")}});
-  all.timer("nacos_timer_seconds", help,
+  all.timer("nacos_timer_seconds", help_text,
             requests(all, "", {}, "LockOperationRequest"),
             in_module("lock", "lockHandlerRt"));
 }
@@ -159,7 +160,7 @@ void add_exceptions(metric_list& all) {
   const auto& counted = api::tallies();
   const auto add = [&all](const char* module_name, named_values values) {
     for (const auto& [name, value] : values)
-      all.counter("nacos_exception_total", help, value,
+      all.counter("nacos_exception_total", help_text, value,
                   in_module(module_name, name));
   };
   add("config", {{"db", all.sum("muster_db_errors_total")},
@@ -186,7 +187,7 @@ void add_executor(metric_list& all) {
                             {"completedTaskCount", done},
                             {"inQueueTaskCount", no_such_thing}};
   for (const auto& [name, value] : values)
-    all.gauge("grpc_server_executor", help, value,
+    all.gauge("grpc_server_executor", help_text, value,
               {{"module", "core"}, {"name", name}, {"type", "grpcSdkServer"}});
 }
 
@@ -197,7 +198,7 @@ void add_jvm(metric_list& all) {
   repeat(all, "jvm_memory_max_bytes", "muster_memory_limit_bytes", heap);
   repeat(all, "jvm_threads_daemon_threads", "process_threads");
   for (const auto* action : {"end of minor GC", "end of major GC"})
-    all.timer("jvm_gc_pause_seconds", help, {}, {{"action", action}});
+    all.timer("jvm_gc_pause_seconds", help_text, {}, {{"action", action}});
 }
 
 /// Batata calls a route `path`. Listeners may have routes in common.
@@ -213,17 +214,17 @@ metric_labels batata_route(const metric_list::series& of) {
 
 void add_batata_http(metric_list& all) {
   for (const auto& one : all.find(http_times))
-    all.counter("batata_http_requests_total", help,
+    all.counter("batata_http_requests_total", help_text,
                 static_cast<double>(one.summary.sample_count),
                 batata_route(one));
   for (auto& one : all.find("muster_http_request_seconds")) {
     one.label = batata_route(one);
-    all.add("batata_http_request_duration_seconds", help,
+    all.add("batata_http_request_duration_seconds", help_text,
             prometheus::MetricType::Histogram, std::move(one));
   }
   reading total;
   all.sum_timer(total, http_times, {});
-  all.gauge("batata_http_request_latency_ms", help,
+  all.gauge("batata_http_request_latency_ms", help_text,
             total.count > 0 ? total.sum / total.count * ms_per_second : 0);
 }
 
@@ -258,7 +259,7 @@ void add_batata_counters(metric_list& all) {
       {"raft_proposals_total", all.sum("muster_log_entries_total")},
       {"ratelimit_rejected_total", all.sum("muster_limits_refused_total")}};
   for (const auto& [name, value] : values)
-    all.counter(name, help, value);
+    all.counter(name, help_text, value);
 }
 
 struct other_name {
@@ -310,7 +311,7 @@ void add_batata_names(metric_list& all) {
        {std::pair{"batata_config_count", "muster_configs"},
         {"batata_service_count", "muster_services"}})
     for (const auto& one : all.find(from))
-      all.gauge(name, help, one.gauge.value, one.label);
+      all.gauge(name, help_text, one.gauge.value, one.label);
 }
 
 } // namespace muster::nacos

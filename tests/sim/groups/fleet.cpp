@@ -17,15 +17,15 @@ namespace {
 // A machine and a network of today, roughly; what is compared ran on the same.
 constexpr std::uint64_t one_ms = 1'000;              ///< in µs
 constexpr std::uint64_t gate_tick_us = 100 * one_ms; ///< runtime's peer_parts
-constexpr milliseconds heartbeat_every{200};     ///< runtime's replica_times
+constexpr milliseconds heartbeat_interval{200};     ///< runtime's replica_times
 constexpr std::uint64_t latency_us = 200;        ///< of a link
 constexpr std::uint64_t link_bytes_per_us = 125; ///< 1 Gbit/s
 constexpr std::uint64_t sync_us = 1'000;
 constexpr std::uint64_t disk_bytes_per_us = 200;
 constexpr std::uint64_t message_us = 2; ///< to handle or make one
 constexpr std::uint64_t ticks_per_us = 5;
-constexpr std::size_t members = 3;
-constexpr milliseconds election_after{1'000};
+constexpr std::size_t group_size = 3;
+constexpr milliseconds election_timeout{1'000};
 constexpr std::uint64_t elected_within_us = 10'000 * one_ms;
 constexpr std::size_t value_bytes = 200;
 /// All groups but the idle ones together.
@@ -45,7 +45,7 @@ fleet::fleet(std::uint64_t seed, const fleet_settings& s)
   add_nodes(s.nodes);
   for (std::size_t g = 0; g < s.groups; ++g) {
     raft::configuration all;
-    for (std::size_t m = 0; m < members; ++m)
+    for (std::size_t m = 0; m < group_size; ++m)
       all.voters.push_back(nodes_[(g + m) % s.nodes].id);
     for (const auto id : all.voters)
       begin_replica(nodes_[id.value - 1], g, all);
@@ -65,8 +65,8 @@ void fleet::begin_replica(node& n, std::size_t group, raft::configuration all) {
   raft::fsm::settings s;
   s.self = n.id;
   s.members = std::move(all);
-  s.heartbeat_every = heartbeat_every;
-  s.election_after = election_after;
+  s.heartbeat_every = heartbeat_interval;
+  s.election_after = election_timeout;
   s.seed = chance_.next();
   auto& r = n.replicas[group];
   r.group = group;

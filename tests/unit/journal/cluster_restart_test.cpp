@@ -67,6 +67,7 @@ public:
   /// Everybody knows who is there.
   void meet() {
     std::vector<peer> members;
+    members.reserve(all_.size());
     for (std::size_t i = 0; i < all_.size(); ++i)
       members.push_back({node_id{i + 1},
                          "10.0.0." + std::to_string(i) + ":8848", all_[i].boot,

@@ -45,6 +45,7 @@ struct shards {
 
 std::vector<record> records_of(std::int64_t count, std::int64_t users) {
   std::vector<record> all;
+  all.reserve(static_cast<std::size_t>(count));
   for (std::int64_t n = 0; n < count; ++n)
     all.push_back(
         {0, n, n, std::to_string(n * n % users) + ":k",

@@ -13,9 +13,9 @@ namespace {
 constexpr std::size_t text_bytes_max = 2'000;
 
 std::unexpected<error> refuse_name(const char* kind, const std::string& name) {
-  constexpr std::size_t name_bytes_max = 128;
+  constexpr std::size_t length_max = 128;
   return refuse(std::string("invalid ") + kind + " format:"
-                + (name.size() > name_bytes_max
+                + (name.size() > length_max
                        ? "at most 128 characters are allowed"
                        : "Only digits, alphabets and symbol - _ . (except "
                          "single .) are allowed"));
