@@ -3,7 +3,7 @@
 # needs: release
 # background: yes
 # cpu: 2
-# seconds: 480
+# seconds: 600
 # minutes: 60
 set -euo pipefail
 . "$ROOT/tools/lib/common.sh"

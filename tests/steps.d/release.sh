@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # about: musterd, musterctl and the programs that suites start beside them
 # cpu: 2
-# seconds: 700
+# seconds: 750
 # minutes: 70
 set -euo pipefail
 . "$ROOT/tools/lib/common.sh"

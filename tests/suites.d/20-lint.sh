@@ -1,7 +1,7 @@
 # about: rules of the source tree: who may include whom, sizes, banned calls
 # lane: fast
-# cpu: 1
-# seconds: 25
+# cpu: 0.95
+# seconds: 15
 # minutes: 10
 # covers: *
 exec python3 "$ROOT/tests/lint/lint.py" "$ROOT"

@@ -1,7 +1,7 @@
 # about: the test runner itself: heads, scheduling, --changed, failures and isolation
 # lane: fast
-# cpu: 0.5
-# seconds: 18
+# cpu: 0.55
+# seconds: 15
 # minutes: 10
 # covers: tests/runner/ tools/lib/runner/
 exec python3 "$ROOT/tests/runner/run.py"

@@ -2,8 +2,8 @@
 # about: routes, messages, settings, flags and metrics of every release are still there
 # lane: fast
 # needs: release
-# cpu: 0.4
-# seconds: 7
+# cpu: 0.3
+# seconds: 10
 # minutes: 10
 # covers: tests/interfaces/ tests/upgrade/ protocols/ tools/musterctl/ deploy/docs/consul-endpoints.md deploy/docs/nacos-endpoints.md
 exec python3 "$ROOT/tests/interfaces/check.py"

@@ -2,7 +2,7 @@
 # needs: unit-tests lint-venv
 # background: yes
 # cpu: 2
-# seconds: 240
+# seconds: 330
 # minutes: 45
 # covers: *
 exec "$ROOT/build/lint-venv/bin/python" "$ROOT/tests/lint/new_files.py"

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.05
-# seconds: 47
+# seconds: 50
 # minutes: 10
 # covers: protocols/nacos/ tests/golden/
 # asan: yes

@@ -2,8 +2,8 @@
 # about: replays the gRPC exchanges recorded from a real Nacos 3.1
 # lane: full
 # needs: release golden-venv
-# cpu: 0.05
-# seconds: 67
+# cpu: 0.1
+# seconds: 65
 # minutes: 10
 # covers: protocols/nacos/ tests/golden/
 # asan: yes

@@ -2,8 +2,8 @@
 # about: the gRPC server against gRPC's own clients for Go, Java and Python, and nghttp2's
 # lane: full
 # needs: release golden-venv grpc-clients nacos-sdks
-# cpu: 0.5
-# seconds: 30
+# cpu: 0.6
+# seconds: 25
 # minutes: 15
 # covers: tests/grpc_interop/ tests/golden/requirements.txt tests/clients/harness/ tests/clients/go/ protocols/grpc/ protocols/http/ protocols/nacos/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"

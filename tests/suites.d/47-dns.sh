@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.3
-# seconds: 6
+# seconds: 5
 # minutes: 10
 # covers: protocols/dns/ protocols/consul/ protocols/nacos/ tests/dns/
 # asan: yes

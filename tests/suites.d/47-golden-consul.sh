@@ -2,7 +2,7 @@
 # about: replays the HTTP and DNS exchanges recorded from a real Consul 1.20
 # lane: full
 # needs: release golden-consul-venv
-# cpu: 0.15
+# cpu: 0.2
 # seconds: 25
 # minutes: 10
 # covers: protocols/consul/ protocols/dns/ tests/golden/

@@ -2,7 +2,7 @@
 # about: logins against a real OpenLDAP server and against faulty ones
 # lane: full
 # needs: release slapd
-# cpu: 0.25
+# cpu: 0.3
 # seconds: 10
 # minutes: 10
 # covers: protocols/nacos/ tests/ldap/ tests/cluster/

@@ -2,8 +2,8 @@
 # about: successful and refused logins with a real OpenID Connect provider
 # lane: full
 # needs: release oidc-provider keycloak
-# cpu: 0.5
-# seconds: 8
+# cpu: 0.9
+# seconds: 5
 # minutes: 10
 # covers: tests/oidc/ tests/ldap/certificates.py tests/clients/harness/ protocols/nacos/
 exec python3 "$ROOT/tests/oidc/run.py"

@@ -2,8 +2,8 @@
 # about: span trees in a real collector, and receivers that refuse or are unavailable
 # lane: full
 # needs: release traces-venv
-# cpu: 0.3
-# seconds: 25
+# cpu: 0.2
+# seconds: 30
 # minutes: 15
 # covers: tests/traces/ tests/consul/trio.py tests/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
 . "$ROOT/tools/lib/venv.sh"

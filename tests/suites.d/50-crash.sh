@@ -2,8 +2,8 @@
 # about: kill -9 under write load, 50 times (200 with --long)
 # lane: full
 # needs: release
-# cpu: 0.5
-# seconds: 30
+# cpu: 0.65
+# seconds: 25
 # minutes: 15
 # asan: long
 # covers: tests/robustness/ protocols/nacos/

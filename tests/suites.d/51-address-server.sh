@@ -2,8 +2,8 @@
 # about: clusters that get their member list from an address server
 # lane: full
 # needs: release
-# cpu: 0.2
-# seconds: 12
+# cpu: 0.15
+# seconds: 10
 # minutes: 10
 # covers: tests/cluster/lookup.py protocols/nacos/
 exec python3 "$ROOT/tests/cluster/lookup.py"

@@ -2,8 +2,8 @@
 # about: a server with a full disk or no free file descriptors refuses work and recovers
 # lane: full
 # needs: release
-# cpu: 0.5
-# seconds: 16
+# cpu: 0.65
+# seconds: 10
 # minutes: 15
 # covers: tests/robustness/ protocols/nacos/
 exec python3 "$ROOT/tests/robustness/exhausted.py"

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.2
-# seconds: 90
+# seconds: 100
 # minutes: 15
 # asan: long
 # covers: tests/robustness/ protocols/nacos/

@@ -2,7 +2,7 @@
 # about: ephemeral instances through node failures, a full outage and clock jumps
 # lane: full
 # needs: release
-# cpu: 0.35
+# cpu: 0.5
 # seconds: 80
 # minutes: 15
 # long-minutes: 240

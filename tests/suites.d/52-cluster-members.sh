@@ -2,7 +2,7 @@
 # about: members that join, drain, leave or start with wrong settings, under load
 # lane: full
 # needs: release
-# cpu: 0.4
+# cpu: 0.45
 # seconds: 140
 # minutes: 15
 # long-minutes: 240

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.3
-# seconds: 130
+# seconds: 150
 # minutes: 15
 # long-minutes: 240
 # covers: tests/cluster/ tools/history/ protocols/nacos/

@@ -2,8 +2,8 @@
 # about: real Nacos SDKs on a cluster whose nodes are frozen and cut off
 # lane: full
 # needs: release nacos-sdks
-# cpu: 0.3
-# seconds: 130
+# cpu: 0.5
+# seconds: 100
 # minutes: 30
 # covers: tests/clients/run_cluster.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/cluster/ protocols/nacos/ protocols/grpc/
 # With --long it adds the Java 2 SDK, and each scenario lasts three minutes.

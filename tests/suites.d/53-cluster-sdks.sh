@@ -2,8 +2,8 @@
 # about: real Nacos SDKs on a cluster whose nodes are killed and restarted
 # lane: full
 # needs: release nacos-sdks
-# cpu: 0.4
-# seconds: 100
+# cpu: 0.8
+# seconds: 40
 # minutes: 30
 # covers: tests/clients/run_cluster.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/cluster/ protocols/nacos/ protocols/grpc/
 # With --long it adds the Java 2 SDK, and each scenario lasts three minutes.

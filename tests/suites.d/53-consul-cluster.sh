@@ -2,8 +2,8 @@
 # about: Consul's API on three nodes: data shared with Nacos, node failures, checks and ACLs
 # lane: full
 # needs: release nacos-sdks consul-clients
-# cpu: 0.9
-# seconds: 90
+# cpu: 1.15
+# seconds: 55
 # minutes: 20
 # covers: tests/consul/ tests/cluster/cluster.py tests/cluster/network.py tests/clients/ tests/interfaces/ protocols/consul/ protocols/nacos/ protocols/dns/
 exec python3 "$ROOT/tests/consul/run.py"

@@ -2,8 +2,8 @@
 # about: a standalone node becomes a cluster, whose members then move to other addresses
 # lane: full
 # needs: release
-# cpu: 0.15
-# seconds: 30
+# cpu: 0.25
+# seconds: 15
 # minutes: 15
 # covers: tests/cluster/growing.py tools/musterctl/ protocols/nacos/
 exec python3 "$ROOT/tests/cluster/growing.py"

@@ -2,8 +2,8 @@
 # about: data directories and archives of released versions open whole in today's server
 # lane: full
 # needs: release
-# cpu: 0.4
-# seconds: 120
+# cpu: 0.65
+# seconds: 95
 # minutes: 20
 # covers: tests/upgrade/ tests/cluster/clocks.py tests/cluster/network.py protocols/ tools/musterctl/
 exec python3 "$ROOT/tests/upgrade/open_released.py"

@@ -2,8 +2,8 @@
 # about: power loss under write load, 20 times
 # lane: full
 # needs: release
-# cpu: 0.5
-# seconds: 13
+# cpu: 0.6
+# seconds: 10
 # minutes: 10
 # covers: tests/robustness/ protocols/nacos/
 # This server keeps unsynced data in memory, so SIGKILL acts as a power loss.

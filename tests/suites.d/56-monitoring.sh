@@ -2,8 +2,8 @@
 # about: metrics, dashboard and alerts in a real Prometheus; health checks and logs
 # lane: full
 # needs: release prometheus
-# cpu: 0.2
-# seconds: 25
+# cpu: 0.25
+# seconds: 30
 # minutes: 10
 # covers: protocols/nacos/ protocols/consul/ deploy/monitoring/ tests/monitoring/
 exec python3 "$ROOT/tests/monitoring/run.py" "$@"

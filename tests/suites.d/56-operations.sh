@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.2
-# seconds: 30
+# seconds: 40
 # minutes: 10
 # covers: tests/operations/check.py tools/musterctl/ protocols/nacos/
 exec python3 "$ROOT/tests/operations/check.py"

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.45
-# seconds: 50
+# seconds: 35
 # minutes: 15
 # covers: protocols/apollo/ protocols/nacos/ tools/musterctl/ tests/apollo/
 # asan: long

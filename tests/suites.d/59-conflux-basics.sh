@@ -2,8 +2,8 @@
 # about: Conflux's REST, gRPC and GraphQL APIs on one node, and permissions for every route
 # lane: full
 # needs: release conflux-venv
-# cpu: 0.95
-# seconds: 7
+# cpu: 1
+# seconds: 5
 # minutes: 10
 # covers: protocols/conflux/ tests/conflux/
 # asan: yes

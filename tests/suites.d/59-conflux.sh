@@ -3,7 +3,7 @@
 # lane: full
 # needs: release conflux-venv
 # cpu: 0.6
-# seconds: 45
+# seconds: 40
 # minutes: 15
 # covers: protocols/conflux/ tests/conflux/ protocols/nacos/ protocols/memquorum/ tools/musterctl/
 # covers: tests/operations/command_line.py

@@ -2,8 +2,8 @@
 # about: MemQuorum's input from a real Kafka and a mock one, through failures on both sides
 # lane: full
 # needs: release kafka-jars
-# cpu: 0.4
-# seconds: 40
+# cpu: 0.35
+# seconds: 50
 # minutes: 15
 # covers: protocols/memquorum/ tests/memquorum/ tests/clients/harness/ tests/monitoring/asking.py
 # asan: long

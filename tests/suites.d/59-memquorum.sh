@@ -2,8 +2,8 @@
 # about: MemQuorum's REST and gRPC APIs, streams and permissions, on one node
 # lane: full
 # needs: release memquorum-venv
-# cpu: 0.8
-# seconds: 4
+# cpu: 0.95
+# seconds: 5
 # minutes: 10
 # covers: protocols/memquorum/ tests/memquorum/ protocols/nacos/
 # asan: yes

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.5
-# seconds: 10
+# seconds: 5
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/ai.py tests/clients/harness/
 exec python3 "$ROOT/tests/nacos/ai.py" "$@"

@@ -2,8 +2,8 @@
 # about: encryption at rest: switching it on, new keys under load, snapshots, restore
 # lane: full
 # needs: release
-# cpu: 0.4
-# seconds: 25
+# cpu: 0.6
+# seconds: 10
 # minutes: 15
 # covers: tests/nacos/cipher.py tests/backup/shell.py tests/clients/harness/accounts.py tests/cluster/cluster.py tests/cluster/network.py tests/upgrade/contents.py protocols/nacos/ protocols/consul/ protocols/muster/ tools/musterctl/
 exec python3 "$ROOT/tests/nacos/cipher.py"

@@ -2,8 +2,8 @@
 # about: listeners, subscribers and publishers as any node shows them; the console's port
 # lane: full
 # needs: release
-# cpu: 0.25
-# seconds: 10
+# cpu: 0.2
+# seconds: 15
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/watchers.py tests/clients/harness/
 exec python3 "$ROOT/tests/nacos/watchers.py" "$@"

@@ -2,8 +2,8 @@
 # about: search, history, rollback, gray releases, parts and capacity of configs
 # lane: full
 # needs: release
-# cpu: 0.4
-# seconds: 8
+# cpu: 0.35
+# seconds: 10
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/config.py tests/clients/harness/
 # asan: long

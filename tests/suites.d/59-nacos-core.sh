@@ -2,8 +2,8 @@
 # about: Nacos' cluster operations, and locks through the failure of a leader
 # lane: full
 # needs: release
-# cpu: 0.35
-# seconds: 15
+# cpu: 0.2
+# seconds: 10
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/core.py protocols/muster/ tests/clients/harness/
 # covers: tests/cluster/

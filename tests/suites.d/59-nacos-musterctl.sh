@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.7
-# seconds: 8
+# seconds: 5
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/musterctl.py tools/musterctl/ protocols/consul/
 # covers: deploy/completion/ tests/operations/command_line.py tests/clients/harness/

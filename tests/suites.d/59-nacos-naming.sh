@@ -2,7 +2,7 @@
 # about: administration of services, switches and health checks, on one node and three
 # lane: full
 # needs: release
-# cpu: 0.25
+# cpu: 0.2
 # seconds: 20
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/naming.py protocols/consul/ tests/cluster/

@@ -2,7 +2,7 @@
 # about: import, export, clone and validation of configs, on one node and three
 # lane: full
 # needs: release
-# cpu: 0.5
+# cpu: 0.55
 # seconds: 10
 # minutes: 10
 # covers: protocols/nacos/ tests/nacos/transfer.py tests/clients/harness/

@@ -2,8 +2,8 @@
 # about: six real Nacos SDKs against one node, including kill -9
 # lane: full
 # needs: release nacos-sdks
-# cpu: 0.3
-# seconds: 90
+# cpu: 0.35
+# seconds: 80
 # minutes: 15
 # covers: tests/clients/run.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/nacos/ protocols/grpc/
 # asan: long

@@ -2,8 +2,8 @@
 # about: six real Nacos SDKs that log in: right and wrong passwords, permissions granted and revoked
 # lane: full
 # needs: release nacos-sdks
-# cpu: 0.5
-# seconds: 80
+# cpu: 0.95
+# seconds: 35
 # minutes: 15
 # covers: tests/clients/run.py tests/clients/run_accounts.py tests/clients/harness/ tests/clients/java/ tests/clients/go/ tests/clients/python_grpc/ tests/clients/python_http/ tests/clients/node/ protocols/nacos/ protocols/grpc/
 exec python3 "$ROOT/tests/clients/run_accounts.py"

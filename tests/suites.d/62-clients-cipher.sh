@@ -2,8 +2,8 @@
 # about: Java SDKs with an encryption plugin, on one node and on three
 # lane: full
 # needs: release nacos-sdks
-# cpu: 0.6
-# seconds: 25
+# cpu: 0.7
+# seconds: 10
 # minutes: 10
 # covers: tests/clients/run_cipher.py tests/clients/harness/ tests/clients/java/ tests/cluster/ tests/upgrade/contents.py protocols/nacos/
 exec python3 "$ROOT/tests/clients/run_cipher.py"

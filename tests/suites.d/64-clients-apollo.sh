@@ -2,8 +2,8 @@
 # about: Apollo's clients for Java, Spring Boot, Go and Node, on one node and on three
 # lane: full
 # needs: release apollo-clients
-# cpu: 0.5
-# seconds: 60
+# cpu: 0.6
+# seconds: 35
 # minutes: 20
 # covers: tests/clients/apollo/ tests/clients/apps/shared/ tests/clients/java/pom.xml tests/clients/harness/ tests/apollo/shared.py protocols/apollo/
 exec python3 "$ROOT/tests/clients/apollo/run.py"

@@ -3,7 +3,7 @@
 # lane: full
 # needs: release nacos-apps
 # cpu: 0.5
-# seconds: 25
+# seconds: 15
 # minutes: 15
 # covers: tests/clients/maintainer/ tests/clients/harness/ tests/cluster/ protocols/nacos/
 exec python3 "$ROOT/tests/clients/maintainer/run.py"

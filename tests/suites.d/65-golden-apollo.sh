@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.05
-# seconds: 62
+# seconds: 60
 # minutes: 10
 # covers: protocols/apollo/ tests/golden/ tests/apollo/shared.py
 # asan: yes

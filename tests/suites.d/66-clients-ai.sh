@@ -2,8 +2,8 @@
 # about: the AI calls of Java's nacos-client and nacos-maintainer-client
 # lane: full
 # needs: release nacos-apps
-# cpu: 0.4
-# seconds: 12
+# cpu: 0.45
+# seconds: 10
 # minutes: 12
 # covers: tests/clients/ai/ tests/clients/harness/ protocols/nacos/
 exec python3 "$ROOT/tests/clients/ai/run.py"

@@ -2,8 +2,8 @@
 # about: the console in Chromium, on a cluster of three with accounts and ACLs
 # lane: full
 # needs: release console-venv console-tools
-# cpu: 0.9
-# seconds: 100
+# cpu: 0.7
+# seconds: 110
 # minutes: 20
 # covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
 # covers: tools/musterctl/ tests/clients/harness/

@@ -2,8 +2,8 @@
 # about: the console's HTTP routes and their permissions, without a browser
 # lane: full
 # needs: release
-# cpu: 0.35
-# seconds: 14
+# cpu: 0.3
+# seconds: 20
 # minutes: 10
 # covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
 # covers: tests/clients/harness/

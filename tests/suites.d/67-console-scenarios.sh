@@ -2,8 +2,8 @@
 # about: the console in Chromium: node failures, long lists, single sign-on and Apollo's pages
 # lane: full
 # needs: release console-venv console-tools oidc-provider
-# cpu: 0.55
-# seconds: 90
+# cpu: 0.5
+# seconds: 75
 # minutes: 20
 # covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
 # covers: protocols/apollo/ tests/apollo/shared.py tests/oidc/ tests/ldap/certificates.py

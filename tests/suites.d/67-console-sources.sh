@@ -2,7 +2,7 @@
 # about: types, formatting and translations of the console's sources
 # lane: full
 # needs: console-tools
-# cpu: 1.3
+# cpu: 1.35
 # seconds: 10
 # minutes: 10
 # covers: protocols/console/ tests/console/ tests/clients/harness/

@@ -2,8 +2,8 @@
 # about: the console in Chromium, on a cluster of three without accounts
 # lane: full
 # needs: release console-venv console-tools
-# cpu: 0.75
-# seconds: 90
+# cpu: 0.65
+# seconds: 100
 # minutes: 20
 # covers: protocols/console/ tests/console/ protocols/nacos/ protocols/consul/ protocols/muster/
 # covers: tools/musterctl/ tests/clients/harness/

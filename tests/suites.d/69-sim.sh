@@ -2,7 +2,7 @@
 # needs: unit-tests
 # background: yes
 # cpu: 1
-# seconds: 120
+# seconds: 70
 # minutes: 60
 # covers: tests/sim/ tests/unit/partition_views/ tests/unit/core/
 first=1001 times=1
