@@ -4,11 +4,12 @@ import contextlib
 import dataclasses
 import json
 import re
+import subprocess
 from collections.abc import Iterator
 
 from support.consul_door import Api, Door
 from support.grpc_connection import GrpcConnection
-from support.grpc_curl import call_grpc
+from support.grpc_curl import framed
 from support.server import PortFamily, Server
 from support.shared_doors import PATIENCE_S, nodes
 from upgrade.fixtures import key_file, scratch
@@ -47,8 +48,16 @@ class Node:
                         and UNKNOWN.search(response.read().decode()))
 
     def serves_grpc(self, method: str) -> bool:
-        answer = call_grpc(self.ports["rpc"], f"/{method}", b"", {"grpc-timeout": "1S"})
-        return answer.headers["grpc-status"] != GRPC_UNIMPLEMENTED
+        """An unknown method is refused before its request has arrived. curl then sometimes
+        reports a stream error instead of the status, so this uses nghttp."""
+        frames = subprocess.run(
+            ["nghttp", "--null-out", "--verbose", "--timeout=60", "--data=-",
+             "--header=content-type: application/grpc", "--header=te: trailers",
+             "--header=grpc-timeout: 1S", f"http://127.0.0.1:{self.ports['rpc']}/{method}"],
+            input=framed(b""), capture_output=True, check=False).stdout.decode()
+        status = re.search(r"\) grpc-status: (\d+)", frames)
+        assert status, f"{method}: no gRPC status in:\n{frames}"
+        return status[1] != GRPC_UNIMPLEMENTED
 
     def metrics(self) -> list[str]:
         """Names with their types and labels, of all paths that have metrics."""
