@@ -2,7 +2,7 @@
 # needs: unit-tests lint-venv
 # background: yes
 # cpu: 2
-# seconds: 330
+# seconds: 400
 # minutes: 45
 # covers: *
 exec "$ROOT/build/lint-venv/bin/python" "$ROOT/tests/lint/new_files.py"

@@ -1,7 +1,7 @@
 # about: unit tests of the core and storage under ASan and UBSan; with --long all unit tests
 # needs: asan-tests
-# cpu: 1.5
-# seconds: 90
+# cpu: 1
+# seconds: 150
 # minutes: 25
 # covers: protocols/ tools/musterctl/ tools/history/ conf/ tests/unit/ tests/contract/ tests/sim/
 set -uo pipefail
