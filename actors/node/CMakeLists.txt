@@ -1,4 +1,3 @@
-muster_optimize_less()
 add_subdirectory(version)
 add_subdirectory(settings)
 add_subdirectory(database)

@@ -77,7 +77,8 @@ endmacro()
 
 # muster_optimize_less(): the release build compiles the calling folder and its subfolders
 # at -O1, which takes a quarter less time. This is for code that runs at startup, for an
-# operator, or while it waits for another server.
+# operator, or while it waits for another server. It does not suit actors/node: the glue
+# there is on request paths, and the linker prefers its copies of inline functions.
 macro(muster_optimize_less)
   add_compile_options($<$<CONFIG:Release>:-O1>)
 endmacro()

@@ -1,2 +1,3 @@
+muster_optimize_less()
 muster_library(muster_node_database DEPS muster_storage_postgres muster_runtime
   muster_protocols_muster muster_settings PCH net)

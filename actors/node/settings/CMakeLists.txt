@@ -1,4 +1,5 @@
 # Settings, command line and log of the server; free of CAF.
 find_package(CLI11 REQUIRED)
+muster_optimize_less()
 muster_library(muster_settings DEPS muster_resolver muster_version yaml-cpp
   spdlog::spdlog CLI11::CLI11)
