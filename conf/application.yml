@@ -379,7 +379,7 @@ muster:
       # Rows of it that one config keeps; 0 = any number.
       count: 0
     capacity:
-      # Refuse configs beyond a capacity, if both are true (deploy/docs/configs.md).
+      # Refuse configs beyond a capacity, if both are true (deploy/docs/apis/nacos/configs.md).
       manage-enabled: true
       limit-check: false
       # Configs in all, in a namespace, and in a group of the public namespace.
@@ -473,7 +473,7 @@ muster:
     file-size: 100MB
     file-count: 10
 
-  # Traces (deploy/docs/tracing.md). Each is also OpenTelemetry's variable of that
+  # Traces (deploy/docs/operating/tracing.md). Each is also OpenTelemetry's variable of that
   # name: OTEL_EXPORTER_OTLP_ENDPOINT.
   otel:
     # Empty: where an endpoint or an exporter is named.

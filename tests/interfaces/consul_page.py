@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "deploy/docs/consul-endpoints.md"
+PAGE = ROOT / "deploy/docs/reference/consul-endpoints.md"
 HEAD = "| path | methods | right | waits | state |\n|---|---|---|---|---|\n"
 
 

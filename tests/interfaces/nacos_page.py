@@ -10,7 +10,7 @@ from fnmatch import fnmatchcase
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-PAGE = ROOT / "deploy/docs/nacos-endpoints.md"
+PAGE = ROOT / "deploy/docs/reference/nacos-endpoints.md"
 KNOWN = Path(__file__).with_name("nacos.txt")
 HTTP_HEAD = "## HTTP\n\n| path | methods | state |\n|---|---|---|\n"
 GRPC_HEAD = "\n## gRPC\n\n| request | state |\n|---|---|\n"

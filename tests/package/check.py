@@ -46,8 +46,8 @@ def contents(package, unpacked):
                        ("usr/share/bash-completion/completions/musterctl", 0o644),
                        ("usr/share/zsh/vendor-completions/_musterctl", 0o644),
                        ("usr/share/doc/muster/README.md", 0o644),
-                       ("usr/share/doc/muster/clusters.md", 0o644),
-                       ("usr/share/doc/muster/three-machines.md", 0o644)):
+                       ("usr/share/doc/muster/operating/clusters.md", 0o644),
+                       ("usr/share/doc/muster/getting-started/three-machines.md", 0o644)):
         found = (unpacked / name).stat().st_mode & 0o777
         assert found == mode, f"{name} has mode {found:o}"
     depends = run("dpkg-deb", "-f", package, "Depends")
@@ -87,7 +87,7 @@ def anchors(page):
 
 def links_lead_somewhere(_, unpacked):
     """Links of the installed pages, without those to other hosts."""
-    pages = sorted((unpacked / "usr/share/doc/muster").glob("*.md"))
+    pages = sorted((unpacked / "usr/share/doc/muster").rglob("*.md"))
     links = [(page, link) for page in pages
              for link in re.findall(r"\]\(([^)\s]+)\)", page.read_text())
              if not re.match(r"https?:", link)]

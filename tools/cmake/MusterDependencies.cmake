@@ -1,4 +1,4 @@
-# What the build uses from Debian 12; deploy/docs/libraries.md says what for.
+# What the build uses from Debian 12; deploy/docs/internals/libraries.md says what for.
 find_package(Threads REQUIRED)
 find_package(CAF REQUIRED)
 set(Boost_USE_STATIC_LIBS ON)

@@ -5,7 +5,7 @@
 #include "actors/core/base/result.hpp"
 #include "tools/musterctl/nacos_api.hpp"
 
-/// The API of users, roles and permissions (deploy/docs/accounts.md), by Nacos'
+/// The API of users, roles and permissions (deploy/docs/security/accounts.md), by Nacos'
 /// names.
 namespace muster::ctl {
 

@@ -4,7 +4,7 @@
 
 #include "tools/musterctl/node_client.hpp"
 
-/// What `musterctl config` does (deploy/docs/transfer.md). Each returns what
+/// What `musterctl config` does (deploy/docs/apis/nacos/transfer.md). Each returns what
 /// to print.
 namespace muster::ctl {
 

@@ -10,7 +10,7 @@
 #include "actors/core/model/table.hpp"
 #include "notes.pb.h"
 
-/// The small kind of record of deploy/docs/architecture.md, which only tests
+/// The small kind of record of deploy/docs/internals/architecture.md, which only tests
 /// know. Key of a note: its name.
 namespace muster::test {
 

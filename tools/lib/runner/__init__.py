@@ -1,1 +1,1 @@
-"""The test runner behind tools/test. See deploy/docs/testing.md."""
+"""The test runner behind tools/test. See deploy/docs/internals/testing.md."""

@@ -14,7 +14,7 @@ from .run import Run
 
 EPILOG = """Logs are in build/test-logs/. The last line is the sum: N passed, N failed, N skipped.
 The exit code is 0 if nothing failed. With CI=true in the environment, a skipped test counts as a
-failure. The manual is deploy/docs/testing.md."""
+failure. The manual is deploy/docs/internals/testing.md."""
 
 
 def parse_arguments() -> argparse.Namespace:

@@ -5,7 +5,7 @@
 
 #include "actors/core/base/result.hpp"
 
-/// What Conflux' commands do (deploy/docs/conflux-command-line.md). None of
+/// What Conflux' commands do (deploy/docs/apis/conflux/command-line.md). None of
 /// them knows a command line.
 namespace muster::ctl::conflux {
 
