@@ -14,6 +14,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT))
+from tests.manual.pages import broken_links, read  # noqa: E402  (needs the path)
 from tests.support.server import Server  # noqa: E402  (needs the path)
 
 UNIT = "usr/lib/systemd/system/muster.service"
@@ -79,25 +80,11 @@ def symbols_are_apart(package, unpacked):
         assert re.search(r"main\.cpp:\d+", place), f"main of {name} is at {place}"
 
 
-def anchors(page):
-    """What links can name in a page: its headings, as GitHub writes them."""
-    headings = re.findall(r"^#+ (.+)$", page.read_text(), re.MULTILINE)
-    return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
-
-
 def links_lead_somewhere(_, unpacked):
     """Links of the installed pages, without those to other hosts."""
     pages = sorted((unpacked / "usr/share/doc/muster").rglob("*.md"))
-    links = [(page, link) for page in pages
-             for link in re.findall(r"\]\(([^)\s]+)\)", page.read_text())
-             if not re.match(r"https?:", link)]
-    assert links, "no page has a link"
-    broken = []
-    for page, link in links:
-        name, _, anchor = link.partition("#")
-        target = page.parent / name if name else page
-        if not target.is_file() or (anchor and anchor not in anchors(target)):
-            broken.append(f"{page.name}: {link}")
+    assert any(list(read(page).links()) for page in pages), "no page has a link"
+    broken = list(broken_links(pages))
     assert not broken, f"these links lead nowhere: {', '.join(broken)}"
 
 

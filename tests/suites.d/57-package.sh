@@ -3,6 +3,6 @@
 # cpu: 0.9
 # seconds: 40
 # minutes: 15
-# covers: tests/package/ deploy/ conf/ README.md LICENSE
+# covers: tests/package/ tests/manual/pages.py deploy/ conf/ README.md LICENSE
 # It runs ninja in the release build, and would otherwise wait for the unit tests' build.
 exec python3 "$ROOT/tests/package/check.py"
