@@ -4,6 +4,9 @@
 `released/COMMIT.txt` lists it: `musterd --list-interfaces`, the same of musterctl, the console's
 routes, the gRPC and GraphQL schemas, and the metrics of a running node. More may be there than it
 says, never less. With --list the list of this build is printed instead.
+
+It also checks that the generated pages in deploy/docs/reference match the programs. With --update
+it rewrites those pages instead of comparing them.
 Environment: MUSTERD = the program (default build/release/musterd).
 """
 
@@ -17,7 +20,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
-from interfaces import consul_page, nacos_page, schemas  # noqa: E402
+from interfaces import reference, schemas  # noqa: E402
 from interfaces.probes import PATIENCE_S, Node, node_with_everything  # noqa: E402
 from support.server import wait_until  # noqa: E402
 from upgrade import RELEASES  # noqa: E402
@@ -88,10 +91,22 @@ def blind_spots(node: Node, newest: set[str]) -> list[str]:
                for kind in sorted(KINDS - {line.split()[0] for line in newest})])
 
 
+def stale_pages(node: Node, printed: list[str], update: bool) -> list[str]:
+    problems = []
+    for page, generate in reference.generators(node, printed).items():
+        try:
+            reference.refresh(page, generate, update)
+        except AssertionError as problem:
+            problems.append(f"{page.name}: {problem}")
+    return problems
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--list", action="store_true")
+    mode = parser.add_mutually_exclusive_group()
+    mode.add_argument("--list", action="store_true")
+    mode.add_argument("--update", action="store_true")
     options = parser.parse_args()
     with node_with_everything() as node:
         node.use()
@@ -104,13 +119,11 @@ def main() -> int:
         released = set().union(*lists)
         missing = gone(node, released, here)
         wrong = [f"is gone: {line}" for line in missing]
+        # Before the probes below, whose requests create more metrics.
+        wrong += stale_pages(node, printed, options.update)
         wrong += [f"is listed, but not served: {line}" for line in sorted(released)
                   if not is_served(node, line)]
         wrong += blind_spots(node, lists[-1])
-    wrong += nacos_page.untrue(printed)
-    wrong += [f"{maker.PAGE.name} is out of date: run {maker.__file__}"
-              for maker in (consul_page, nacos_page)
-              if maker.page(printed) != maker.PAGE.read_text()]
     for line in wrong:
         print(f"FAIL: {line}")
     print(f"{len(released) - len(missing)} passed, {len(wrong)} failed, 0 skipped")

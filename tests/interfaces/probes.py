@@ -33,6 +33,7 @@ class Node:
     server: Server
     # By the first word of a line in a list of interfaces.
     ports: dict[str, int]
+    dns_port: int
 
     def get(self, api: str, path: str) -> str:
         return Api(self.ports[api]).ok("GET", path).text
@@ -84,6 +85,9 @@ class Node:
         for method in ("GET", "DELETE"):
             main.call(method, "/nacos/v1/cs/configs?dataId=other&group=g")
         GrpcConnection(self.server.host, self.server.sdk_port, PATIENCE_S).close()
+        subprocess.run(["dig", "@127.0.0.1", "-p", str(self.dns_port), "+tcp",
+                        f"+timeout={PATIENCE_S}", "s.service.consul"],
+                       capture_output=True, check=True)
 
 
 def add_limits_and_mirror(server: Server) -> None:
@@ -111,4 +115,4 @@ def node_with_everything() -> Iterator[Node]:
         yield Node(node.server, {
             "http": node.server.port, "consul": consul.api.port, "console": console.port,
             "apollo": node.http_port, "conflux": node.http_port, "memquorum": node.http_port,
-            "rpc": node.grpc_port})
+            "rpc": node.grpc_port}, consul.dns_port)

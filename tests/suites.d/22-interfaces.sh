@@ -1,9 +1,10 @@
 # shellcheck shell=bash
-# about: routes, messages, settings, flags and metrics of every release are still there
+# about: every released interface is still there, and the generated reference pages are current
 # lane: fast
 # needs: release
 # cpu: 0.3
 # seconds: 10
 # minutes: 10
-# covers: tests/interfaces/ tests/upgrade/ protocols/ tools/musterctl/ deploy/docs/reference/consul-endpoints.md deploy/docs/reference/nacos-endpoints.md
+# covers: tests/interfaces/ tests/upgrade/ protocols/ tools/musterctl/
+# covers: deploy/docs/reference/ conf/ tests/manual/pages.py
 exec python3 "$ROOT/tests/interfaces/check.py"
