@@ -5,8 +5,8 @@
 #include "actors/core/base/result.hpp"
 #include "tools/musterctl/nacos_api.hpp"
 
-/// The API of users, roles and permissions (deploy/docs/security/accounts.md), by Nacos'
-/// names.
+/// The API of users, roles and permissions (deploy/docs/security/accounts.md),
+/// by Nacos' names.
 namespace muster::ctl {
 
 /// A token. `permission_denied`: there is no such user with that password.

@@ -4,8 +4,8 @@
 
 #include "tools/musterctl/node_client.hpp"
 
-/// What `musterctl config` does (deploy/docs/apis/nacos/transfer.md). Each returns what
-/// to print.
+/// What `musterctl config` does (deploy/docs/apis/nacos/transfer.md). Each
+/// returns what to print.
 namespace muster::ctl {
 
 /// What is empty was not given.

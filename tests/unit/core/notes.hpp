@@ -10,8 +10,8 @@
 #include "actors/core/model/table.hpp"
 #include "notes.pb.h"
 
-/// The small kind of record of deploy/docs/internals/architecture.md, which only tests
-/// know. Key of a note: its name.
+/// The small kind of record of deploy/docs/internals/record-types.md, which
+/// only tests know. Key of a note: its name.
 namespace muster::test {
 
 /// Each tag leads to its notes, in the order of their names.

@@ -5,8 +5,8 @@
 
 #include "actors/core/base/result.hpp"
 
-/// What Conflux' commands do (deploy/docs/apis/conflux/command-line.md). None of
-/// them knows a command line.
+/// What Conflux' commands do (deploy/docs/apis/conflux/command-line.md). None
+/// of them knows a command line.
 namespace muster::ctl::conflux {
 
 /// What is empty was not given.
