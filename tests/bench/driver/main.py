@@ -5,6 +5,7 @@ import datetime
 import json
 import os
 import platform
+import statistics
 import sys
 
 from support.server import ROOT
@@ -22,6 +23,8 @@ FULL = {"rounds": 3, "seconds": 5.0, "many": 100_000, "publishes": 5_000_000, "i
 QUICK = {"rounds": 1, "seconds": 1.0, "many": 10_000, "publishes": 50_000, "idle": 1000,
          "fanout-1000": 200, "fanout-5000": 500, "fail-over-minutes": 0,
          "join-mib": 16}
+# Two builds differ by less than a machine's speed does from one second to the next.
+PAIRED_ROUNDS, PAIRED_SECONDS = 40, 0.25
 VERDICTS = {True: "pass", False: "MISS", None: ""}
 
 
@@ -40,9 +43,20 @@ def rate_rows(rate):
                        + (f", {figure['errors']} ERRORS: {figure.get('last_error')}"
                           if figure["errors"] else ""))
     for name, smallest in rate.targets.items():
-        if name in rate.figures:
+        if name == OTHER_BUILD:
+            yield paired_row(rate, smallest)
+        elif name in rate.figures:
             ratio = rate.figures["muster"]["rps"] / max(rate.figures[name]["rps"], 1e-9)
             yield Row(f"{rate.name} / {name}", ratio, "x", smallest, at_least=True)
+
+
+def paired_row(rate, smallest):
+    """The median ratio of neighboring rounds, with its 95 % confidence interval."""
+    ratios = sorted(ours / max(theirs, 1) for ours, theirs in zip(
+        rate.figures["muster"]["rounds"], rate.figures[OTHER_BUILD]["rounds"]))
+    outside = max(0, round(len(ratios) / 2 - len(ratios) ** 0.5) - 1)
+    return Row(f"{rate.name} / {OTHER_BUILD}", statistics.median(ratios), "x", smallest,
+               at_least=True, note=f"{ratios[outside]:.2f} to {ratios[-1 - outside]:.2f}")
 
 
 def side_by_side(function, sizes, name):
@@ -75,7 +89,8 @@ def parse(arguments):
                         help="one short round and small numbers: shows that it works")
     parser.add_argument("--against", metavar="MUSTERD",
                         help="compare the works of one node with this other build of the server, "
-                             "instead of with the peers")
+                             f"instead of with the peers; rates then take {PAIRED_ROUNDS} "
+                             f"rounds of {PAIRED_SECONDS} s")
     options = parser.parse_args(arguments)
     only = [name for each in options.only for name in each.split(",")]
     for name in only:
@@ -87,6 +102,9 @@ def parse(arguments):
     for key in ("rounds", "seconds"):
         if getattr(options, key):
             sizes[key] = getattr(options, key)
+    sizes["rate-rounds"] = (sizes["rounds"], sizes["seconds"])
+    if options.against and not options.quick:
+        sizes["rate-rounds"] = (options.rounds or PAIRED_ROUNDS, options.seconds or PAIRED_SECONDS)
     return only or (of_many if options.cluster else of_one), sizes
 
 
@@ -108,7 +126,7 @@ def main(arguments):
     for rate in RATES:
         if rate.name in wanted:
             def produce(rate=rate):
-                measure(rate, sizes["rounds"], sizes["seconds"], sizes["against"])
+                measure(rate, *sizes["rate-rounds"], sizes["against"])
                 return rate_rows(rate)
             collect(rate.name, produce)
     for name, function in (RESOURCES | CLUSTERS).items():

@@ -131,8 +131,9 @@ def measure(rate, rounds, seconds, against=None):
     with ExitStack() as stack:
         peers = _start(stack, rate, against)
         results = {peer.name: [] for peer in peers}
-        for _ in range(rounds):
-            for peer in peers:
+        for number in range(rounds):
+            # What one server leaves behind, such as a compaction, slows down the next.
+            for peer in reversed(peers) if number % 2 else peers:
                 work = "etcd-put" if peer.name == "etcd" else rate.work
                 results[peer.name].append(loadgen.run(
                     peer, work, conns=rate.conns, keys=KEYS, groups=rate.groups,
