@@ -1,5 +1,12 @@
 #include "actors/runtime/client/connection.hpp"
 
+// When it optimizes, GCC 12 takes the handle in a moved-from message for
+// uninitialized. The member is value-initialized.
+#ifndef __clang__
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wmaybe-uninitialized"
+#endif
+
 /// How a connection finds the actors it leans on, and what it tells the
 /// successor of one that died.
 namespace muster::runtime {
@@ -218,3 +225,7 @@ void connection::on_down(const caf::down_msg& m) {
 }
 
 } // namespace muster::runtime
+
+#ifndef __clang__
+#pragma GCC diagnostic pop
+#endif
