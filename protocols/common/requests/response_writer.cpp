@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <cstdio>
+#include <span>
 
 #include "protocols/common/requests/status_text.hpp"
 
@@ -71,9 +71,10 @@ void append_number(std::string& out, std::size_t n) {
 void append_value(std::string& out, std::string_view value) {
   const auto from = out.size();
   out += value;
-  for (auto i = from; i < out.size(); ++i)
-    if (out[i] == '\r' || out[i] == '\n' || out[i] == '\0')
-      out[i] = ' ';
+  for (char& c : std::span{out}.subspan(from))
+    if (c <= '\r') [[unlikely]]
+      if (c == '\r' || c == '\n' || c == '\0')
+        c = ' ';
 }
 
 void append_field(std::string& out, std::string_view name,
@@ -197,20 +198,29 @@ std::string http_date(wall_time t) {
   static constexpr std::array<const char*, 12> months{
       "Jan", "Feb", "Mar", "Apr", "May", "Jun",
       "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"};
+  // An imported config can have any time, but the format has four-digit years.
+  constexpr wall_time latest{milliseconds{253'402'300'799'000}};
+  t = std::clamp(t, wall_time{}, latest);
   const auto day = std::chrono::floor<std::chrono::days>(t);
   const std::chrono::year_month_day date{day};
   const std::chrono::hh_mm_ss time{
       std::chrono::floor<std::chrono::seconds>(t - day)};
-  std::array<char, 40> text;
-  const int size = std::snprintf(
-      text.data(), text.size(), "%s, %02u %s %04d %02d:%02d:%02d GMT",
-      days[std::chrono::weekday{day}.c_encoding()],
-      static_cast<unsigned>(date.day()),
-      months[static_cast<unsigned>(date.month()) - 1],
-      static_cast<int>(date.year()), static_cast<int>(time.hours().count()),
-      static_cast<int>(time.minutes().count()),
-      static_cast<int>(time.seconds().count()));
-  return {text.data(), static_cast<std::size_t>(size)};
+  // Every config read formats a date, and printf would be a tenth of its work.
+  std::string text = "Sun, 00 Jan 0000 00:00:00 GMT";
+  const auto put = [&text](std::size_t at, auto number) {
+    const auto value = static_cast<unsigned>(number);
+    text[at] = static_cast<char>('0' + value / 10 % 10);
+    text[at + 1] = static_cast<char>('0' + value % 10);
+  };
+  std::copy_n(days[std::chrono::weekday{day}.c_encoding()], 3, &text[0]);
+  put(5, date.day());
+  std::copy_n(months[static_cast<unsigned>(date.month()) - 1], 3, &text[8]);
+  put(12, static_cast<int>(date.year()) / 100);
+  put(14, static_cast<int>(date.year()));
+  put(17, time.hours().count());
+  put(20, time.minutes().count());
+  put(23, time.seconds().count());
+  return text;
 }
 
 std::string_view status_text(unsigned status) noexcept {

@@ -41,9 +41,11 @@ std::string md5_hex(std::string_view bytes) {
 
 void append_hex(std::string& out, const std::uint8_t* bytes, std::size_t size) {
   static constexpr char digits[] = "0123456789abcdef";
+  out.resize(out.size() + 2 * size);
+  char* next = out.data() + out.size() - 2 * size;
   for (std::size_t i = 0; i < size; ++i) {
-    out += digits[bytes[i] >> 4];
-    out += digits[bytes[i] & 15];
+    *next++ = digits[bytes[i] >> 4];
+    *next++ = digits[bytes[i] & 15];
   }
 }
 

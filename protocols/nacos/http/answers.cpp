@@ -1,8 +1,5 @@
 #include "protocols/nacos/http/answers.hpp"
 
-#include <array>
-#include <ctime>
-
 #include "actors/core/base/clock.hpp"
 #include "protocols/common/requests/status_text.hpp"
 #include "protocols/common/text/json_out.hpp"
@@ -277,16 +274,6 @@ void add_no_cache(http::response& response) {
   response.headers.emplace_back("Pragma", "no-cache");
   response.headers.emplace_back("Expires", "Thu, 01 Jan 1970 00:00:00 GMT");
   response.headers.emplace_back("Cache-Control", "no-cache,no-store");
-}
-
-std::string http_date(std::uint64_t unix_ms) {
-  const auto seconds = static_cast<std::time_t>(unix_ms / 1000);
-  std::tm utc{};
-  gmtime_r(&seconds, &utc);
-  std::array<char, 40> text{};
-  const auto n =
-      std::strftime(text.data(), text.size(), "%a, %d %b %Y %T GMT", &utc);
-  return {text.data(), n};
 }
 
 } // namespace muster::nacos

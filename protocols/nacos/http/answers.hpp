@@ -121,7 +121,4 @@ http::response error_reply(family of, const http::request& request,
 /// Adds `Pragma`, `Expires` and `Cache-Control`.
 void add_no_cache(http::response& response);
 
-/// `Sun, 06 Nov 1994 08:49:37 GMT`
-std::string http_date(std::uint64_t unix_ms);
-
 } // namespace muster::nacos

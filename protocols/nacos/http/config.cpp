@@ -1,5 +1,6 @@
 #include "actors/core/model/config/managed.hpp"
 #include "protocols/common/calls/render_slots.hpp"
+#include "protocols/common/requests/response_writer.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/names.hpp"
@@ -40,7 +41,8 @@ void add_config_headers(response& answer, const config_snapshot& snapshot,
   headers.emplace_back("Config-Type", type_of(snapshot, chosen));
   headers.emplace_back("Content-MD5", chosen.body->md5);
   add_no_cache(answer);
-  headers.emplace_back("Last-Modified", http_date(chosen.body->modify_time_ms));
+  const wall_time modified{milliseconds{chosen.body->modify_time_ms}};
+  headers.emplace_back("Last-Modified", http::http_date(modified));
   if (!chosen.gray)
     headers.emplace_back("Encrypted-Data-Key", chosen.body->encrypted_data_key);
   if (chosen.beta())

@@ -204,6 +204,8 @@ TEST_CASE("a rendered response is sent as the plain one is") {
   CHECK(http::status_of(once) == 404);
   const auto date = http::http_date(wall_time{milliseconds{784111777000}});
   CHECK(date == "Sun, 06 Nov 1994 08:49:37 GMT"); // RFC 9110, 5.6.7
+  CHECK(http::http_date(wall_time{}) == "Thu, 01 Jan 1970 00:00:00 GMT");
+  CHECK(http::http_date(wall_time::max()) == "Fri, 31 Dec 9999 23:59:59 GMT");
   for (const bool head : {false, true})
     for (const auto* connection : {"", "Connection: close\r\n"}) {
       std::string a, b;
