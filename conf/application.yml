@@ -520,6 +520,13 @@ muster:
       schedule.delay: 5000
       export.timeout: 30000
 
+  security:
+    # strict: every API requires credentials, and the node refuses to start with a
+    # setting that contradicts that. compatible: each API's own settings decide.
+    mode: compatible
+    # If there is no administrator, the node creates `nacos` with this password.
+    initial-admin-password: ""
+
   auth:
     password:
       # Characters that a new password has at least, and how many of these: lower

@@ -1,6 +1,7 @@
 add_subdirectory(version)
 add_subdirectory(settings)
 add_subdirectory(database)
+add_subdirectory(security)
 
 # Everything but main() is a library, so that a test can run a whole server on
 # a faulty file system.
@@ -24,7 +25,7 @@ target_link_libraries(muster_application
     muster_protocols_http muster_protocols_grpc muster_protocols_nacos
     muster_protocols_nacos_grpc muster_protocols_nacos_dns
     muster_protocols_consul_dns muster_protocols_consul_http
-    muster_protocols_dns_server muster_node_database
+    muster_protocols_dns_server muster_node_database muster_node_security
     muster_protocols_nacos_ai_http muster_protocols_console
     muster_protocols_apollo muster_protocols_conflux muster_protocols_memquorum
     muster_protocols_muster)

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/accounts/passwords.hpp"
 #include "actors/accounts/signing_key.hpp"
 #include "actors/core/accounts/rights.hpp"
 #include "actors/node/ldap_users.hpp"
@@ -85,6 +86,20 @@ result<void> check_anonymous(const settings& s) {
   return {};
 }
 
+result<void> check_initial_password(const settings& s,
+                                    const accounts::password_policy& policy) {
+  const std::string key = "security.initial-admin-password: ";
+  const auto& password = s.security.initial_admin_password.text;
+  if (password.empty())
+    return {};
+  if (password == "nacos")
+    return fail(errc::invalid_argument,
+                key + "this is Nacos' well-known default; choose another one");
+  if (const auto fine = accounts::check_password(password, policy); !fine)
+    return fail(errc::invalid_argument, key + fine.error().message);
+  return {};
+}
+
 access::principal_ptr nobody_of(const settings& s) {
   const auto reads = anonymous_reads(s);
   if (reads.empty())
@@ -100,8 +115,8 @@ access::principal_ptr nobody_of(const settings& s) {
 
 common::auth_switches switches_of(const settings& s) {
   return {.open = s.auth.enabled,
-          .admin = s.auth.admin_enabled.value_or(s.auth.enabled),
-          .console = s.auth.console_enabled.value_or(s.auth.enabled),
+          .admin = s.auth.guards_admin(),
+          .console = s.auth.guards_console(),
           .metrics = s.auth.metrics_enabled,
           .nobody = nobody_of(s)};
 }
@@ -113,6 +128,8 @@ result<common::authenticator_settings> accounts_of(const settings& s) {
   out.token_ttl = s.auth.token_expire;
   out.passwords = {s.auth.password_length_min,
                    static_cast<int>(s.auth.password_classes_min)};
+  if (const auto fine = check_initial_password(s, out.passwords); !fine)
+    return std::unexpected(fine.error());
   auto key = read_key(std::string(key_setting), s.auth.token_secret);
   auto previous = read_key(std::string(key_setting) + ".previous",
                            s.auth.token_secret_previous);

@@ -30,6 +30,8 @@
 #include "actors/node/node_metrics.hpp"
 #include "actors/node/oidc.hpp"
 #include "actors/node/own_data.hpp"
+#include "actors/node/security/account_monitor.hpp"
+#include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/node/tracing.hpp"
 #include "actors/node/version/version.hpp"
@@ -231,6 +233,22 @@ struct application::parts {
     mirror->start(*pool);
   }
 
+  /// Logs the exposure report, and returns its source for the console.
+  std::function<std::string()> publish_exposure() {
+    auto report = report_exposure(chosen, !node->facts().standalone);
+    for (const auto& each : report.apis)
+      spdlog::info("exposure ({}): {}", report.mode, describe_exposure(each));
+    for (const auto& each : report.warnings)
+      spdlog::warn("{}", each);
+    if (switches_of(chosen).any()
+        || !chosen.security.initial_admin_password.text.empty())
+      monitor = std::make_shared<account_monitor>(*node, chosen);
+    return [fixed = std::move(report), source = monitor] {
+      return exposure_json(fixed, source ? source->warnings()
+                                         : std::vector<std::string>{});
+    };
+  }
+
   /// They are closed yet.
   void make_doors() {
     metrics = std::make_shared<common::metrics_registry>();
@@ -255,7 +273,8 @@ struct application::parts {
                                   traffic,
                                   audit,
                                   oidc,
-                                  engine->tables()});
+                                  engine->tables(),
+                                  publish_exposure()});
   }
 
   /// Ends the process as an operator would.
@@ -279,6 +298,7 @@ struct application::parts {
   std::shared_ptr<net::tls_context> http_tls, sdk_tls;
   std::unique_ptr<runtime::node> node;
   std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<account_monitor> monitor; ///< null: accounts are not used
   std::shared_ptr<audit::journal> audit; ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
   std::shared_ptr<prometheus::Collectable> process_figures, access_log;
@@ -409,6 +429,8 @@ void application::stop() {
   if (!p.node)
     return;
   p.node->drain();
+  if (p.monitor)
+    p.monitor->stop();
   for (const auto& each : p.front_ends)
     each->prepare_stop();
   const auto grace = std::chrono::duration_cast<milliseconds>(

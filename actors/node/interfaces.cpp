@@ -62,6 +62,7 @@ std::string list_requests() {
   products.push_back(nacos::probes_product(nullptr, nullptr, path));
   admin::add_health(products, {}, path);
   products.push_back(admin::status_product({}));
+  products.push_back(admin::exposure_product({}));
   products.push_back(console::signpost_product(nullptr));
   for (const auto& product : products)
     for (const auto& row : product.routes) {
@@ -72,6 +73,11 @@ std::string list_requests() {
       out += row.pattern;
       out += '\n';
     }
+  for (const auto page = console::page_product(nullptr);
+       const auto& row : page.routes) {
+    out.append("console ").append(http::to_string(row.verb));
+    out.append(" ").append(row.pattern).append("\n");
+  }
   const auto add_message = [&out](std::string_view name) {
     out += "grpc ";
     out += name;

@@ -33,7 +33,8 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
 
 /// `http METHOD PATH` for each route and `grpc TYPE` for each message, one a
 /// line, from the tables that dispatch them; and the two messages that open a
-/// connection. Then Consul's routes, as `consul::list_routes` has them.
+/// connection. Then Consul's routes, as `consul::list_routes` has them. The
+/// console page's own routes are `console METHOD PATH`.
 std::string list_requests();
 /// Its last parts: `DOOR METHOD PATH` for each route of these doors.
 std::string list_apollo_routes();

@@ -23,7 +23,9 @@
 #include "actors/node/limits.hpp"
 #include "actors/node/oidc.hpp"
 #include "actors/node/reload.hpp"
+#include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/logging.hpp"
+#include "actors/node/settings/member_list.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/tracing.hpp"
 
@@ -138,6 +140,18 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   return (*app)->failed() ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
+void print_exposure(const settings& s) {
+  const auto members = configured_members(s);
+  const bool is_member =
+      (members && members->has_value()) || asks_address_server(s);
+  const auto report = report_exposure(s, is_member);
+  std::printf("exposure  security.mode=%s\n", report.mode.c_str());
+  for (const auto& each : report.apis)
+    std::printf("  %s\n", describe_exposure(each).c_str());
+  for (const auto& each : report.warnings)
+    std::printf("  warning: %s\n", each.c_str());
+}
+
 int check(const loaded_settings& loaded) {
   for (const auto& w : loaded.warnings)
     std::printf("%s\n", w.c_str());
@@ -156,6 +170,7 @@ int check(const loaded_settings& loaded) {
     return exit_code(fine.error());
   }
   std::printf("%s", loaded.text.c_str());
+  print_exposure(loaded.values);
   return EXIT_SUCCESS;
 }
 

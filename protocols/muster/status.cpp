@@ -159,6 +159,24 @@ constexpr common::route rows[] = {{http::method::get,
                                    common::compat_switch::none,
                                    &show_status}};
 
+struct exposure_parts final : common::product_parts {
+  std::function<std::string()> report;
+};
+
+awaitable<http::response> show_exposure(context& c) {
+  co_return http::reply(200, "application/json;charset=UTF-8",
+                        static_cast<const exposure_parts&>(*c.parts).report());
+}
+
+/// For administrators only, because the report names weak accounts.
+constexpr common::route exposure_rows[] = {
+    {http::method::get,
+     "/v1/cluster/exposure",
+     {common::scope::accounts, common::action::read, common::resource::fixed,
+      "console/exposure"},
+     common::compat_switch::none,
+     &show_exposure}};
+
 } // namespace status_api
 } // namespace
 
@@ -167,6 +185,15 @@ common::product status_product(std::function<api::balancer_actor()> balancer) {
   parts->balancer = std::move(balancer);
   auto out = http_product();
   out.routes = status_api::rows;
+  out.parts = std::move(parts);
+  return out;
+}
+
+common::product exposure_product(std::function<std::string()> report) {
+  auto parts = std::make_shared<status_api::exposure_parts>();
+  parts->report = std::move(report);
+  auto out = http_product();
+  out.routes = status_api::exposure_rows;
   out.parts = std::move(parts);
   return out;
 }

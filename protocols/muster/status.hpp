@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <string>
 #include <string_view>
 
 #include "actors/api/clients.hpp"
@@ -14,6 +15,9 @@ namespace muster::admin {
 
 /// `balancer` gives the way to the other members, anew each time.
 common::product status_product(std::function<api::balancer_actor()> balancer);
+
+/// Serves this node's exposure report, which `report` gives as JSON.
+common::product exposure_product(std::function<std::string()> report);
 
 inline constexpr std::string_view status_topic = "status";
 /// Tells other members this node's figures. Node and pool outlive it.

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """What clients could call at a released version can be called today.
 
-`released/COMMIT.txt` lists it: `musterd --list-interfaces`, the same of musterctl, the console's
-routes, the gRPC and GraphQL schemas, and the metrics of a running node. More may be there than it
-says, never less. With --list the list of this build is printed instead.
+`released/COMMIT.txt` lists it: `musterd --list-interfaces`, the same of musterctl, the gRPC and
+GraphQL schemas, and the metrics of a running node. More may be there than it says, never less.
+With --list the list of this build is printed instead.
 
 It also checks that the generated pages in deploy/docs/reference match the programs. With --update
 it rewrites those pages instead of comparing them.
@@ -26,10 +26,6 @@ from support.server import wait_until  # noqa: E402
 from upgrade import RELEASES  # noqa: E402
 
 RELEASED = Path(__file__).parent / "released"
-# `--list-interfaces` does not name the routes of the console's page (protocols/console/routes.cpp).
-CONSOLE = ["GET /", "GET /ui/index.html", "GET /ui/api/session", "POST /ui/api/session",
-           "DELETE /ui/api/session", "POST /ui/api/consul-token", "DELETE /ui/api/consul-token",
-           "POST /ui/api/call", "POST /ui/api/may", "POST /ui/api/watch"]
 # The newest list must have lines of each of these kinds.
 KINDS = {"http", "grpc", "consul", "apollo", "conflux", "memquorum", "console", "rpc", "field",
          "graphql", "setting", "known", "flag", "command", "argument", "metric", "label"}
@@ -46,7 +42,8 @@ def declared(node: Node, printed: list[str]) -> set[str]:
     """All but the metrics. The manual's remarks on Consul's routes are cut off."""
     lines = [line.partition("\t")[0] for line in printed]
     lines += printed_by(Path(node.server.binary).with_name("musterctl"))
-    lines += [f"console {route}" for route in CONSOLE]
+    # The console's files are probed by one that exists.
+    lines = [line.replace("/ui/{file...}", "/ui/index.html") for line in lines]
     # The console's port also serves these routes of the main port.
     lines += [f"console {line.removeprefix('http ')}" for line in printed
               if re.match(r"http .*/(console|auth)/", line)]

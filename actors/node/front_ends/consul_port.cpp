@@ -191,6 +191,7 @@ make_consul_parts(const front_end_parts& parts) {
     return nullptr;
   auto out = std::make_shared<consul::http_parts>();
   out->door = parts.consul;
+  out->requires_token = parts.chosen.security.is_strict();
   // What is wrong with them is told when the port is opened.
   if (auto proxies =
           probing::networks::parse(parts.chosen.consul.trusted_proxies))

@@ -14,6 +14,7 @@
 #include "protocols/consul/v1/services/dns_catalog.hpp"
 #include "protocols/dns/server/server.hpp"
 #include "protocols/dns/services.hpp"
+#include "protocols/dns/without_metadata.hpp"
 #include "protocols/nacos/dns/zone.hpp"
 
 namespace muster {
@@ -60,6 +61,9 @@ public:
     auto zones = zones_of(s);
     if (!zones)
       return std::unexpected(zones.error());
+    if (s.security.is_strict())
+      for (auto& zone : *zones)
+        zone = dns::without_metadata(std::move(zone));
     auto opened = dns::server::open(parts_.node, parts_.pool, std::move(*zones),
                                     std::move(wanted));
     if (!opened)

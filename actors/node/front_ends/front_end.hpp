@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -47,6 +48,8 @@ struct front_end_parts {
   std::shared_ptr<audit::recorder> audit;    ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
   raft::state_store& tables;                 ///< for back-ups
+  /// The current exposure report as JSON. Any thread.
+  std::function<std::string()> exposure;
   /// What Consul's API and DNS share; null if that is off.
   std::shared_ptr<consul::v1::door> consul = {};
   /// What that API and the console share; likewise.

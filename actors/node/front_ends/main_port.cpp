@@ -12,6 +12,7 @@
 #include "actors/node/front_ends/side_port.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/node_metrics.hpp"
+#include "actors/node/security/strict_routes.hpp"
 #include "protocols/common/calls/lock_calls.hpp"
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/console/routes.hpp"
@@ -96,6 +97,7 @@ void add_monitoring(std::vector<common::product>& to,
   admin::add_health(to, {&from.pool, leaderless}, s.server.context_path);
   to.push_back(
       admin::status_product([&node = from.node] { return node.balancer(); }));
+  to.push_back(admin::exposure_product(from.exposure));
 }
 
 class main_port final : public front_end {
@@ -125,6 +127,8 @@ public:
     const auto signpost = std::make_shared<console::signpost_parts>();
     signpost->context_path = s.console.context_path;
     products_.push_back(console::signpost_product(signpost));
+    if (s.security.is_strict())
+      strict_routes_.apply(products_);
     http_ = std::make_unique<http::server>(
         http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
     if (auto started = http_->start(); !started)
@@ -170,6 +174,7 @@ private:
   std::shared_ptr<const void> locks_;
   std::unique_ptr<nacos::udp::pusher> pushes_;
   std::shared_ptr<nacos::check_runner> checks_;
+  strict_routes strict_routes_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;
   side_port console_{side_port::for_console(parts_.chosen)};

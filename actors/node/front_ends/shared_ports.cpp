@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "actors/node/front_ends/http_settings.hpp"
+#include "actors/node/security/strict_routes.hpp"
 
 namespace muster {
 
@@ -58,6 +59,8 @@ private:
     wanted.port = parts_.chosen.shared.http_port;
     wanted.limits.connections_max = parts_.chosen.shared.connections_max;
     wanted.reads_forms = false;
+    if (parts_.chosen.security.is_strict())
+      strict_routes_.apply(products_);
     http_ = std::make_unique<http::server>(
         std::move(wanted), parts_.node, parts_.pool, products_, parts_.metrics);
     return http_->start();
@@ -84,6 +87,7 @@ private:
 
   const front_end_parts parts_;
   const std::vector<std::unique_ptr<shared_door>> doors_;
+  strict_routes strict_routes_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;
   std::unique_ptr<rpc::server> grpc_;

@@ -11,7 +11,6 @@ namespace muster {
 
 namespace {
 
-constexpr std::uint16_t usual_console_port = 8081;
 /// People are few beside clients, whose descriptors they must leave alone.
 constexpr std::size_t share_of_connections = 16;
 
@@ -33,13 +32,8 @@ bool is_for_console_or_engine(const common::route& row) {
 } // namespace
 
 side_port::plan side_port::for_console(const settings& s) {
-  // Nodes with other main ports may share a machine.
-  const bool is_usual = s.server.port == settings::server_group{}.port;
-  return {
-      "console", "console.port",
-      s.console.port.value_or(is_usual ? usual_console_port : std::uint16_t{0}),
-      s.console.context_path,
-      s.memquorum.enabled ? is_for_console_or_engine : is_for_console};
+  return {"console", "console.port", s.console_port(), s.console.context_path,
+          s.memquorum.enabled ? is_for_console_or_engine : is_for_console};
 }
 
 side_port::plan side_port::for_mcp_registry(const settings& s) {

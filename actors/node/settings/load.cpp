@@ -11,6 +11,7 @@
 #include "actors/node/settings/command_line.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/member_list.hpp"
+#include "actors/node/settings/security_mode.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/values.hpp"
@@ -194,6 +195,8 @@ void check_together(loaded_settings& out, assigner& to) {
                 "port " + std::to_string(values.server.port) + " + "
                   + std::to_string(values.grpc.port_offset)
                   + " is not a port");
+  for (const auto& conflict : apply_security_mode(out))
+    to.complain({conflict.key, "", "settings"}, conflict.message);
   check_members(out, to);
   check_database(out);
   check_tls(values, to);

@@ -262,7 +262,23 @@ struct settings {
     std::uint32_t password_length_min = 8;
     std::uint32_t password_classes_min = 3;
     std::string anonymous_read; ///< resources, separated by commas
+
+    bool guards_admin() const noexcept {
+      return admin_enabled.value_or(enabled);
+    }
+    bool guards_console() const noexcept {
+      return console_enabled.value_or(enabled);
+    }
   } auth;
+
+  struct security_group {
+    /// `strict` makes every API deny by default; see security_mode.hpp.
+    std::string mode = "compatible";
+    /// If no administrator exists, the node creates one with this password.
+    secret initial_admin_password;
+
+    bool is_strict() const noexcept { return mode == "strict"; }
+  } security;
 
   /// Who changed what, and who was refused.
   struct audit_group {
@@ -395,6 +411,10 @@ struct settings {
   }
   std::uint16_t cluster_port() const noexcept {
     return static_cast<std::uint16_t>(server.port + cluster_port_offset);
+  }
+  /// 0 = none. Nodes with other main ports may share a machine.
+  std::uint16_t console_port() const noexcept {
+    return console.port.value_or(server.port == 8848 ? 8081 : 0);
   }
   const std::string& dns_address() const noexcept {
     return dns.address.empty() ? server.address : dns.address;

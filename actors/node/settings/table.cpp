@@ -374,6 +374,10 @@ constexpr row rows[] = {
     "prometheus.metrics.enabled")),
 
   // -- auth -------------------------------------------------------------------
+  choice<&s::security, &s::security_group::mode>(
+    "security.mode", "compatible|strict"),
+  hidden_text<&s::security, &s::security_group::initial_admin_password>(
+    "security.initial-admin-password"),
   flag<&s::auth, &s::auth_group::enabled>("core.auth.enabled"),
   flag<&s::auth, &s::auth_group::admin_enabled>("core.auth.admin.enabled"),
   flag<&s::auth, &s::auth_group::console_enabled>("core.auth.console.enabled"),

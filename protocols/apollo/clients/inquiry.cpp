@@ -119,13 +119,22 @@ awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
 
 std::optional<http::response> turn_away(const common::context& c,
                                         const cl::Guard& guard) {
-  if (guard.secrets().empty())
+  // In strict mode the route states a permission.
+  const bool requires_key =
+      c.row != nullptr && c.row->needs.what != common::action::none;
+  if (guard.secrets().empty() && !requires_key)
     return std::nullopt;
+  if (requires_key
+      && (guard.secrets().empty() || !c.request.has_header("Authorization")))
+    return framework_error(401,
+                           "Unauthorized: sign the request with an access key "
+                           "of the app (security.mode=strict)",
+                           c.request);
   const auto now_ms = to_unix_ms(c.node.time().wall());
   const auto fault = fault_of(c.request, guard, now_ms);
   if (fault.empty())
     return std::nullopt;
-  if (!guard.only_observes())
+  if (!guard.only_observes() || requires_key)
     return framework_error(401, fault, c.request);
   log_observed(c.request, fault, now_ms);
   return std::nullopt;

@@ -101,6 +101,11 @@ private:
     return from_.node.facts().standalone || group().leader.value != 0;
   }
   bool needs_leader() const;
+  /// Clients probe the leader without a token, and a login is how they get one.
+  bool requires_token() const {
+    return by_.parts.requires_token && to_.pattern != "/v1/status/leader"
+           && to_.pattern != "/v1/acl/login";
+  }
   reply go_on(const reply& after, const v1::outcome& done);
   awaitable<reply> take_over(handed_over what);
   awaitable<bool> watch(inbox& with, std::vector<std::string> names);
@@ -131,6 +136,11 @@ std::optional<reply> exchange::read() {
   call_.from = caller_of(request, by_.parts.proxies);
   if (call_.at.acl_enabled)
     call_.secret = secret_of(request, query_);
+  // "anonymous" is the published secret of the anonymous token.
+  if (requires_token() && (call_.secret.empty() || call_.secret == "anonymous"))
+    return v1::text_reply("Permission denied: this request needs an ACL token "
+                          "(security.mode=strict)",
+                          403);
   try {
     if (!to_.is(v1::local))
       options_ = v1::read_query_options(call_, request.header("Cache-Control"));
@@ -159,11 +169,15 @@ bool exchange::needs_leader() const {
   if (!options_.is_stale && !to_.is(v1::local) && !to_.is(v1::blind))
     return true;
   // The token may have been made a moment ago, at another node.
-  return !call_.secret.empty() && !to_.is(v1::tokenless) && has_leader()
-         && !token_now(from_.node, call_.at, call_.secret);
+  return !call_.secret.empty() && (!to_.is(v1::tokenless) || requires_token())
+         && has_leader() && !token_now(from_.node, call_.at, call_.secret);
 }
 
 reply exchange::decide() {
+  // The dispatcher accepts an unknown token on these routes.
+  if (to_.is(v1::tokenless) && requires_token()
+      && !token_now(from_.node, call_.at, call_.secret))
+    return v1::text_reply("ACL not found", 403);
   refresh(call_, from_.node);
   if (const auto space = v1::other_namespace(call_); !space.empty())
     call_.of_namespace = from_.node.catalog_of(space);

@@ -20,6 +20,9 @@ using log_listener =
 /// What the requests of Consul's port share.
 struct http_parts : common::product_parts {
   std::shared_ptr<const v1::door> door;
+  /// Refuses requests without a valid token, whatever the anonymous token and
+  /// the default token allow.
+  bool requires_token = false;
   /// Whose `X-Forwarded-For` names the caller.
   probing::networks proxies;
   /// Gives the lines of the node's log to a listener, for as long as that

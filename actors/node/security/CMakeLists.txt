@@ -1,0 +1,3 @@
+muster_optimize_less()
+muster_library(muster_node_security
+  DEPS muster_protocols_common muster_protocols_probing muster_settings PCH net)

@@ -1,0 +1,63 @@
+#pragma once
+
+#include <condition_variable>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "actors/core/base/clock.hpp"
+#include "actors/node/settings/settings.hpp"
+
+namespace muster::accounts {
+class book;
+} // namespace muster::accounts
+
+namespace muster::api {
+class node;
+} // namespace muster::api
+
+namespace muster {
+
+/// Watches for two ways in which anyone can become an administrator: no
+/// administrator exists yet, or a migration has brought Nacos' seeded
+/// `nacos`/`nacos`. It fixes both with `security.initial-admin-password`, and
+/// warns if that is not set.
+///
+/// It has a thread of its own because hashing a password blocks.
+class account_monitor {
+public:
+  /// On a node that already serves, the first check and its change are done
+  /// when this returns. The node outlives the call to `stop`.
+  account_monitor(api::node& node, const settings& s);
+
+  /// The warnings that apply now. Any thread.
+  std::vector<std::string> warnings() const;
+  void stop();
+
+private:
+  /// False while the node does not serve or a change is pending.
+  bool check();
+  bool has_seeded_password(const accounts::book& book);
+  void set_admin_password(bool is_first_admin);
+  void publish(std::vector<std::string> found);
+  void pause(const std::stop_token& stop, milliseconds duration);
+
+  api::node& node_;
+  const secret initial_password_;
+  const bool is_strict_;
+  std::shared_ptr<const accounts::book> checked_;
+  std::string verified_hash_;
+  bool is_seeded_hash_ = false;
+  std::optional<steady_time> proposed_at_;
+
+  mutable std::mutex mutex_;
+  std::condition_variable_any stopped_;
+  std::vector<std::string> warnings_;
+  std::jthread thread_;
+};
+
+} // namespace muster

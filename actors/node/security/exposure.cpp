@@ -1,0 +1,325 @@
+#include "actors/node/security/exposure.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <string_view>
+#include <utility>
+
+#include "protocols/common/text/json_out.hpp"
+#include "protocols/probing/networks.hpp"
+
+namespace muster {
+
+namespace {
+namespace exposure {
+
+using subjects = std::initializer_list<std::string_view>;
+
+void add(std::vector<std::string>& to, subjects more) {
+  for (const auto each : more)
+    if (std::ranges::find(to, each) == to.end())
+      to.emplace_back(each);
+}
+
+/// Anonymous callers can read and change these.
+void open_up(exposed_api& api, subjects data) {
+  add(api.anonymous_read, data);
+  add(api.anonymous_write, data);
+  api.is_open = true;
+}
+
+std::string joined(const std::vector<std::string>& all) {
+  std::string out;
+  for (const auto& each : all)
+    out += (out.empty() ? "" : ", ") + each;
+  return out.empty() ? "nothing" : out;
+}
+
+std::string endpoint_of(const exposed_api& api) {
+  return (api.address.contains(':') ? '[' + api.address + ']' : api.address)
+         + ':' + std::to_string(api.port);
+}
+
+std::string tls_of(const settings::client_tls_group& tls) {
+  return !tls.is_on() ? "off" : tls.plain_too ? "optional" : "required";
+}
+
+std::string accounts_if(bool is_on) {
+  return is_on ? "accounts" : "none";
+}
+
+bool has_accounts(const settings& s) {
+  return s.auth.enabled || s.auth.guards_admin() || s.auth.guards_console();
+}
+
+bool consul_denies(const settings& s) {
+  return s.consul.acl_enabled && s.consul.default_policy == "deny";
+}
+
+/// What `core.auth.enabled` controls.
+void add_client_access(exposed_api& api, const settings& s, subjects data) {
+  if (!s.auth.enabled)
+    open_up(api, data);
+  else if (!s.auth.anonymous_read.empty())
+    add(api.anonymous_read, {s.auth.anonymous_read + " (auth.anonymous.read)"});
+}
+
+void add_metrics(exposed_api& api, const settings& s) {
+  if (!s.auth.metrics_enabled)
+    add(api.anonymous_read, {"metrics"});
+}
+
+/// The routes that the main port and the console port have in common.
+void add_console_access(exposed_api& api, const settings& s) {
+  if (!s.auth.guards_console())
+    open_up(api, {"configs", "services", "namespaces"});
+  if (!has_accounts(s))
+    open_up(api, {"accounts"});
+  if (s.auth.guards_console() && !s.security.is_strict())
+    add(api.anonymous_read, {"the list of namespaces"});
+}
+
+exposed_api nacos_http(const settings& s) {
+  exposed_api api{"Nacos HTTP", s.server.address, s.server.port, tls_of(s.tls),
+                  accounts_if(has_accounts(s))};
+  std::vector<std::string> open_parts;
+  for (const auto& [is_guarded, part] :
+       {std::pair{s.auth.enabled, "client API"},
+        std::pair{s.auth.guards_admin(), "admin API"},
+        std::pair{s.auth.guards_console(), "console API"}})
+    if (!is_guarded)
+      open_parts.emplace_back(part);
+  if (has_accounts(s) && !open_parts.empty())
+    api.authentication += " (not on: " + joined(open_parts) + ")";
+  add_client_access(api, s, {"configs", "services"});
+  if (!s.auth.guards_admin())
+    open_up(api, {"configs", "services", "namespaces", "cluster members"});
+  add_console_access(api, s);
+  if (!has_accounts(s) && !s.auth.metrics_enabled && !s.consul.acl_enabled
+      && s.apollo.admin_token.text.empty())
+    add(api.anonymous_read, {"backups"});
+  add_metrics(api, s);
+  return api;
+}
+
+exposed_api nacos_grpc(const settings& s) {
+  exposed_api api{"Nacos gRPC", s.grpc_address(), s.sdk_port(),
+                  tls_of(s.tls_of_sdk()), accounts_if(s.auth.enabled)};
+  add_client_access(api, s, {"configs", "services", "locks"});
+  return api;
+}
+
+exposed_api console_port(const settings& s) {
+  exposed_api api{"Console", s.server.address, s.console_port(), tls_of(s.tls),
+                  accounts_if(s.auth.guards_console())};
+  add_console_access(api, s);
+  if (!s.console.has_page || has_accounts(s))
+    return api;
+  // The page also forwards requests to other APIs.
+  open_up(api, {"cluster members"});
+  if (s.consul.enabled && s.consul_address() == s.server.address
+      && !consul_denies(s))
+    open_up(api, {"Consul keys and sessions"});
+  if (s.apollo.enabled && s.apollo.admin_token.text.empty())
+    open_up(api, {"Apollo items and releases"});
+  return api;
+}
+
+exposed_api mcp_registry(const settings& s) {
+  exposed_api api{"MCP registry", s.server.address, s.mcp_registry.port,
+                  tls_of(s.tls), accounts_if(s.auth.enabled)};
+  add_client_access(api, s, {"MCP servers"});
+  api.anonymous_write.clear(); // This API is read-only.
+  return api;
+}
+
+exposed_api consul_http(const settings& s) {
+  const auto& consul = s.consul;
+  exposed_api api{"Consul", s.consul_address(), consul.port, tls_of(s.tls),
+                  consul.acl_enabled
+                      ? "ACL tokens (default " + consul.default_policy + ")"
+                      : "none"};
+  if (s.security.is_strict())
+    return api;
+  if (!consul_denies(s))
+    open_up(api, {"keys", "sessions", "services", "health checks"});
+  if (consul.acl_enabled) {
+    const std::string_view granted = consul.default_token.text.empty()
+                                         ? "what the anonymous token allows"
+                                         : "what the default token allows";
+    add(api.anonymous_read, {granted});
+    add(api.anonymous_write, {granted});
+  } else {
+    open_up(api, {"snapshots"});
+  }
+  if (has_accounts(s) || s.auth.metrics_enabled)
+    return api;
+  if (!consul.acl_enabled && !consul.config_prefix.empty())
+    open_up(api, {"configs"});
+  if (!consul_denies(s))
+    open_up(api, {"cluster members"});
+  if (consul.acl_enabled && consul.management_token.text.empty())
+    add(api.anonymous_write, {"the first management token (until it exists)"});
+  return api;
+}
+
+exposed_api dns_port(const settings& s) {
+  exposed_api api{"DNS", s.dns_address(), s.dns.port, "off", "none"};
+  add(api.anonymous_read, {"addresses and ports of services"});
+  api.is_open = !s.auth.enabled || (s.consul.enabled && !consul_denies(s));
+  if (api.is_open)
+    add(api.anonymous_read, {"metadata (TXT records)"});
+  else if (!s.security.is_strict())
+    add(api.anonymous_read,
+        {"metadata that auth.anonymous.read or Consul's DNS token allows"});
+  if (!s.dns.upstream.empty())
+    add(api.anonymous_read, {"other domains (dns.upstream)"});
+  return api;
+}
+
+exposed_api apollo_http(const settings& s) {
+  const bool has_token = !s.apollo.admin_token.text.empty();
+  exposed_api api{"Apollo", s.shared_address(), s.shared.http_port,
+                  tls_of(s.tls), "access keys for clients, "};
+  api.authentication += has_accounts(s) ? "accounts and tokens"
+                        : has_token     ? "tokens"
+                                        : "none";
+  api.authentication += " for the Open API";
+  if (!has_accounts(s) && !has_token) {
+    open_up(api, {"Open API tokens", "all apps (with such a token)"});
+  } else if (!s.security.is_strict()) {
+    add(api.anonymous_read, {"releases of apps without an access key"});
+    api.is_open = true;
+  }
+  return api;
+}
+
+/// Conflux and MemQuorum have the same rules for HTTP and gRPC.
+void add_shared(std::vector<exposed_api>& to, const settings& s,
+                const std::string& name, subjects data, subjects http_only) {
+  exposed_api http{name + " HTTP", s.shared_address(), s.shared.http_port,
+                   tls_of(s.tls), accounts_if(has_accounts(s))};
+  exposed_api grpc{name + " gRPC", s.shared_address(), s.shared.grpc_port,
+                   tls_of(s.tls_of_sdk()), http.authentication};
+  if (!has_accounts(s)) {
+    open_up(grpc, data);
+    open_up(http, data);
+    open_up(http, http_only);
+  } else if (name == "Conflux" && !s.security.is_strict()) {
+    add(http.anonymous_read, {"cluster status"});
+  }
+  add_metrics(http, s);
+  to.push_back(std::move(http));
+  to.push_back(std::move(grpc));
+}
+
+exposed_api cluster_port(const settings& s) {
+  const bool has_tls = s.cluster.has_tls();
+  exposed_api api{"Cluster", s.server.address, s.cluster_port(),
+                  has_tls ? "required" : "off",
+                  has_tls ? "node certificates" : "none"};
+  if (!has_tls)
+    open_up(api, {"all data"});
+  return api;
+}
+
+void warn_of_open_addresses(exposure_report& report) {
+  std::vector<std::string> open;
+  for (const auto& api : report.apis)
+    if (api.is_open && !probing::is_loopback(api.address))
+      open.push_back(api.name + " on " + endpoint_of(api));
+  if (!open.empty())
+    report.warnings.push_back(
+        "other hosts can read or change data without authentication: "
+        + joined(open)
+        + ". Set security.mode=strict, or listen on 127.0.0.1 only");
+}
+
+/// Nacos 3 guards these two APIs by default, so its container image is started
+/// with a token key and a server identity, but without NACOS_AUTH_ENABLE.
+void warn_of_nacos_defaults(exposure_report& report, const settings& s) {
+  const auto& auth = s.auth;
+  const bool has_secrets = !auth.token_secret.text.empty()
+                           || !auth.identity_key.empty()
+                           || !auth.identity_value.text.empty();
+  if (!has_secrets || auth.enabled)
+    return;
+  const auto warn = [&](const std::string& api, const std::string& variable) {
+    report.warnings.push_back(
+        "a token key or server identity is set (NACOS_AUTH_TOKEN, "
+        "NACOS_AUTH_IDENTITY_*), but the "
+        + api + " API requires no authentication, unlike in Nacos 3. Set "
+        + "core.auth." + api + ".enabled (" + variable
+        + ") to true, or to false to keep it open");
+  };
+  if (!auth.admin_enabled.has_value())
+    warn("admin", "NACOS_AUTH_ADMIN_ENABLE");
+  if (!auth.console_enabled.has_value())
+    warn("console", "NACOS_AUTH_CONSOLE_ENABLE");
+}
+
+void write_texts(common::json_out& out, std::span<const std::string> texts) {
+  for (const auto& each : texts)
+    out.value(each);
+}
+
+} // namespace exposure
+} // namespace
+
+exposure_report report_exposure(const settings& s, bool is_member) {
+  exposure_report out{
+      s.security.mode, {exposure::nacos_http(s), exposure::nacos_grpc(s)}, {}};
+  auto& apis = out.apis;
+  if (s.console_port() != 0)
+    apis.push_back(exposure::console_port(s));
+  if (s.mcp_registry.enabled)
+    apis.push_back(exposure::mcp_registry(s));
+  if (s.consul.enabled)
+    apis.push_back(exposure::consul_http(s));
+  if (s.dns.enabled)
+    apis.push_back(exposure::dns_port(s));
+  if (s.apollo.enabled)
+    apis.push_back(exposure::apollo_http(s));
+  if (s.conflux.enabled)
+    exposure::add_shared(apis, s, "Conflux", {"configs"},
+                         {"tenants", "webhooks", "cluster members"});
+  if (s.memquorum.enabled)
+    exposure::add_shared(apis, s, "MemQuorum", {"keys"}, {"the log level"});
+  if (is_member)
+    apis.push_back(exposure::cluster_port(s));
+  exposure::warn_of_open_addresses(out);
+  exposure::warn_of_nacos_defaults(out, s);
+  return out;
+}
+
+std::string describe_exposure(const exposed_api& api) {
+  return api.name + " on " + exposure::endpoint_of(api) + "; TLS: " + api.tls
+         + "; authentication: " + api.authentication
+         + "; anonymous read: " + exposure::joined(api.anonymous_read)
+         + "; anonymous write: " + exposure::joined(api.anonymous_write);
+}
+
+std::string exposure_json(const exposure_report& report,
+                          std::span<const std::string> more_warnings) {
+  std::string json;
+  common::json_out out(json);
+  out.object().member("mode", report.mode).key("warnings").array();
+  exposure::write_texts(out, report.warnings);
+  exposure::write_texts(out, more_warnings);
+  out.end().key("apis").array();
+  for (const auto& api : report.apis) {
+    out.object()
+        .member("name", api.name)
+        .member("address", exposure::endpoint_of(api))
+        .member("tls", api.tls)
+        .member("authentication", api.authentication);
+    exposure::write_texts(out.key("anonymousRead").array(), api.anonymous_read);
+    exposure::write_texts(out.end().key("anonymousWrite").array(),
+                          api.anonymous_write);
+    out.end().end();
+  }
+  out.end().end();
+  return json;
+}
+
+} // namespace muster

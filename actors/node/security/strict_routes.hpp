@@ -1,0 +1,24 @@
+#pragma once
+
+#include <deque>
+#include <span>
+#include <vector>
+
+#include "protocols/common/requests/route.hpp"
+
+namespace muster {
+
+/// Makes HTTP routes deny by default, for `security.mode=strict`. The original
+/// products leave some routes open even with authentication on, and a route
+/// that states no permission is open too.
+class strict_routes {
+public:
+  /// Gives every such route a permission, except for health probes and what a
+  /// login needs. The products then refer to routes that this object owns.
+  void apply(std::span<common::product> products);
+
+private:
+  std::deque<std::vector<common::route>> tables_;
+};
+
+} // namespace muster

@@ -1,0 +1,54 @@
+#include "actors/node/settings/security_mode.hpp"
+
+#include <string_view>
+
+namespace muster {
+
+std::vector<mode_conflict> apply_security_mode(loaded_settings& loaded) {
+  auto& s = loaded.values;
+  std::vector<mode_conflict> conflicts;
+  if (!s.security.is_strict())
+    return conflicts;
+  const auto forbid = [&](bool is_open, const std::string& key,
+                          std::string_view value, std::string_view effect) {
+    if (is_open && loaded.given.contains("muster." + key))
+      conflicts.push_back(
+          {key, std::string(value) + " contradicts security.mode=strict: it "
+                    + std::string(effect) + ". Remove this setting"});
+  };
+
+  auto& auth = s.auth;
+  forbid(!auth.enabled, "core.auth.enabled", "'false'",
+         "opens the client APIs");
+  forbid(auth.admin_enabled == false, "core.auth.admin.enabled", "'false'",
+         "opens the admin API");
+  forbid(auth.console_enabled == false, "core.auth.console.enabled", "'false'",
+         "opens the console API");
+  forbid(!auth.metrics_enabled, "core.auth.metrics.enabled", "'false'",
+         "opens the metrics");
+  forbid(!auth.anonymous_read.empty(), "auth.anonymous.read",
+         "'" + auth.anonymous_read + "'", "lets anonymous callers read data");
+  forbid(s.cluster.plaintext, "cluster.plaintext", "'true'",
+         "lets anyone who reaches the cluster port change all data; members "
+         "need cluster.tls.*");
+  auth.enabled = true;
+  auth.admin_enabled = true;
+  auth.console_enabled = true;
+  auth.metrics_enabled = true;
+
+  // With ACLs a backup needs a Consul token, which a node without the Consul
+  // API could not have issued.
+  if (auto& consul = s.consul; consul.enabled) {
+    forbid(!consul.acl_enabled, "consul.acl.enabled", "'false'",
+           "opens the Consul API");
+    forbid(consul.default_policy != "deny", "consul.acl.default-policy",
+           "'allow'", "allows whatever no rule denies");
+    forbid(!consul.default_token.text.empty(), "consul.acl.tokens.default",
+           "a default token", "gives its permissions to anonymous callers");
+    consul.acl_enabled = true;
+    consul.default_policy = "deny";
+  }
+  return conflicts;
+}
+
+} // namespace muster
