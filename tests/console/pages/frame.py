@@ -88,7 +88,22 @@ def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
         for label in ("Password", "The password again"):
             desk.field(label).fill(PASSWORD)
         desk.button("Make the administrator").click()
-        expect(desk.row(node.address)).to_contain_text("leader")
+        expect(desk.row("leader")).to_contain_text(node.address)
+
+
+def strict_mode_offers_no_first_administrator(browser: Browser) -> None:
+    settings = {**WITH_ACCOUNTS, "security.mode": "strict"}
+    with (Node(settings) as node,
+          contextlib.closing(Desk(browser, Cluster([node], settings), Look(), "")) as desk):
+        desk.open()
+        expect(desk.main).to_contain_text("Set security.initial-admin-password")
+        expect(desk.button("Make the administrator")).to_have_count(0)
+        node.args.append(f"--security.initial-admin-password={PASSWORD}")
+        node.restart()
+        desk.field("User").fill("nacos")
+        desk.field("Password").fill(PASSWORD)
+        desk.button("Log in").click()
+        expect(desk.main).to_contain_text("Security mode: strict")
 
 
 def log_in_by_a_provider(browser: Browser) -> None:
@@ -119,4 +134,5 @@ def log_in_by_a_provider(browser: Browser) -> None:
 
 OPEN = [language_and_colours_are_kept]
 GUARDED = [log_in_and_out_by_keyboard, rights_come_and_go_without_a_reload]
-ALONE = [the_first_visitor_makes_the_administrator, log_in_by_a_provider]
+ALONE = [the_first_visitor_makes_the_administrator, strict_mode_offers_no_first_administrator,
+         log_in_by_a_provider]

@@ -11,12 +11,15 @@ from console.desk import Desk, Look
 
 def see_that_all_is_well(desk: Desk) -> None:
     desk.open()
-    nodes = desk.main.get_by_role("table", name=desk.t("Nodes"))
-    for node in desk.cluster.nodes:
-        expect(desk.row(node.address)).to_contain_text(desk.t("up"))
-        expect(desk.row(node.address)).to_contain_text(re.compile(r"\d / 3"))
+    nodes = desk.main.get_by_role("table", name=desk.t("Nodes"), exact=True)
+    rows = [nodes.get_by_role("row").filter(has_text=node.address) for node in desk.cluster.nodes]
+    for row in rows:
+        expect(row).to_contain_text(desk.t("up"))
+        expect(row).to_contain_text(re.compile(r"\d / 3"))
     expect(nodes.get_by_text(desk.t("leader"), exact=True)).to_have_count(1)
-    expect(desk.row(desk.cluster.nodes[0].address)).to_contain_text(desk.t("this node"))
+    expect(rows[0]).to_contain_text(desk.t("this node"))
+    exposure = desk.main.get_by_role("table", name=desk.t("Exposure of this node"))
+    expect(exposure).to_contain_text(f"Nacos HTTP, {desk.cluster.nodes[0].address}")
     configs = desk.main.locator("dt", has_text=desk.t("Configs")).locator("+ dd")
     before = int(configs.inner_text().replace(",", ""))
     for _ in range(5):

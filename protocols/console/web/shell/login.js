@@ -3,6 +3,7 @@ import { call, messageOf } from "../lib/api.js";
 import { commandBox } from "../lib/commands.js";
 import { fill, h } from "../lib/dom.js";
 import { field, valuesOf } from "../lib/form.js";
+import { may } from "../lib/rights.js";
 import { changeCookie, session } from "../lib/session.js";
 import { t } from "../lib/words.js";
 
@@ -62,10 +63,7 @@ function firstAdminForm() {
   );
 }
 
-/** @param {import("../lib/page.js").Page} page */
-export function show(page) {
-  page.head(t("Log in"));
-  if (!session.hasAdmin) return fill(page.body, firstAdminForm());
+function loginForm() {
   const attributes = { autocomplete: "username", autocapitalize: "none" };
   const form = formFor(
     t("Log in"),
@@ -75,5 +73,19 @@ export function show(page) {
   );
   if (session.providerUrl)
     form.append(h("a", { href: session.providerUrl }, t("Log in with your company's account")));
-  return fill(page.body, form);
+  return form;
+}
+
+/** @param {import("../lib/page.js").Page} page */
+export function show(page) {
+  page.head(t("Log in"));
+  if (session.hasAdmin) return fill(page.body, loginForm());
+  // Strict mode lets no anonymous caller create the first administrator.
+  const hint = t("There is no administrator. Set security.initial-admin-password and restart.");
+  may(firstAdmin("")).then((allowed) =>
+    allowed
+      ? fill(page.body, firstAdminForm())
+      : fill(page.body, h("p", { class: "notice warn" }, hint), loginForm()),
+  );
+  return page.body;
 }

@@ -17,6 +17,8 @@ export default {
   Areas: "功能导航",
   "Wrong user or password.": "用户名或密码错误。",
   "Make the administrator": "创建管理员",
+  "There is no administrator. Set security.initial-admin-password and restart.":
+    "尚无管理员。请设置 security.initial-admin-password 并重启。",
   "The passwords differ.": "两次输入的密码不一致。",
   "There is no account yet. Choose the password of the administrator, nacos.":
     "还没有任何账户。请设置管理员 nacos 的密码。",

@@ -3,6 +3,7 @@ import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { bytes, count, t } from "../../lib/words.js";
 import { chart, spanMs } from "./chart.js";
+import { exposureCard } from "./exposure.js";
 import { problemsOf } from "./status.js";
 
 /** @typedef {import("./status.js").Status} Status */
@@ -137,6 +138,7 @@ export function show(page) {
       { class: "charts" },
       curves.map((one) => one.element),
     ),
+    exposureCard(page),
   );
   page.watch({ path: "/muster/v1/cluster/status" }, (/** @type {Status} */ status) => {
     const at = Date.now();

@@ -41,5 +41,12 @@ export default {
   Instances: "实例",
   "Unhealthy instances": "不健康实例",
   "What the cluster holds": "集群数据",
+  "Exposure of this node": "本节点的暴露面",
+  "Security mode: {mode}": "安全模式：{mode}",
+  "API and address": "API 与地址",
+  Authentication: "认证方式",
+  "Anonymous read": "匿名可读",
+  "Anonymous write": "匿名可写",
+  nothing: "无",
   "Nothing is wrong.": "一切正常。",
 };
