@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <chrono>
 #include <string>
+#include <string_view>
 #include <utility>
+
+#include "actors/core/base/outbound_header.hpp"
 
 namespace muster::http {
 
@@ -28,6 +31,20 @@ std::optional<refusal> as_refusal(const common::route& row,
                  &row,
                  {},
                  std::chrono::ceil<std::chrono::seconds>(over->wait)};
+}
+
+/// The routes that a health check may call on a Muster node.
+bool is_health_endpoint(const common::route& row) {
+  constexpr std::string_view endings[] = {
+      "/health",       "/health/server", "/live",       "/liveness",
+      "/ready",        "/readiness",     "/ping",       "/status/leader",
+      "/status/peers", "/server/state",  "/core/state", "/operator/metrics"};
+  return row.verb == method::get
+         && (row.pattern == "/"
+             || row.pattern.starts_with("/v1/agent/health/service/")
+             || std::ranges::any_of(endings, [&](std::string_view ending) {
+                  return row.pattern.ends_with(ending);
+                }));
 }
 
 } // namespace
@@ -60,6 +77,14 @@ admission request_dispatcher::check(const common::bound_route& to,
   const auto& row = *to.row;
   if (auto obstacle = find_obstacle(row))
     return {.refused = std::move(obstacle)};
+  if (request.has_header(outbound_header) && !is_health_endpoint(row))
+    return {
+        .refused = refusal{
+            refusal_kind::forbidden,
+            "health checks and webhooks sent by Muster cannot call Muster's "
+            "own APIs; use a health endpoint such as GET /health/ready",
+            &row,
+            {}}};
   if (limits_requests())
     if (auto over = as_refusal(
             row, traffic_->arrive(row.point, row.needs, request.peer_ip)))

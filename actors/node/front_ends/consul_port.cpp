@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "actors/accounts/oidc/url.hpp"
+#include "actors/core/base/outbound_header.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/resolver/look_up.hpp"
@@ -44,6 +45,7 @@ result<std::string> fetch(const std::string& text,
     return fail(errc::invalid_argument, "the address of the keys is no URL");
   http_client::request wanted{
       .host = url->host, .port = url->port, .target = url->target()};
+  wanted.headers.emplace_back(outbound_header, "jwks");
   if (url->is_secure) {
     static const auto trusted =
         http_client::trust_store::read("the system's CAs", {});

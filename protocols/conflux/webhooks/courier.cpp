@@ -12,6 +12,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/accounts/oidc/url.hpp"
+#include "actors/core/base/outbound_header.hpp"
 #include "actors/core/model/releases/numbers.hpp"
 #include "protocols/common/calls/leader_job.hpp"
 #include "protocols/conflux/webhooks/messages.hpp"
@@ -48,7 +49,8 @@ struct reach {
                               .target = to->target(),
                               .body = webhooks::body_of(owed),
                               .trusted = to->is_secure ? *trusted : nullptr};
-    what.headers = {{"Content-Type", "application/json"},
+    what.headers = {{std::string(outbound_header), "webhook"},
+                    {"Content-Type", "application/json"},
                     {"User-Agent", "Muster"},
                     {"X-Conflux-Event", owed.event_type()},
                     {"X-Conflux-Delivery", std::to_string(owed.id())},

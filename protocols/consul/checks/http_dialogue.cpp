@@ -7,6 +7,7 @@
 #include <boost/beast/http/parser.hpp>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/outbound_header.hpp"
 #include "actors/core/base/percent.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/checks/dialogue.hpp"
@@ -96,6 +97,7 @@ std::string request_of(const pb::Probe& probe, const std::string& method,
             [&](const auto& one) { return same_letters(one.name(), name); }))
       add(name, value);
   };
+  add(outbound_header, "check");
   add_usual("Host", to.authority);
   add_usual("User-Agent", user_agent);
   add_usual("Accept", "text/plain, text/*, */*");

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/outbound_header.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "protocols/common/text/words.hpp"
@@ -32,6 +33,7 @@ std::string request_of(const naming::check_target& target) {
                                     target.probed_port);
   std::string out = how.path.starts_with('/') ? "GET " : "GET /";
   out.append(how.path).append(" HTTP/1.1\r\n");
+  out.append(outbound_header).append(": check\r\n");
   std::string others;
   for (const auto& [name, value] : how.headers)
     if (common::same_letters(name, "Host"))

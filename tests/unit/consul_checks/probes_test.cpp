@@ -189,7 +189,8 @@ TEST_CASE("HTTP: what is sent, and what never is") {
     CHECK(run(one).starts_with("CRITICAL"));
   CHECK(run(check).starts_with("PASSING HTTP POST http://127"));
   CHECK(app.heard()
-        == "POST /x%20y?z HTTP/1.1\r\nUser-Agent: Consul Health Check\r\n"
+        == "POST /x%20y?z HTTP/1.1\r\nX-Muster-Outbound: check\r\n"
+           "User-Agent: Consul Health Check\r\n"
            "Accept: text/plain, text/*, */*\r\nAuthorization: Basic YTpi\r\n"
            "host: web\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}");
 }
