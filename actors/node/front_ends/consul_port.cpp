@@ -167,9 +167,7 @@ std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
   out->deregister_after_min = s.consul.deregister_after_min;
   out->has_namespaces = !s.consul.namespaces.empty();
   out->has_accounts = switches_of(s).any() || switches_of(s).metrics;
-  // Configs are never more open here than through their own door.
-  if (!s.consul.config_prefix.empty()
-      && (s.consul.acl_enabled || !out->has_accounts))
+  if (!s.consul.config_prefix.empty())
     out->config_prefix = s.consul.config_prefix
                          + (s.consul.config_prefix.ends_with('/') ? "" : "/");
   out->acl_enabled = s.consul.acl_enabled;

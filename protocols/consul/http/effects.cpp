@@ -8,6 +8,7 @@
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/keys/kv.hpp"
 
 namespace muster::consul {
 
@@ -17,6 +18,19 @@ constexpr partition_id catalog_partition{0};
 constexpr milliseconds leader_wait{7'000};
 constexpr milliseconds tend_every{1'000};
 constexpr unsigned reap_every = 60; ///< times that
+
+/// Logs once each time plain keys start to hide the configs. Returns whether
+/// they do now.
+bool warn_of_hidden_configs(const v1::call& c, bool were_hidden) {
+  const bool are_hidden = c.stored && v1::serves_configs(c.at)
+                          && v1::has_keys_below_config_prefix(c);
+  if (are_hidden && !were_hidden)
+    spdlog::warn("Nacos configs are not available as Consul keys, because "
+                 "plain keys exist below {}. Delete those keys, or set "
+                 "consul.config-prefix to another prefix",
+                 c.at.config_prefix);
+  return are_hidden;
+}
 
 } // namespace
 
@@ -124,11 +138,13 @@ awaitable<void> tend_catalog(api::node& node,
   const effects by{node, *parts};
   const common::params none;
   const auto pause = common::actor_bridge::here().open_inbox();
+  bool are_configs_hidden = false;
   for (unsigned round = 1; !parts->stops; ++round) {
     if (node.state() == api::node_state::serving) {
       co_await by.announce();
       v1::call c{*parts->door, none};
       refresh(c, node);
+      are_configs_hidden = warn_of_hidden_configs(c, are_configs_hidden);
       if (round % reap_every == 0)
         if (const auto expired = v1::reap_tokens(c))
           co_await by.change(*expired);

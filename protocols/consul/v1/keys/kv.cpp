@@ -105,6 +105,7 @@ reply put(call& c) {
   limit_body(c, "kv_max_value_size");
   if (is_config(c, c.name))
     return {.effect = handed_over::config};
+  refuse_reserved_key(c, c.name, 403);
   c.require(action::write, kind::key, c.name);
   op.set_value(std::string(c.body));
   return propose(std::move(op));
@@ -168,11 +169,30 @@ void write_key(common::json_out& out, std::string_view name,
       .end();
 }
 
+/// Without ACLs, this API would be a way around Nacos' accounts.
+bool serves_configs(const door& at) {
+  return !at.config_prefix.empty() && (at.acl_enabled || !at.has_accounts);
+}
+
+bool has_keys_below_config_prefix(const call& c) {
+  return c.stored->keys().newest_below(c.at.config_prefix) != 0;
+}
+
 /// Keys that were there first go before configs.
 bool is_config(const call& c, std::string_view key) {
+  return serves_configs(c.at) && key.starts_with(c.at.config_prefix)
+         && !has_keys_below_config_prefix(c);
+}
+
+void refuse_reserved_key(const call& c, std::string_view key, unsigned status) {
   const auto& prefix = c.at.config_prefix;
-  return !prefix.empty() && key.starts_with(prefix)
-         && c.stored->keys().newest_below(prefix) == 0;
+  if (!prefix.empty() && key.starts_with(prefix)
+      && !has_keys_below_config_prefix(c))
+    refuse(status,
+           "Keys below " + prefix
+               + " are reserved for Nacos configs, which need "
+                 "consul.acl.enabled while accounts are on. To store plain "
+                 "keys there, change consul.config-prefix");
 }
 
 void require_tree(const call& c, std::string_view prefix) {

@@ -19,6 +19,12 @@ void write_key(common::json_out& out, std::string_view name,
 
 /// Whether that key, or all that begin so, stand for configs.
 bool is_config(const call& c, std::string_view key);
+/// Whether the settings allow configs to be read and written as keys.
+bool serves_configs(const door& at);
+/// Whether plain keys below the config prefix exist. They hide all configs.
+bool has_keys_below_config_prefix(const call& c);
+/// Refuses to create the first plain key below the config prefix.
+void refuse_reserved_key(const call& c, std::string_view key, unsigned status);
 
 /// Refuses unless the token may delete all that begins so.
 void require_tree(const call& c, std::string_view prefix);

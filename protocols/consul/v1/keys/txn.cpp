@@ -72,6 +72,8 @@ struct txn_reader {
     if (is_config(c, op.key()))
       refuse(409, "keys below " + c.at.config_prefix
                       + " are configs, which take no part in transactions");
+    if (op.verb() < pb::KvOp::DELETE)
+      refuse_reserved_key(c, op.key(), 409);
     if (op.verb() == pb::KvOp::DELETE_TREE)
       require_tree(c, op.key());
     else if (op.verb() < pb::KvOp::GET)
