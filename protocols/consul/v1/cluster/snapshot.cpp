@@ -32,16 +32,33 @@ reply save(call& c) {
           }};
 }
 
+/// With ACLs off anybody can restore. A token planted that way would open
+/// Nacos' configs and the cluster's administration once ACLs are enabled.
+void refuse_planted_acls(const call& c, const pb::CatalogImage& image) {
+  if (c.at.acl_enabled || !c.at.has_accounts)
+    return;
+  for (const auto& each : image.documents()) {
+    if (!each.key().starts_with("acl-"))
+      continue;
+    const auto stored = c.stored->documents().find(each.key());
+    if (!stored || stored->record.body() != each.record().body())
+      refuse(403, "Permission denied: this cluster has accounts, so restoring "
+                  "ACL tokens or policies needs consul.acl.enabled and a "
+                  "management token");
+  }
+}
+
 reply restore(call& c) {
   return {.effect = slow_work(
               [file = std::string(c.body)] { return unpack_snapshot(file); }),
-          .then = [](call&, const outcome& state) {
+          .then = [](call& now, const outcome& state) {
             if (state.code != errc::ok)
               refuse(500, state.message);
             pb::CatalogChange change;
             if (!change.mutable_restore()->ParseFromString(state.data))
               refuse(500,
                      "failed to read snapshot file: its state does not parse");
+            refuse_planted_acls(now, change.restore());
             return after(std::move(change), text_reply());
           }};
 }
