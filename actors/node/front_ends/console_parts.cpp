@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include <spdlog/spdlog.h>
+
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/shared_ports.hpp"
 #include "protocols/common/access/oidc_log_in.hpp"
@@ -12,7 +14,9 @@
 #include "protocols/console/routes.hpp"
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/consul/v1/base/door.hpp"
+#include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/nacos/http/oauth.hpp"
+#include "protocols/probing/networks.hpp"
 
 namespace muster {
 
@@ -92,6 +96,25 @@ bool offers_consul(const front_end_parts& from) {
              || (s.consul.acl_enabled && s.consul.default_policy == "deny"));
 }
 
+/// Without accounts the console acts as Apollo's super administrator, which
+/// must not bypass the admin token or a port that is bound to loopback.
+bool offers_apollo(const front_end_parts& from) {
+  const auto& s = from.chosen;
+  if (!from.apollo || switches_of(s).any())
+    return from.apollo != nullptr;
+  const bool has_token = !s.apollo.admin_token.text.empty();
+  const bool is_local_only = probing::is_loopback(s.shared_address())
+                             && !probing::is_loopback(s.server.address);
+  if (!has_token && !is_local_only)
+    return true;
+  spdlog::info("the console's Apollo pages are disabled, because they would "
+               "bypass {}. Set core.auth.console.enabled to use them with a "
+               "login",
+               has_token ? "apollo.admin-token"
+                         : "the loopback address of Apollo's port");
+  return false;
+}
+
 } // namespace
 
 common::product console_page(const front_end_parts& from,
@@ -102,9 +125,11 @@ common::product console_page(const front_end_parts& from,
   if (offers_consul(from)) {
     products.push_back(consul::http_product(from.consul_http));
     parts->consul = {s.consul.port, s.consul.acl_enabled,
-                     from.consul->config_prefix};
+                     consul::v1::serves_configs(*from.consul)
+                         ? from.consul->config_prefix
+                         : std::string()};
   }
-  if (from.apollo) {
+  if (offers_apollo(from)) {
     add_apollo_for_console(products, *from.apollo);
     parts->apollo_port = s.shared.http_port;
   }

@@ -5,7 +5,8 @@ from collections.abc import Iterator
 
 from playwright.sync_api import Browser, expect
 
-from apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, path_of
+from apollo.callers import new_consumer
+from apollo.shared import SETTINGS, USER, Portal, path_of
 from console.cluster import running
 from console.desk import HOSTILE, Desk, Look
 from support.server import PortFamily
@@ -18,10 +19,15 @@ def desk_with_apollo(browser: Browser, is_guarded: bool,
     with contextlib.ExitStack() as stack:
         ports = PortFamily()
         stack.callback(ports.release)
-        cluster = stack.enter_context(
-            running(is_guarded, 1, {**SETTINGS, "shared.http-port": ports.port}))
+        settings = {**SETTINGS, "shared.http-port": ports.port}
+        if not is_guarded:
+            # An admin token without accounts disables the console's Apollo pages.
+            del settings["apollo.admin-token"]
+        cluster = stack.enter_context(running(is_guarded, 1, settings))
         desk = stack.enter_context(contextlib.closing(Desk(browser, cluster, look)))
-        yield desk, Portal(Node(cluster.nodes[0], ports.port, 0))
+        node = Node(cluster.nodes[0], ports.port, 0)
+        yield desk, (Portal(node) if is_guarded
+                     else new_consumer(Portal(node, ""), allowCreateApplication=True))
 
 
 def edit_publish_and_roll_back(browser: Browser) -> None:
@@ -80,7 +86,7 @@ def a_gray_branch_without_accounts(browser: Browser) -> None:
         desk.open(f"apollo/gray?app={app}&env=DEV")
         expect(desk.row("canary")).to_be_visible()
         desk.button("Publish").click()
-        assert '"colour":"blue"' in desk.run(desk.line("curl"), {"APOLLO_TOKEN": ADMIN_TOKEN})
+        assert '"colour":"blue"' in desk.run(desk.line("curl"), {"APOLLO_TOKEN": portal.token})
         desk.enter({"Release title": "by the page"})
         desk.confirm("Publish")
         latest = portal.do("GET", f"{branch}/releases/latest")
