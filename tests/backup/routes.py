@@ -84,7 +84,8 @@ def any_guarded_door_closes_the_routes() -> None:
     for settings in (["--core.auth.enabled=true", "--core.auth.admin.enabled=false",
                       "--core.auth.console.enabled=false"],
                      ["--core.auth.admin.enabled=true"], ["--core.auth.console.enabled=true"],
-                     ["--core.auth.metrics.enabled=true"], ["--consul.acl.enabled=true"]):
+                     ["--core.auth.metrics.enabled=true"], ["--consul.acl.enabled=true"],
+                     ["--apollo.admin-token=also without Apollo's port"]):
         with Shell() as shell:
             node = shell.node()
             node.args = settings  # also without Consul's port
@@ -93,7 +94,8 @@ def any_guarded_door_closes_the_routes() -> None:
 
 def each_door_wants_its_administrator() -> None:
     secret = str(uuid.uuid4())
-    guards = ("--core.auth.enabled=true", "--consul.acl.enabled=true",
+    # Muster's administrator is also Apollo's, and does not need its token.
+    guards = ("--core.auth.enabled=true", "--consul.acl.enabled=true", "--apollo.admin-token=x",
               f"--consul.acl.tokens.initial-management={secret}")
     with Shell() as shell:
         node = shell.node(*guards).start()
@@ -124,5 +126,16 @@ def each_door_wants_its_administrator() -> None:
         assert new.consul.but(token=lesser).get("/v1/acl/token/self")["SecretID"] == lesser
 
 
+def apollos_admin_token_guards_backups() -> None:
+    with Shell() as shell:
+        node = shell.node("--apollo.admin-token=the token").start()
+        backup = ("backup", "a", "--node", node.address)
+        for token in ("", "the toke", "two\nlines"):
+            shell.environment["APOLLO_TOKEN"] = token
+            shell.fails(*backup, says="APOLLO_TOKEN")
+        shell.environment["APOLLO_TOKEN"] = "the token"
+        shell.does(*backup)
+
+
 CHECKS = [steps_are_bounded, unproven_cuts_are_not_written, any_guarded_door_closes_the_routes,
-          each_door_wants_its_administrator]
+          each_door_wants_its_administrator, apollos_admin_token_guards_backups]

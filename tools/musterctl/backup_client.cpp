@@ -72,11 +72,17 @@ result<backup_client> backup_client::open(const node_options& wanted) {
   std::random_device device;
   out.id_ =
       std::to_string(std::uniform_int_distribution<std::uint64_t>()(device));
-  if (const char* token = secure_getenv("CONSUL_HTTP_TOKEN")) {
+  for (const auto& [variable, header] :
+       {std::pair{"CONSUL_HTTP_TOKEN", "X-Consul-Token"},
+        std::pair{"APOLLO_TOKEN", "X-Apollo-Token"}}) {
+    const char* token = secure_getenv(variable);
+    if (token == nullptr)
+      continue;
     if (!std::ranges::all_of(std::string_view(token),
                              [](char c) { return c >= ' ' && c < 127; }))
-      return fail(errc::invalid_argument, "CONSUL_HTTP_TOKEN holds no token");
-    out.headers_.emplace_back("X-Consul-Token", token);
+      return fail(errc::invalid_argument,
+                  std::string(variable) + " holds no token");
+    out.headers_.emplace_back(header, token);
   }
   return out;
 }

@@ -1,6 +1,7 @@
 #include "actors/node/front_ends/backup_parts.hpp"
 
 #include "actors/node/accounts.hpp"
+#include "protocols/apollo/access/secrets.hpp"
 #include "protocols/consul/http/effects.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "storage/rocksdb/data_dir.hpp"
@@ -8,19 +9,6 @@
 namespace muster {
 
 namespace {
-
-/// Null if ACLs are off. A node whose own port for Consul is closed has the
-/// cluster's tokens all the same.
-std::shared_ptr<const consul::v1::door>
-door_with_acls(const front_end_parts& from) {
-  if (!from.chosen.consul.acl_enabled)
-    return nullptr;
-  if (from.consul)
-    return from.consul;
-  auto as_if_open = from.chosen;
-  as_if_open.consul.enabled = true;
-  return make_consul_door(as_if_open);
-}
 
 /// What Consul asks of whoever saves a snapshot. The default token does not
 /// count: it is for those who reach Consul's port.
@@ -45,7 +33,8 @@ std::shared_ptr<const admin::backup_parts>
 backup_parts_of(const front_end_parts& from) {
   auto& node = from.node;
   auto out = std::make_shared<admin::backup_parts>(from.tables, node.time());
-  out->admit = [&node, acls = door_with_acls(from),
+  out->admit = [&node, acls = consul_with_acls(from),
+                apollo_token = from.chosen.apollo.admin_token.text,
                 on = switches_of(from.chosen)](
                    const http::request& asked) -> result<void> {
     if (on.metrics && !on.any())
@@ -56,6 +45,14 @@ backup_parts_of(const front_end_parts& from) {
       return fail(errc::permission_denied,
                   "Consul's ACLs are on: a back-up needs a token with "
                   "acl:write, which musterctl takes from CONSUL_HTTP_TOKEN");
+    // With accounts on the caller is an administrator, and so one of Apollo.
+    if (!on.any() && !apollo_token.empty()
+        && !apollo::is_same_secret(asked.header("X-Apollo-Token"),
+                                   apollo_token))
+      return fail(errc::permission_denied,
+                  "apollo.admin-token is set: a backup contains Apollo's "
+                  "access keys and needs that token, which musterctl takes "
+                  "from APOLLO_TOKEN");
     return {};
   };
   out->hold_writes = [&node](milliseconds at_most) {

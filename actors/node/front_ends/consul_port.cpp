@@ -185,6 +185,17 @@ std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
   return out;
 }
 
+std::shared_ptr<const consul::v1::door>
+consul_with_acls(const front_end_parts& parts) {
+  if (!parts.chosen.consul.acl_enabled)
+    return nullptr;
+  if (parts.consul)
+    return parts.consul;
+  auto as_if_open = parts.chosen;
+  as_if_open.consul.enabled = true;
+  return make_consul_door(as_if_open);
+}
+
 std::shared_ptr<consul::http_parts>
 make_consul_parts(const front_end_parts& parts) {
   if (!parts.consul)

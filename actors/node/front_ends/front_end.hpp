@@ -83,6 +83,10 @@ std::unique_ptr<front_end> make_sdk_port(const front_end_parts& parts);
 
 /// For `front_end_parts::consul`.
 std::shared_ptr<consul::v1::door> make_consul_door(const settings& chosen);
+/// For resolving Consul's tokens; null if ACLs are off. A node with Consul's
+/// API disabled still has the cluster's tokens and services.
+std::shared_ptr<const consul::v1::door>
+consul_with_acls(const front_end_parts& parts);
 /// For `front_end_parts::consul_http`.
 std::shared_ptr<consul::http_parts>
 make_consul_parts(const front_end_parts& parts);
