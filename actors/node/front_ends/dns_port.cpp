@@ -5,6 +5,8 @@
 #include <vector>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/settings/values.hpp"
 #include "protocols/consul/dns/registered.hpp"
@@ -15,6 +17,7 @@
 #include "protocols/dns/server/server.hpp"
 #include "protocols/dns/services.hpp"
 #include "protocols/dns/without_metadata.hpp"
+#include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/dns/zone.hpp"
 
 namespace muster {
@@ -44,6 +47,31 @@ dns::upstream::settings others_of(const settings& s) {
     return static_cast<std::uint16_t>(source());
   };
   return o;
+}
+
+/// DNS has no credentials, so it shows an instance's metadata only if the API
+/// that registered it would: Nacos to an anonymous client, Consul to the DNS
+/// token.
+auto metadata_rule(const front_end_parts& parts) {
+  return [&node = parts.node, accounts = switches_of(parts.chosen),
+          acls = consul_with_acls(parts)](const service_key& service) {
+    nacos::metadata_access out;
+    if (accounts.open) {
+      access::caller anonymous;
+      anonymous.who = accounts.nobody;
+      out.own = anonymous.may(
+          access::action::read,
+          nacos::resource_name(nacos::naming_type, service.view()));
+    }
+    if (acls) {
+      const common::params none;
+      consul::v1::call c{*acls, none};
+      consul::refresh(c, node);
+      out.catalog =
+          consul::v1::dns_may_read(c, catalog::name_in_catalog(service.view()));
+    }
+    return out;
+  };
 }
 
 class dns_port final : public front_end {
@@ -129,6 +157,7 @@ private:
       wanted.suffixes = std::move(suffixes);
       wanted.ttl = s.dns.ttl;
       wanted.own_ip = parts_.node.facts().advertised_ip;
+      wanted.metadata_of = metadata_rule(parts_);
       auto zone = nacos::make_dns_zone(known, wanted);
       if (!zone)
         return std::unexpected(zone.error());

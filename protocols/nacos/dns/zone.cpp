@@ -47,7 +47,7 @@ public:
   service_zone(std::shared_ptr<dns::services> known, std::vector<name> suffixes,
                const dns_settings& s)
       : known_(std::move(known)), suffixes_(std::move(suffixes)), ttl_(s.ttl),
-        own_(dns::ip_address::parse(s.own_ip)) {}
+        own_(dns::ip_address::parse(s.own_ip)), metadata_of_(s.metadata_of) {}
 
   std::string_view product() const noexcept override { return "nacos"; }
 
@@ -90,7 +90,8 @@ private:
                     const std::vector<std::uint32_t>& order) const;
   reply addresses_of(const question& what, const live_hosts& hosts,
                      const std::vector<std::uint32_t>& order) const;
-  reply texts_of(const question& what, const live_hosts& hosts,
+  reply texts_of(const question& what, const naming::service_view& service,
+                 const live_hosts& hosts,
                  const std::vector<std::uint32_t>& order) const;
 
   wanted read(label_span labels) const;
@@ -102,6 +103,7 @@ private:
   const std::vector<name> suffixes_;
   const std::uint32_t ttl_;
   const std::optional<dns::ip_address> own_;
+  const decltype(dns_settings::metadata_of) metadata_of_;
 };
 
 // -- names --------------------------------------------------------------------
@@ -248,7 +250,7 @@ reply service_zone::of_service(const question& what, const name& domain,
   case record_type::srv:
     return services_of(what, domain, hosts, order);
   case record_type::txt:
-    return texts_of(what, hosts, order);
+    return texts_of(what, *of.service, hosts, order);
   case record_type::any: {
     reply out;
     out.answers.push_back(record::minimal_any(what.asked, ttl_));
@@ -322,11 +324,17 @@ reply service_zone::services_of(const question& what, const name& domain,
   return out;
 }
 
-reply service_zone::texts_of(const question& what, const live_hosts& hosts,
+reply service_zone::texts_of(const question& what,
+                             const naming::service_view& service,
+                             const live_hosts& hosts,
                              const std::vector<std::uint32_t>& order) const {
   reply out;
   std::set<std::vector<std::string>> given;
+  const auto allowed =
+      metadata_of_ ? metadata_of_(service.key) : metadata_access{};
   for (const auto i : order) {
+    if (!(service.hosts[hosts[i].at]->is_own() ? allowed.own : allowed.catalog))
+      continue;
     const auto& metadata = hosts.instance(hosts[i]).metadata;
     std::vector<std::string> texts;
     texts.reserve(metadata.size());

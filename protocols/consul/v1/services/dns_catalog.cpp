@@ -115,6 +115,11 @@ private:
   result<nanoseconds> ttl_;
 };
 
+std::shared_ptr<const token> token_of_dns(const call& c) {
+  const auto secret = c.at.dns_token.load();
+  return resolve_token(c, secret ? *secret : "");
+}
+
 class dns_catalog final : public member_nodes {
 public:
   using list_ptr = std::shared_ptr<const instance_list>;
@@ -229,10 +234,8 @@ private:
     try {
       if (!c.stored)
         return {};
-      if (at_->acl_enabled) {
-        const auto secret = at_->dns_token.load();
-        c.who = resolve_token(c, secret ? *secret : "");
-      }
+      if (at_->acl_enabled)
+        c.who = token_of_dns(c);
       return read(c);
     } catch (...) {
       return {};
@@ -250,6 +253,21 @@ std::shared_ptr<const member_nodes>
 make_dns_catalog(std::shared_ptr<const door> at,
                  std::function<void(call&)> refresh) {
   return std::make_shared<dns_catalog>(std::move(at), std::move(refresh));
+}
+
+bool dns_may_read(call& c, std::string_view service) {
+  const auto found = c.stored ? c.stored->find_service(service) : nullptr;
+  if (!found)
+    return false;
+  try {
+    c.who = token_of_dns(c);
+  } catch (const refused&) {
+    return false;
+  }
+  return std::ranges::all_of(found->instances, [&c](const auto& each) {
+    return c.may(action::read, kind::service, each.what->name())
+           && c.may(action::read, kind::node, each.on->record->name());
+  });
 }
 
 } // namespace muster::consul::v1

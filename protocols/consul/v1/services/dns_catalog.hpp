@@ -2,6 +2,7 @@
 
 #include <functional>
 #include <memory>
+#include <string_view>
 #include <vector>
 
 #include "protocols/consul/dns/servers.hpp"
@@ -14,5 +15,9 @@ namespace muster::consul::v1 {
 std::shared_ptr<const member_nodes>
 make_dns_catalog(std::shared_ptr<const door> at,
                  std::function<void(call&)> refresh);
+
+/// Whether the DNS token may read every instance of `service` that was
+/// registered through this API. For a refreshed call, with ACLs on.
+bool dns_may_read(call& c, std::string_view service);
 
 } // namespace muster::consul::v1
