@@ -253,6 +253,44 @@ def owners_and_masters_begin_as_in_apollo() -> None:
         assert status(user, path_of(joined, env="PRO") + "/items") == 200
 
 
+def an_access_key_limits_reading_to_members() -> None:
+    root, (name, user) = guarded(), new_user()
+    app, other = root.new_app(), root.new_app()
+    private, public = path_of(app), path_of(app, root.new_namespace(app, fresh("ns"), public=True))
+    release = root.release(private, {"password": "s3cret"})["id"]
+    open_releases = [root.release(path, {"a": "1"})["id"] for path in (public, path_of(other))]
+    reads = [private, f"{private}/items", f"{private}/items/password",
+             f"/apps/{app}/envs/DEV/clusters/default/namespaces/application/items/export",
+             f"{private}/releases/latest", f"{private}/releases/active", path_of(app.upper()),
+             f"/envs/DEV/releases/{release}", private.removesuffix("/application"),
+             f"/envs/DEV/releases/comparison?baseReleaseId=0&toCompareReleaseId={release}"]
+
+    def leaks(who: Portal) -> list[str]:
+        return [path for path in reads if "s3cret" in who.ask("GET", path).text]
+
+    def compare_with(target: str) -> int:
+        return user.ask("POST", f"{path_of(other)}/items/diff", {
+            "syncItems": [{"key": "password", "value": "a guess"}],
+            "syncToNamespaces": [{"appId": target, "env": "DEV", "clusterName": "default",
+                                  "namespaceName": "application"}]}).status
+
+    keys = f"/apps/{app}/envs/DEV/accesskeys"
+    key = f"{keys}/{root.do('POST', keys)['id']}"
+    assert leaks(user) == reads, f"a disabled key protects nothing: {leaks(user)}"
+    root.do("PUT", f"{key}/activation?mode=1")
+    assert leaks(user) == reads and compare_with(app) == 200, "nor does one that only observes"
+    root.do("PUT", f"{key}/activation?mode=0")
+    assert leaks(user) == leaks(token_of(user)) == []
+    assert (compare_with(app), compare_with(other)) == (403, 200)
+    for path in (f"{public}/items", f"{path_of(app, env='PRO')}/items", f"{path_of(other)}/items",
+                 *(f"/envs/DEV/releases/{each}" for each in open_releases)):
+        assert status(user, path) == 200, path
+    assert leaks(administrator()) == reads
+    assert status(new_consumer(root), f"{private}/items") == 200
+    root.do("POST", f"/apps/{app}/namespaces/application/roles/ModifyNamespace?userId={name}")
+    assert leaks(user) == reads
+
+
 def a_role_in_a_cluster_covers_its_branch() -> None:
     root, (name, user) = guarded(), ann()
     app = root.new_app()
@@ -441,4 +479,4 @@ CHECKS = [
     tokens_end_and_are_limited, roles_are_given_and_shown, owners_and_masters_begin_as_in_apollo,
     a_role_in_a_cluster_covers_its_branch, what_is_deleted_leaves_no_rights,
     users_are_those_of_the_accounts, users_keep_their_tokens, every_node_knows_at_once,
-    the_audit_log_tells_who_did_what]
+    an_access_key_limits_reading_to_members, the_audit_log_tells_who_did_what]

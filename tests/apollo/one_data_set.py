@@ -184,6 +184,11 @@ def the_mirror_follows_the_settings() -> None:
             dataclasses.replace(mirror_of(node, name, space=space), token=admin).becomes(text)
         only_readers_link(node, admin)
 
+        restart(node, {"auth.anonymous.read": "*:*:*"})
+        mirror_of(node, guarded, space="m").becomes(None)
+        assert mirror_of(node, app, space="m").content() == "a=dev\n"
+        restart(node, {"auth.anonymous.read": "public:*:*"})
+        dataclasses.replace(mirror_of(node, guarded, space="m"), token=admin).becomes("a=dev\n")
         restart(node, {"core.auth.enabled": "false"})
         mirror_of(node, guarded, space="m").becomes(None)
         restart(node, {"apollo.envs": "PRO,DEV"})

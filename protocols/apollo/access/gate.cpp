@@ -1,6 +1,7 @@
 #include "protocols/apollo/access/gate.hpp"
 
 #include <mutex>
+#include <optional>
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
@@ -8,6 +9,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/access.hpp"
+#include "actors/core/model/apollo/structure.hpp"
 #include "actors/trace/propagation.hpp"
 #include "protocols/apollo/access/rights.hpp"
 #include "protocols/apollo/access/secrets.hpp"
@@ -176,6 +178,59 @@ awaitable<result<acc::Standing>> load_standing(const common::context& request,
   co_return std::move(*found->mutable_standing());
 }
 
+/// Whether the route can show namespaces of applications that its path does not
+/// name: releases by id, instances, comparisons and the search.
+bool reads_other_apps(const common::context& request) {
+  const auto& asked = request.request;
+  if (asked.path_value("action") == "diff")
+    return true;
+  return asked.path_value("appId").empty()
+         && (!asked.path_value("env").empty()
+             || request.row->pattern.contains("/apps/search/"));
+}
+
+awaitable<result<ap::structure::Found>>
+read_structure(const common::context& request, ap::structure::Read::Kind kind,
+               std::string app) {
+  ap::structure::Read what;
+  what.set_kind(kind);
+  what.mutable_place()->set_app(std::move(app));
+  const auto bytes = co_await read(request.node, request.request.meta,
+                                   model::apollo_structure_domain::number,
+                                   what.SerializeAsString());
+  co_return parsed<ap::structure::Found>(bytes);
+}
+
+/// Accounts are shared with the other APIs, so having one must not be enough to
+/// read what an access key protects.
+awaitable<result<guarded_apps>> load_guarded(const common::context& request) {
+  using model::apollo::lower;
+  using question = ap::structure::Read;
+  guarded_apps out;
+  out.has_all_apps = reads_other_apps(request);
+  if (!out.has_all_apps) {
+    out.app = lower(place_in(request.request).app());
+    if (out.app.empty())
+      co_return out;
+  }
+  const auto keys = co_await read_structure(request, question::KEYS, out.app);
+  if (!keys)
+    co_return std::unexpected(keys.error());
+  for (const auto& key : keys->keys())
+    if (key.is_enabled() && !key.only_observes())
+      out.keys.emplace(lower(key.place().app()), lower(key.place().env()));
+  if (out.keys.empty())
+    co_return out;
+  const auto names =
+      co_await read_structure(request, question::DEFINITIONS, out.app);
+  if (!names)
+    co_return std::unexpected(names.error());
+  for (const auto& one : names->definitions())
+    if (one.is_public())
+      out.public_names.emplace(lower(one.app()), lower(one.name()));
+  co_return out;
+}
+
 bool is_within_rate(const common::context& request, const acc::Standing& who) {
   const bool is_consumer = who.has_consumer();
   const auto limit =
@@ -222,7 +277,16 @@ identify(const common::context& request, audience wanted) {
   auto standing = co_await load_standing(request, std::move(**shown));
   if (!standing)
     co_return deny(standing.error(), field, asked);
-  auto who = visitor_of(std::move(*standing));
+  std::optional<guarded_apps> guarded;
+  // Consumers are created by an administrator and read everything, as in
+  // Apollo.
+  if (!standing->has_consumer() && !standing->is_administrator()) {
+    auto loaded = co_await load_guarded(request);
+    if (!loaded)
+      co_return deny(loaded.error(), field, asked);
+    guarded = std::move(*loaded);
+  }
+  auto who = visitor_of(std::move(*standing), std::move(guarded));
   who.caller.from = asked.peer_ip;
   // With their rights at other doors, for what reaches over there.
   if (const auto all = request.node.accounts();

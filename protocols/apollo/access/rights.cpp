@@ -198,10 +198,13 @@ ap::Place in_parent_cluster(const acc::Standing& standing, ap::Place where) {
   return where;
 }
 
-std::string_view word_for_reading(const acc::Standing& standing,
+std::string_view word_for_reading(const visitor::details& known,
                                   const ap::Place& where) {
   if (where.env().empty())
     return see;
+  if (!where.name().empty() && known.guarded && known.guarded->guards(where))
+    return read_as_member;
+  const auto& standing = known.standing;
   const auto& envs = standing.member_only_envs();
   const bool is_hidden =
       !where.name().empty()
@@ -214,7 +217,8 @@ std::string_view word_for_reading(const acc::Standing& standing,
 
 } // namespace
 
-visitor visitor_of(acc::Standing standing) {
+visitor visitor_of(acc::Standing standing,
+                   std::optional<guarded_apps> guarded) {
   visitor out;
   if (standing.has_consumer()) {
     out.name = standing.consumer().app();
@@ -241,6 +245,7 @@ visitor visitor_of(acc::Standing standing) {
   more->everywhere = role_of("everywhere", std::move(everywhere));
   if (standing.has_token())
     more->limits = limits_of(standing.token().scope());
+  more->guarded = std::move(guarded);
   more->standing = std::move(standing);
   out.more = std::move(more);
   return out;
@@ -256,7 +261,7 @@ bool visitor::may(right wants, const ap::Place& where) const {
                        resource_of(word, place, {}));
   };
   if (wants == right::read)
-    return allows(word_for_reading(more->standing, place));
+    return allows(word_for_reading(*more, place));
   return allows(word_of(wants))
          && (wants != right::manage_masters
              || allows(word_of(right::app_admin)));

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "actors/core/model/apollo/access/roles.hpp"
 #include "muster/apollo_access.pb.h"
 #include "protocols/apollo/access/gate.hpp"
+#include "protocols/apollo/access/guarded_apps.hpp"
 
 /// Apollo's roles and the scopes of tokens, as policies of the one engine.
 namespace muster::apollo {
@@ -49,12 +51,16 @@ struct visitor::details {
   std::shared_ptr<const access::role> everywhere;
   /// Of a token: each of them has to allow it, too.
   std::vector<std::shared_ptr<const access::role>> limits;
+  /// Where only members of the application may read. None: access keys do not
+  /// restrict this caller.
+  std::optional<guarded_apps> guarded;
   /// For the audit log: what the request is about, if its path does not say.
   mutable std::string subject;
 };
 
 /// Pure. Of its `caller` it sets who that is.
-visitor visitor_of(acc::Standing standing);
+visitor visitor_of(acc::Standing standing,
+                   std::optional<guarded_apps> guarded = {});
 
 /// Neither over nor revoked.
 bool is_active(const acc::UserToken& token, std::uint64_t now_ms);

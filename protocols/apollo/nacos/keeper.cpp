@@ -23,9 +23,9 @@ result<nx::Rules> rules_of(const door& shared, const std::string& space) {
   nx::Rules rules;
   if (space.empty())
     return rules;
-  // Each of the three switches guards a way to read configs.
-  rules.set_shows_guarded(shared.auth.open && shared.auth.admin
-                          && shared.auth.console);
+  access::caller anonymous;
+  anonymous.who = shared.auth.nobody;
+  bool is_public = false;
   for (const auto& env : shared.envs) {
     auto name = rules.targets().empty()
                     ? space
@@ -36,10 +36,15 @@ result<nx::Rules> rules_of(const door& shared, const std::string& space) {
                   "apollo.mirror-namespace: \"" + name
                       + "\" is no namespace of Nacos, which has at most 64 "
                         "letters, digits, - and _");
+    is_public |= anonymous.may(access::action::read, name + ":*:config/*");
     auto& target = *rules.add_targets();
     target.set_env(env);
     target.set_space(std::move(name));
   }
+  // Each of the three switches guards a way to read configs, unless
+  // auth.anonymous.read opens a whole mirror namespace.
+  rules.set_shows_guarded(shared.auth.open && shared.auth.admin
+                          && shared.auth.console && !is_public);
   return rules;
 }
 

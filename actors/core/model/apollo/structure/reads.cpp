@@ -274,6 +274,14 @@ void find_usages(const state_reader& state, const st::Read& what,
   }
 }
 
+/// An empty place selects the keys of all applications.
+void find_keys(const state_reader& state, const ap::Place& place,
+               st::Found& out) {
+  const bool is_all = place.app().empty() && place.env().empty();
+  add_all(rows_of<access_keys>(state, is_all ? std::string() : key_of(place)),
+          *out.mutable_keys());
+}
+
 result<void> find(const state_reader& state, const st::Read& what,
                   st::Found& out) {
   const auto& place = what.place();
@@ -308,7 +316,7 @@ result<void> find(const state_reader& state, const st::Read& what,
     add_all(missing_in(state, place), *out.mutable_definitions());
     return {};
   case st::Read::KEYS:
-    add_all(rows_of<access_keys>(state, key_of(place)), *out.mutable_keys());
+    find_keys(state, place, out);
     return {};
   case st::Read::SETTINGS:
     *out.mutable_settings() = settings_of(state, place.env());
