@@ -2,6 +2,8 @@
 #include <memory>
 #include <utility>
 
+#include <spdlog/spdlog.h>
+
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/shared_ports.hpp"
 #include "actors/node/interfaces.hpp"
@@ -72,6 +74,11 @@ public:
     if (door_->envs.empty())
       return fail(errc::invalid_argument, "apollo.envs names no environment");
     const auto& s = parts_.chosen;
+    if (door_->auth.open)
+      spdlog::warn("accounts do not protect Apollo's client API: anyone who "
+                   "reaches port {} can read the releases of an application "
+                   "that has no enabled access key",
+                   s.shared.http_port);
     if (auto started = clients_.start(
             parts_.node, parts_.pool, row_news_of(parts_.node),
             {s.shared_address(), s.shared.http_port, s.apollo.service_url},
