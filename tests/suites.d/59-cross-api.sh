@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: no API, health check or webhook bypasses the access control of another API
+# lane: full
+# needs: release
+# cpu: 0.3
+# seconds: 10
+# minutes: 10
+# covers: protocols/apollo/ protocols/conflux/ protocols/console/ protocols/consul/ protocols/dns/
+# covers: protocols/memquorum/ protocols/nacos/ tests/cross_api/ tests/apollo/ tests/conflux/
+# asan: yes
+exec python3 "$ROOT/tests/cross_api/run.py" "$@"
