@@ -28,25 +28,25 @@ ACLS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
 @contextlib.contextmanager
 def started(settings: Mapping[str, object]) -> Iterator[tuple[Node, Door]]:
     """A standalone node with Consul's API, DNS and the console."""
-    with contextlib.closing(Door()) as door:
-        own = {**door.settings, "console.port": door.api.port + CLUSTER_OFFSET, **settings}
+    with contextlib.closing(Door()) as ports:
+        own = {**ports.settings, "console.port": ports.api.port + CLUSTER_OFFSET, **settings}
         with nodes(1, own, name="cross-api") as (node,):
-            wait_until(door.api.has_leader, PATIENCE_S, "Consul's API answers")
-            yield node, door
+            wait_until(ports.api.has_leader, PATIENCE_S, "Consul's API answers")
+            yield node, ports
             stop_cleanly([node.server])
 
 
-def restart(node: Node, door: Door, changes: Mapping[str, object]) -> None:
+def restart(node: Node, ports: Door, changes: Mapping[str, object]) -> None:
     stop_cleanly([node.server])
     node.server.args = [each for each in node.server.args
                         if each.removeprefix("--").partition("=")[0] not in changes]
     node.server.args += [f"--{name}={value}" for name, value in changes.items()]
     node.server.start()
-    wait_until(door.api.has_leader, PATIENCE_S, "Consul's API answers")
+    wait_until(ports.api.has_leader, PATIENCE_S, "Consul's API answers")
 
 
-def manager_of(door: Door) -> Api:
-    manager = door.api.but(token=MANAGEMENT)
+def manager_of(ports: Door) -> Api:
+    manager = ports.api.but(token=MANAGEMENT)
     wait_until(lambda: manager.call("GET", "/v1/acl/token/self").status == 200, PATIENCE_S,
                "the management token exists")
     return manager
@@ -103,8 +103,8 @@ def nacos_checks_reach_only_health_endpoints(node: Node) -> None:
 
 
 def outgoing_requests_cannot_call_the_node() -> None:
-    with started({"memquorum.enabled": "true", "conflux.enabled": "true"}) as (node, door):
-        consul_checks_reach_only_health_endpoints(node, door.api)
+    with started({"memquorum.enabled": "true", "conflux.enabled": "true"}) as (node, ports):
+        consul_checks_reach_only_health_endpoints(node, ports.api)
         nacos_checks_reach_only_health_endpoints(node)
         config = webhooks.guarded_config(node)
         webhooks.hook(config, f"{node.url}/api/v1/admin/shutdown")
@@ -113,27 +113,27 @@ def outgoing_requests_cannot_call_the_node() -> None:
         assert node.server.ready()
 
 
-def dig(door: Door, service: str, kind: str) -> str:
+def dig(ports: Door, service: str, kind: str) -> str:
     return subprocess.check_output(
-        ["dig", "@127.0.0.1", "-p", str(door.dns_port), "+time=15", "+short",
+        ["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15", "+short",
          f"{service}.svc.muster.local", kind], text=True, timeout=PATIENCE_S)
 
 
 def dns_shows_metadata_only_as_its_api_would() -> None:
     settings = {**ACCOUNTS, **ACLS, "auth.anonymous.read": "public:*:naming/open"}
-    with started(settings) as (node, door):
-        admin, manager = first_administrator(node), manager_of(door)
+    with started(settings) as (node, ports):
+        admin, manager = first_administrator(node), manager_of(ports)
         for name in ("open", "closed"):
             nacos_door.ask(node, "POST", "/v1/ns/instance", {
                 "serviceName": name, "ip": "127.0.0.2", "port": "1", "ephemeral": "false",
                 "metadata": '{"by":"nacos"}'}, admin)
             manager.put("/v1/catalog/register", {"Node": "n", "Address": "127.0.0.3", "Service": {
                 "Service": name, "Port": 1, "Meta": {"by": "consul"}}})
-        wait_until(lambda: all(len(dig(door, name, "A").split()) == 2
+        wait_until(lambda: all(len(dig(ports, name, "A").split()) == 2
                                for name in ("open", "closed")), PATIENCE_S, "all names resolve")
 
         def shown() -> list[list[str]]:
-            return [[api for api in ("nacos", "consul") if f"by={api}" in dig(door, name, "TXT")]
+            return [[api for api in ("nacos", "consul") if f"by={api}" in dig(ports, name, "TXT")]
                     for name in ("open", "closed")]
 
         def allow(name: str, rules: str, *others: str) -> None:
@@ -149,8 +149,8 @@ def dns_shows_metadata_only_as_its_api_would() -> None:
 
 
 def keys_and_snapshots_cannot_affect_configs() -> None:
-    with started({"consul.config-prefix": "other", **ACLS}) as (node, door):
-        manager = manager_of(door)
+    with started({"consul.config-prefix": "other", **ACLS}) as (node, ports):
+        manager = manager_of(ports)
         planted = manager.put("/v1/acl/token", {"Policies": [{"Name": "global-management"}]})
         with_token = manager.ok("GET", "/v1/snapshot").body
         manager.ok("DELETE", f"/v1/acl/token/{planted['AccessorID']}")
@@ -158,9 +158,9 @@ def keys_and_snapshots_cannot_affect_configs() -> None:
         with_key = manager.ok("GET", "/v1/snapshot").body
         nacos_door.Config(node, "public", "G", "db").publish("s3cret")
 
-        restart(node, door, {**ACCOUNTS, "consul.acl.enabled": "false",
+        restart(node, ports, {**ACCOUNTS, "consul.acl.enabled": "false",
                              "consul.config-prefix": "nacos"})
-        anybody = door.api
+        anybody = ports.api
         assert anybody.put("/v1/kv/nacos/beside", "an existing tree stays writable")
         anybody.ok("DELETE", "/v1/kv/nacos/?recurse")
         for answer in (anybody.call("PUT", "/v1/kv/nacos/x", "1"), anybody.call(
@@ -172,15 +172,15 @@ def keys_and_snapshots_cannot_affect_configs() -> None:
         assert answer.status == 403 and "consul.acl.enabled" in answer.text, answer
         anybody.ok("PUT", "/v1/snapshot", with_key)
 
-        restart(node, door, ACLS)
+        restart(node, ports, ACLS)
         await_log(node, "plain keys exist below nacos/")
-        manager_of(door).ok("DELETE", "/v1/kv/nacos/old")
+        manager_of(ports).ok("DELETE", "/v1/kv/nacos/old")
         assert manager.ok("GET", "/v1/kv/nacos/public/G/db?raw").text == "s3cret"
 
 
 def the_console_does_not_bypass_apollos_token() -> None:
-    with started({"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN}) as (node, door):
-        console, portal = Api(door.api.port + CLUSTER_OFFSET), Portal(node)
+    with started({"apollo.enabled": "true", "apollo.admin-token": ADMIN_TOKEN}) as (node, ports):
+        console, portal = Api(ports.api.port + CLUSTER_OFFSET), Portal(node)
         path = path_of(portal.new_app())
         portal.put(path, {"password": "s3cret"})
 
@@ -192,7 +192,7 @@ def the_console_does_not_bypass_apollos_token() -> None:
             return "s3cret" in answer.text
 
         assert not is_offered()
-        restart(node, door, {"apollo.admin-token": ""})
+        restart(node, ports, {"apollo.admin-token": ""})
         assert is_offered()
 
 

@@ -28,7 +28,7 @@ struct backup_survey {
 /// The requests of one back-up to one member (protocols/muster). Blocks.
 class backup_client {
 public:
-  /// Of a new back-up. Also sends CONSUL_HTTP_TOKEN and APOLLO_TOKEN.
+  /// Of a new backup. Also sends CONSUL_HTTP_TOKEN and APOLLO_TOKEN.
   static result<backup_client> open(const node_options& wanted);
   /// Of the same back-up, at another member.
   result<backup_client> at(const std::string& address) const;
