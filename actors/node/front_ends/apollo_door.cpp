@@ -74,7 +74,7 @@ public:
     if (door_->envs.empty())
       return fail(errc::invalid_argument, "apollo.envs names no environment");
     const auto& s = parts_.chosen;
-    if (door_->auth.open)
+    if (door_->auth.open && !s.security.is_strict())
       spdlog::warn("accounts do not protect Apollo's client API: anyone who "
                    "reaches port {} can read the releases of an application "
                    "that has no enabled access key",
