@@ -13,6 +13,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/invariant.hpp"
+#include "actors/core/base/lines.hpp"
 
 namespace muster::sealing {
 namespace {
@@ -142,9 +143,8 @@ private:
 
 result<key_ring> parse_key_ring(std::string_view text) {
   key_ring out;
-  std::istringstream lines{std::string(text)};
-  std::string line;
-  for (int number = 1; std::getline(lines, line); ++number) {
+  for (int number = 1; !text.empty(); ++number) {
+    const std::string line(take_text_line(text));
     const auto said = line.substr(0, line.find('#'));
     if (said.find_first_not_of(" \t\r") == std::string::npos)
       continue;

@@ -126,6 +126,10 @@ def a_text_replaces_the_items() -> None:
             ("configText is required", {})]:
         portal.refused(400, words, "PUT", f"{space}/items?{BY}", body)
     assert lines(portal, space) == wanted
+    write(portal, space, "# head\ra=1\rb=2\r")
+    assert lines(portal, space) == [("", "", "# head"), ("a", "1", ""), ("b", "2", "")]
+    write(portal, space, "a=1\r2\nb=2")
+    assert lines(portal, space) == [("a", "1\r2", ""), ("b", "2", "")]
     write(portal, space, "l=1\n! too\nurl=2")
     assert lines(portal, space) == [("l", "1", ""), ("", "", "! too"), ("url", "2", "")]
     assert portal.release(space)["configurations"] == {"l": "1", "url": "2"}

@@ -97,7 +97,7 @@ def cli_logs_in_and_administers() -> None:
     root.fails(f"config create b.txt {root.at} --from-stdin", "quota", "two")
 
     ann = Shell(tenant, is_admin=False)
-    ann.save({".conflux/config.yaml": f"\ufeffserver_endpoint: '{root.node.url}'\r\n"
+    ann.save({".conflux/config.yaml": f"\ufeff# mine\rserver_endpoint: '{root.node.url}'\r\n"
                                       f"default_tenant: {tenant}\r\ndefault_output: json\r\n"})
     ann.does(f"auth login --user {user}", PASSWORD)
     write = "config create a.txt --app shop --env prod --from-stdin"

@@ -228,7 +228,7 @@ def check_skills(a: Caller, b: Caller) -> None:
     for wrong in ({"a.txt": ""}, {"SKILL.md": "no head"}, {"SKILL.md": MANUAL, "../up": ""},
                   {"SKILL.md": MANUAL, "large": "0" * (3 << 20)}):
         assert a.upload(wrong) == 400, list(wrong)
-    assert a.upload({"SKILL.md": MANUAL}) == 200
+    assert a.upload({"SKILL.md": MANUAL.replace("\n", "\r")}) == 200
     files = {"pdf/SKILL.md": MANUAL, "pdf/scripts/deep/fill.py": "pass"}
     assert (b.upload(files), b.upload(files, "overwrite=true")) == (409, 200)
     assert a("GET", "skills", skillName="pdf")["description"] == "fills forms"

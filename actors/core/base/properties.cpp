@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "actors/core/base/lines.hpp"
 #include "actors/core/base/utf8.hpp"
 
 namespace muster {
@@ -130,12 +131,7 @@ public:
 private:
   std::string_view take_natural() {
     ++count_;
-    const auto end = rest_.find('\n');
-    auto line = rest_.substr(0, end);
-    rest_.remove_prefix(end == rest_.npos ? rest_.size() : end + 1);
-    if (line.ends_with('\r'))
-      line.remove_suffix(1);
-    return line;
+    return take_text_line(rest_);
   }
 
   static bool continues(std::string_view line) {

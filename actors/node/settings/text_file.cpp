@@ -9,6 +9,7 @@
 #include <system_error>
 #include <utility>
 
+#include "actors/core/base/lines.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/values.hpp"
 
@@ -70,10 +71,8 @@ result<std::string> decode_bytes(std::string bytes) {
 
 result<std::string> decode_text(std::string bytes) {
   auto text = decode_bytes(std::move(bytes));
-  // Alone it ends a line as well; else all behind a comment would belong to it.
-  for (std::size_t i = 0; text && i < text->size(); ++i)
-    if ((*text)[i] == '\r' && (i + 1 == text->size() || (*text)[i + 1] != '\n'))
-      (*text)[i] = '\n';
+  if (text)
+    replace_lone_cr(*text);
   return text;
 }
 

@@ -56,8 +56,12 @@ result<void> check_repeats(const item_list& items) {
 result<item_list> lines_of(std::string_view text) {
   item_list out;
   text = text.substr(0, text.find_last_not_of(" \t\r\n") + 1);
+  // Between lines that end with LF, a CR is part of a value, as in Apollo. So
+  // is one before an escaped LF, which is how a value with CR LF is shown.
+  const char line_end =
+      text.contains('\n') || text.contains("\r\\n") ? '\n' : '\r';
   for (std::size_t from = 0; from < text.size();) {
-    const auto to = std::min(text.find('\n', from), text.size());
+    const auto to = std::min(text.find(line_end, from), text.size());
     const auto line = common::trim(text.substr(from, to - from));
     from = to + 1;
     auto& item = *out.Add();

@@ -208,7 +208,8 @@ body_read read_body(const http::request& request, other_json is) {
 /// `curl -d @file` drops them. What is left may even be valid: one comment.
 bool may_have_lost_line_ends(const http::request& request) {
   return request.header("User-Agent").starts_with("curl/")
-         && !request.body.contains('\n') && !begins_as_object(request.body);
+         && !request.body.contains('\n') && !request.body.contains('\r')
+         && !begins_as_object(request.body);
 }
 
 awaitable<http::response> run_with_content(operation& what, context& request,

@@ -148,6 +148,8 @@ TEST_CASE("a key file's faults are named by line, without its keys") {
   REQUIRE(ring.has_value());
   CHECK(ring->at(0).name == "b");
   CHECK(ring->at(1).bytes == one.bytes);
+  CHECK(parse_key_ring("b: " + other + " # new\ra: " + key).value().size()
+        == 2);
   refused(parse_key_ring(" \n# none"), errc::invalid_argument, "has no key");
   for (const auto& line : {key, key + ": a", "a: " + key.substr(4),
                            "a: " + key + " x", "b: " + key, "a: " + other}) {

@@ -7,6 +7,7 @@
 #include <boost/json/serialize.hpp>
 #include <yaml-cpp/yaml.h>
 
+#include "actors/core/base/lines.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "tools/musterctl/shown_text.hpp"
@@ -170,7 +171,9 @@ std::string plain_text(std::string_view bytes) {
 
 json::value from_yaml(const std::string& text) {
   try {
-    const auto all = YAML::LoadAll(text);
+    auto lines = text;
+    replace_lone_cr(lines);
+    const auto all = YAML::LoadAll(lines);
     if (all.size() > 1)
       refuse("it has more than one document");
     int room = 100'000;

@@ -181,7 +181,8 @@ object resources_beside(const common::zip_entry& main,
 object front_matter(std::string_view text) {
   if (text.starts_with("\xEF\xBB\xBF"))
     text.remove_prefix(3);
-  const auto end = text.substr(0, front_matter_bytes_max).find("\n---");
+  const auto head = text.substr(0, front_matter_bytes_max);
+  const auto end = std::min(head.find("\n---"), head.find("\r---"));
   if (!text.starts_with("---") || end == std::string_view::npos)
     reject(fault::invalid, "SKILL.md must begin with up to 16 KiB of YAML "
                            "between two lines of `---`");
