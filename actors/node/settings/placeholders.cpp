@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <unordered_map>
+#include <vector>
 
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/source.hpp"
@@ -29,10 +30,19 @@ public:
     for (const auto& [name, value] : variables)
       variables_.emplace(name, value);
     for (const auto& each : all)
-      keys_.insert_or_assign(keys::flatten(each.key), each.value);
+      keys_.insert_or_assign(keys::flatten(each.key), each);
   }
 
-  result<std::string> expand(std::string_view text, int depth) const {
+  result<std::string> expand(const entry& each) {
+    auto name = keys::flatten(each.key);
+    open_.clear();
+    if (keys_.at(name).value == each.value)
+      open_.push_back(std::move(name));
+    return expand(each.value, 0);
+  }
+
+private:
+  result<std::string> expand(std::string_view text, int depth) {
     std::string out;
     for (;;) {
       const auto open = text.find("${");
@@ -52,9 +62,8 @@ public:
     }
   }
 
-private:
   /// `body` is what stands between the braces.
-  result<std::string> replace(std::string_view body, int depth) const {
+  result<std::string> replace(std::string_view body, int depth) {
     const auto colon = body.find(':');
     const std::string name(body.substr(0, colon));
     if (depth == nesting_max)
@@ -65,16 +74,28 @@ private:
     if (const auto at = variables_.find(name);
         at != variables_.end() && !at->second.empty())
       return at->second;
-    if (const auto at = keys_.find(keys::flatten(name)); at != keys_.end())
-      return expand(at->second, depth + 1);
+    const auto flat = keys::flatten(name);
+    const bool is_open = std::ranges::find(open_, flat) != open_.end();
+    if (const auto at = keys_.find(flat); at != keys_.end() && !is_open) {
+      if (!at->second.problem.empty())
+        return fail(errc::invalid_argument,
+                    "placeholder ${" + name + "}: " + at->second.problem);
+      open_.push_back(flat);
+      auto value = expand(at->second.value, depth + 1);
+      open_.pop_back();
+      return value;
+    }
     if (colon != body.npos)
       return expand(body.substr(colon + 1), depth + 1);
     return fail(errc::invalid_argument,
-                "placeholder ${" + name + "} is set nowhere");
+                "placeholder ${" + name + "} "
+                    + (is_open ? "needs itself" : "is set nowhere"));
   }
 
   std::unordered_map<std::string, std::string> variables_;
-  std::unordered_map<std::string, std::string> keys_;
+  std::unordered_map<std::string, entry> keys_;
+  /// Flattened names of the keys whose values are being expanded.
+  std::vector<std::string> open_;
 };
 
 } // namespace
@@ -85,11 +106,11 @@ void expand_placeholders(entries& all, const process_environment& variables) {
   };
   if (std::ranges::none_of(all, has))
     return;
-  const expander names(all, variables);
+  expander names(all, variables);
   for (auto& each : all) {
     if (!has(each))
       continue;
-    auto value = names.expand(each.value, 0);
+    auto value = names.expand(each);
     if (value)
       each.value = std::move(*value);
     else

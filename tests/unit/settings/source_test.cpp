@@ -34,6 +34,7 @@ TEST_CASE("properties files") {
     {"continued line", "a=1,\\\n   2,\\\n   3\nb=4", "f:1 a=1,2,3\nf:4 b=4\n"},
     {"even number of backslashes", "a=1\\\\\nb=2", "f:1 a=1\\\nf:2 b=2\n"},
     {"carriage returns", "a=1\r\nb=2\r\n", "f:1 a=1\nf:2 b=2\n"},
+    {"carriage returns alone", "# c\ra=1,\\\r 2\r\rb=2", "f:2 a=1,2\nf:5 b=2\n"},
     {"escapes", "a\\ b=\\u00e4\\t\\=\\ud83d\\ude00", "f:1 a b=\u00e4\t=\U0001F600\n"},
     {"malformed escape", "x=1\na=\\u00zz", "error: f:2: malformed \\u escape"},
     {"half a surrogate", "a=\\ud83d", "error: f:1: malformed \\u escape"},
@@ -115,6 +116,9 @@ TEST_CASE("placeholders") {
     {"${NONE}", "problem: placeholder ${NONE} is set nowhere"},
     {"${A", "problem: '${' without '}'"},
     {"${k}", "problem: placeholder ${k} needs itself"},
+    {"${K:own}", "own"},
+    {"<${NACOS_K:own}>", "<own>"},
+    {"${OTHER_KEY:d}", "two"},
   };
   for (const auto& row : rows) {
     CAPTURE(row.value);
