@@ -1,641 +1,871 @@
-# Settings of Muster. Every line shows a setting with its default, so an empty
-# file means the same. `musterd --config FILE --check-config` says what is wrong
-# with a file, with key and line.
+# Muster settings
 #
-# Names: a leading muster., batata. or nacos. may be left out; upper and lower
-# case, '.', '_' and '-' make no difference: nacos.server.contextPath,
+# This file lists the settings with their defaults, all commented out. To change
+# one, remove the leading "#" and edit the value, or add your own line anywhere.
+# Then check the file; problems are reported with their key and line:
+#
+#     musterd --config FILE --check-config
+#
+# Names. A leading "muster.", "batata." or "nacos." is optional. Letter case,
+# ".", "_" and "-" are ignored, so nacos.server.contextPath,
 # batata.server.context_path and MUSTER_SERVER_CONTEXT_PATH are one setting.
-# Nested keys and dotted keys are the same; .properties files are read as well.
+# Nested keys are equivalent to dotted keys. A .properties file works too.
 #
-# Order, the first that sets a key wins: --a.b=c on the command line, flags
-# (--port …), environment (MUSTER_*, BATATA_*, NACOS_*, names of Nacos' Docker
-# image, Spring's names), this file, defaults.
+# Precedence, highest first: --a.b=c on the command line, flags such as --port,
+# environment variables (MUSTER_*, BATATA_*, NACOS_*, the variables of the Nacos
+# Docker image, Spring names), this file, the defaults.
 #
-# In values, ${NAME} and ${NAME:default} take a variable or another key.
-# Durations are plain numbers in the unit given here; sizes are bytes, or 512KB,
-# 10MB, 1GB. Settings are read at the start; SIGHUP changes those of the log and
-# the files of certificates while the node runs.
+# Values. ${NAME} and ${NAME:default} insert an environment variable or another
+# key. Durations are plain numbers in the unit stated for the setting. Sizes are
+# bytes, or have a unit: 512KB, 10MB, 1GB. Put passwords and tokens in quotes,
+# because YAML gives characters such as ! & # and { a special meaning.
+#
+# Set each key only once. A duplicate or unknown key causes a warning, or stops
+# the server from starting if an authentication or TLS setting could be lost.
+#
+# Settings are read at startup. SIGHUP reloads the log settings and the
+# certificate files while the node runs.
 
-muster:
-  # true: this node stands alone, whatever names members below; with a member's
-  # data directory it does not start. Not set: it is in a cluster if member.list or
-  # the file cluster.conf names its members, or if its data directory knows them.
-  # standalone: true
+## Server
 
-  # The port of the web console, its API and log-ins; Nacos has 8080, 0 = none.
-  # Not set: 8081, if the main port is 8848.
-  # console.port: 8081
-  # What may stand before its paths. Not set: server.context-path.
-  # console.context-path: /nacos
-  # false: that port has no web page.
-  console.ui.enabled: true
-  # A port with nothing but the official read API of the MCP registry.
-  ai.mcp.registry.enabled: false
-  ai.mcp.registry.port: 9080
+# IP address that all ports listen on. 127.0.0.1 allows local clients only.
+#server.address: 0.0.0.0
 
-  # The main addresses of all nodes of the cluster, this one's too:
-  # host[:port],host[:port],… The same list on all of them.
-  member:
-    list: ""
-  # Where the list is looked for if it is not given above; one host[:port] a line.
-  cluster.conf: conf/cluster.conf
-  # Main addresses of members that have moved, this one's too: old=new,old=new,…
-  # Needed until the cluster knows.
-  cluster.moved: ""
-  # Where that list comes from: file (the two above), address-server, standalone
-  # (nowhere: this node stands alone).
-  core.member.lookup.type: file
-  # The address server, asked for http://domain:port/url at the start; it answers
-  # with one host[:port] a line. After so many tries the start ends.
-  address.server.domain: jmenv.tbsite.net
-  address.server.port: 8080
-  address.server.url: /nacos/serverlist
-  core.address-server.retry: 5
-  # TLS between nodes, all three or none (PEM files; `musterctl tls init` makes
-  # them): the CA of all nodes, this node's certificate, its key.
-  cluster.tls.ca: ""
-  cluster.tls.certificate: ""
-  cluster.tls.key: ""
-  # Nodes on other hosts are talked to without TLS. Without this and without
-  # TLS, a node in a cluster listens on a loopback address only: whoever reaches
-  # the cluster's port can change all data.
-  cluster.plaintext: false
-  # TLS for clients, on the same ports: a certificate with its key (PEM), or a key
-  # store with both (PKCS #12, as Java has them). New files are read within 10 s.
-  tls.enabled: true
-  tls.cert: ""
-  tls.key: ""
-  tls.key-password: ""
-  # Whether clients show a certificate of this CA (PEM): none, want or need.
-  tls.ca: ""
-  tls.client-auth: none
-  # TLSv1.2, TLSv1.3; ciphers by OpenSSL's or Java's names. Empty: OpenSSL's choice.
-  tls.protocols: ""
-  tls.ciphers: ""
-  # Clients may also come without TLS.
-  tls.compatibility: true
-  # The same for the SDK port alone, with Nacos' names. What is not set is as above.
-  # remote.server.rpc.tls.enableTls: true
-  # remote.server.rpc.tls.certChainFile: ""
-  # remote.server.rpc.tls.certPrivateKey: ""
-  # remote.server.rpc.tls.certPrivateKeyPassword: ""
-  # remote.server.rpc.tls.mutualAuthEnable: false
-  # remote.server.rpc.tls.trustCollectionCertFile: ""
-  # remote.server.rpc.tls.protocols: ""
-  # remote.server.rpc.tls.ciphers: ""
-  # remote.server.rpc.tls.compatibility: true
-  # After so many writes to a partition its members compare their tables; one
-  # whose tables are not the majority's is rebuilt from the others. 0 = never.
-  cluster.compare-every: 10000
-  # Seconds after which a member that does not answer gives its votes to others, if
-  # there are enough. 0 = never.
-  cluster.replace-after: 1800
-  # Probes without an answer, one in 2 s, after which a member counts as down.
-  core.member.fail-access-cnt: 3
-  # Where this node is; others see it.
-  datacenter: ""
-  region: ""
-  zone: ""
+# IP address advertised to others, if it differs from server.address.
+#server.ip: ""
 
-  server:
-    # IP address that all ports listen on. 127.0.0.1 keeps other hosts out.
-    address: 0.0.0.0
-    # IP address told to others, when it is another one than `address`.
-    ip: ""
-    # Path below which the Nacos API is served; / for none.
-    context-path: /nacos
-    main:
-      # HTTP. The SDK's gRPC port is this one + 1000, the cluster's + 1001.
-      port: 8848
-    grpc:
-      port:
-        # Nacos SDKs expect 1000.
-        offset: 1000
-      # Connected SDKs; the next one is refused. Less if there are not enough file
-      # descriptors for them and HTTP's.
-      max-connections: 50000
-      # Milliseconds after which a client that reads nothing is cut off.
-      push-message-timeout: 30000
-      # Pushes that may wait for one slow client.
-      bistream-channel-capacity: 1024
-      # Milliseconds of silence after which a client is asked whether it lives;
-      # three times that if it has published, watches and listens to nothing.
-      connection-stale-ms: 20000
-    http:
-      # Threads that serve; 0 = one per core.
-      workers: 0
-      # Seconds an idle connection is kept.
-      keep-alive: 75
-      # Seconds until a request has to be there completely.
-      client-request-timeout: 60
-      # Seconds until the headers of a request have to be there.
-      head-timeout: 10
-      # Largest request line and headers together.
-      max-head-size: 64KB
-      # Largest body of a request. A published content may need three times
-      # config.maxContent, for it is percent-encoded.
-      max-payload-size: 32MB
-      # Open connections; the next one is refused.
-      max-connections: 50000
-    shutdown:
-      # Seconds that accepted work is given after SIGTERM.
-      drain-timeout: 5
+# Main HTTP port. The SDK gRPC port is this port + 1000, and the cluster port is
+# this port + 1001.
+#server.main.port: 8848
 
-  remote:
-    grpc:
-      listen:
-        # IP address of the gRPC port, when it is another one than
-        # server.address.
-        ip: ""
-    server:
-      grpc:
-        sdk:
-          # Largest message taken from an SDK.
-          max-inbound-message-size: 10MB
-          # Milliseconds between two pings of a client, without data; one that
-          # pings more often is sent away. 0: it may. Nacos has 300000.
-          permit-keep-alive-time: 0
-          # Milliseconds of silence after which the node pings a connection, and
-          # how long it waits for the answer.
-          keep-alive-time: 7200000
-          keep-alive-timeout: 20000
+# Path prefix of the Nacos API. Use / for no prefix.
+#server.context-path: /nacos
 
-  limits:
-    # Requests a second of each address and of each user, and connections that an
-    # address has to the HTTP port, and SDKs to theirs. 0: any number. Rules for
-    # all clients together are files in the data directory.
-    requests-per-address: 0
-    requests-per-user: 0
-    connections-per-address: 0
+# Seconds allowed for finishing accepted work after SIGTERM.
+#server.shutdown.drain-timeout: 5
 
-  shared:
-    # The ports of Apollo (HTTP only), Conflux and MemQuorum, open if one of them
-    # is on. HTTP has the limits and the TLS of the main port, gRPC the TLS of the
-    # SDK port.
-    http-port: 8080
-    grpc-port: 9090
-    # IP address to listen on, when it is another one than server.address.
-    address: ""
-    # By HTTP; each Apollo client holds one. 0: as many as the main port takes.
-    max-connections: 0
+## Console and MCP registry
 
-  apollo:
-    # Apollo's config service and Open API. Give all members the same settings.
-    enabled: false
-    # Environments between commas. Clients that name none get the first.
-    envs: DEV
-    # A token with which the Open API does everything. Empty: there is none.
-    admin-token: ""
-    # The Nacos namespace that shows the first environment's releases. Empty: none.
-    mirror-namespace: apollo
-    config-service:
-      # What the meta service tells clients, such as a load balancer's address.
-      # Empty: the members that are up.
-      url: ""
+# Port of the web console, its API and its logins (8080 in Nacos). 0 disables
+# it. If not set, it is 8081 when the main port is 8848.
+#console.port: 8081
 
-  conflux:
-    # Configs with versions and release rules. Switch it on for all members of a
-    # cluster or for none: whoever leads carries out approvals and calls webhooks.
-    enabled: false
-    gc:
-      # Seconds between two rounds that delete old versions. 0: only when asked.
-      interval: 3600
-    webhooks:
-      # Networks, such as 10.0.0.0/8,::1, that webhooks may be in. Empty: all but
-      # link-local ones.
-      networks: ""
-      # PEM file of the CAs of https:// webhooks. Empty: the system's.
-      ca: ""
-    encryption:
-      # Keys that wrap the data keys of encrypted versions; the same on all members.
-      key-file: ""
-      # The key for requests that name none.
-      default-kek: ""
-    kms:
-      # Vault's transit engine, beside the key file or instead of it.
-      url: ""
-      token: ""
-      ca: ""
+# Optional path prefix on the console port. If not set, server.context-path is
+# used.
+#console.context-path: /nacos
 
-  memquorum:
-    # Values by user, in one shard for each of storage.partitions.
-    enabled: false
-    node:
-      # In the service memquorum-cluster. Empty: address and port of gRPC.
-      id: ""
-    kafka:
-      # Records of that topic become values. All members have the same group.
-      enabled: false
-      bootstrap-servers: localhost:9092
-      topic: memquorum-input
-      group: memquorum-group
-      # Further properties of librdkafka, such as those of SASL and TLS.
-      properties-file: ""
+# Serve the web pages on the console port.
+#console.ui.enabled: true
 
-  consul:
-    # Consul's HTTP API, with the limits and the TLS of the main port. Switch it
-    # on for all members of a cluster or for none: each runs a share of the checks.
-    enabled: false
-    port: 8500
-    # IP address to listen on, when it is another one than server.address.
-    address: ""
-    # Empty: the member's own datacenter, else dc1.
-    datacenter: ""
-    # Of this node in the catalog. Empty: after its address, muster-10-0-0-1.
-    node-name: ""
-    # Networks, such as 10.0.0.0/8,::1: of proxies whose X-Forwarded-For names the
-    # caller, and those that checks may connect to (empty: all but link-local ones).
-    trusted-proxies: ""
-    check-networks: ""
-    # false: clients of Consul and of Nacos do not see each other's services.
-    share-services: true
-    # Ids of Nacos' namespaces whose services ?ns= reads, between commas; "*" or true: all.
-    namespaces: ""
-    # Tags that all of Nacos' instances get, between commas: traefik.enable=false.
-    nacos-tags: ""
-    # Keys below it are Nacos' configs. Empty: none are.
-    config-prefix: nacos
-    # Milliseconds: the least TTL of a session, and DeregisterCriticalServiceAfter.
-    session-ttl-min: 10000
-    deregister-after-min: 60000
-    acl:
-      enabled: false
-      # allow or deny: what no rule speaks of.
-      default-policy: allow
-      # true: listing keys needs `list` on their prefix.
-      enable-key-list-policy: false
-      tokens:
-        # Secrets: of a management token that is made if it is not there; of one
-        # for this node's agent alone; of the tokens that stand for requests
-        # without one, and for questions by DNS.
-        initial-management: ""
-        agent-recovery: ""
-        default: ""
-        dns: ""
+# A separate port that serves only the official read API of the MCP registry.
+#ai.mcp.registry.enabled: false
+#ai.mcp.registry.port: 9080
 
-  dns:
-    # Services as names, by UDP and TCP: `dig web.svc.muster.local SRV -p 8600`.
-    enabled: false
-    port: 8600
-    # IP address to listen on, when it is another one than server.address.
-    address: ""
-    # Domains of Nacos' services: service[.group[.namespace]].SUFFIX.
-    suffix: svc.muster.local,svc.batata.local
-    # Seconds that these answers may be kept.
-    ttl: 5
-    # Servers that are asked for all other names: IP[:port],IP[:port],… Empty:
-    # such questions are refused. And milliseconds that each of them has.
-    upstream: ""
-    upstream-timeout: 2000
-    # Questions a second of each address by UDP; more are dropped. 0: any number.
-    requests-per-address: 0
-    # The domain with Consul's names, such as web.service.consul, and a second one.
-    domain: consul
-    alt-domain: ""
-    # Seconds that answers may be kept there: of services by name, web=10,web*=5,*=1;
-    # of nodes; and "there is none".
-    service-ttl: ""
-    node-ttl: 0
-    soa.min-ttl: 0
-    # true: instances with a warning are left out, too.
-    only-passing: false
-    # Records for clients that take 512 bytes only (1 to 8), and addresses in any
-    # answer; 0: any number. Whether answers say that they lack some.
-    udp-answer-limit: 3
-    a-record-limit: 0
-    enable-truncate: false
+## HTTP
 
-  naming:
-    # Delete instances registered over HTTP whose heartbeat is lost. With false
-    # they turn unhealthy and stay until client.expired.time.
-    expireInstance: true
-    client:
-      expired:
-        # Milliseconds after which a client of heartbeats that is silent goes
-        # with all its instances, whatever their metadata say.
-        time: 180000
-    # After a start, the ephemeral instances that the node knew before are shown
-    # until their clients are back or their time is over. Seconds that the node may
-    # have been away for that; 0: it starts without them.
-    restore-within: 3600
-    service:
-      metadata:
-        # Characters of an instance's metadata, keys and values together.
-        length: 1024
-    fuzzy:
-      watch:
-        max:
-          pattern:
-            # Patterns of service names that all clients together may watch, and
-            # services that one of them may match.
-            count: 20
-            match.service.count: 500
-    empty-service:
-      # Forget services without instances. With false those that were ever
-      # registered stay until they are deleted.
-      auto-clean: true
-    push:
-      # Milliseconds in which changes of a service are merged into one push.
-      # Nacos has 500.
-      pushTaskDelay: 50
-    clean:
-      empty-service:
-        # Milliseconds after which a service without instances is forgotten.
-        expired-time: 60000
-      expired-metadata:
-        # Milliseconds for which what an operator has set for an instance (weight,
-        # enabled, metadata) outlives it.
-        expired-time: 60000
-    healthcheck:
-      # Probe persistent instances. Both settings are to be the same on all nodes.
-      enabled: true
-      # Where probes may go, between commas; instances elsewhere keep their health.
-      # Empty: everywhere but to link-local and multicast addresses.
-      networks: ""
+# Number of threads that serve requests. 0 means one per core.
+#server.http.workers: 0
 
-  config:
-    # Characters of a config's content, over HTTP and gRPC. Larger ones need larger
-    # max-payload-size and max-inbound-message-size.
-    maxContent: 10MB
-    gray:
-      version:
-        max:
-          # Gray versions (beta, tags) that one config has.
-          count: 10
-    fuzzy:
-      watch:
-        max:
-          pattern:
-            # The same for names of configs.
-            count: 20
-            match.config.count: 500
-    push:
-      # Times that a client is told of a changed config without an answer before
-      # it is cut off; 0 = any number.
-      maxRetryTime: 50
-    retention:
-      # Days that the history is kept.
-      days: 30
-      # Rows of it that one config keeps; 0 = any number.
-      count: 0
-    capacity:
-      # Refuse configs beyond a capacity, if both are true (deploy/docs/apis/nacos/configs.md).
-      manage-enabled: true
-      limit-check: false
-      # Configs in all, in a namespace, and in a group of the public namespace.
-      default-cluster-quota: 100000
-      default-tenant-quota: 200
-      default-group-quota: 200
-      # Bytes of a content.
-      default-max-size: 102400
-      # Parts of an aggregated config, and bytes of each.
-      default-max-aggr-count: 10000
-      default-max-aggr-size: 1024
-    encryption:
-      # File of the keys that encrypt what this node stores, newest first, as
-      # lines of "name: base64 of 32 bytes". Empty: nothing is encrypted.
-      key-file: ""
+# Seconds that an idle connection stays open.
+#server.http.keep-alive: 75
 
-  data:
-    # Data directory. It belongs to one node.
-    dir: ./data
+# Seconds within which a complete request must arrive.
+#server.http.client-request-timeout: 60
 
-  # A PostgreSQL that mirrors configs and accounts in Nacos' tables, and that an
-  # empty cluster takes over: jdbc:postgresql://HOST:5432/DATABASE. Empty: none.
-  db.url: ""
-  # Further hosts, of which the one that takes writes is used.
-  db.url.1: ""
-  db.url.2: ""
-  db.user: ""
-  db.password: ""
-  # Of the times in its tables, as Asia/Shanghai or +08:00. Empty: this host's.
-  db.time-zone: ""
+# Seconds within which the headers of a request must arrive.
+#server.http.head-timeout: 10
 
-  storage:
-    # Parts into which configs are divided. Fixed with the first start on a data
-    # directory.
-    partitions: 16
-    # Threads that apply changes and read from disk.
-    state-workers: 2
-    # Memory for configs that are read without going to disk.
-    config-cache-size: 128MB
-    rocksdb:
-      block-cache-mb: 32
-      write-buffer-mb: 16
+# Maximum size of the request line and headers together.
+#server.http.max-head-size: 64KB
 
-  raft:
-    # Changes of a partition after which its log is shortened.
-    snapshot-threshold: 50000
+# Maximum size of a request body. Publishing a config can take three times
+# config.maxContent, because the content is percent-encoded.
+#server.http.max-payload-size: 32MB
 
-  log:
-    # trace, debug, info, warn, error or off.
-    level: info
-    # plain, or json: one object a line.
-    format: plain
-    # A file beside the standard error output.
-    file: ""
-    # How large it grows before the next one begins (0 = without end), and how
-    # many are kept.
-    file-size: 0
-    file-count: 10
-    # To the standard error output; to systemd's journal, with priorities.
-    console: true
-    journal: false
+# Maximum number of open connections. Further connections are refused.
+#server.http.max-connections: 50000
 
-  logs:
-    # Where the access log is; under the package's unit take /var/log/muster.
-    path: logs
-    # true: without log.file, the log's file is muster.log in there.
-    file.enabled: false
+## SDK gRPC port
 
-  # A line for each HTTP request, in a file for each day.
-  server.http.access-log:
-    enabled: false
-    # Empty: logs.path.
-    directory: ""
-    # In Tomcat's letters, see monitoring.md. Empty: as Nacos has it.
-    pattern: ""
-    # Days that the files are kept; 0 = for ever.
-    max-days: 30
+# Distance between the main port and the gRPC port. Nacos SDKs expect 1000.
+#server.grpc.port.offset: 1000
 
-  # Offer the instances to Prometheus as targets, at /nacos/prometheus.
-  prometheus.metrics.enabled: false
+# IP address of the gRPC port, if it differs from server.address.
+#remote.grpc.listen.ip: ""
 
-  audit:
-    # Record who changed what, and who was refused. Empty: where accounts are on.
-    enabled: ""
-    # Days that the records are kept.
-    retention-days: 90
-    # The same as lines of JSON. Empty: audit/audit.log in the data directory.
-    file: ""
-    # How large the file grows before the next one begins, and how many are kept;
-    # 0 = none is written.
-    file-size: 100MB
-    file-count: 10
+# Maximum number of connected SDKs. Further ones are refused. The limit is
+# lowered if there are too few file descriptors for SDK and HTTP connections.
+#server.grpc.max-connections: 50000
 
-  # Traces (deploy/docs/operating/tracing.md). Each is also OpenTelemetry's variable of that
-  # name: OTEL_EXPORTER_OTLP_ENDPOINT.
-  otel:
-    # Empty: where an endpoint or an exporter is named.
-    enabled: ""
-    sdk.disabled: false
-    # otlp or none.
-    traces.exporter: ""
-    # Below exporter.otlp.traces the same names go before these.
-    exporter.otlp:
-      # http://collector:4317
-      endpoint: ""
-      # grpc or http/protobuf. Empty: HTTP for port 4318 or a path, else gRPC.
-      protocol: ""
-      # name=value between commas.
-      headers: ""
-      # Milliseconds for one request. Empty: export-timeout-secs.
-      timeout: ""
-      # gzip or none.
-      compression: none
-      # true: an endpoint without http:// or https:// has no TLS.
-      insecure: false
-      # PEM files: the receiver's CA, and what this node shows.
-      certificate: ""
-      client.certificate: ""
-      client.key: ""
-    export-timeout-secs: 10
-    # A caller's decision counts; of other requests this part is traced.
-    traces.sampler: parentbased_traceidratio
-    traces.sampler.arg: 1
-    # tracecontext or none.
-    propagators: tracecontext
-    # true: spans have the names of configs, keys, services and checks.
-    record-names: false
-    # Empty: muster, and its version.
-    service.name: ""
-    service.version: ""
-    # name=value between commas.
-    resource.attributes: ""
-    bsp:
-      # Spans that may wait, and that go in one request.
-      max.queue.size: 2048
-      max.export.batch.size: 512
-      # Milliseconds until a smaller batch goes, and until one is given up.
-      schedule.delay: 5000
-      export.timeout: 30000
+# Milliseconds after which a client that reads nothing is disconnected.
+#server.grpc.push-message-timeout: 30000
 
-  security:
-    # strict: every API requires credentials, and the node refuses to start with a
-    # setting that contradicts that. compatible: each API's own settings decide.
-    mode: compatible
-    # If there is no administrator, the node creates `nacos` with this password.
-    initial-admin-password: ""
+# Maximum number of pushes queued for one slow client.
+#server.grpc.bistream-channel-capacity: 1024
 
-  auth:
-    password:
-      # Characters that a new password has at least, and how many of these: lower
-      # case, upper case, digits, others.
-      min-length: 8
-      classes: 3
-    # What everybody may read without an account, as in permissions, separated by
-    # commas: public:*:* is all in the namespace public.
-    anonymous.read: ""
+# Milliseconds of silence after which the node checks that a client is alive.
+# The time is tripled for a client that has no registrations, subscriptions or
+# config listeners.
+#server.grpc.connection-stale-ms: 20000
 
-  core:
-    auth:
-      # true: clients need a token, or a user and a password.
-      enabled: false
-      # The same for the APIs of administrators and of the console. Empty: as
-      # `enabled`.
-      admin.enabled: ""
-      console.enabled: ""
-      metrics:
-        # The metrics, at all of their paths, need the permission to read
-        # nacos/metrics.
-        enabled: false
-      # ldap: who is no user here may log in by a company's directory. nacos: nobody.
-      system.type: nacos
-      ldap:
-        # The directory's servers, separated by blanks; ldaps:// with TLS. The first
-        # that answers counts.
-        url: ldap://localhost:389
-        # Users are looked for below this name.
-        basedc: dc=example,dc=org
-        # Who looks for them, and the password.
-        userDn: cn=admin,dc=example,dc=org
-        password: ""
-        # The attribute with the name that a user types.
-        filter.prefix: uid
-        # false: names are kept in lower case.
-        case.sensitive: true
-        # Milliseconds that a log-in may take at each server.
-        timeout: 3000
-        # Active Directory answers searches also with references to other servers,
-        # which are never followed. false: such an answer is an error.
-        ignore.partial.result.exception: false
-        # TLS for ldap://.
-        start-tls: false
-        # The CA of the directory's certificate, in PEM form. Empty: the system's.
-        ca: ""
-        # Roles of members of a group, GROUP:ROLE;GROUP:ROLE, like
-        # cn=ops,dc=example,dc=org:ROLE_ADMIN.
-        role-mapping: ""
-      server:
-        identity:
-          # A header and its value, by which other servers are let in without a
-          # token, but not to the console. Empty: no server is.
-          key: ""
-          value: ""
-      plugin.nacos.token:
-        # What tokens are signed with, the same on all nodes: at least 32 bytes in
-        # base64. Empty: the cluster draws one and keeps it.
-        secret.key: ""
-        # The key of before: its tokens count until they end.
-        secret.key.previous: ""
-        # Seconds that a token lasts.
-        expire.seconds: 18000
-      plugin.oidc:
-        # Log-in by an OpenID Connect provider: its issuer, letter by letter as it
-        # says itself. Empty: there is none.
-        issuer-uri: ""
-        # What it is called in paths and in the names of its users.
-        name: oidc
-        # What the provider has given this cluster.
-        client-id: ""
-        client-secret: ""
-        # Where browsers come back to; the provider has to know it, too:
-        # https://HOST/nacos/v3/auth/oauth/callback/NAME
-        redirect-uri: ""
-        scope: openid
-        # Where an ID token has the user's name and roles. Dots lead into objects:
-        # realm_access.roles
-        username-claim: sub
-        roles-claim: ""
-        # Who has this role at the provider is an administrator.
-        admin-role: ""
-        # What other roles are here: THERE:HERE;THERE:HERE;…
-        role-mapping: ""
-        # false: only who has logged in before can.
-        auto-create-user: true
-        # Seconds that the provider's keys are kept. Unknown ones are asked for at
-        # once.
-        jwks-cache-ttl-seconds: 3600
-        # Whose certificates count (PEM). Empty: those that the system trusts.
-        ca: ""
-        # true: a provider on another host may do without TLS. Whoever is on the
-        # way there can then log in as anybody.
-        plaintext: false
-    config:
-      plugin:
-        fileformatcheck:
-          # Refuse JSON, YAML, XML, TOML and properties that are malformed.
-          enabled: false
-    param:
-      check:
-        # Check names, addresses and metadata of requests as Nacos does.
-        enabled: true
-    api:
-      compatibility:
-        # The v1 and v2 APIs of clients, administrators and the console.
-        client:
-          enabled: true
-        admin:
-          enabled: true
-        console:
-          enabled: true
+# Maximum size of a message from an SDK.
+#remote.server.grpc.sdk.max-inbound-message-size: 10MB
+
+# Minimum milliseconds between two pings of a client that sends no data. A
+# client that pings more often is disconnected. 0 means no limit. Nacos uses
+# 300000.
+#remote.server.grpc.sdk.permit-keep-alive-time: 0
+
+# Milliseconds of silence after which the node pings a connection.
+#remote.server.grpc.sdk.keep-alive-time: 7200000
+
+# Milliseconds that the node waits for the response to its ping.
+#remote.server.grpc.sdk.keep-alive-timeout: 20000
+
+## Rate limits
+
+# Requests per second from each address and from each user. 0 means no limit.
+# Limits for all clients together are set by rule files in the data directory.
+#limits.requests-per-address: 0
+#limits.requests-per-user: 0
+
+# Connections from one address, both to the HTTP port and to the SDK port. 0
+# means no limit.
+#limits.connections-per-address: 0
+
+## Cluster
+
+# true runs this node standalone, even if other settings name members. It then
+# refuses to start on the data directory of a cluster member. If not set, the
+# node is part of a cluster when member.list or the cluster.conf file names
+# members, or when its data directory records them.
+#standalone: true
+
+# Main addresses of all nodes, including this one: host[:port],host[:port],...
+# Use the same list on every node.
+#member.list: ""
+
+# File with one host[:port] per line, used when member.list is empty.
+#cluster.conf: conf/cluster.conf
+
+# Main addresses of members that have moved, including this one:
+# old=new,old=new,... Keep it set until the cluster has recorded the change.
+#cluster.moved: ""
+
+# Source of the member list: file (member.list or cluster.conf), address-server,
+# or standalone (no list; the node runs standalone).
+#core.member.lookup.type: file
+
+# The address server. At startup the node requests http://domain:port/url and
+# expects one host[:port] per line.
+#address.server.domain: jmenv.tbsite.net
+#address.server.port: 8080
+#address.server.url: /nacos/serverlist
+
+# Attempts to query the address server before startup fails.
+#core.address-server.retry: 5
+
+# TLS between nodes: the CA of all nodes, this node's certificate and its key,
+# as PEM files. Set all three or none. `musterctl tls init` creates them.
+#cluster.tls.ca: ""
+#cluster.tls.certificate: ""
+#cluster.tls.key: ""
+
+# Allow connections without TLS to nodes on other hosts. Anyone who reaches the
+# cluster port can then change all data. With neither this setting nor TLS, a
+# cluster node can listen only on a loopback address.
+#cluster.plaintext: false
+
+# Number of writes to a partition after which its replicas compare their tables.
+# A replica that differs from the majority is rebuilt from the others. 0
+# disables the comparison.
+#cluster.compare-every: 10000
+
+# Seconds after which the votes of an unresponsive member move to other members,
+# if there are enough of them. 0 means never.
+#cluster.replace-after: 1800
+
+# Number of failed probes (one every 2 seconds) after which a member is
+# considered down.
+#core.member.fail-access-cnt: 3
+
+# Location of this node, visible to the other members.
+#datacenter: ""
+#region: ""
+#zone: ""
+
+## Authentication
+
+# strict: every API requires credentials, and the node refuses to start with a
+# setting that contradicts that. compatible: each API's own settings decide.
+#security.mode: compatible
+
+# If there is no administrator, the node creates the user nacos with this
+# password. It also replaces Nacos' default password "nacos" after a migration.
+#security.initial-admin-password: ""
+
+# Require clients to present a token, or a user name and password.
+#core.auth.enabled: false
+
+# Require the same for the admin API and for the console API. Empty means the
+# value of core.auth.enabled.
+#core.auth.admin.enabled: ""
+#core.auth.console.enabled: ""
+
+# Require read permission on nacos/metrics for all metrics paths.
+#core.auth.metrics.enabled: false
+
+# nacos allows local users only. ldap also lets users without a local account
+# log in through an LDAP directory.
+#core.auth.system.type: nacos
+
+# Minimum length of a new password.
+#auth.password.min-length: 8
+
+# Minimum number of character classes in a new password. The classes are lower
+# case letters, upper case letters, digits and other characters.
+#auth.password.classes: 3
+
+# Resources that anyone can read without an account, written as in permissions
+# and separated by commas. public:*:* is everything in the namespace public.
+#auth.anonymous.read: ""
+
+# Name and value of a header that admits other servers without a token, except
+# to the console. If empty, no server is admitted this way.
+#core.auth.server.identity.key: ""
+#core.auth.server.identity.value: ""
+
+# Key that signs tokens: at least 32 bytes in base64, the same on all nodes. If
+# empty, the cluster generates a key and stores it.
+#core.auth.plugin.nacos.token.secret.key: ""
+
+# The previous signing key. Its tokens stay valid until they expire.
+#core.auth.plugin.nacos.token.secret.key.previous: ""
+
+# Lifetime of a token in seconds.
+#core.auth.plugin.nacos.token.expire.seconds: 18000
+
+## LDAP
+
+# Directory servers, separated by spaces. ldaps:// uses TLS. The first server
+# that responds is used.
+#core.auth.ldap.url: ldap://localhost:389
+
+# Base DN under which users are searched.
+#core.auth.ldap.basedc: dc=example,dc=org
+
+# DN and password of the account that searches for users.
+#core.auth.ldap.userDn: cn=admin,dc=example,dc=org
+#core.auth.ldap.password: ""
+
+# Attribute that holds the login name.
+#core.auth.ldap.filter.prefix: uid
+
+# false stores user names in lower case.
+#core.auth.ldap.case.sensitive: true
+
+# Login timeout for each server, in milliseconds.
+#core.auth.ldap.timeout: 3000
+
+# Active Directory can include referrals to other servers in a search result.
+# Muster never follows them. false treats such a result as an error.
+#core.auth.ldap.ignore.partial.result.exception: false
+
+# Use StartTLS on ldap:// connections.
+#core.auth.ldap.start-tls: false
+
+# PEM file with the CA of the directory's certificate. If empty, the system's
+# CAs are used.
+#core.auth.ldap.ca: ""
+
+# Roles for the members of groups: GROUP:ROLE;GROUP:ROLE, for example
+# cn=ops,dc=example,dc=org:ROLE_ADMIN.
+#core.auth.ldap.role-mapping: ""
+
+## OpenID Connect
+
+# Issuer of the OpenID Connect provider, exactly as the provider reports it.
+# Empty disables this kind of login.
+#core.auth.plugin.oidc.issuer-uri: ""
+
+# Name of the provider in URL paths and in the names of its users.
+#core.auth.plugin.oidc.name: oidc
+
+# Client credentials that the provider issued for this cluster.
+#core.auth.plugin.oidc.client-id: ""
+#core.auth.plugin.oidc.client-secret: ""
+
+# URL that browsers return to after the login. Register it with the provider:
+# https://HOST/nacos/v3/auth/oauth/callback/NAME
+#core.auth.plugin.oidc.redirect-uri: ""
+
+# Scopes to request.
+#core.auth.plugin.oidc.scope: openid
+
+# Claims of the ID token that hold the user's name and roles. Use dots for
+# nested claims: realm_access.roles
+#core.auth.plugin.oidc.username-claim: sub
+#core.auth.plugin.oidc.roles-claim: ""
+
+# Users with this role at the provider are administrators.
+#core.auth.plugin.oidc.admin-role: ""
+
+# Maps other provider roles to Muster roles: PROVIDER_ROLE:MUSTER_ROLE;...
+#core.auth.plugin.oidc.role-mapping: ""
+
+# false admits only users who have logged in before.
+#core.auth.plugin.oidc.auto-create-user: true
+
+# Seconds that the provider's keys are cached. An unknown key is fetched
+# immediately.
+#core.auth.plugin.oidc.jwks-cache-ttl-seconds: 3600
+
+# PEM file with the CAs to trust for the provider. If empty, the system's CAs
+# are used.
+#core.auth.plugin.oidc.ca: ""
+
+# Allow a provider on another host without TLS. Anyone on the network path can
+# then log in as any user.
+#core.auth.plugin.oidc.plaintext: false
+
+## TLS for clients
+
+# TLS is served on the usual ports when a certificate is set. false turns it off
+# even then.
+#tls.enabled: true
+
+# A PEM certificate and its key, or in tls.cert a PKCS #12 key store with both,
+# as used by Java. Changed files are reloaded within 10 seconds.
+#tls.cert: ""
+#tls.key: ""
+
+# Password of the key or the key store.
+#tls.key-password: ""
+
+# PEM file with the CA of client certificates.
+#tls.ca: ""
+
+# Whether clients present a certificate from that CA: none, want or need.
+#tls.client-auth: none
+
+# Allowed protocols (TLSv1.2, TLSv1.3) and ciphers (OpenSSL or Java names). If
+# empty, OpenSSL's defaults apply.
+#tls.protocols: ""
+#tls.ciphers: ""
+
+# Also accept clients that do not use TLS.
+#tls.compatibility: true
+
+# The same settings for the SDK port only, under their Nacos names. If not set,
+# each follows the corresponding tls.* setting.
+#remote.server.rpc.tls.enableTls: true
+#remote.server.rpc.tls.certChainFile: ""
+#remote.server.rpc.tls.certPrivateKey: ""
+#remote.server.rpc.tls.certPrivateKeyPassword: ""
+#remote.server.rpc.tls.mutualAuthEnable: false
+#remote.server.rpc.tls.trustCollectionCertFile: ""
+#remote.server.rpc.tls.protocols: ""
+#remote.server.rpc.tls.ciphers: ""
+#remote.server.rpc.tls.compatibility: true
+
+## Audit log
+
+# Record who changed what, and who was denied access. If empty, the audit log is
+# on when authentication is on.
+#audit.enabled: ""
+
+# Days that records are kept.
+#audit.retention-days: 90
+
+# File that also receives the records, as JSON lines. If empty, it is
+# audit/audit.log in the data directory.
+#audit.file: ""
+
+# Size at which the file is rotated.
+#audit.file-size: 100MB
+
+# Number of files to keep. 0 writes no file.
+#audit.file-count: 10
+
+## Nacos API
+
+# Validate names, addresses and metadata in requests as Nacos does.
+#core.param.check.enabled: true
+
+# Serve the v1 and v2 APIs for clients, for administrators and for the console.
+#core.api.compatibility.client.enabled: true
+#core.api.compatibility.admin.enabled: true
+#core.api.compatibility.console.enabled: true
+
+## Service discovery
+
+# Delete instances registered over HTTP when their heartbeats stop. With false
+# they become unhealthy and stay until naming.client.expired.time has passed.
+#naming.expireInstance: true
+
+# Milliseconds after which a client that has stopped sending heartbeats is
+# removed with all its instances, regardless of their metadata.
+#naming.client.expired.time: 180000
+
+# After a restart, the node serves the ephemeral instances it knew before, until
+# their clients return or they expire. This is the longest downtime, in seconds,
+# after which it does so. With 0 the node starts without them.
+#naming.restore-within: 3600
+
+# Maximum number of characters in an instance's metadata, keys and values
+# together.
+#naming.service.metadata.length: 1024
+
+# Maximum number of service name patterns that all clients together can watch.
+#naming.fuzzy.watch.max.pattern.count: 20
+
+# Maximum number of services that one pattern can match.
+#naming.fuzzy.watch.max.pattern.match.service.count: 500
+
+# Remove services that have no instances. With false, a service that was ever
+# registered stays until it is deleted.
+#naming.empty-service.auto-clean: true
+
+# Milliseconds after which a service without instances is removed.
+#naming.clean.empty-service.expired-time: 60000
+
+# Milliseconds for which an operator's changes to an instance (weight, enabled,
+# metadata) are kept after the instance is gone.
+#naming.clean.expired-metadata.expired-time: 60000
+
+# Milliseconds during which changes to a service are merged into one push. Nacos
+# uses 500.
+#naming.push.pushTaskDelay: 50
+
+# Run health checks on persistent instances. Use the same value on all nodes.
+#naming.healthcheck.enabled: true
+
+# Networks that health checks can connect to, separated by commas. Instances in
+# other networks keep their health status. Empty allows all addresses except
+# link-local and multicast ones. Use the same value on all nodes.
+#naming.healthcheck.networks: ""
+
+# Publish the instances as Prometheus targets at /nacos/prometheus.
+#prometheus.metrics.enabled: false
+
+## Configs
+
+# Maximum number of characters in a config, over HTTP and gRPC. For larger
+# configs, also raise server.http.max-payload-size and
+# remote.server.grpc.sdk.max-inbound-message-size.
+#config.maxContent: 10MB
+
+# Reject malformed JSON, YAML, XML, TOML and properties content.
+#core.config.plugin.fileformatcheck.enabled: false
+
+# Maximum number of gray versions (beta, tags) of one config.
+#config.gray.version.max.count: 10
+
+# Maximum number of config name patterns that all clients together can watch.
+#config.fuzzy.watch.max.pattern.count: 20
+
+# Maximum number of configs that one pattern can match.
+#config.fuzzy.watch.max.pattern.match.config.count: 500
+
+# Number of unacknowledged notifications of a config change after which a client
+# is disconnected. 0 means no limit.
+#config.push.maxRetryTime: 50
+
+# Days that config history is kept.
+#config.retention.days: 30
+
+# Number of history entries kept for each config. 0 means no limit.
+#config.retention.count: 0
+
+# If both are true, configs that exceed a capacity are rejected. See
+# deploy/docs/apis/nacos/configs.md.
+#config.capacity.manage-enabled: true
+#config.capacity.limit-check: false
+
+# Capacity in configs: in total, per namespace, and per group of the public
+# namespace.
+#config.capacity.default-cluster-quota: 100000
+#config.capacity.default-tenant-quota: 200
+#config.capacity.default-group-quota: 200
+
+# Capacity in bytes of one config.
+#config.capacity.default-max-size: 102400
+
+# Capacity of an aggregated config: the number of parts, and the bytes of each.
+#config.capacity.default-max-aggr-count: 10000
+#config.capacity.default-max-aggr-size: 1024
+
+## Storage
+
+# Data directory. Each node needs its own.
+#data.dir: ./data
+
+# File with the keys that encrypt this node's stored data, newest first, one
+# "name: base64 of 32 bytes" per line. If empty, nothing is encrypted.
+#config.encryption.key-file: ""
+
+# Number of partitions that configs are spread over. It is fixed at the first
+# start on a data directory.
+#storage.partitions: 16
+
+# Number of threads that apply changes and read from disk.
+#storage.state-workers: 2
+
+# Memory for caching configs, so that reads do not go to disk.
+#storage.config-cache-size: 128MB
+
+# Sizes of RocksDB's block cache and write buffer, in MiB.
+#storage.rocksdb.block-cache-mb: 32
+#storage.rocksdb.write-buffer-mb: 16
+
+# Number of changes to a partition after which its Raft log is compacted.
+#raft.snapshot-threshold: 50000
+
+## PostgreSQL mirror
+
+# A PostgreSQL database that mirrors configs and accounts in the Nacos tables:
+# jdbc:postgresql://HOST:5432/DATABASE. An empty cluster imports its contents.
+# Empty disables the mirror.
+#db.url: ""
+
+# Additional hosts. Muster uses the one that accepts writes.
+#db.url.1: ""
+#db.url.2: ""
+
+# Credentials for the database.
+#db.user: ""
+#db.password: ""
+
+# Time zone of the timestamps in the tables, such as Asia/Shanghai or +08:00. If
+# empty, this host's time zone is used.
+#db.time-zone: ""
+
+## Consul API
+
+# Serve Consul's HTTP API, with the limits and TLS settings of the main port.
+# Enable it on all members of a cluster or on none, because each member runs a
+# share of the health checks.
+#consul.enabled: false
+
+# Port of the Consul API.
+#consul.port: 8500
+
+# IP address to listen on, if it differs from server.address.
+#consul.address: ""
+
+# Datacenter name. If empty, the member's own datacenter is used, or else dc1.
+#consul.datacenter: ""
+
+# Name of this node in the catalog. If empty, it is derived from the node's
+# address: muster-10-0-0-1.
+#consul.node-name: ""
+
+# Networks of proxies whose X-Forwarded-For header identifies the caller, such
+# as 10.0.0.0/8,::1.
+#consul.trusted-proxies: ""
+
+# Networks that health checks can connect to, in the same format. Empty allows
+# all addresses except link-local ones.
+#consul.check-networks: ""
+
+# Let Consul and Nacos clients see each other's services.
+#consul.share-services: true
+
+# IDs of the Nacos namespaces whose services can be read with ?ns=, separated by
+# commas. "*" or true allows all of them.
+#consul.namespaces: ""
+
+# Tags added to all Nacos instances, separated by commas, such as
+# traefik.enable=false.
+#consul.nacos-tags: ""
+
+# Keys under this prefix are Nacos configs. Empty disables the mapping.
+#consul.config-prefix: nacos
+
+# Minimum TTL of a session, in milliseconds.
+#consul.session-ttl-min: 10000
+
+# Minimum DeregisterCriticalServiceAfter, in milliseconds.
+#consul.deregister-after-min: 60000
+
+# Enforce Consul ACLs.
+#consul.acl.enabled: false
+
+# Policy for requests that no rule matches: allow or deny.
+#consul.acl.default-policy: allow
+
+# Require the `list` permission on a prefix for listing its keys.
+#consul.acl.enable-key-list-policy: false
+
+# Secret of a management token, which is created if it does not exist.
+#consul.acl.tokens.initial-management: ""
+
+# Secret of a token that is valid only for this node's agent.
+#consul.acl.tokens.agent-recovery: ""
+
+# Secret of the token used for requests that have none.
+#consul.acl.tokens.default: ""
+
+# Secret of the token used for DNS queries.
+#consul.acl.tokens.dns: ""
+
+## DNS
+
+# Serve services over DNS, on UDP and TCP:
+# `dig web.svc.muster.local SRV -p 8600`.
+#dns.enabled: false
+
+# Port of the DNS server.
+#dns.port: 8600
+
+# IP address to listen on, if it differs from server.address.
+#dns.address: ""
+
+# Domains of Nacos services. Names have the form
+# service[.group[.namespace]].SUFFIX.
+#dns.suffix: svc.muster.local,svc.batata.local
+
+# TTL of the records in these domains, in seconds.
+#dns.ttl: 5
+
+# Servers that resolve all other names: IP[:port],IP[:port],... If empty, such
+# queries are refused.
+#dns.upstream: ""
+
+# Timeout for each upstream server, in milliseconds.
+#dns.upstream-timeout: 2000
+
+# UDP queries per second from each address. Further queries are dropped. 0 means
+# no limit.
+#dns.requests-per-address: 0
+
+# Domain of Consul names, such as web.service.consul, and an optional second
+# domain.
+#dns.domain: consul
+#dns.alt-domain: ""
+
+# TTL in seconds of service records in the Consul domain, by service name:
+# web=10,web*=5,*=1.
+#dns.service-ttl: ""
+
+# TTL in seconds of node records in the Consul domain.
+#dns.node-ttl: 0
+
+# TTL in seconds of negative responses in the Consul domain.
+#dns.soa.min-ttl: 0
+
+# Also leave out instances whose status is warning.
+#dns.only-passing: false
+
+# Maximum number of records (1 to 8) for clients that accept only 512 bytes.
+#dns.udp-answer-limit: 3
+
+# Maximum number of addresses in any response. 0 means no limit.
+#dns.a-record-limit: 0
+
+# Set the truncated flag on responses that leave out records.
+#dns.enable-truncate: false
+
+## Ports of Apollo, Conflux and MemQuorum
+
+# Ports shared by Apollo (HTTP only), Conflux and MemQuorum. They are open when
+# one of these APIs is enabled. HTTP uses the limits and TLS settings of the
+# main port, and gRPC uses the TLS settings of the SDK port.
+#shared.http-port: 8080
+#shared.grpc-port: 9090
+
+# IP address to listen on, if it differs from server.address.
+#shared.address: ""
+
+# Maximum number of HTTP connections. Each Apollo client holds one. 0 means the
+# same limit as on the main port.
+#shared.max-connections: 0
+
+## Apollo
+
+# Serve Apollo's config service and Open API. Use the same Apollo settings on
+# all members.
+#apollo.enabled: false
+
+# Environments, separated by commas. Clients that name none get the first.
+#apollo.envs: DEV
+
+# Token that has full access to the Open API. If empty, there is no such token.
+#apollo.admin-token: ""
+
+# Nacos namespace that shows the releases of the first environment. Empty
+# disables it.
+#apollo.mirror-namespace: apollo
+
+# URL that the meta service returns to clients, such as that of a load balancer.
+# If empty, it returns the members that are up.
+#apollo.config-service.url: ""
+
+## Conflux
+
+# Serve the Conflux API: configs with versions and release rules. Enable it on
+# all members of a cluster or on none, because whichever member is the leader
+# carries out approvals and calls webhooks.
+#conflux.enabled: false
+
+# Seconds between two runs that delete old versions. With 0 they run only on
+# request.
+#conflux.gc.interval: 3600
+
+# Networks that webhooks can be in, such as 10.0.0.0/8,::1. Empty allows all
+# addresses except link-local ones.
+#conflux.webhooks.networks: ""
+
+# PEM file with the CAs of https:// webhooks. If empty, the system's CAs are
+# used.
+#conflux.webhooks.ca: ""
+
+# File with the keys that wrap the data keys of encrypted versions. Use the same
+# keys on all members.
+#conflux.encryption.key-file: ""
+
+# Key used for requests that do not name one.
+#conflux.encryption.default-kek: ""
+
+# URL, token and CA of a Vault transit engine, used in addition to the key file
+# or instead of it.
+#conflux.kms.url: ""
+#conflux.kms.token: ""
+#conflux.kms.ca: ""
+
+## MemQuorum
+
+# Serve the MemQuorum API: values by user, with one shard for each of the
+# storage.partitions.
+#memquorum.enabled: false
+
+# ID of this node in the service memquorum-cluster. If empty, it is the gRPC
+# address and port.
+#memquorum.node.id: ""
+
+# Store the records of a Kafka topic as values. Use the same consumer group on
+# all members.
+#memquorum.kafka.enabled: false
+#memquorum.kafka.bootstrap-servers: localhost:9092
+#memquorum.kafka.topic: memquorum-input
+#memquorum.kafka.group: memquorum-group
+
+# File with additional librdkafka properties, such as those for SASL and TLS.
+#memquorum.kafka.properties-file: ""
+
+## Logging
+
+# Log level: trace, debug, info, warn, error or off.
+#log.level: info
+
+# plain, or json for one object per line.
+#log.format: plain
+
+# File to log to, in addition to standard error.
+#log.file: ""
+
+# Size at which the file is rotated. 0 means never.
+#log.file-size: 0
+
+# Number of log files to keep.
+#log.file-count: 10
+
+# Log to standard error.
+#log.console: true
+
+# Log to the systemd journal, with priorities.
+#log.journal: false
+
+# Directory of the access log. With the packaged systemd unit, use
+# /var/log/muster.
+#logs.path: logs
+
+# Log to muster.log in logs.path when log.file is empty.
+#logs.file.enabled: false
+
+# Write an access log, with one line per HTTP request and one file per day.
+#server.http.access-log.enabled: false
+
+# Directory of the access log. If empty, logs.path is used.
+#server.http.access-log.directory: ""
+
+# Line format, in Tomcat's pattern syntax (see
+# deploy/docs/operating/monitoring.md). If empty, the Nacos format is used.
+#server.http.access-log.pattern: ""
+
+# Days that access log files are kept. 0 keeps them forever.
+#server.http.access-log.max-days: 30
+
+## Tracing
+
+# Each of these settings can also be given as the OpenTelemetry environment
+# variable of the same name, such as OTEL_EXPORTER_OTLP_ENDPOINT. A setting
+# under otel.exporter.otlp.traces takes precedence over the one of the same name
+# under otel.exporter.otlp. See deploy/docs/operating/tracing.md.
+
+# Export traces. If empty, tracing is on when an endpoint or an exporter is set.
+#otel.enabled: ""
+
+# true turns tracing off.
+#otel.sdk.disabled: false
+
+# Exporter: otlp or none.
+#otel.traces.exporter: ""
+
+# URL of the collector, such as http://collector:4317.
+#otel.exporter.otlp.endpoint: ""
+
+# grpc or http/protobuf. If empty, HTTP is used for an endpoint with port 4318
+# or a path, and gRPC otherwise.
+#otel.exporter.otlp.protocol: ""
+
+# Request headers as name=value, separated by commas.
+#otel.exporter.otlp.headers: ""
+
+# Timeout of one request in milliseconds. If empty, otel.export-timeout-secs
+# applies.
+#otel.exporter.otlp.timeout: ""
+
+# Compression: gzip or none.
+#otel.exporter.otlp.compression: none
+
+# Connect without TLS to an endpoint that has no http:// or https:// scheme.
+#otel.exporter.otlp.insecure: false
+
+# PEM files: the collector's CA, and this node's client certificate and key.
+#otel.exporter.otlp.certificate: ""
+#otel.exporter.otlp.client.certificate: ""
+#otel.exporter.otlp.client.key: ""
+
+# Timeout of one request in seconds, if otel.exporter.otlp.timeout is empty.
+#otel.export-timeout-secs: 10
+
+# The sampler and its argument. The default sampler follows the caller's
+# decision, and traces the given fraction of all other requests.
+#otel.traces.sampler: parentbased_traceidratio
+#otel.traces.sampler.arg: 1
+
+# Context propagation: tracecontext or none.
+#otel.propagators: tracecontext
+
+# Record the names of configs, keys, services and checks in spans.
+#otel.record-names: false
+
+# Service name and version in traces. If empty, they are muster and its version.
+#otel.service.name: ""
+#otel.service.version: ""
+
+# Resource attributes as name=value, separated by commas.
+#otel.resource.attributes: ""
+
+# Maximum number of queued spans.
+#otel.bsp.max.queue.size: 2048
+
+# Maximum number of spans in one request.
+#otel.bsp.max.export.batch.size: 512
+
+# Milliseconds after which an incomplete batch is sent.
+#otel.bsp.schedule.delay: 5000
+
+# Milliseconds after which the export of a batch is abandoned.
+#otel.bsp.export.timeout: 30000

@@ -9,6 +9,7 @@
 
 #include "actors/node/settings/command_list.hpp"
 #include "actors/node/settings/keys.hpp"
+#include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "actors/node/settings/values.hpp"
 #include "actors/node/version/version.hpp"
@@ -98,6 +99,22 @@ void declare(CLI::App& app, flags& into) {
              "conf/application.yml explains the settings.");
 }
 
+/// A hint for the first unknown flag that resembles a flag or a setting.
+std::string flag_hint(const CLI::App& app) {
+  for (const auto& argument : app.remaining()) {
+    if (!argument.starts_with("--"))
+      continue;
+    const auto name = argument.substr(2, argument.find('=') - 2);
+    for (const auto* option : app.get_options())
+      for (const auto& known : option->get_lnames())
+        if (keys::edit_distance(name, known, 1) <= 1)
+          return "; did you mean --" + known + "?";
+    if (const auto match = keys::nearest(name, ""))
+      return "; did you mean --" + keys::display_name(*match->key) + "=VALUE?";
+  }
+  return {};
+}
+
 void collect(flags& given, command_line& out) {
   source::entries entries;
   const auto add = [&](const char* key, const std::string& value) {
@@ -141,7 +158,8 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
     out.text = std::string(version_text()) + "\n";
   } catch (const std::exception& problem) {
     return fail(errc::invalid_argument,
-                std::string("command line: ") + problem.what());
+                std::string("command line: ") + problem.what()
+                    + flag_hint(app));
   }
   if (!out.text.empty()) {
     out.mode = start_mode::print;

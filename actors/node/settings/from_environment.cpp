@@ -2,6 +2,8 @@
 #include <array>
 
 #include "actors/node/settings/keys.hpp"
+#include "actors/node/settings/nearest_key.hpp"
+#include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
 #include "actors/node/settings/values.hpp"
 
@@ -78,9 +80,28 @@ std::string_view find_renamed(auto& names, std::string_view variable) {
   return at == std::end(names) ? std::string_view{} : at->key;
 }
 
+/// MUSTR_SECURITY_MODE or MUSTERD_SECURITY_MODE, but not MASTER_SERVER_PORT.
+bool has_misspelt_prefix(std::string_view name) {
+  const auto prefix = name.substr(0, name.find('_'));
+  if (prefix == "master" || keys::edit_distance(prefix, "muster", 1) != 1)
+    return false;
+  const auto* key = keys::find(name.substr(prefix.size()));
+  return key != nullptr && key->does == keys::effect::effective;
+}
+
+/// Only for names that no other program is likely to use, so not for TLS_KEY.
+void warn_missing_prefix(const std::string& variable,
+                         std::vector<std::string>& warnings) {
+  const auto* key = keys::find(variable);
+  if (key != nullptr && keys::is_protection(*key)
+      && !key->names.starts_with("tls."))
+    warnings.push_back("environment " + variable
+                       + ": not read; did you mean MUSTER_" + variable + "?");
+}
+
 rank rank_of(std::string_view variable) {
   const auto name = values::lower(variable);
-  if (name.starts_with("muster_"))
+  if (name.starts_with("muster_") || has_misspelt_prefix(name))
     return rank::muster;
   if (name.starts_with("batata_"))
     return rank::batata;
@@ -143,6 +164,8 @@ entries from_environment(const process_environment& variables,
   for (auto& [weight, found] : all)
     if (weight != rank::none)
       out.push_back(std::move(found));
+    else
+      warn_missing_prefix(found.key, warnings);
   return out;
 }
 

@@ -9,8 +9,21 @@
 namespace muster::keys {
 namespace {
 
-std::string_view first_name(const row& key) {
-  return values::split(key.names, '|').front();
+/// One spelling for all texts that the row reads as the same value.
+std::string normal_value(const row& key, std::string_view value) {
+  if (!key.choices.empty()) {
+    auto word = values::lower(value);
+    for (const auto choice : values::split(key.choices, '|'))
+      if (choice.starts_with(word + "="))
+        return std::string(choice.substr(word.size() + 1));
+    return word;
+  }
+  if (const auto flag = values::flag(value);
+      flag && key.shape == "true or false")
+    return *flag ? "true" : "false";
+  if (const auto number = values::size(value); number && key.high != 0)
+    return std::to_string(*number);
+  return std::string(value);
 }
 
 /// Lower-case parts of a name, without the product's prefix.
@@ -58,6 +71,11 @@ name_index make_index() {
   return index;
 }
 
+const name_index& all_names() {
+  static const name_index index = make_index();
+  return index;
+}
+
 } // namespace
 
 std::string flatten(std::string_view name) {
@@ -68,7 +86,7 @@ std::string flatten(std::string_view name) {
 }
 
 const row* find(std::string_view name) {
-  static const name_index index = make_index();
+  const auto& index = all_names();
   if (const auto at = index.exact.find(flatten(name)); at != index.exact.end())
     return at->second;
   const auto parts = segments(name);
@@ -77,6 +95,18 @@ const row* find(std::string_view name) {
         && std::equal(head.begin(), head.end(), parts.begin()))
       return key;
   return nullptr;
+}
+
+bool is_in_family(std::string_view name) {
+  return !all_names().exact.contains(flatten(name)) && find(name) != nullptr;
+}
+
+std::string_view first_name(const row& key) {
+  return key.names.substr(0, key.names.find('|'));
+}
+
+bool same_value(const row& key, std::string_view one, std::string_view other) {
+  return normal_value(key, one) == normal_value(key, other);
 }
 
 std::string display_name(const row& key) {

@@ -63,6 +63,12 @@ std::string flatten(std::string_view name);
 /// family, a longer family over a shorter one.
 const row* find(std::string_view name);
 
+/// Whether `find` knows the name only as a member of a family.
+bool is_in_family(std::string_view name);
+
+/// The usual name of a row, without a product's prefix.
+std::string_view first_name(const row& key);
+
 /// The name of a row to show to people: `muster.` and its first name.
 std::string display_name(const row& key);
 
@@ -74,6 +80,9 @@ std::string listing();
 /// text names what would be right, never the value itself.
 std::optional<std::string> assign(const row& key, std::string_view value,
                                   settings& into);
+
+/// Whether two texts mean the same for this row, such as `true` and `Yes`.
+bool same_value(const row& key, std::string_view one, std::string_view other);
 
 /// `row::missing` of all settings of a database.
 inline constexpr std::string_view no_database =

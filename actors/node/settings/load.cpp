@@ -10,7 +10,9 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
 #include "actors/node/settings/keys.hpp"
+#include "actors/node/settings/lost_settings.hpp"
 #include "actors/node/settings/member_list.hpp"
+#include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/security_mode.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
@@ -37,19 +39,47 @@ std::string default_file() {
   return {};
 }
 
+/// Only one default file is read; one that was copied beside it is not.
+void warn_unread_files(loaded_settings& out) {
+  for (const char* other :
+       {"conf/application.yaml", "conf/application.properties"})
+    if (std::error_code failed;
+        out.file != other && std::filesystem::is_regular_file(other, failed))
+      out.warnings.push_back(std::string(other) + ": not read, because "
+                             + out.file
+                             + " exists; remove one, or choose with --config");
+}
+
+/// For a name such as `consul.dns.enabled`, which only its family makes known.
+std::string similar_setting(const entry& each) {
+  const auto match = keys::is_in_family(each.key)
+                         ? keys::nearest(each.key, values::trim(each.value))
+                         : std::nullopt;
+  return match ? "; a similar setting is "
+                     + std::string(keys::first_name(*match->key))
+               : "";
+}
+
+bool mirrors(const settings& values) {
+  const auto url = parse_database_url(values.database.url.text);
+  return url && url->kind == database_url::product::postgres;
+}
+
 /// Puts entries into settings, weakest first, and collects what to say.
 class assigner {
 public:
   explicit assigner(loaded_settings& out) : out_(out) {}
 
-  void take(const entry& each) {
+  /// `each` must outlive this.
+  void take(const entry& each, bool is_in_file) {
     const auto* key = keys::find(each.key);
-    if (key == nullptr) {
-      warn_once(each, "unknown setting, ignored");
+    if (lost_.take_unknown(each, key, is_in_file))
       return;
-    }
     if (!each.problem.empty()) {
-      take_problem(each, *key);
+      if (key->set != nullptr && !key->missing.empty())
+        database_problems_.push_back(&each);
+      else
+        take_problem(each, *key);
       return;
     }
     const auto value = values::trim(each.value);
@@ -69,16 +99,35 @@ public:
                + "' is wrong: wanted is " + *wanted);
       return;
     }
-    if (key->set != nullptr)
+    if (key->set != nullptr) {
       out_.given.insert_or_assign(keys::display_name(*key), value);
+      lost_.take_assigned(each, *key, is_in_file);
+    }
     if (values::lower(value) == key->inert)
       return;
     if (!key->missing.empty())
       warn_once(each, key->missing, key->missing);
     else if (key->does == keys::effect::later)
-      warn_once(each, "known setting, but this version does not act on it");
+      warn_once(each, "known setting, but this version does not act on it"
+                          + similar_setting(each));
     else if (key->does == keys::effect::refused)
       warn_once(each, "is never obeyed, on purpose");
+  }
+
+  /// After the last `take`.
+  void report_lost() {
+    // With a database in use each one matters; else one warning is enough.
+    for (const auto* each : database_problems_)
+      if (mirrors(out_.values))
+        warn_once(*each, each->problem);
+      else
+        warn_once(*each, each->problem, keys::no_database);
+    for (const auto& each : lost_.findings(out_))
+      if (each.is_error)
+        complain(each.about, each.text);
+      else
+        out_.warnings.push_back(to_utf8(each.about.place + ": " + each.about.key
+                                        + ": " + each.text));
   }
 
   void complain(const entry& each, const std::string& what) {
@@ -98,7 +147,7 @@ private:
   }
 
   void take_problem(const entry& each, const keys::row& key) {
-    if (key.set != nullptr && key.missing.empty())
+    if (key.set != nullptr)
       refuse(each, key, each.problem);
     else if (key.missing.empty())
       warn_once(each, each.problem);
@@ -118,6 +167,8 @@ private:
   }
 
   loaded_settings& out_;
+  lost_settings lost_;
+  std::vector<const entry*> database_problems_;
   std::set<std::string> warned_;
   std::string errors_;
 };
@@ -176,11 +227,21 @@ void check_client_tls(const settings& values, assigner& to) {
   if (values.sdk_tls.enabled.value_or(false) && !values.tls_of_sdk().is_on())
     to.complain({"remote.server.rpc.tls.certChainFile", "", "settings"},
                 "is missing: the SDK port was told to use TLS");
+  const auto sdk = values.tls_of_sdk();
+  if (t.enabled && !t.plain_too && !t.is_on() && !sdk.is_on())
+    to.complain({"tls.compatibility", "", "settings"},
+                "is false, which allows TLS only, but there is no certificate; "
+                "set tls.cert");
+  if (sdk.enabled && !sdk.is_on()
+      && (values.sdk_tls.mutual.value_or(false)
+          || !values.sdk_tls.plain_too.value_or(true)))
+    to.complain({"remote.server.rpc.tls.certChainFile", "", "settings"},
+                "is missing: mutualAuthEnable=true and compatibility=false "
+                "require TLS on the SDK port");
 }
 
 void check_database(loaded_settings& out) {
-  if (const auto url = parse_database_url(out.values.database.url.text);
-      url && url->kind == database_url::product::postgres)
+  if (mirrors(out.values))
     std::erase_if(out.warnings, [](const std::string& each) {
       return each.ends_with(keys::no_database);
     });
@@ -259,14 +320,18 @@ result<loaded_settings> load(int argc, const char* const* argv,
     if (!from_file)
       return std::unexpected(from_file.error());
     all = std::move(*from_file);
+    if (line->file.empty())
+      warn_unread_files(out);
   }
+  const auto file_entries = all.size();
   append(all, source::from_environment(variables, out.warnings));
   append(all, std::move(line->entries));
   source::expand_placeholders(all, variables);
 
   assigner to(out);
-  for (const auto& each : all)
-    to.take(each);
+  for (std::size_t at = 0; at < all.size(); ++at)
+    to.take(all[at], at < file_entries);
+  to.report_lost();
   check_together(out, to);
   if (!to.errors().empty())
     return fail(errc::invalid_argument, to.errors());

@@ -16,7 +16,7 @@ struct entry {
   std::string value;
   /// Where: "conf/application.yml:12", "environment", "command line".
   std::string place;
-  /// Why the value could not be worked out (`expand_placeholders`); else empty.
+  /// Why the value is unusable (a YAML tag, a placeholder); else empty.
   std::string problem{};
 };
 
@@ -25,7 +25,8 @@ using entries = std::vector<entry>;
 /// Nested and dotted keys alike; a list of scalars becomes one value with
 /// commas. `name` is for `place` and errors. Errors: malformed YAML with its
 /// line, more than one document, more than 20,000 entries or 64 levels (aliases
-/// can make a small file large).
+/// can make a small file large). A value that YAML reads as syntax, such as
+/// `!secret`, becomes the entry's `problem`.
 result<entries> parse_yaml(std::string_view text, const std::string& name);
 
 /// Java's format: # and ! comments, '=', ':' or a blank as separator, \ at the
@@ -45,7 +46,8 @@ entries from_environment(const process_environment& variables,
 /// Replaces ${NAME} and ${NAME:default} in all values: from the environment,
 /// then from other entries (the last of a name counts). A name that is nowhere,
 /// one that needs itself or an open brace becomes the entry's `problem`: files
-/// for containers hold such values for databases that are not used.
+/// for containers hold such values for databases that are not used. In
+/// `server.port=${SERVER_PORT:8848}` the name does not mean the key itself.
 void expand_placeholders(entries& all, const process_environment& variables);
 
 } // namespace muster::source

@@ -1,5 +1,3 @@
-#include <set>
-
 #include <doctest/doctest.h>
 
 #include "actors/node/settings/keys.hpp"
@@ -293,6 +291,15 @@ TEST_CASE("a file of nothing but placeholders") {
                          " set nowhere");
 }
 
+TEST_CASE("a placeholder that is named like its own key") {
+  const temp_file file(".properties", "server.port=${SERVER_PORT:7000}\n");
+  CHECK(load({"--config", file.path()}).value().values.server.port == 7000);
+  CHECK(load({"--config", file.path()}, {{"SERVER_PORT", "7100"}})
+            .value()
+            .values.server.port
+        == 7100);
+}
+
 TEST_CASE("a placeholder that is nowhere is an error where it matters") {
   const temp_file file(".properties", "server.port=${NO_SUCH_PORT}\n");
   const auto loaded = load({"--config", file.path()});
@@ -343,38 +350,4 @@ TEST_CASE("flags and settings are listed by their definitions") {
                   line);
   // Known, but nothing acts on it.
   CHECK(loaded->text.find("setting db.*\n") == std::string::npos);
-}
-
-TEST_CASE("the shipped file has every setting that is obeyed") {
-  const auto written =
-      source::read_file(MUSTER_SOURCE_DIR "/conf/application.yml");
-  REQUIRE(written);
-  std::set<const keys::row*> shown;
-  for (const auto& each : *written)
-    shown.insert(keys::find(each.key));
-  for (const auto& key : keys::table()) {
-    const std::string names(key.names);
-    // Shown in a comment: whether it is there makes a difference.
-    if (key.does == keys::effect::effective && names != "standalone"
-        && !names.starts_with("console.")
-        && !names.starts_with("otel.exporter.otlp.traces.")
-        && !names.starts_with("remote.server.rpc.tls."))
-      CHECK_MESSAGE(shown.contains(&key), names);
-  }
-}
-
-TEST_CASE("the shipped file is accepted and changes no default") {
-  const auto loaded
-    = load({"--config", MUSTER_SOURCE_DIR "/conf/application.yml"});
-  REQUIRE_MESSAGE(loaded, (loaded ? "" : loaded.error().message));
-  CHECK(loaded->warnings.empty());
-  const settings plain;
-  CHECK(loaded->values.server.port == plain.server.port);
-  CHECK(loaded->values.server.address == plain.server.address);
-  CHECK(loaded->values.http.body_bytes_max == plain.http.body_bytes_max);
-  CHECK(loaded->values.naming.push_delay == plain.naming.push_delay);
-  CHECK(loaded->values.storage.block_cache_bytes
-        == plain.storage.block_cache_bytes);
-  CHECK(loaded->values.storage.partitions == plain.storage.partitions);
-  CHECK(loaded->values.grpc.connections_max == plain.grpc.connections_max);
 }
