@@ -286,3 +286,16 @@ TEST_CASE("a second default file is reported") {
   REQUIRE(loaded.value().warnings.size() == 1);
   CHECK(loaded->warnings[0].starts_with("conf/application.properties: not"));
 }
+
+TEST_CASE("strict mode under a wrong name stops the start") {
+  for (const char* text :
+       {"security.mod: strict", "securty.mode: strict", "security: strict",
+        "security:\nmode: strict", "server:\n  security.mode: strict",
+        "security.strict: true", "security.level: strict"})
+    check_refused(report_of(text), "did you mean security.mode?");
+  check_refused(report_of("security.mode: strict\nsecurity.mode: compatible"),
+                "from f:1");
+  check_refused(report_of("", {}, {{"MUSTER_SECURITY_MOD", "strict"}}),
+                "did you mean MUSTER_SECURITY_MODE?");
+  check_warned(report_of("security.strict: false"), "security.mode?");
+}
