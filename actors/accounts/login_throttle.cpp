@@ -73,6 +73,14 @@ milliseconds login_throttle::begin(std::string_view user,
   return milliseconds{0};
 }
 
+bool login_throttle::is_throttled(std::string_view user,
+                                  std::string_view address,
+                                  steady_time now) const {
+  const auto of = find_keys(user, address);
+  return wait(of.user, limits_.of_user, now) > milliseconds{0}
+         || wait(of.address, limits_.of_address, now) > milliseconds{0};
+}
+
 void login_throttle::give_back(std::string_view user,
                                std::string_view address) {
   const auto of = find_keys(user, address);

@@ -45,6 +45,10 @@ public:
   milliseconds begin(std::string_view user, std::string_view address,
                      steady_time now);
 
+  /// Whether begin() would refuse an attempt now. Counts nothing.
+  bool is_throttled(std::string_view user, std::string_view address,
+                    steady_time now) const;
+
   /// The password was right (or was never looked at): the try does not count.
   void give_back(std::string_view user, std::string_view address);
 

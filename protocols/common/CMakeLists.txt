@@ -3,5 +3,5 @@ muster_library(muster_protocols_common
   DEPS muster_accounts muster_oidc muster_api Boost::headers Boost::json OpenSSL::SSL OpenSSL::Crypto
     Threads::Threads prometheus-cpp::core spdlog::spdlog ZLIB::ZLIB
   PCH net ROOMS)
-target_link_libraries(muster_protocols_common PRIVATE ${MUSTER_ZIP}
+target_link_libraries(muster_protocols_common PRIVATE muster_ldap ${MUSTER_ZIP}
   ${MUSTER_YAML} ${MUSTER_EXPAT} ${MUSTER_TOML})

@@ -211,6 +211,20 @@ def instances_of_consul_stay_its_own() -> None:
         assert not by.does("GET", "instance", **AT)["enabled"]
 
 
+def a_poll_with_a_password_gets_pushes() -> None:
+    with (server({"core.auth.enabled": "true"}) as node,
+          socket.socket(type=socket.SOCK_DGRAM) as pushes):
+        admin_token(node)
+        by = Operator(node, username="nacos", password=PASSWORD)
+        pushes.bind((HERE, 0))
+        pushes.settimeout(PATIENCE_S)
+        by.does("GET", "/v1/ns/instance/list", headers={"User-Agent": "Nacos-Java-Client:v1.4.1"},
+                serviceName="web", udpPort=pushes.getsockname()[1], clientIP=HERE)
+        by.register("web", 1, ephemeral=True, metadata="news=1")
+        while b"news" not in pushes.recv(65536):
+            pass
+
+
 def accounts_see_and_change_only_their_own() -> None:
     guarded = {f"core.auth.{scope}enabled": "true" for scope in ("", "admin.", "console.")}
     with server(guarded) as node:
@@ -273,4 +287,5 @@ if __name__ == "__main__":
         lists_are_filtered_and_paged, bad_input_changes_nothing,
         overrides_outlive_the_instance_for_their_time, switches_act_and_last,
         probes_decide_on_health, probes_stay_in_their_networks, instances_of_consul_stay_its_own,
+        a_poll_with_a_password_gets_pushes,
         accounts_see_and_change_only_their_own, three_nodes_share_the_checks]))

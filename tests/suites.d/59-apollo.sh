@@ -6,6 +6,7 @@
 # seconds: 35
 # minutes: 15
 # covers: protocols/apollo/ protocols/nacos/ tools/musterctl/ tests/apollo/
+# covers: protocols/conflux/access/ tests/monitoring/asking.py
 # asan: long
 # tsan: yes
 exec python3 "$ROOT/tests/apollo/run.py" "$@"

@@ -90,7 +90,7 @@ awaitable<result<who_asks>> log_in(const common::context& request,
     shown.user = std::string_view(both).substr(0, colon);
     shown.password = std::string_view(both).substr(colon + 1);
   }
-  auto known = shared.who_is->recognise(shown);
+  auto known = shared.who_is->recognise(shown, request.request.peer_ip);
   if (!known)
     known = co_await shared.who_is->log_in(
         std::string(shown.user), std::string(shown.password),

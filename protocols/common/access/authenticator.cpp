@@ -5,6 +5,7 @@
 
 #include <openssl/crypto.h>
 
+#include "actors/accounts/ldap/text.hpp"
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/base/clock.hpp"
 #include "muster/command.pb.h"
@@ -66,6 +67,23 @@ tokens_of(const authenticator_settings& s) {
       *s.token_key, s.previous_token_key, s.token_ttl);
 }
 
+/// The name under which login attempts are counted. LDAP ignores letter case
+/// and extra whitespace, so those spellings must share one count.
+std::string throttle_name(std::string_view user, bool has_directory) {
+  constexpr std::size_t name_bytes_max = 1024; // longer names are never sent
+  if (!has_directory || user.size() > name_bytes_max)
+    return std::string(user);
+  auto out = ldap::lower_case(user);
+  std::erase_if(out,
+                [](char c) { return static_cast<unsigned char>(c) <= ' '; });
+  return out;
+}
+
+std::unexpected<error> too_many_attempts() {
+  return fail(errc::resource_exhausted,
+              "too many attempts to log in, try again later");
+}
+
 } // namespace
 
 authenticator::authenticator(const authenticator_settings& s, api::node& node)
@@ -125,14 +143,17 @@ std::shared_ptr<const accounts::tokens> authenticator::tokens() const {
 }
 
 std::optional<result<identity>>
-authenticator::recognise(const shown_credentials& shown) {
+authenticator::recognise(const shown_credentials& shown,
+                         std::string_view from) {
   if (!shown.token.empty())
     return by_token(shown.token);
   if (shown.user.empty() || shown.password.empty())
     return refuse(unknown_user);
   const auto book = node_.account_book();
-  if (!book)
+  if (!book || from.empty())
     return std::nullopt;
+  if (is_throttled(shown.user, from))
+    return too_many_attempts();
   const auto question = question_of(book.get(), std::string(shown.user),
                                     std::string(shown.password));
   if (!question.hash.empty() && checker_.remembers(question))
@@ -185,6 +206,8 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
     co_return fail(errc::unavailable, "the accounts are not read yet");
   if (user.empty() || password.empty())
     co_return refuse(unknown_user);
+  if (is_throttled(user, from))
+    co_return too_many_attempts();
   auto question = question_of(book.get(), user, password);
   const auto credentials = question.credentials;
   const bool has_password = !question.hash.empty();
@@ -208,28 +231,37 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
     known = identity_of(*book, user, credentials);
   else if (directory_)
     known = co_await ask_directory(user, password);
-  // While the directory is away, a password of this server may have been wrong.
-  const bool was_wrong = !known
-                         && (known.error().code == errc::unauthenticated
-                             || (right && has_password));
+  // An attempt that could not be checked counts too if it rules out a password:
+  // the stored one, or a cached one, which would have been admitted.
+  const bool was_wrong =
+      !known
+      && (known.error().code == errc::unauthenticated || !right || has_password
+          || (directory_ && directory_->find(user, {})));
   if (is_try && !was_wrong)
     give_try_back(user, from);
   co_return known;
 }
 
+bool authenticator::is_throttled(std::string_view user, std::string_view from) {
+  const auto name = throttle_name(user, directory_ != nullptr);
+  const std::lock_guard lock(throttle_lock_);
+  return throttle_.is_throttled(name, from, node_.time().steady());
+}
+
 result<void> authenticator::begin_try(const std::string& user,
                                       const std::string& from) {
+  const auto name = throttle_name(user, directory_ != nullptr);
   const std::lock_guard lock(throttle_lock_);
-  if (throttle_.begin(user, from, node_.time().steady()) > milliseconds{0})
-    return fail(errc::resource_exhausted,
-                "too many attempts to log in, try again later");
+  if (throttle_.begin(name, from, node_.time().steady()) > milliseconds{0})
+    return too_many_attempts();
   return {};
 }
 
 void authenticator::give_try_back(const std::string& user,
                                   const std::string& from) {
+  const auto name = throttle_name(user, directory_ != nullptr);
   const std::lock_guard lock(throttle_lock_);
-  throttle_.give_back(user, from);
+  throttle_.give_back(name, from);
 }
 
 awaitable<result<identity>>
@@ -244,12 +276,15 @@ authenticator::ask_directory(const std::string& user,
   if (!said)
     co_return std::unexpected(std::move(said.error()));
   auto known = co_await adopt(std::move(*said));
-  if (known)
+  if (known) {
     directory_->remember(user, password,
                          {known->who->name, known->credentials});
-  else if (known.error().code == errc::already_exists
-           || known.error().code == errc::invalid_argument)
+    // This entry admits nobody. It marks the name as having a cached password.
+    directory_->remember(user, {}, {});
+  } else if (known.error().code == errc::already_exists
+             || known.error().code == errc::invalid_argument) {
     known = refuse(known.error().message); // nobody can have that name here
+  }
   co_return known;
 }
 

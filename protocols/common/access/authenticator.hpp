@@ -69,8 +69,11 @@ public:
   authenticator(const authenticator&) = delete;
 
   /// At once; `unauthenticated` with Nacos' reason. None: the password has to
-  /// be looked at, which takes time (`log_in`).
-  std::optional<result<identity>> recognise(const shown_credentials& shown);
+  /// be looked at, which takes time (`log_in`). A cached password is subject to
+  /// the login throttle (`resource_exhausted`), so it is accepted only with the
+  /// caller's address in `from`.
+  std::optional<result<identity>> recognise(const shown_credentials& shown,
+                                            std::string_view from = {});
 
   /// Looks at a password, on a thread of its own; where that is not right, asks
   /// the company's directory, if there is one. `resource_exhausted`: too many
@@ -133,6 +136,9 @@ private:
                                        std::string_view password);
   boost::asio::awaitable<result<identity>>
   ask_directory(const std::string& user, const std::string& password);
+  /// Must be checked before any cache of passwords. Otherwise a throttled
+  /// caller could go on guessing, and be admitted by the one that is cached.
+  bool is_throttled(std::string_view user, std::string_view from);
   result<void> begin_try(const std::string& user, const std::string& from);
   void give_try_back(const std::string& user, const std::string& from);
   /// Has the accounts changed; on a thread with an actor bridge.

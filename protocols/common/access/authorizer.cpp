@@ -48,7 +48,7 @@ authorizer::recognise(scope where, access::door through, std::string_view from,
     out.caller.who = nobody();
     return out;
   }
-  auto known = who_is_->recognise(shown);
+  auto known = who_is_->recognise(shown, from);
   if (!known)
     return std::nullopt;
   if (!*known)

@@ -190,7 +190,7 @@ udp::reading_right right_to_read(const context& c, const key_view& key) {
   if (!who_is || credentials.empty()
       || c.request.caller.who == access::anybody())
     return {};
-  auto known = who_is->recognise(credentials);
+  auto known = who_is->recognise(credentials, c.request.peer_ip);
   if (!known || !*known)
     return [] { return false; };
   return [who_is, shown = std::move(**known),

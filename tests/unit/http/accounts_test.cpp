@@ -65,8 +65,8 @@ TEST_CASE("a password is looked at before the handler is called") {
   const auto third = c.get(as_ann + "wrong+3");
   CHECK(third.status == 503);
   CHECK(third.has("Retry-After"));
-  // It does not keep out who knows it already.
-  CHECK(c.get(as_ann + "password+of+ann").status == 200);
+  // Otherwise the status would show which guess is right.
+  CHECK(c.get(as_ann + "password+of+ann").status == 503);
 }
 
 TEST_CASE("a held request ends when its caller may not any more") {

@@ -99,13 +99,14 @@ TEST_CASE("authenticator: who has the password, and who has not, all alike") {
 TEST_CASE("authenticator: a password that was right is known at once") {
   fixture f;
   const shown_credentials shown{.user = "ann", .password = "right"};
-  CHECK_FALSE(f.by.recognise(shown));
+  CHECK_FALSE(f.by.recognise(shown, "10.0.0.7"));
   REQUIRE(f.log_in("ann", "right"));
-  const auto known = f.by.recognise(shown);
+  const auto known = f.by.recognise(shown, "10.0.0.7");
   REQUIRE(known);
   CHECK((*known)->who->name == "ann");
+  CHECK_FALSE(f.by.recognise(shown)); // the throttle needs an address
   f.tables.put_user("ann", "another", pb::UserPut::UPDATE);
-  CHECK_FALSE(f.by.recognise(shown));
+  CHECK_FALSE(f.by.recognise(shown, "10.0.0.7"));
   CHECK_FALSE(f.log_in("ann", "right"));
 }
 
@@ -215,6 +216,47 @@ TEST_CASE("authenticator: an old password that is repeated keeps nobody out") {
   CHECK(f.log_in("ann", "right"));
   CHECK_FALSE(f.log_in("ann", "guess"));
   CHECK(f.log_in("ann", "guess 2").error().code == errc::resource_exhausted);
+}
+
+TEST_CASE("authenticator: a throttled address learns nothing from caches") {
+  auto settings = fixture::quick();
+  SUBCASE("the limit of the user") {
+    settings.login_limits.of_user = {2, 10s};
+  }
+  SUBCASE("the limit of the address") {
+    settings.login_limits.of_address = {2, 10s};
+  }
+  fixture f(settings);
+  for (int i = 0; i < 5; ++i)
+    REQUIRE(f.log_in("ann", "right"));
+  for (const auto* guess : {"guess 1", "guess 2"})
+    CHECK(f.log_in("ann", guess).error().code == errc::unauthenticated);
+  for (const auto* password : {"right", "guess 1", "guess 3"}) {
+    CAPTURE(password);
+    const auto at_once =
+        f.by.recognise({.user = "ann", .password = password}, "10.0.0.7");
+    REQUIRE(at_once);
+    REQUIRE_FALSE(*at_once);
+    CHECK(at_once->error().code == errc::resource_exhausted);
+    const auto refused = f.log_in("ann", password);
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error().code == errc::resource_exhausted);
+  }
+  CHECK(f.log_in("ann", "right", "10.0.0.8"));
+  f.node.now.passed = 10s;
+  CHECK(f.log_in("ann", "right"));
+}
+
+TEST_CASE("authenticator: attempts count while the checker is overloaded") {
+  auto settings = fixture::quick();
+  settings.login_limits.of_user = {2, 10s};
+  settings.checker_limits.questions_max = 0;
+  fixture f(settings);
+  for (const auto* user : {"ann", "unknown"}) {
+    for (const auto* guess : {"guess 1", "guess 2"})
+      CHECK(f.log_in(user, guess).error().message.contains("being checked"));
+    CHECK(f.log_in(user, "guess 3").error().message.contains("attempts"));
+  }
 }
 
 TEST_CASE("authenticator: new passwords are hashed, simple ones refused") {

@@ -106,7 +106,8 @@ struct fixture {
   }
   /// Who is known without asking anybody; empty: has to be asked.
   std::string known(const std::string& user, const std::string& password) {
-    const auto found = by->recognise({.user = user, .password = password});
+    const auto found =
+        by->recognise({.user = user, .password = password}, "10.0.0.7");
     return found ? (*found)->who->name : "";
   }
 
@@ -191,6 +192,25 @@ TEST_CASE("directory: wrong passwords are counted, also while it is away") {
   CHECK(f.who("nacos", "wrong") == "resource_exhausted");
   f.directory->is_away = false;
   CHECK(f.who("ann", "secret") == "LDAP_ann");
+}
+
+TEST_CASE("directory: spellings of a name share their attempts") {
+  fixture f;
+  CHECK(f.who("j\u00f6rg", "secret") == "LDAP_j\u00f6rg");
+  CHECK(f.who("J\u00d6RG", "wrong") == "unauthenticated");
+  CHECK(f.who(" J\u00f6rg ", "wrong") == "unauthenticated");
+  CHECK(f.who("j\u00f6rG", "wrong") == "resource_exhausted");
+  CHECK(f.who("j\u00f6rg", "secret") == "resource_exhausted");
+  CHECK(f.who("ann", "secret") == "LDAP_ann");
+}
+
+TEST_CASE("directory: a cached password cannot be guessed during an outage") {
+  fixture f;
+  CHECK(f.who("ann", "secret") == "LDAP_ann");
+  f.directory->is_away = true;
+  CHECK(f.who("ann", "guess 1") == "unavailable");
+  CHECK(f.who("ann", "guess 2") == "unavailable");
+  CHECK(f.who("ann", "secret") == "resource_exhausted");
 }
 
 TEST_CASE("directory: one question of many is asked once") {
