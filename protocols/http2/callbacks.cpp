@@ -32,6 +32,17 @@ std::string_view view_of(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
+/// Without the spaces and tabs around it, as HTTP/1.1 reads a header's value.
+std::string_view field_value(const std::uint8_t* bytes, std::size_t size) {
+  const auto is_space = [](char c) { return c == ' ' || c == '\t'; };
+  auto value = view_of(bytes, size);
+  while (!value.empty() && is_space(value.front()))
+    value.remove_prefix(1);
+  while (!value.empty() && is_space(value.back()))
+    value.remove_suffix(1);
+  return value;
+}
+
 bool ends_stream(const nghttp2_frame* frame) {
   return (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0;
 }
@@ -56,8 +67,8 @@ const nghttp2_session_callbacks* shared_callbacks() {
     nghttp2_session_callbacks_set_on_begin_headers_callback(
         c, own::on_begin_headers);
     nghttp2_session_callbacks_set_on_header_callback(c, own::on_header);
-    nghttp2_session_callbacks_set_on_invalid_header_callback(
-        c, own::on_invalid_header);
+    // Without a callback for invalid headers, libnghttp2 resets the stream. A
+    // request must not run without a header that may have restricted it.
     nghttp2_session_callbacks_set_on_data_chunk_recv_callback(c, own::on_data);
     nghttp2_session_callbacks_set_on_frame_recv_callback(c, own::on_frame);
     nghttp2_session_callbacks_set_on_stream_close_callback(
@@ -80,6 +91,8 @@ const nghttp2_option* shared_options() {
     nghttp2_option_set_no_auto_window_update(o, 1);
     // Kept for the priorities of RFC 7540 only, which are void.
     nghttp2_option_set_no_closed_streams(o, 1);
+    // Clients pass on values with whitespace around them; on_header trims it.
+    nghttp2_option_set_no_rfc9113_leading_and_trailing_ws_validation(o, 1);
     nghttp2_option_set_max_outbound_ack(o, confirmations_max);
     // Resets are counted by the session, which knows their time.
     nghttp2_option_set_stream_reset_rate_limit(
@@ -141,7 +154,7 @@ int callbacks::on_header(nghttp2_session* h2, const nghttp2_frame* frame,
   const auto& bounds = session_of(to).home_->settings;
   return guarded([&] {
     const http2::field next{view_of(name, name_size),
-                            view_of(value, value_size)};
+                            field_value(value, value_size)};
     one->cut_ =
         one->cut_ || one->head_.weight_with(next) > bounds.head_bytes_max;
     if (!one->cut_)
@@ -150,14 +163,6 @@ int callbacks::on_header(nghttp2_session* h2, const nghttp2_frame* frame,
                ? 0
                : int{NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE}; // resets it
   });
-}
-
-/// Only the field is left out; without this the stream would be reset.
-int callbacks::on_invalid_header(nghttp2_session*, const nghttp2_frame*,
-                                 const std::uint8_t*, std::size_t,
-                                 const std::uint8_t*, std::size_t, std::uint8_t,
-                                 void*) {
-  return 0;
 }
 
 int callbacks::on_data(nghttp2_session* h2, std::uint8_t, std::int32_t id,

@@ -17,11 +17,6 @@ struct callbacks {
                        const std::uint8_t* name, std::size_t name_size,
                        const std::uint8_t* value, std::size_t value_size,
                        std::uint8_t flags, void* to);
-  static int on_invalid_header(nghttp2_session* h2, const nghttp2_frame* frame,
-                               const std::uint8_t* name, std::size_t name_size,
-                               const std::uint8_t* value,
-                               std::size_t value_size, std::uint8_t flags,
-                               void* to);
   static int on_data(nghttp2_session* h2, std::uint8_t flags, std::int32_t id,
                      const std::uint8_t* bytes, std::size_t size, void* to);
   static int on_frame(nghttp2_session* h2, const nghttp2_frame* frame,

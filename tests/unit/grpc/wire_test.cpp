@@ -86,6 +86,7 @@ TEST_CASE("odd requests are refused each in its way, the connection stays") {
       {"no te", 5, {"x", "y"}, "200", ""},
       {"timeout", 9, {"grpc-timeout", "soon"}, "400", "13"},
       {"coding", 9, {"grpc-encoding", "snappy"}, "200", "12"},
+      {"padded coding", 9, {"grpc-encoding", "snappy "}, "200", "12"},
       {"identity", 9, {"grpc-encoding", "identity"}, "200", ""},
   };
   for (const auto& r : rows) {

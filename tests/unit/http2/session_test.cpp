@@ -235,7 +235,32 @@ TEST_CASE("an answer before the request's end closes the stream for both") {
   CHECK(f.until([&] { return f.calls[0]->closed == reset_code::no_error; }));
 }
 
-TEST_CASE("heads are bounded, odd fields are left out") {
+TEST_CASE("a header is trimmed or fails its request, but is never dropped") {
+  connected f;
+  std::vector<std::string> seen;
+  f.prepare = [&](recorder& r) {
+    seen.emplace_back(r.to->take_head().find("casmd5"));
+  };
+  const auto send = [&](const std::string& name, const std::string& value) {
+    const auto id = f.client.request({{":method", "GET"},
+                                      {":scheme", "http"},
+                                      {":path", "/"},
+                                      {":authority", "test"},
+                                      {name, value}});
+    REQUIRE(f.wait_closed(id));
+    return id;
+  };
+  for (const auto* value : {"a\x01", "a\r\nb", "a\x7f"})
+    CHECK(f.client[send("casmd5", value)].reset == NGHTTP2_PROTOCOL_ERROR);
+  CHECK(f.client[send("casmd5 ", "a")].reset == NGHTTP2_PROTOCOL_ERROR);
+  CHECK(seen.empty());
+  for (const auto* value : {"a b ", "\t a b\t", "a b"})
+    CHECK(f.client[send("casmd5", value)].head[":status"] == "200");
+  CHECK(f.client[send("casmd5", " ")].head[":status"] == "200");
+  CHECK(seen == std::vector<std::string>{"a b", "a b", "a b", ""});
+}
+
+TEST_CASE("heads are bounded") {
   http2::session_settings settings;
   settings.head_bytes_max = 2'000;
   connected f(settings);
@@ -243,9 +268,7 @@ TEST_CASE("heads are bounded, odd fields are left out") {
                                      {":scheme", "http"},
                                      {":path", "/"},
                                      {":authority", "test"}};
-  auto odd = head;
-  odd.emplace_back("x", " b\x01 ");
-  const auto fine = f.client.request(odd);
+  const auto fine = f.client.request(head);
   REQUIRE(f.wait_closed(fine));
   CHECK(f.client[fine].head[":status"] == "200");
   CHECK(f.calls[0]->closed.has_value());
