@@ -18,6 +18,9 @@ namespace json = boost::json;
 using std::chrono::sys_seconds;
 
 constexpr std::size_t token_bytes_max = 64U << 10;
+/// Providers backdate `iat`, Entra ID by five minutes. It is the nonce that
+/// ties a token to one login.
+constexpr std::chrono::minutes backdating_max{10};
 
 std::unexpected<error> refuse(std::string_view why) {
   return fail(errc::unauthenticated, "the ID token " + std::string(why));
@@ -89,7 +92,7 @@ result<void> check_times(const json::object& claims, const pending_log_in& what,
     return refuse("does not tell its time (exp, iat)");
   if (now >= *end + clock_skew)
     return refuse("has ended (exp): are the clocks right?");
-  if (*made > now + clock_skew || *made < what.begun - clock_skew)
+  if (*made > now + clock_skew || *made < what.begun - backdating_max)
     return refuse("was not made during this log-in (iat): are the clocks "
                   "right?");
   return {};

@@ -167,8 +167,9 @@ TEST_CASE("ID token: made during this log-in, and not over") {
   CHECK(fault_with("exp", double(now_s) + 0.5).empty());
   CHECK(fault_with("iat", now_s + 60).empty());
   CHECK(fault_with("iat", now_s + 61).contains("(iat)"));
-  CHECK(fault_with("iat", now_s - 80).empty());
-  CHECK(fault_with("iat", now_s - 81).contains("(iat)"));
+  CHECK(fault_with("iat", now_s - 300).empty()); // as Entra ID sets it
+  CHECK(fault_with("iat", now_s - 620).empty());
+  CHECK(fault_with("iat", now_s - 621).contains("(iat)"));
   for (const char* name : {"exp", "iat"})
     for (const json::value& value : {json::value("x"), json::value(nullptr),
                                      json::value(-1), json::value(1e300)})
