@@ -53,9 +53,14 @@ void add_config_headers(response& answer, const config_snapshot& snapshot,
 
 response content_reply(const config_snapshot& snapshot,
                        const chosen_version& chosen) {
-  auto answer = http::reply(200, mime_of(type_of(snapshot, chosen)),
-                            chosen.body->content);
+  const auto mime = mime_of(type_of(snapshot, chosen));
+  auto answer = http::reply(200, mime, chosen.body->content);
   add_config_headers(answer, snapshot, chosen);
+  // A browser would run the scripts in HTML or XML with this server's origin.
+  if (mime != text_type && mime != json_utf8_type) {
+    answer.headers.emplace_back("Content-Security-Policy", "sandbox");
+    answer.headers.emplace_back("X-Content-Type-Options", "nosniff");
+  }
   return answer;
 }
 
