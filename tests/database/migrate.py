@@ -2,7 +2,7 @@
 
 from clients.harness.accounts import ask
 from database.mirror import shows
-from database.nacos_api import nacos
+from database.nacos_api import CIPHERTEXT, encrypted, nacos
 from database.nodes import CONTENT, NACOS, Migration, delete, log_in, node_with, publish, read, same
 from database.servers import Database, mariadb, postgres
 
@@ -78,4 +78,17 @@ def from_the_api_of_nacos() -> None:
         shows(mirror, HISTORY, *((op, "first", "2024-01-01T08:00:00.123") for op in "IU"))
 
 
-CHECKS = [from_postgresql, from_mariadb, from_the_api_of_nacos]
+def decrypted_configs_are_never_stored() -> None:
+    for version in ("v1", "v3"):
+        with node_with({}) as node, nacos(version, encrypted) as url:
+            done = Migration(node, url, code=1)
+            same(done.count("added"), {"config": 2, "gray": 1, "history": 1})
+            same(done.count("refused"), {"config": 1, "gray": 2, "history": 2})
+            assert any(line.startswith("refused config public/G/cipher-aes-both-decrypt: ")
+                       for line in done.differences), done.differences
+            same([read(node, f"cipher-aes-{name}")
+                  for name in ("no-plugin", "admin-decrypts", "both-decrypt")],
+                 [CIPHERTEXT, CIPHERTEXT, 404])
+
+
+CHECKS = [from_postgresql, from_mariadb, from_the_api_of_nacos, decrypted_configs_are_never_stored]

@@ -1,10 +1,11 @@
 """A stand-in for a Nacos that has either the v1 or the v3 API; only what a migration reads."""
 
 import contextlib
+import hashlib
 import json
 import threading
 import urllib.parse
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from http.server import BaseHTTPRequestHandler, HTTPServer
 
 from database.nodes import CONTENT, HASH
@@ -77,8 +78,35 @@ def v3(path: str, query: Query) -> object:
     return {"/admin/cs/config": config(key)}[path]
 
 
+PLAINTEXT, CIPHERTEXT = "password=decrypted", "8f1c0a77"
+# What the administration API and the client API return of each encrypted config.
+ENCRYPTED = {"cipher-aes-no-plugin": (CIPHERTEXT, CIPHERTEXT),
+             "cipher-aes-admin-decrypts": (PLAINTEXT, CIPHERTEXT),
+             "cipher-aes-both-decrypt": (PLAINTEXT, PLAINTEXT)}
+
+
+def encrypted(path: str, query: Query) -> object:
+    """Either API version of a Nacos that has only the configs in ENCRYPTED."""
+    if "namespace" in path:
+        return [{"namespace": "public"}]
+    if path.startswith("/auth/"):
+        return page([], query)
+    if "history" in path and "nid" not in query:
+        return page([{"id": "1"}], query)
+    if "search" in query and "history" not in path:
+        return page([{"group": "G", "dataId": name} for name in ENCRYPTED], query)
+    for_admins, for_clients = ENCRYPTED[query["dataId"]]
+    if path == "/client/cs/config":
+        return {"content": for_clients}
+    if not query.keys() & {"show", "beta", "nid"}:
+        return for_clients.encode()
+    return {"group": "G", "dataId": query["dataId"], "id": "1", "opType": "I",
+            "betaIps": "127.9.9.9", "content": for_admins, "encryptedDataKey": "a2V5",
+            "md5": hashlib.md5(CIPHERTEXT.encode()).hexdigest(), "modifyTime": TIME_MS}
+
+
 @contextlib.contextmanager
-def nacos(version: str) -> Iterator[str]:
+def nacos(version: str, api: Callable[[str, Query], object] | None = None) -> Iterator[str]:
     """Its URL."""
     class Handler(BaseHTTPRequestHandler):
         def decide(self) -> tuple[int, object]:
@@ -92,14 +120,16 @@ def nacos(version: str) -> Iterator[str]:
                 return 200, {"accessToken": "token", "tokenTtl": 18000}
             if self.headers["Authorization"] != "Bearer token":
                 return 403, {"message": "user not found!"}
-            return 200, v1(path, given) if version == "v1" else {"code": 0, "data": v3(path, given)}
+            if version == "v1":
+                return 200, (api or v1)(path, given)
+            return 200, {"code": 0, "data": (api or v3)(path, given)}
 
         def do_GET(self) -> None:
             try:
                 status, told = self.decide()
             except KeyError:
                 status, told = 404, {"code": 20004, "message": "resource not found"}
-            body = json.dumps(told).encode()
+            body = told if isinstance(told, bytes) else json.dumps(told).encode()
             self.send_response_only(status)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()

@@ -77,6 +77,13 @@ public:
     return {};
   }
 
+  /// Reports and counts a record that is not sent.
+  void refuse(const record& one, const std::string& reason) {
+    if (one.has_config())
+      configs_[one.key().namespace_id()].insert(imports::key_of(one));
+    count(one, imports::make_verdict(verdict::REFUSED, reason));
+  }
+
   /// Sends the rest, and names the configs that the source does not have.
   result<void> finish() {
     if (auto done = flush(); !done)
@@ -237,9 +244,11 @@ result<std::string> migrate(const migration_options& wanted) {
   nothing.set_dry_run(true);
   if (const auto answer = out.ask(nothing); !answer)
     return std::unexpected(answer.error());
-  auto* const read =
-      wanted.from.starts_with("http") ? &read_nacos : &read_database;
-  auto done = read(wanted, *password, std::bind_front(&sender::add, &out));
+  const imports::record_sink take = std::bind_front(&sender::add, &out);
+  auto done = wanted.from.starts_with("http")
+                  ? read_nacos(wanted, *password, take,
+                               std::bind_front(&sender::refuse, &out))
+                  : read_database(wanted, *password, take);
   if (done)
     done = out.finish();
   if (!done)

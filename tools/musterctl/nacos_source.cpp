@@ -6,6 +6,7 @@
 
 #include <boost/json.hpp>
 
+#include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/keys.hpp"
 #include "protocols/http_client/fetch.hpp"
@@ -27,7 +28,7 @@ constexpr const char* page_size = "100";
 /// Paths and names of parameters. Queries carry what only v1 needs, too.
 struct api_version {
   const char *login, *spaces, *users, *roles, *permissions;
-  const char *configs, *config, *beta, *changes, *change;
+  const char *configs, *config, *client_config, *beta, *changes, *change;
   const char *space_parameter, *group_parameter;
 };
 constexpr api_version v1{.login = "/v1/auth/login",
@@ -37,6 +38,7 @@ constexpr api_version v1{.login = "/v1/auth/login",
                          .permissions = "/v1/auth/permissions",
                          .configs = "/v1/cs/configs",
                          .config = "/v1/cs/configs",
+                         .client_config = "/v1/cs/configs",
                          .beta = "/v1/cs/configs",
                          .changes = "/v1/cs/history",
                          .change = "/v1/cs/history",
@@ -49,6 +51,7 @@ constexpr api_version v3{.login = "/v3/auth/user/login",
                          .permissions = "/v3/auth/permission/list",
                          .configs = "/v3/admin/cs/config/list",
                          .config = "/v3/admin/cs/config",
+                         .client_config = "/v3/client/cs/config",
                          .beta = "/v3/admin/cs/config/beta",
                          .changes = "/v3/admin/cs/history/list",
                          .change = "/v3/admin/cs/history",
@@ -133,11 +136,27 @@ parameters with(parameters all, const char* name, const std::string& value) {
   return all;
 }
 
+std::string text_of_column(const sql_row& one, std::string_view column) {
+  const auto found = one.find(column);
+  return found == one.end() ? std::string() : found->second;
+}
+
+/// A Nacos with an encryption plugin decrypts `cipher-` configs for its API,
+/// but still reports the MD5 of the ciphertext that it stores.
+bool may_be_decrypted(const sql_row& one) {
+  if (!text_of_column(one, "data_id").starts_with("cipher-"))
+    return false;
+  const auto md5 = text_of_column(one, "md5");
+  return md5.empty() ? !text_of_column(one, "encrypted_data_key").empty()
+                     : md5 != plain_md5_hex(text_of_column(one, "content"));
+}
+
 /// Throws `state_error`.
 class nacos_reader {
 public:
-  nacos_reader(http_client::request base, const imports::record_sink& take)
-      : base_(std::move(base)), take_(take) {}
+  nacos_reader(http_client::request base, const imports::record_sink& take,
+               const refusal_sink& refuse)
+      : base_(std::move(base)), take_(take), refuse_(refuse) {}
 
   void log_in(const std::string& user, const secret& password) {
     const auto form =
@@ -185,7 +204,11 @@ private:
   }
 
   void read_config(const parameters& key) {
-    give(record::kConfig, row_of(get(api_.config, with(key, "show", "all"))));
+    auto config = row_of(get(api_.config, with(key, "show", "all")));
+    // Some versions decrypt for clients too, so `give` checks the MD5 again.
+    if (may_be_decrypted(config) && config.contains("md5"))
+      config["content"] = content_for_clients(key);
+    give(record::kConfig, config);
     give(record::kGray, row_of(get(api_.beta, with(key, "beta", "true"))));
     std::set<std::uint64_t> nids;
     for (auto& each : list(api_.changes, key))
@@ -195,10 +218,29 @@ private:
            row_of(get(api_.change, with(key, "nid", std::to_string(nid)))));
   }
 
+  /// Empty if the source does not return it.
+  std::string content_for_clients(const parameters& key) const {
+    auto answer = call(api_.client_config, key);
+    if (answer.status != 200)
+      return {};
+    if (std::string_view(api_.client_config) == v1.client_config)
+      return std::move(answer.body);
+    boost::system::error_code broken;
+    const auto parsed = json::parse(answer.body, broken);
+    const auto* data = member(parsed, "data");
+    return data != nullptr ? row_of(*data)["content"] : std::string();
+  }
+
   /// An empty row is of something that is not there, or no longer.
   void give(imports::record_kind kind, const sql_row& one) const {
-    if (!one.empty())
-      must(take_(storage::sql::to_record(kind, one)));
+    if (one.empty())
+      return;
+    auto made = storage::sql::to_record(kind, one);
+    if (may_be_decrypted(one))
+      refuse_(made, "Nacos' API does not return the stored ciphertext; "
+                    "migrate from Nacos' database instead");
+    else
+      must(take_(std::move(made)));
   }
 
   /// All pages, without contents.
@@ -264,6 +306,7 @@ private:
 
   http_client::request base_; ///< its target is the context path
   const imports::record_sink& take_;
+  const refusal_sink& refuse_;
   api_version api_ = v3;
 };
 
@@ -296,9 +339,10 @@ result<http_client::request> base_of(const migration_options& wanted) {
 } // namespace
 
 result<void> read_nacos(const migration_options& wanted, const secret& password,
-                        const imports::record_sink& take) {
+                        const imports::record_sink& take,
+                        const refusal_sink& refuse) {
   return storage::sql::guarded([&] {
-    nacos_reader source(must(base_of(wanted)), take);
+    nacos_reader source(must(base_of(wanted)), take, refuse);
     if (!wanted.user.empty())
       source.log_in(wanted.user, password);
     source.read_all();
