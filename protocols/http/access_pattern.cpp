@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "actors/trace/propagation.hpp"
+#include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
@@ -58,6 +59,16 @@ void append_up_to(std::string& out, std::string_view text,
   append_escaped(out, text.substr(0, at));
   if (at != text.npos)
     out.append(1, text[at]).append(hidden);
+}
+
+void append_path(std::string& out, const request& asked) {
+  // Percent-encoding can keep the raw path from showing where a secret begins.
+  if (asked.path != asked.raw_path
+      && common::secret_offset(asked.path)
+             != common::secret_offset(asked.raw_path))
+    out.append("/").append(hidden);
+  else
+    append_escaped(out, common::loggable_path(asked.raw_path));
 }
 
 /// `[06/Nov/1994:08:49:37 +0000]`
@@ -178,15 +189,6 @@ access_pattern::part access_pattern::field_of(char letter,
     unknown_.append("{").append(name).append("}");
   unknown_ += letter;
   return {0, "-"};
-}
-
-void access_pattern::append_path(std::string& out, const request& asked) const {
-  for (const auto front : secrets_.hidden_below)
-    if (asked.path.starts_with(front)) {
-      out.append(front).append(hidden);
-      return;
-    }
-  append_up_to(out, asked.raw_path, ";&#");
 }
 
 void access_pattern::append_query(std::string& out,

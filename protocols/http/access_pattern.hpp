@@ -28,8 +28,6 @@ struct access_entry {
 struct access_secrets {
   /// All other parameters are hidden: one that nobody thought of tells nothing.
   std::span<const std::string_view> shown_params;
-  /// What follows these in a path is hidden.
-  std::span<const std::string_view> hidden_below;
   /// Hidden beside the headers whose names sound like secrets.
   std::string hidden_header;
 };
@@ -53,7 +51,6 @@ private:
   part field_of(char letter, std::string_view name);
   void append_field(std::string& out, const part& field,
                     const access_entry& entry) const;
-  void append_path(std::string& out, const request& asked) const;
   void append_query(std::string& out, std::string_view query) const;
 
   access_secrets secrets_;

@@ -7,9 +7,9 @@
 namespace muster::http {
 
 /// A line of level debug: who asked for what with which program, and what
-/// became of it; of a refusal the reason, too. Neither query nor body of the
-/// request: contents and passwords may be there. Costs a comparison if nobody
-/// wants it.
+/// became of it; the reason, too, if permissions or limits refused it. Neither
+/// query nor body of the request: contents and passwords may be there. Costs a
+/// comparison if nobody wants it.
 void log_request(const request& asked, const response& answer, unsigned status);
 
 /// That an answer made while it was sent was not sent to its end.

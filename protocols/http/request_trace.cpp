@@ -2,6 +2,7 @@
 
 #include <string>
 
+#include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/http/request_dispatcher.hpp"
 
 namespace muster::http {
@@ -30,7 +31,7 @@ void describe_span(trace::span& traced, const common::bound_route* to,
   if (asked.path_values.empty())
     traced.set("url.path", asked.path);
   else
-    traced.set_sensitive("url.path", asked.path);
+    traced.set_sensitive("url.path", common::loggable_path(asked.path));
   const auto resources = request_dispatcher::name_resources(*to, asked);
   if (!resources.empty())
     traced.set_sensitive("muster.resource", resources.front());

@@ -13,7 +13,9 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from monitoring.asking import CONFIG, DEADLINE_S, PASSWORD, admin_token, ask, post, value_in
-from support.server import PortFamily, Server, wait_until
+from support.consul_door import Api, Door
+from support.grpc_connection import GrpcConnection
+from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
 ACCESS_LOG = {"server.tomcat.accesslog.enabled": "true"}
 TRACE = "0af7651916cd43dd8448eb211c80319c"
@@ -97,6 +99,53 @@ def logs_share_ids_and_hold_no_secrets() -> None:
         assert all(re.search(r" \d+\.\d{3} 100%$", each) for each in lines.splitlines())
         assert f'"{drawn}","traceId":"{TRACE}"' in (node.data / "audit/audit.log").read_text()
         assert "written as '-': %Z" in node.log_text()
+
+
+def send_invalid_contents(node: Node, shared: Api) -> None:
+    """Each error response quotes the word Hidden."""
+    content = '{"password": Hidden}'
+    nacos = ask(node.port, f"{CONFIG}&validate=true&type=json", form={"content": content})
+    conflux = shared.call("POST", "/api/v1/mgt/configs", {
+        "namespace": {"tenant": "t", "app": "a", "env": "e"}, "name": "a.json",
+        "content": content}, {"Content-Type": "application/json"})
+    with closing(GrpcConnection(node.host, node.sdk_port, DEADLINE_S)) as sdk:
+        _, by_sdk = sdk.call("ConfigPublishRequest", {
+            "dataId": "a.json", "group": "g", "content": content,
+            "additionMap": {"type": "json", "validate": "true"}})
+    for text in (nacos.text, conflux.text, by_sdk["message"]):
+        assert "Hidden" in text, text
+
+
+def no_log_has_contents_or_credentials_from_paths() -> None:
+    secret = "7d1c2f0e-5b7a-4c1d-9e3f-2a6b8c0d4e51"
+    ports = PortFamily()
+    with closing(Door()) as consul, Node(name="debug", settings=ACCESS_LOG | {
+            "log.level": "debug", "audit.enabled": "true",
+            "consul.enabled": "true", "consul.port": str(consul.api.port),
+            "consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
+            "conflux.enabled": "true", "apollo.enabled": "true",
+            "shared.http-port": str(ports.port),
+            "shared.grpc-port": str(ports.port + SDK_OFFSET)}) as node:
+        shared = Api(ports.port)
+        wait_until(consul.api.has_leader, DEADLINE_S, "Consul's port is open")
+        send_invalid_contents(node, shared)
+        targets = (f"/v1/acl/token/{secret}", "/v1/acl/token/Hidden/clone", "/v1/acl/info/Hidden",
+                   "/v1/query/Hidden/execute", "/proxy/v1/acl/token/Hidden",
+                   "/v1/acl/%74oken/Hidden", "/openapi/v1/consumers/Hidden/assign-role",
+                   "/v1/agent/self&token=Hidden")
+        for api in (consul.api, shared, Api(node.port)):
+            for target in targets:
+                for method in ("GET", "PUT", "POST", "DELETE"):
+                    api.call(method, target)
+        logs = {"access": access_lines(node), "debug": node.log_text(),
+                "audit": (node.data / "audit/audit.log").read_text()}
+        for name, text in logs.items():
+            leaks = [line for line in text.splitlines() if "Hidden" in line or secret[9:] in line]
+            assert not leaks, f"the {name} log has {leaks[:3]}"
+        assert "POST /openapi/v1/consumers/*** " in logs["access"]
+        assert "HTTP GET /v1/acl/token/*** " in logs["debug"]
+        assert "ConfigPublishRequest is refused" in logs["debug"]
+        assert "/v1/acl/token/7d1c2f0e***" in logs["audit"]
 
 
 def ids_are_drawn_only_for_logs() -> None:
@@ -191,5 +240,6 @@ def journal_gets_priorities() -> None:
 
 
 CHECKS = (access_log_is_like_tomcats, logs_share_ids_and_hold_no_secrets,
+          no_log_has_contents_or_credentials_from_paths,
           ids_are_drawn_only_for_logs, serves_without_log_directory,
           no_request_waits_for_the_disk, log_file_is_rotated)

@@ -198,6 +198,16 @@ def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
         assert "web.service" in root(to.search, "muster", "DNS SRV").tags["dns.question.name"]
         assert NAME in root(to.trace, publish(node).id).tags["muster.resource"]
 
+        # The ID of a prepared query is a credential.
+        trace = Trace()
+        door.api.call("GET", "/v1/query/private-id/execute", headers=trace.headers)
+        tags = root(to.trace, trace.id).tags
+        same((tags["url.path"], tags["muster.resource"]), ("/v1/query/***", "/v1/query/***"))
+        subprocess.run(["dig", "@127.0.0.1", "-p", str(door.dns_port), "+time=15",
+                        "private-id.Query.consul", "TXT"], check=True, capture_output=True)
+        same(root(to.search, "muster", "DNS TXT").tags["dns.question.name"].lower(),
+             "***.query.consul.")
+
 
 CHECKS = [a_write_over_three_nodes_is_one_tree, a_change_is_followed_to_the_other_door,
           nodes_without_a_replica_are_in_it,

@@ -37,12 +37,6 @@ constexpr std::string_view shown_params[] = {
     "cached", "cas", "consistent", "dc", "format", "index", "keys", "near",
     "ns", "passing", "pretty", "raw", "recurse", "separator", "stale", "wait"};
 
-/// Old clients of Consul name a token by its secret, and the id of a prepared
-/// query lends the rights of its token.
-constexpr std::string_view hidden_below[] = {
-    "/v1/acl/clone/", "/v1/acl/destroy/", "/v1/acl/info/", "/v1/acl/token/",
-    "/v1/query/"};
-
 /// As Tomcat names them; they sort by their days.
 std::string name_of(wall_time day) {
   constexpr std::size_t date_size = 10;
@@ -96,7 +90,7 @@ std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s) {
     return nullptr;
   http::access_pattern pattern(
       s.access_log.pattern.empty() ? nacos_pattern : s.access_log.pattern,
-      {shown_params, hidden_below, s.auth.identity_key});
+      {shown_params, s.auth.identity_key});
   if (!pattern.unknown().empty())
     spdlog::warn("server.http.access-log.pattern: not known, and written as "
                  "'-': {}",

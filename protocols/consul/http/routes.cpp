@@ -3,6 +3,7 @@
 #include <limits>
 #include <vector>
 
+#include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/consul/http/exchange.hpp"
 #include "protocols/consul/http/parts.hpp"
 #include "protocols/consul/http/wire.hpp"
@@ -56,10 +57,20 @@ http::response refuse(const common::refusal& why,
   return refusal_response(why, request, Denies);
 }
 
-/// For the audit log. No path has a secret in it.
-std::vector<std::string> name_resources(const common::route& /*row*/,
+/// For the audit log and traces. The ID of a token or a prepared query may be a
+/// credential. Only the first group of a UUID is kept, which identifies it.
+std::vector<std::string> name_resources(const common::route& row,
                                         const http::request& request) {
-  return {std::string(request.path)};
+  constexpr std::size_t uuid_bytes = 36;
+  constexpr std::size_t first_group_bytes = 8;
+  const auto path = request.path;
+  const auto at = common::secret_offset(row.pattern);
+  if (at >= path.size())
+    return {std::string(path)};
+  const auto id = path.substr(at, path.find('/', at) - at);
+  const bool is_uuid = id.size() == uuid_bytes && id[first_group_bytes] == '-';
+  const auto kept = at + (is_uuid ? first_group_bytes : 0);
+  return {std::string(path.substr(0, kept)).append("***")};
 }
 
 } // namespace

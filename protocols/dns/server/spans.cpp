@@ -1,7 +1,10 @@
 #include "protocols/dns/server/spans.hpp"
 
+#include <algorithm>
+#include <string>
 #include <utility>
 
+#include "protocols/common/text/words.hpp"
 #include "protocols/dns/server/counts.hpp"
 
 namespace muster::dns {
@@ -15,6 +18,15 @@ constexpr std::pair<record_type, std::string_view> span_names[] = {
     {record_type::ns, "DNS NS"},   {record_type::soa, "DNS SOA"},
     {record_type::any, "DNS ANY"},
 };
+
+/// The ID of a prepared query grants the permissions of the query's token.
+std::string without_query_id(std::string name) {
+  auto lower = name;
+  std::ranges::transform(lower, lower.begin(), common::to_lower);
+  if (const auto at = lower.rfind(".query."); at != std::string::npos)
+    name.replace(0, at, "***");
+  return name;
+}
 
 /// Few, whatever clients ask for.
 std::string_view span_name(record_type type) {
@@ -39,7 +51,8 @@ trace::span begin_span(std::string_view message, transport by,
       .set("network.transport", transport_words[static_cast<std::size_t>(by)])
       .set("client.address", sender.text());
   if (sent)
-    out.set_sensitive("dns.question.name", sent->asked().text());
+    out.set_sensitive("dns.question.name",
+                      without_query_id(sent->asked().text()));
   return out;
 }
 

@@ -305,9 +305,13 @@ void job::answer(const reply& r) {
   if (traced_)
     end_span(r);
   parts_.metrics.count(type_, r, std::chrono::steady_clock::now() - began_);
-  if (r.failed)
+  // Errors other than those of permissions and limits may quote a content.
+  if (r.failed && (r.why == code::forbidden || r.why == code::busy))
     spdlog::debug("SDK at {}: {} is refused: {}", call_.peer(), wire_.type,
                   std::string_view(r.body).substr(0, reason_bytes_max));
+  else if (r.failed)
+    spdlog::debug("SDK at {}: {} is refused: error code {}", call_.peer(),
+                  wire_.type, static_cast<std::int32_t>(r.why));
   if (r.encoded)
     call_.finish(share(r.encoded));
   else if (r.shared)
