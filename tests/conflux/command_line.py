@@ -276,5 +276,15 @@ def apply_proposes_once_and_hides_secrets() -> None:
     assert "prop-" in me.does(f"release rollback key.txt {me.at} --to-version 1", says="approval")
 
 
+def apply_accepts_a_kek_id_without_its_prefix() -> None:
+    me = Shell()
+    me.commit({"key.txt": "secret\n", "key.txt.conflux.yaml": "encryption: {kek_id: main}\n"})
+    assert me.applies() == {"key.txt": "create"}
+    assert me.applies() == {}
+    versions = ok(me.config("key.txt").ask("GET", "/versions"))["versions"]
+    assert [row["kek_id"] for row in versions] == ["file:main"]
+
+
 CHECKS = [cli_logs_in_and_administers, cli_releases_and_rolls_back, apply_follows_git,
-          apply_checks_all_before_it_changes, apply_proposes_once_and_hides_secrets]
+          apply_checks_all_before_it_changes, apply_proposes_once_and_hides_secrets,
+          apply_accepts_a_kek_id_without_its_prefix]

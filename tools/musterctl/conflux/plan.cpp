@@ -100,6 +100,12 @@ json::object with_settings(json::object given, const plan& what) {
   return given;
 }
 
+/// The node stores a key's name with the prefix of its source.
+bool is_same_kek(const std::string& stored, const std::string& wanted) {
+  return stored == wanted || stored == "file:" + wanted
+         || stored == "kms:" + wanted;
+}
+
 /// The versions of a config; each content is read once at most.
 class history {
 public:
@@ -127,7 +133,8 @@ public:
     const auto fits = [&](const json::value& one, std::optional<bool> sealed) {
       const bool is_sealed = member(one, "is_encrypted") == true;
       if (is_sealed != sealed.value_or(is_sealed)
-          || (!wanted.kek.empty() && text_at(one, "kek_id") != wanted.kek)
+          || (!wanted.kek.empty()
+              && !is_same_kek(text_at(one, "kek_id"), wanted.kek))
           || (!wanted.format.empty() && text_at(one, "format") != wanted.format)
           || std::cmp_not_equal(number_at(one, "size"), content.size()))
         return false;
