@@ -3,7 +3,7 @@
 # lane: full
 # needs: release kafka-jars
 # cpu: 0.35
-# seconds: 50
+# seconds: 100
 # minutes: 15
 # covers: protocols/memquorum/ tests/memquorum/ tests/clients/harness/ tests/monitoring/asking.py
 # asan: long

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <chrono>
+#include <future>
+#include <limits>
+#include <thread>
 #include <utility>
 
 #include <librdkafka/rdkafka.h>
@@ -20,6 +23,7 @@ using std::chrono::steady_clock;
 constexpr std::size_t batch_records = 2'000;
 constexpr std::size_t batch_bytes = std::size_t{1} << 19;
 constexpr milliseconds leave_within{1'000};
+constexpr milliseconds destroy_within{2'000};
 constexpr milliseconds look_within{3'000};
 constexpr milliseconds short_for{5'000};
 constexpr int lines_a_minute = 20;
@@ -131,6 +135,34 @@ record record_of(const rd_kafka_message_t& message) {
   return out;
 }
 
+/// The offset after the last record or marker that was taken from the queue;
+/// negative if there was none.
+std::int64_t position_of(rd_kafka_t* handle, const std::string& topic,
+                         std::int32_t partition) {
+  const auto list = list_of(topic, {{partition, RD_KAFKA_OFFSET_INVALID}});
+  rd_kafka_position(handle, list.get());
+  return list->elems[0].offset;
+}
+
+/// librdkafka 2.0 may never finish destroying a consumer whose topic was
+/// deleted, so a thread that can be abandoned does it. That thread keeps
+/// `log` alive for the handle's log callback.
+void destroy_consumer(rd_kafka_t* handle,
+                      const std::shared_ptr<complaints>& log) {
+  std::packaged_task<void()> task([handle, log] {
+    rd_kafka_destroy_flags(handle, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+  });
+  const auto done = task.get_future();
+  std::thread worker(std::move(task));
+  if (done.wait_for(destroy_within) == std::future_status::ready) {
+    worker.join();
+    return;
+  }
+  worker.detach();
+  log->add("librdkafka did not release the previous consumer in time; "
+           "continuing without waiting for it");
+}
+
 std::optional<std::string> why_reserved(const std::string& name) {
   if (name == "group.id")
     return "is set by memquorum.kafka.group";
@@ -168,6 +200,20 @@ result<properties> checked_properties(std::string_view text) {
   return out;
 }
 
+void warn_about_limitations(const properties& given) {
+  // Earlier versions send the client nonce twice, which Kafka 4 rejects.
+  constexpr int scram_fixed_in = 0x02060100;
+  for (const auto* name : {"sasl.mechanism", "sasl.mechanisms"})
+    if (const auto found = given.find(name);
+        found != given.end() && found->second.starts_with("SCRAM-")
+        && rd_kafka_version() < scram_fixed_in)
+      spdlog::warn("input from Kafka: {}={} cannot authenticate to Kafka 4 "
+                   "with librdkafka {}, even with the right password. Install "
+                   "librdkafka 2.6.1 or later, or use PLAIN over TLS or a "
+                   "client certificate",
+                   name, found->second, rd_kafka_version_str());
+}
+
 void complaints::add(std::string_view what) {
   ++count_;
   const std::lock_guard lock(mutex_);
@@ -190,14 +236,14 @@ void complaints::silence() {
   is_silent_ = true;
 }
 
-result<std::unique_ptr<consumer>> consumer::join(const properties& given,
-                                                 const std::string& topic,
-                                                 complaints& told) {
-  const auto handle = make_handle({&defaults(), &given, &fixed()}, &told);
+result<std::unique_ptr<consumer>>
+consumer::join(const properties& given, const std::string& topic,
+               std::shared_ptr<complaints> told) {
+  const auto handle = make_handle({&defaults(), &given, &fixed()}, told.get());
   if (!handle)
     return std::unexpected(handle.error());
   rd_kafka_poll_set_consumer(*handle);
-  std::unique_ptr<consumer> made(new consumer(*handle, topic, told));
+  std::unique_ptr<consumer> made(new consumer(*handle, topic, std::move(told)));
   const auto wanted =
       list_of(topic, {{RD_KAFKA_PARTITION_UA, RD_KAFKA_OFFSET_INVALID}});
   if (auto done = checked(rd_kafka_subscribe(*handle, wanted.get())); !done)
@@ -205,9 +251,10 @@ result<std::unique_ptr<consumer>> consumer::join(const properties& given,
   return made;
 }
 
-consumer::consumer(rd_kafka_s* handle, std::string topic, complaints& told)
+consumer::consumer(rd_kafka_s* handle, std::string topic,
+                   std::shared_ptr<complaints> told)
     : handle_(handle), queue_(rd_kafka_queue_get_consumer(handle)),
-      topic_(std::move(topic)), told_(told) {}
+      topic_(std::move(topic)), told_(std::move(told)) {}
 
 consumer::~consumer() {
   // The blocking way to close waits for brokers that may be gone.
@@ -224,7 +271,7 @@ consumer::~consumer() {
     rd_kafka_error_destroy(refusal);
   rd_kafka_queue_destroy(last);
   rd_kafka_queue_destroy(queue_);
-  rd_kafka_destroy_flags(handle_, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+  destroy_consumer(handle_, told_);
 }
 
 consumer::news consumer::poll(milliseconds wait) {
@@ -241,6 +288,7 @@ consumer::news consumer::poll(milliseconds wait) {
     } else if (const auto* message = rd_kafka_event_message_next(event.get())) {
       bytes += message->key_len + message->len;
       out.records.push_back(record_of(*message));
+      polled_[message->partition] = message->offset;
     }
   }
   return out;
@@ -260,16 +308,17 @@ void consumer::hear(rd_kafka_op_s* event, news& into) {
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR)
       return;
     into.commit_failed = true;
-    told_.add(std::string("offsets are not committed: ")
-              + rd_kafka_err2str(code));
+    told_->add(std::string("offsets are not committed: ")
+               + rd_kafka_err2str(code));
   } else if (kind == RD_KAFKA_EVENT_ERROR
              && code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
-    told_.add(rd_kafka_event_error_string(event));
+    told_->add(rd_kafka_event_error_string(event));
     into.is_broken |= rd_kafka_event_error_is_fatal(event) != 0;
   }
 }
 
 result<void> consumer::assign(const offsets& from) {
+  polled_.clear();
   // An empty list is no answer to that: the whole group would wait for ever.
   if (is_revoked_)
     return checked(rd_kafka_assign(handle_, nullptr));
@@ -282,6 +331,8 @@ result<void> consumer::assign(const offsets& from) {
 }
 
 result<void> consumer::rewind(std::int32_t partition) {
+  // librdkafka reports the old position until the next record arrives.
+  polled_[partition] = std::numeric_limits<std::int64_t>::max();
   // Its successor, `rd_kafka_seek_partitions`, times out at once in 2.0.
   const owned<rd_kafka_topic_t, rd_kafka_topic_destroy> topic(
       rd_kafka_topic_new(handle_, topic_.c_str(), nullptr));
@@ -305,12 +356,21 @@ std::optional<std::int64_t> consumer::end_of(std::int32_t partition) const {
   return high < 0 ? std::nullopt : std::optional(high);
 }
 
+std::int64_t consumer::skip_markers(std::int32_t partition,
+                                    std::int64_t next) const {
+  if (const auto last = polled_.find(partition);
+      last != polled_.end() && last->second >= next)
+    return next;
+  return std::max(next, position_of(handle_, topic_, partition));
+}
+
 result<std::unique_ptr<prober>> prober::open(const properties& given,
                                              const std::string& topic) {
   auto outside = given;
   outside.erase("group.id");
   const properties own{{"enable.partition.eof", "true"},
                        {"isolation.level", "read_uncommitted"},
+                       {"consume.callback.max.messages", "1"},
                        {"fetch.wait.max.ms", "10"},
                        {"fetch.min.bytes", "1"},
                        {"fetch.error.backoff.ms", "100"},
@@ -342,6 +402,7 @@ result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
     return fail(errc::unavailable, rd_kafka_err2str(rd_kafka_last_error()));
   result<bool> verdict = fail(errc::unavailable, "no broker answers for it");
   auto end = steady_clock::now() + look_within;
+  bool is_skipped = false;
   while (steady_clock::now() < end && !stop.stop_requested()) {
     const message_ptr found(rd_kafka_consume(topic_, partition, 50));
     if (!found)
@@ -352,6 +413,7 @@ result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
     } else if (found->offset != offset) {
       // Who asks beyond the end is sent to the beginning.
       verdict = found->offset < offset;
+      is_skipped = found->offset > offset;
       break;
     } else if (!is_end) {
       verdict = record_of(*found).mark() != mark;
@@ -365,6 +427,38 @@ result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
   rd_kafka_consume_stop(topic_, partition);
   if (stop.stop_requested())
     return fail(errc::cancelled, "the node stops");
+  // Either the record was removed, or another topic has a marker in its place.
+  return is_skipped ? is_marker(partition, offset, stop) : verdict;
+}
+
+/// librdkafka hides transaction markers, but they move its position. So this
+/// serves one queue entry at a time, and watches the position.
+result<bool> prober::is_marker(std::int32_t partition, std::int64_t offset,
+                               const std::stop_token& stop) {
+  // Drops what earlier fetches left in the queue, including their markers.
+  const message_ptr outdated(rd_kafka_consume(topic_, partition, 0));
+  if (rd_kafka_consume_start(topic_, partition, offset) != 0)
+    return fail(errc::unavailable, rd_kafka_err2str(rd_kafka_last_error()));
+  const auto on_message = [](rd_kafka_message_t* message, void* seen) {
+    *static_cast<bool*>(seen) =
+        message->err == RD_KAFKA_RESP_ERR_NO_ERROR
+        || message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+  };
+  result<bool> verdict = fail(errc::unavailable, "no broker responds");
+  const auto end = steady_clock::now() + look_within;
+  while (!verdict && steady_clock::now() < end && !stop.stop_requested()) {
+    bool has_message = false;
+    if (rd_kafka_consume_callback(topic_, partition, 50, on_message,
+                                  &has_message)
+        < 0)
+      break;
+    if (has_message)
+      verdict = false;
+    else if (position_of(handle_, rd_kafka_topic_name(topic_), partition)
+             == offset + 1)
+      verdict = true;
+  }
+  rd_kafka_consume_stop(topic_, partition);
   return verdict;
 }
 

@@ -32,6 +32,9 @@ using offsets = std::map<std::int32_t, std::int64_t>;
 /// secret.
 result<properties> checked_properties(std::string_view text);
 
+/// Logs a warning for each property that this librdkafka cannot honor.
+void warn_about_limitations(const properties& given);
+
 /// Writes to the log, but not more than a few lines a minute. Any thread.
 class complaints {
 public:
@@ -61,9 +64,9 @@ public:
     bool is_broken = false; ///< for good
   };
 
-  /// `told` outlives it.
   static result<std::unique_ptr<consumer>>
-  join(const properties& given, const std::string& topic, complaints& told);
+  join(const properties& given, const std::string& topic,
+       std::shared_ptr<complaints> told);
   ~consumer();
 
   /// Waits for the first thing only, and takes a bounded amount.
@@ -74,15 +77,20 @@ public:
   void commit(const offsets& next);
   /// Behind its last record, as last heard.
   std::optional<std::int64_t> end_of(std::int32_t partition) const;
+  /// `next`, moved past the transaction markers and aborted records that follow
+  /// it. They have offsets, but `poll` never returns them.
+  std::int64_t skip_markers(std::int32_t partition, std::int64_t next) const;
 
 private:
-  consumer(rd_kafka_s* handle, std::string topic, complaints& told);
+  consumer(rd_kafka_s* handle, std::string topic,
+           std::shared_ptr<complaints> told);
   void hear(rd_kafka_op_s* event, news& into);
 
   rd_kafka_s* const handle_;
   rd_kafka_queue_s* const queue_;
   const std::string topic_;
-  complaints& told_;
+  const std::shared_ptr<complaints> told_;
+  offsets polled_;          ///< of the last record that `poll` returned
   bool is_revoked_ = false; ///< what the last `share` was
 };
 
@@ -103,6 +111,8 @@ public:
 private:
   prober(rd_kafka_s* handle, rd_kafka_topic_s* topic)
       : handle_(handle), topic_(topic) {}
+  result<bool> is_marker(std::int32_t partition, std::int64_t offset,
+                         const std::stop_token& stop);
 
   rd_kafka_s* const handle_;
   rd_kafka_topic_s* const topic_;

@@ -36,7 +36,7 @@ constexpr milliseconds stop_within{2'000};
 
 /// What the thread shares with those who watch and stop it.
 struct shared_state {
-  complaints told;
+  const std::shared_ptr<complaints> told = std::make_shared<complaints>();
   std::atomic<std::uint64_t> read{0}, applied{0}, refused{0}, beginnings{0};
   std::atomic<std::uint64_t> partitions{0}, lag{0};
   std::promise<void> has_ended;
@@ -255,7 +255,7 @@ private:
       its->applied(plan);
       shared_.refused += plan.refusals.size();
       for (const auto& why : plan.refusals)
-        shared_.told.add(why);
+        shared_.told->add(why);
     }
     return {};
   }
@@ -318,9 +318,10 @@ private:
     offsets next;
     std::int64_t lag = 0;
     for (const auto& [partition, its] : mine_) {
-      next[partition] = its.next();
-      if (const auto end = member_.end_of(partition); end > its.next())
-        lag += *end - its.next();
+      const auto offset = member_.skip_markers(partition, its.next());
+      next[partition] = offset;
+      if (const auto end = member_.end_of(partition); end > offset)
+        lag += *end - offset;
     }
     shared_.lag = static_cast<std::uint64_t>(lag);
     if (!next.empty() && next != committed_)
@@ -360,8 +361,8 @@ void read_topic(const shard_access& shards, shared_state& shared,
         joined ? membership(shards, shared, topic, *member, *looks).run()
                : std::unexpected(joined.error());
     if (!ended && !shards.stop.stop_requested())
-      shared.told.add("this node leaves the group, and joins it again: "
-                      + ended.error().message);
+      shared.told->add("this node leaves the group, and joins it again: "
+                       + ended.error().message);
     wait = milliseconds{1'000};
   }
 }
@@ -378,10 +379,10 @@ public:
   ~running_input() {
     thread_.request_stop();
     if (shared_->has_ended.get_future().wait_for(stop_within)
-        == std::future_status::ready)
-      return;
-    shared_->told.silence();
-    thread_.detach();
+        != std::future_status::ready)
+      thread_.detach();
+    // An abandoned consumer may outlive the log, even if the thread has ended.
+    shared_->told->silence();
   }
 
 private:
@@ -436,7 +437,7 @@ void show(const std::shared_ptr<shared_state>& shared,
   add("lag", "Offsets from what is applied to the ends of these", &s::lag);
   metrics.add_value(
       "memquorum_kafka_problems_total", "Failures and warnings", "counter",
-      [shared] { return static_cast<double>(shared->told.count()); });
+      [shared] { return static_cast<double>(shared->told->count()); });
 }
 
 } // namespace
@@ -452,6 +453,7 @@ start_input(const input_settings& wanted, api::node& node,
   if (!looks)
     return fail(errc::invalid_argument,
                 "memquorum.kafka: " + looks.error().message);
+  warn_about_limitations(*given);
   auto shared = std::make_shared<shared_state>();
   show(shared, metrics);
   std::jthread thread(

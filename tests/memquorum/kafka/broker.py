@@ -61,6 +61,8 @@ class Broker:
                 f'user_{USER}="{PASSWORD}";',
             "auto.create.topics.enable": "false", "message.max.bytes": 8_000_000,
             "offsets.topic.replication.factor": 1, "offsets.topic.num.partitions": 1,
+            "transaction.state.log.replication.factor": 1, "transaction.state.log.min.isr": 1,
+            "transaction.state.log.num.partitions": 1,
             "log.cleaner.dedupe.buffer.size": 2_000_000,
             "group.initial.rebalance.delay.ms": 0, "group.min.session.timeout.ms": 1000,
         }.items())

@@ -66,6 +66,31 @@ class Topic:
             done("flush", handle, PATIENCE_MS)
             call("topic_destroy", topic)
 
+    def transact(self, *transactions: tuple[str, Iterable[Record]]) -> None:
+        """Each is "commit" or "abort", with its records. Its marker takes one more offset."""
+        with client(PRODUCER, {"bootstrap.servers": self.servers,
+                               "transactional.id": self.name}) as handle:
+            def step(name: str, *arguments: Any) -> None:
+                error = call(name, handle, *arguments, gives=c_void_p)
+                assert not error, call("error_string", c_void_p(error), gives=c_char_p)
+
+            topic = made("topic_new", handle, self.name, None)
+            step("init_transactions", PATIENCE_MS)
+            for ending, records in transactions:
+                step("begin_transaction")
+                for partition, key, value in records:
+                    done("produce", topic, partition, COPY, value, c_size_t(len(value or b"")),
+                         key, c_size_t(len(key or b"")), None)
+                done("flush", handle, PATIENCE_MS)
+                step(f"{ending}_transaction", PATIENCE_MS)
+            call("topic_destroy", topic)
+
+    def delete_records(self, partition: int, before: int) -> None:
+        places = made("topic_partition_list_new", 1)
+        call("topic_partition_list_add", places, self.name, partition,
+             gives=POINTER(Place)).contents.offset = before
+        self._administer("DeleteRecords", made("DeleteRecords_new", places))
+
     def _administer(self, what: str, order: c_void_p) -> None:
         with client(PRODUCER, {"bootstrap.servers": self.servers}) as handle:
             queue = made("queue_new", handle)

@@ -1,6 +1,7 @@
 """MemQuorum's input from Kafka: by librdkafka's mock cluster, then by a real broker."""
 
 import contextlib
+import ctypes
 import functools
 import os
 import signal
@@ -178,6 +179,69 @@ def a_topic_made_anew_is_read_from_its_beginning() -> None:
         assert PASSWORD not in node.server.log_text()
 
 
+def transaction_markers_are_not_records() -> None:
+    topic = real_topic("transactions", 1)
+    group = {"memquorum.kafka.group": topic.name}
+    topic.transact(("commit", sets("k", "old", range(3))), ("abort", sets("k", "aborted", [0])))
+    with nodes(1, settings_of(topic) | group, name="kafka") as (node,):
+        becomes(lambda: topic.committed(topic.name), [6])
+        becomes(lambda: metric(node, "lag"), 0)
+        expect(node, "k", "old", range(3))
+
+        # The last record that was read had offset 2, where the new topic has a marker.
+        same(node.server.stop(PATIENCE_S), 0)
+        _make_anew(topic, [])
+        topic.transact(("commit", sets("k", "new", range(2))), ("commit", sets("k", "new", [2])))
+        node.server.start()
+        expect(node, "k", "new", range(3))
+        same(metric(node, "new_beginnings_total"), 1)
+
+        # A record that retention has removed does not mean that the topic is new.
+        same(node.server.stop(PATIENCE_S), 0)
+        topic.transact(("commit", sets("k", "later", [0])))
+        topic.delete_records(0, 4)
+        node.server.start()
+        expect(node, "k", "later", [0])
+        same(metric(node, "new_beginnings_total"), 0)
+
+
+def a_consumer_of_a_deleted_topic_is_replaced() -> None:
+    """librdkafka 2.0 never finishes destroying such a consumer."""
+    topic = real_topic("deleted", 2)
+    group = {"memquorum.kafka.group": topic.name}
+    with nodes(2, settings_of(topic) | group, name="kafka") as (node, peer):
+        def shares() -> list[float | None]:
+            return [metric(each, "partitions") for each in (node, peer)]
+
+        topic.produce(sets("k", "old", range(4), 2))
+        expect(node, "k", "old", range(4))
+        becomes(shares, [1, 1])
+        topic.delete()
+        becomes(shares, [0, 0])
+        topic.create()
+        topic.produce(sets("k", "new", range(4), 2))
+        expect(node, "k", "new", range(4))
+        becomes(shares, [1, 1])
+        # Without a majority the node cannot write, so it leaves the group.
+        os.kill(peer.server.pid, signal.SIGSTOP)
+        topic.produce(sets("k", "later", range(4), 2))
+        becomes(lambda: "leaves the group" in node.server.log_text(), True)
+        os.kill(peer.server.pid, signal.SIGCONT)
+        becomes(shares, [1, 1])
+        expect(node, "k", "later", range(4))
+
+
+def scram_with_an_old_librdkafka_is_reported_at_startup() -> None:
+    is_old = rdkafka.call("version", gives=ctypes.c_int) < 0x02060100
+    for mechanism in ("SCRAM-SHA-512", "PLAIN"):
+        properties = (f"security.protocol=SASL_PLAINTEXT\nsasl.mechanism={mechanism}\n"
+                      f"sasl.username={USER}\nsasl.password={PASSWORD}\n")
+        with mock_cluster(1) as cluster, nodes(
+                1, settings_of(cluster.topic("t", 1), properties), name="kafka") as (node,):
+            same("cannot authenticate to Kafka 4" in node.server.log_text(),
+                 is_old and mechanism != "PLAIN")
+
+
 @contextlib.contextmanager
 def watched(node: Node, users: range) -> Iterator[None]:
     """Fails if a counter is ever seen to go back."""
@@ -246,7 +310,10 @@ def main() -> int:
         if not sys.argv[1:]:
             broker()  # takes its time beside the first checks
         return run_checks([bad_settings_are_refused, failures_of_brokers_lose_and_repeat_nothing,
+                           scram_with_an_old_librdkafka_is_reported_at_startup,
                            a_topic_made_anew_is_read_from_its_beginning,
+                           transaction_markers_are_not_records,
+                           a_consumer_of_a_deleted_topic_is_replaced,
                            three_nodes_apply_each_record_once])
 
 
