@@ -1,10 +1,12 @@
 #include "storage/mysql/connection.hpp"
 
+#include <cstdint>
 #include <cstdlib>
 #include <ctime>
 #include <filesystem>
 #include <set>
 
+#include <errmsg.h>
 #include <mysql.h>
 
 #include "actors/core/base/text.hpp"
@@ -43,28 +45,53 @@ std::string unix_ms_of(const std::string& local) {
                         + parse_number<int>(fraction).value_or(0));
 }
 
+/// In order of strictness.
+enum class tls_mode : std::uint8_t {
+  disabled,
+  preferred,
+  required,
+  verify_ca,
+  verify_identity
+};
+
+tls_mode tls_mode_of(const database_url& url) {
+  // Connector/C 3.3 checks the chain without the host name if it has a CA file.
+  // In all other cases the only way to check the chain is to check both.
+  const auto chain = !url.tls_ca.empty() && MARIADB_PACKAGE_VERSION_ID < 30400
+                         ? tls_mode::verify_ca
+                         : tls_mode::verify_identity;
+  const std::pair<std::string_view, tls_mode> modes[] = {
+      {"", url.tls_ca.empty() ? tls_mode::preferred : chain},
+      {"disable", tls_mode::disabled},
+      {"prefer", tls_mode::preferred},
+      {"require", tls_mode::required},
+      {"verify-ca", chain},
+      {"verify-full", tls_mode::verify_identity}};
+  for (const auto& [name, mode] : modes)
+    if (url.tls_mode == name)
+      return mode;
+  throw state_error{{errc::invalid_argument,
+                     "invalid sslMode \"" + url.tls_mode
+                         + "\": use DISABLED, PREFERRED, REQUIRED, VERIFY_CA "
+                           "or VERIFY_IDENTITY"}};
+}
+
 class connection final : public sql::session {
 public:
   void open(const database_url& url) {
-    const unsigned tcp = MYSQL_PROTOCOL_TCP;
-    const unsigned never = 0;
-    set(MYSQL_OPT_PROTOCOL, &tcp);
-    set(MYSQL_OPT_LOCAL_INFILE, &never);
-    set(MYSQL_OPT_CONNECT_TIMEOUT, &connect_timeout_s);
-    set(MYSQL_OPT_READ_TIMEOUT, &answer_timeout_s);
-    set(MYSQL_OPT_WRITE_TIMEOUT, &answer_timeout_s);
-    set(MYSQL_SET_CHARSET_NAME, "utf8mb4");
-    const bool needs_tls = !url.tls_mode.empty() && url.tls_mode != "disable"
-                           && url.tls_mode != "prefer";
-    if (needs_tls)
-      ask_for_tls(url);
-    const auto& at = url.hosts.front();
-    if (mysql_real_connect(link_.get(), at.host.c_str(), url.user.c_str(),
-                           url.password.text.c_str(), url.name.c_str(), at.port,
-                           nullptr, 0)
-        == nullptr)
+    const auto mode = tls_mode_of(url);
+    bool is_connected = connect(url, mode);
+    // Old servers offer only TLS versions that OpenSSL no longer accepts.
+    if (const auto why = mysql_errno(link_.get());
+        !is_connected && mode == tls_mode::preferred
+        && (why == CR_SSL_CONNECTION_ERROR || why == CR_SERVER_LOST)) {
+      link_.reset(mysql_init(nullptr));
+      is_connected = connect(url, tls_mode::disabled);
+    }
+    if (!is_connected)
       failed();
-    if (needs_tls && mysql_get_ssl_cipher(link_.get()) == nullptr)
+    if (mode >= tls_mode::required
+        && mysql_get_ssl_cipher(link_.get()) == nullptr)
       throw state_error{{errc::unavailable, "MySQL: the server has no TLS"}};
     // The server waits with the next rows while a batch is imported.
     run("SET net_write_timeout = 600, group_concat_max_len = 1048576");
@@ -114,14 +141,34 @@ public:
   }
 
 private:
-  void ask_for_tls(const database_url& url) {
+  bool connect(const database_url& url, tls_mode mode) {
+    const unsigned tcp = MYSQL_PROTOCOL_TCP;
+    const unsigned never = 0;
+    set(MYSQL_OPT_PROTOCOL, &tcp);
+    set(MYSQL_OPT_LOCAL_INFILE, &never);
+    set(MYSQL_OPT_CONNECT_TIMEOUT, &connect_timeout_s);
+    set(MYSQL_OPT_READ_TIMEOUT, &answer_timeout_s);
+    set(MYSQL_OPT_WRITE_TIMEOUT, &answer_timeout_s);
+    set(MYSQL_SET_CHARSET_NAME, "utf8mb4");
+    const auto checks_name =
+        static_cast<my_bool>(mode == tls_mode::verify_identity);
+    set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &checks_name);
+    if (mode != tls_mode::disabled)
+      ask_for_tls(url, mode);
+    const auto& at = url.hosts.front();
+    return mysql_real_connect(link_.get(), at.host.c_str(), url.user.c_str(),
+                              url.password.text.c_str(), url.name.c_str(),
+                              at.port, nullptr, 0)
+           != nullptr;
+  }
+
+  void ask_for_tls(const database_url& url, tls_mode mode) {
     const my_bool yes = 1;
     set(MYSQL_OPT_SSL_ENFORCE, &yes);
-    if (url.tls_mode != "require")
-      set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &yes);
+    if (mode != tls_mode::preferred && !url.tls_ca.empty())
+      set(MYSQL_OPT_SSL_CA, url.tls_ca.c_str());
     for (const auto& [option, file] :
-         {std::pair{MYSQL_OPT_SSL_CA, &url.tls_ca},
-          {MYSQL_OPT_SSL_CERT, &url.tls_certificate},
+         {std::pair{MYSQL_OPT_SSL_CERT, &url.tls_certificate},
           {MYSQL_OPT_SSL_KEY, &url.tls_key}})
       if (!file->empty())
         set(option, file->c_str());

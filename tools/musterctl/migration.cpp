@@ -208,7 +208,8 @@ result<database_url> url_of(const std::string& flag,
     url->time_zone = wanted.time_zone;
   if (!wanted.ca.empty()) {
     url->tls_ca = wanted.ca;
-    url->tls_mode = "verify-full";
+    if (url->tls_mode != "verify-ca")
+      url->tls_mode = "verify-full";
   }
   return url;
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <map>
 #include <utility>
 
 namespace muster {
@@ -36,11 +37,33 @@ std::string tls_mode_of(const std::string& word) {
       {"PREFERRED", "prefer"},
       {"REQUIRED", "require"},
       {"VERIFY_CA", "verify-ca"},
-      {"VERIFY_IDENTITY", "verify-full"}};
+      {"VERIFY_IDENTITY", "verify-full"},
+      {"TRUST", "require"}};
+  const auto upper = [](char c) {
+    return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
+  };
   for (const auto& [theirs, ours] : of_mysql)
-    if (word == theirs)
+    if (std::ranges::equal(word, theirs, {}, upper))
       return ours;
   return word;
+}
+
+using url_parameters = std::map<std::string_view, std::string>;
+
+/// The mode that the switches older than `sslMode` ask for; empty if none does.
+std::string tls_mode_of_switches(url_parameters given, bool is_mysql) {
+  const auto is_on = [&given](std::string_view name) {
+    return given.contains(name) && given[name] != "false";
+  };
+  if (is_on("ssl"))
+    return "verify-full";
+  if (!is_mysql)
+    return is_on("useSSL") ? "require" : "";
+  if (!is_on("useSSL") && (given.contains("useSSL") || given.contains("ssl")))
+    return "disable";
+  if (is_on("verifyServerCertificate"))
+    return "verify-ca";
+  return is_on("useSSL") || is_on("requireSSL") ? "require" : "";
 }
 
 void take_parameter(std::string_view name, const std::string& value,
@@ -58,9 +81,6 @@ void take_parameter(std::string_view name, const std::string& value,
       *into = value;
   if (name == "sslmode" || name == "sslMode" || name == "ssl-mode")
     url.tls_mode = tls_mode_of(value);
-  else if ((name == "ssl" || name == "useSSL") && value != "false"
-           && url.tls_mode.empty())
-    url.tls_mode = name == "ssl" ? "verify-full" : "require";
 }
 
 } // namespace
@@ -95,11 +115,16 @@ result<database_url> parse_database_url(std::string_view text) {
   url.name = decoded(path);
   if (url.name.empty())
     return fail(errc::invalid_argument, "the URL names no database");
+  url_parameters given;
   while (!text.empty()) {
     auto value = take_until(text, "&");
     const auto name = take_until(value, "=");
-    take_parameter(name, decoded(value), url);
+    given[name] = decoded(value);
+    take_parameter(name, given[name], url);
   }
+  if (url.tls_mode.empty())
+    url.tls_mode = tls_mode_of_switches(
+        std::move(given), url.kind == database_url::product::mysql);
   return url;
 }
 
