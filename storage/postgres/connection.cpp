@@ -1,9 +1,12 @@
 #include "storage/postgres/connection.hpp"
 
+#include <array>
 #include <atomic>
 #include <condition_variable>
 #include <cstdlib>
+#include <ctime>
 #include <filesystem>
+#include <fstream>
 #include <future>
 #include <thread>
 
@@ -34,6 +37,7 @@ constexpr auto answer_timeout = 65s;
 constexpr auto look_every = 100ms;
 /// Each may hold a content of many megabytes.
 constexpr std::size_t whole_rows_at_once = 32;
+constexpr std::size_t zone_file_bytes_max = std::size_t{64} << 10U;
 
 std::string options_of(const database_url& url, connection::purpose to) {
   std::string out = "application_name=muster client_encoding=UTF8 "
@@ -67,6 +71,26 @@ std::string options_of(const database_url& url, connection::purpose to) {
   return out;
 }
 
+/// The POSIX rule in the last line of a zone file (RFC 8536), such as "CST-8".
+/// Without one, the offset that the C library uses now.
+std::string rule_of_zone_file(const std::string& path) {
+  std::string bytes(zone_file_bytes_max, '\0');
+  std::ifstream file(path, std::ios::binary);
+  file.read(bytes.data(), std::ssize(bytes));
+  bytes.resize(static_cast<std::size_t>(file.gcount()));
+  if (bytes.size() > 5 && bytes.starts_with("TZif") && bytes[4] >= '2'
+      && bytes.ends_with('\n') && !bytes.ends_with("\n\n")) {
+    bytes.pop_back();
+    return bytes.substr(bytes.rfind('\n') + 1);
+  }
+  const auto now = std::time(nullptr);
+  std::tm local{};
+  ::localtime_r(&now, &local);
+  std::array<char, 8> offset{};
+  std::strftime(offset.data(), offset.size(), "%z", &local);
+  return posix_time_zone(offset.data());
+}
+
 std::string host_time_zone() {
   constexpr std::string_view folder = "zoneinfo/";
   const char* set = secure_getenv("TZ");
@@ -78,7 +102,11 @@ std::string host_time_zone() {
   std::error_code ignored;
   zone = std::filesystem::canonical(zone, ignored).string();
   const auto at = zone.find(folder);
-  return at == zone.npos ? "UTC" : zone.substr(at + folder.size());
+  // Mounting a host's /etc/localtime into a container replaces the file that
+  // the image's link points to, which is still named UTC.
+  if (at == zone.npos || zone.ends_with("/UTC"))
+    return rule_of_zone_file(zone);
+  return zone.substr(at + folder.size());
 }
 
 /// Further lines of a message quote statements and rows, which hold secrets.
