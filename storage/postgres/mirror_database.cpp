@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/text.hpp"
+#include "storage/sql/leftovers.hpp"
 #include "storage/sql/source.hpp"
 
 namespace muster::storage::postgres {
@@ -24,6 +25,21 @@ constexpr std::size_t keys_at_once = 2'000;
 log_index cursor_in(const sql::row& from) {
   return log_index{
       parse_number<std::uint64_t>(from.at("applied_index")).value_or(0)};
+}
+
+/// Once the history has expired, nothing would show that they were deleted.
+void delete_leftovers(connection& in) {
+  for (const std::string table : {"config_info", "config_info_gray",
+                                  "config_info_beta", "config_info_tag"}) {
+    if (!in.has_table(table))
+      continue;
+    const auto rows =
+        " FROM " + table + " t WHERE " + sql::is_leftover(in, table);
+    if (table == "config_info")
+      in.run("DELETE FROM config_tags_relation WHERE id IN (SELECT t.id" + rows
+             + ")");
+    in.run("DELETE" + rows);
+  }
 }
 
 } // namespace
@@ -112,6 +128,7 @@ mirror_database::take_over(const std::string& cluster,
         at = sql::must(finish());
       }
       claim(cluster, at);
+      delete_leftovers(*link_);
       row_writer rows(*link_, tables_, public_tenant_);
       sql::must(sql::read_old_grays(*link_, [&rows](const record& gray) {
         rows.put(gray);

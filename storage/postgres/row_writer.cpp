@@ -48,23 +48,24 @@ row_writer::row_writer(connection& to, const schema& tables,
     : to_(to), tables_(tables), public_tenant_(std::move(public_tenant)),
       now_ms_(to_unix_ms(system_clock().wall())) {}
 
-const column_widths& row_writer::columns_of(const std::string& table) const {
+const column_types& row_writer::columns_of(const std::string& table) const {
   const auto found = tables_.find(table);
   if (found == tables_.end())
     throw state_error{{errc::unavailable, "the table " + table + " is gone"}};
   return found->second;
 }
 
-std::string row_writer::value_of(const sql::cell& one, int width) {
-  if (one.is == role::time)
+std::string row_writer::value_of(const sql::cell& one, column_type column) {
+  if (one.is == role::time && column.is_timestamp)
     return timestamp_of(one.value);
   if (one.is == role::tenant && one.value == public_namespace)
     return to_.quote(public_tenant_);
   if (one.is != role::remark)
     return to_.quote(one.value);
   auto text = to_.quote(one.value.substr(0, one.value.find('\0')));
-  return width == 0 ? text
-                    : "left(" + text + ", " + std::to_string(width) + ")";
+  return column.width == 0
+             ? text
+             : "left(" + text + ", " + std::to_string(column.width) + ")";
 }
 
 std::string row_writer::where(const cells& all) {
@@ -115,7 +116,7 @@ std::string row_writer::tagging(const record& one, const std::string& found) {
            "group_id, tenant_id) SELECT id, tag, '', data_id, group_id, "
            "tenant_id FROM config_info, (SELECT tag, min(n) AS place FROM "
            "unnest(string_to_array("
-         + value_of({"", one.config().tags(), role::remark}, 0)
+         + value_of({"", one.config().tags(), role::remark}, {})
          + ", ',')) WITH ORDINALITY AS given(tag, n) GROUP BY tag) tags" + found
          + " ORDER BY place;";
 }

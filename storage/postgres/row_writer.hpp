@@ -39,8 +39,8 @@ private:
     std::string otherwise;
   };
 
-  const column_widths& columns_of(const std::string& table) const;
-  std::string value_of(const sql::cell& one, int width);
+  const column_types& columns_of(const std::string& table) const;
+  std::string value_of(const sql::cell& one, column_type column);
   std::string where(const cells& all);
   std::string writing(const imports::record& one, const cells& all);
   std::string tagging(const imports::record& one, const std::string& found);

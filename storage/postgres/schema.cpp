@@ -90,13 +90,15 @@ schema read_schema(connection& from) {
   schema out;
   for (const auto& each : from.run(
            "SELECT name, attname, CASE WHEN atttypid IN ('varchar'::regtype, "
-           "'bpchar'::regtype) THEN greatest(atttypmod - 4, 0) END AS width "
+           "'bpchar'::regtype) THEN greatest(atttypmod - 4, 0) END AS width, "
+           "(SELECT typcategory FROM pg_type WHERE oid = atttypid) AS category "
            "FROM unnest('{"
            + names
            + "}'::text[]) name JOIN pg_attribute ON attrelid = "
              "to_regclass(name) WHERE attnum > 0 AND NOT attisdropped"))
-    out[each.at("name")][each.at("attname")] =
-        parse_number<int>(each.at("width")).value_or(0);
+    out[each.at("name")][each.at("attname")] = {
+        .width = parse_number<int>(each.at("width")).value_or(0),
+        .is_timestamp = each.at("category") == "D"};
   return out;
 }
 

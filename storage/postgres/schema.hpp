@@ -9,10 +9,14 @@
 /// columns, and a table that is there is never altered. Throws as `connection`.
 namespace muster::storage::postgres {
 
-/// Characters that each column holds; 0: any number, or no text.
-using column_widths = std::map<std::string, int, std::less<>>;
+struct column_type {
+  int width = 0; ///< in characters; 0: any number, or no text
+  bool is_timestamp = false;
+};
+/// By column.
+using column_types = std::map<std::string, column_type, std::less<>>;
 /// By table.
-using schema = std::map<std::string, column_widths, std::less<>>;
+using schema = std::map<std::string, column_types, std::less<>>;
 
 /// Those of Nacos' tables that there are, and `muster_mirror`.
 schema read_schema(connection& from);

@@ -271,8 +271,9 @@ cells to_cells(const record& from, std::uint64_t now_ms) {
             {"tenant_name", from.space().name(), role::remark},
             {"tenant_desc", from.space().description(), role::remark},
             {"create_source", "nacos"},
-            {"gmt_create", std::to_string(from.space().create_time_ms())},
-            {"gmt_modified", std::to_string(now_ms)}};
+            {"gmt_create", std::to_string(from.space().create_time_ms()),
+             role::time},
+            {"gmt_modified", std::to_string(now_ms), role::time}};
   case record::kUser: {
     const auto& hash = from.user().password_hash();
     const bool is_locked = hash.starts_with(locked);

@@ -1,5 +1,6 @@
 #include "storage/sql/source.hpp"
 
+#include "storage/sql/leftovers.hpp"
 #include "storage/sql/rows.hpp"
 
 namespace muster::storage::sql {
@@ -16,11 +17,22 @@ std::string times(const session& from) {
 
 /// That `table` has no row `o` of the config of row `t` for which `also` holds.
 std::string without_twin(const std::string& table, const std::string& also) {
-  return "WHERE NOT EXISTS (SELECT 1 FROM " + table
+  return " AND NOT EXISTS (SELECT 1 FROM " + table
          + " o WHERE o.data_id = t.data_id AND o.group_id = t.group_id"
            " AND COALESCE(NULLIF(o.tenant_id, ''), 'public')"
            " = COALESCE(NULLIF(t.tenant_id, ''), 'public') AND "
          + also + ")";
+}
+
+std::string not_deleted(session& from, const std::string& table) {
+  return "WHERE NOT (" + is_leftover(from, table) + ")";
+}
+
+/// Milliseconds in most schemas, but a timestamp in that of Nacos 3.2.
+std::string namespace_time(session& from) {
+  return sample_row(from, "tenant_info")["gmt_create"].contains(':')
+             ? ", " + from.as_unix_ms("t.gmt_create") + " AS gmt_create"
+             : "";
 }
 
 void read_table(session& from, const std::string& table,
@@ -40,9 +52,11 @@ result<void> read_old_grays(session& from, const imports::record_sink& take) {
     for (const auto& [table, same_name] :
          {std::pair{"config_info_beta", "o.gray_name = 'beta'"},
           {"config_info_tag", "o.gray_name = CONCAT('tag_', t.tag_id)"}})
-      read_table(from, table, record::kGray, times(from),
-                 from.has_table(grays) ? without_twin(grays, same_name) : "",
-                 take);
+      read_table(
+          from, table, record::kGray, times(from),
+          not_deleted(from, table)
+              + (from.has_table(grays) ? without_twin(grays, same_name) : ""),
+          take);
   });
 }
 
@@ -56,7 +70,7 @@ result<void> read_all(session& from, const imports::record_sink& take) {
       throw state_error{{errc::failed_precondition,
                          "the database has no table config_info: it is not "
                          "one of Nacos"}};
-    read(record::kSpace, "",
+    read(record::kSpace, namespace_time(from),
          "WHERE kp = '1' AND tenant_id NOT IN ('', 'public')");
     for (const auto kind : {record::kUser, record::kRole, record::kPermission})
       read(kind, "", "");
@@ -69,10 +83,12 @@ result<void> read_all(session& from, const imports::record_sink& take) {
                    " AS config_tags";
     // Nacos 3 may hold a public config under both spellings: the newer counts.
     const std::string newer = "(o.gmt_modified, o.id) > (t.gmt_modified, t.id)";
-    read(record::kConfig, columns, without_twin("config_info", newer));
+    read(record::kConfig, columns,
+         not_deleted(from, "config_info") + without_twin("config_info", newer));
     read(record::kGray, times(from),
-         without_twin("config_info_gray",
-                      newer + " AND o.gray_name = t.gray_name"));
+         not_deleted(from, "config_info_gray")
+             + without_twin("config_info_gray",
+                            newer + " AND o.gray_name = t.gray_name"));
     must(read_old_grays(from, take));
     read(record::kHistory, times(from), "ORDER BY t.nid");
   });
