@@ -124,7 +124,7 @@ class Postgres(Daemon):
 
 
 class MariaDb(Daemon):
-    def __init__(self) -> None:
+    def __init__(self, *server_options: str) -> None:
         super().__init__()
         usr = UNPACKED / "usr"
         options = ["--no-defaults", f"--basedir={usr}", f"--datadir={self.folder}/data",
@@ -134,7 +134,7 @@ class MariaDb(Daemon):
                  "--auth-root-authentication-method=normal")
         self.launch(usr / "sbin/mariadbd", *options, f"--port={self.port}", "--skip-name-resolve",
                     "--bind-address=127.0.0.1", f"--socket={self.folder}/socket",
-                    "--character-set-server=utf8mb4")
+                    "--character-set-server=utf8mb4", *server_options)
         quoted = PASSWORD.replace("\\", "\\\\").replace("'", "''")
         self.sql(f"GRANT SELECT ON *.* TO muster@'127.0.0.1' IDENTIFIED BY '{quoted}'")
 

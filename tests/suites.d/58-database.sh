@@ -3,7 +3,7 @@
 # lane: full
 # needs: release databases
 # cpu: 0.5
-# seconds: 50
+# seconds: 65
 # minutes: 15
 # covers: protocols/nacos/ protocols/apollo/ tools/musterctl/ tests/database/ tests/apollo/
 # covers: tests/cluster/ tests/clients/harness/ tests/monitoring/asking.py
