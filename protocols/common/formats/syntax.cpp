@@ -1,13 +1,18 @@
 #include "protocols/common/formats/syntax.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
+#include <map>
 #include <memory>
 #include <set>
 #include <vector>
 
 #include <boost/json/monotonic_resource.hpp>
 #include <boost/json/stream_parser.hpp>
+
+// Declares the limits on entity expansion, which Debian's library has.
+#define XML_DTD 1
 #include <expat.h>
 
 // Debian's shared library has the parser.
@@ -156,13 +161,20 @@ verdict check_yaml(std::string_view text) {
   return syntax_fault{parser.problem_mark.line + 1, std::move(cause)};
 }
 
-/// Ends a parse at what would take much memory or stack.
+/// Ends a parse at what would take much time, memory or stack.
 struct xml_bounds {
   static constexpr std::size_t entities_max = 1'000;
+  /// Expat compares each declared attribute with those before it, and visits
+  /// all that an element has declared at each of its start tags.
+  static constexpr std::size_t attributes_max = 10'000;
+  static constexpr std::size_t attribute_visits_max = 50'000'000;
 
   XML_Parser parser = nullptr;
   std::size_t depth = 0;
   std::size_t entities = 0;
+  std::size_t attributes = 0;
+  std::size_t attribute_visits = 0;
+  std::map<std::string, std::size_t, std::less<>> attributes_by_element = {};
   std::string cause = {};
 
   void stop(std::string why) {
@@ -170,10 +182,27 @@ struct xml_bounds {
     XML_StopParser(parser, XML_FALSE);
   }
 
-  static void on_start(void* self, const char*, const char**) {
+  static void on_start(void* self, const char* name, const char**) {
     auto& bounds = *static_cast<xml_bounds*>(self);
     if (++bounds.depth > nesting_max)
       bounds.stop(too_deep());
+    const auto declared = bounds.attributes_by_element.find(name);
+    if (declared == bounds.attributes_by_element.end())
+      return;
+    bounds.attribute_visits += declared->second;
+    if (bounds.attribute_visits > attribute_visits_max)
+      bounds.stop("the DTD declares too many attributes for the frequent "
+                  "element "
+                  + excerpt(name));
+  }
+
+  static void on_attribute(void* self, const char* element, const char*,
+                           const char*, const char*, int) {
+    auto& bounds = *static_cast<xml_bounds*>(self);
+    ++bounds.attributes_by_element[element];
+    if (++bounds.attributes > attributes_max)
+      bounds.stop("the DTD declares more than " + std::to_string(attributes_max)
+                  + " attributes");
   }
 
   static void on_end(void* self, const char*) {
@@ -188,7 +217,6 @@ struct xml_bounds {
   }
 };
 
-/// Expat bounds what entities expand to by itself.
 verdict check_xml(std::string_view text) {
   if (text.size() > std::numeric_limits<int>::max())
     return syntax_fault{1, "too long"};
@@ -198,10 +226,14 @@ verdict check_xml(std::string_view text) {
   auto* parser = owner.get();
   if (parser == nullptr)
     throw std::bad_alloc();
+  // Expat's defaults let entities expand to 8 MiB or 100 times the text.
+  XML_SetBillionLaughsAttackProtectionActivationThreshold(parser, 1U << 20U);
+  XML_SetBillionLaughsAttackProtectionMaximumAmplification(parser, 10);
   xml_bounds bounds{parser};
   XML_SetUserData(parser, &bounds);
   XML_SetElementHandler(parser, &xml_bounds::on_start, &xml_bounds::on_end);
   XML_SetEntityDeclHandler(parser, &xml_bounds::on_entity);
+  XML_SetAttlistDeclHandler(parser, &xml_bounds::on_attribute);
   if (XML_Parse(parser, text.data(), static_cast<int>(text.size()), XML_TRUE)
       == XML_STATUS_OK)
     return std::nullopt;
