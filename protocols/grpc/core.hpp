@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "protocols/common/limits/limits.hpp"
+#include "protocols/common/limits/receive_shares.hpp"
 #include "protocols/grpc/server.hpp"
 #include "protocols/http2/stream.hpp"
 
@@ -18,12 +19,15 @@ namespace muster::rpc {
 struct server_core {
   server_core(server_settings s, method_table m)
       : settings(std::move(s)), methods(std::move(m)),
-        calls(settings.calls_max), bytes(settings.memory_bytes_max) {}
+        calls(settings.calls_max), bytes(settings.memory_bytes_max),
+        shares(bytes, 2 * settings.message_bytes_max) {}
 
   const server_settings settings;
   const method_table methods;
   common::permits calls; ///< unary ones that a product has
   common::permits bytes; ///< of messages that are being received
+  /// Of `bytes`. A compressed message is held in both forms.
+  common::receive_shares shares;
 };
 
 /// What every answered call begins with.

@@ -17,11 +17,25 @@ namespace {
 /// connection.
 constexpr std::size_t status_text_max = 4 << 10;
 constexpr std::size_t inflate_step = 64 << 10;
+/// Inflating runs on the I/O thread, so a short message must not become a very
+/// long one.
+constexpr std::size_t inflated_bytes_any_ratio = std::size_t{12} << 20U;
+constexpr std::size_t inflate_ratio_max = 16;
 
 error too_large(std::size_t size, std::size_t max) {
   return {errc::resource_exhausted, "gRPC message exceeds maximum size "
                                         + std::to_string(max) + ": "
                                         + std::to_string(size)};
+}
+
+/// Of `ipv4:1.2.3.4:5678` or `ipv6:%5B::1%5D:5678`.
+std::string_view address_in(std::string_view peer) {
+  constexpr std::string_view bracket = "%5B";
+  peer.remove_prefix(peer.find(':') + 1);
+  if (!peer.starts_with(bracket))
+    return peer.substr(0, peer.find(':'));
+  peer.remove_prefix(bracket.size());
+  return peer.substr(0, peer.find('%'));
 }
 
 /// Inflates a whole gzip text of at most `max` bytes.
@@ -61,9 +75,20 @@ coding coding_of(std::string_view name) noexcept {
 
 // -- messages -----------------------------------------------------------------
 
+message_reader::message_reader(coding of, std::size_t bytes_max,
+                               common::permits& memory,
+                               common::receive_shares& shares,
+                               std::string_view peer)
+    : memory_(memory), share_(std::in_place, shares),
+      address_(address_in(peer)), bytes_max_(bytes_max), coding_(of) {}
+
 void message_reader::forget() {
   memory_.give(std::exchange(permits_, 0));
-  kept_ = {};
+  if (share_)
+    share_->release();
+  // Assignment would keep the memory.
+  std::string().swap(kept_);
+  std::string().swap(decoded_);
   given_ = false;
 }
 
@@ -81,10 +106,17 @@ bool message_reader::read_head(std::string_view& in) {
   return true;
 }
 
-result<void> message_reader::store(std::string_view piece) {
-  if (!memory_.take(piece.size()))
+result<void> message_reader::hold(std::size_t bytes) {
+  if ((share_ && !share_->grow(address_, bytes, permits_ + bytes))
+      || !memory_.take(bytes))
     return fail(errc::resource_exhausted, "too many bytes are being received");
-  permits_ += piece.size();
+  permits_ += bytes;
+  return {};
+}
+
+result<void> message_reader::store(std::string_view piece) {
+  if (auto held = hold(piece.size()); !held)
+    return held;
   kept_ += piece;
   return {};
 }
@@ -129,8 +161,15 @@ result<std::string_view> message_reader::decode(std::string_view whole) {
     return whole;
   if (head_[0] != 1 || coding_ != coding::gzip)
     return fail(errc::internal, "a message is compressed, but nobody said how");
-  if (auto done = inflate_all(whole, bytes_max_, decoded_); !done)
+  const auto inflated_max =
+      std::max(inflated_bytes_any_ratio, inflate_ratio_max * whole.size());
+  auto done = inflate_all(whole, std::min(bytes_max_, inflated_max), decoded_);
+  if (done)
+    done = hold(decoded_.size());
+  if (!done) {
+    forget();
     return std::unexpected(std::move(done.error()));
+  }
   given_ = true;
   return decoded_;
 }

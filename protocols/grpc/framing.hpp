@@ -10,6 +10,7 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "protocols/common/limits/limits.hpp"
+#include "protocols/common/limits/receive_shares.hpp"
 #include "protocols/grpc/call.hpp"
 #include "protocols/http2/byte_queue.hpp"
 
@@ -29,6 +30,10 @@ class message_reader {
 public:
   message_reader(coding of, std::size_t bytes_max, common::permits& memory)
       : memory_(memory), bytes_max_(bytes_max), coding_(of) {}
+  /// Also keeps within the share of `peer`, which is in gRPC's text form. Both
+  /// must outlive the reader.
+  message_reader(coding of, std::size_t bytes_max, common::permits& memory,
+                 common::receive_shares& shares, std::string_view peer);
   ~message_reader() { forget(); }
   message_reader(const message_reader&) = delete;
 
@@ -38,6 +43,11 @@ public:
   result<std::optional<std::string_view>> next(std::string_view& in);
   /// Makes a message that `next` just gave valid until `next` is called again.
   result<std::string_view> keep(std::string_view message);
+  /// Frees the message that `next` gave last, so an idle stream holds nothing.
+  void drop_message() {
+    if (given_)
+      forget();
+  }
   /// Whether the body may end here.
   bool at_border() const noexcept { return head_size_ == 0; }
 
@@ -45,11 +55,14 @@ private:
   static constexpr std::size_t head_bytes = 5;
 
   bool read_head(std::string_view& in);
+  result<void> hold(std::size_t bytes);
   result<void> store(std::string_view piece);
   result<std::string_view> decode(std::string_view whole);
   void forget();
 
   common::permits& memory_;
+  std::optional<common::receive_shares::claim> share_;
+  std::string_view address_;
   const std::size_t bytes_max_;
   const coding coding_;
   std::array<char, head_bytes> head_{};
@@ -57,7 +70,7 @@ private:
   std::size_t size_ = 0; ///< of the message, once its head is whole
   std::string kept_;     ///< its first pieces
   std::string decoded_;
-  std::size_t permits_ = 0; ///< held for `kept_`
+  std::size_t permits_ = 0; ///< held for `kept_` and `decoded_`
   bool given_ = false;      ///< a message in here was given out
 };
 

@@ -18,7 +18,8 @@ stream_exchange::stream_exchange(std::shared_ptr<server_core> core,
                                  std::shared_ptr<outbox> home,
                                  http2::stream& to, coding of)
     : core_(std::move(core)), home_(std::move(home)), peer_(to.client()),
-      to_(&to), reader_(of, core_->settings.message_bytes_max, core_->bytes) {}
+      to_(&to), reader_(of, core_->settings.message_bytes_max, core_->bytes,
+                        core_->shares, *peer_) {}
 
 void stream_exchange::open(const stream_handler& make) {
   events_ = make(shared_from_this());
@@ -38,6 +39,7 @@ void stream_exchange::on_data(std::string_view bytes) {
     if (*found)
       events_->on_message(**found);
   }
+  reader_.drop_message();
 }
 
 void stream_exchange::on_end() {

@@ -18,7 +18,8 @@ unary_exchange::unary_exchange(std::shared_ptr<server_core> core,
                                coding of, bool has_deadline)
     : core_(std::move(core)), handle_(handle), thread_(to.thread()), to_(&to),
       peer_(to.client()), head_(to.take_head()),
-      reader_(of, core_->settings.message_bytes_max, core_->bytes),
+      reader_(of, core_->settings.message_bytes_max, core_->bytes,
+              core_->shares, *peer_),
       has_deadline_(has_deadline) {}
 
 void unary_exchange::on_data(std::string_view bytes) {

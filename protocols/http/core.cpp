@@ -44,7 +44,9 @@ server_core::server_core(server_settings s, api::node& n, common::io_pool& p,
           [limits = settings.traffic](const std::string& address) {
             return limits && limits->lets_exceed(address);
           })),
-      body_bytes(settings.limits.body_bytes_total_max), counts(p.size()) {
+      body_bytes(settings.limits.body_bytes_total_max),
+      body_shares(body_bytes, settings.limits.body_bytes_max),
+      counts(p.size()) {
   // nop
 }
 

@@ -11,6 +11,7 @@
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/limits/limits.hpp"
+#include "protocols/common/limits/receive_shares.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/http/request_dispatcher.hpp"
 #include "protocols/http/server.hpp"
@@ -47,6 +48,7 @@ public:
   std::shared_ptr<const common::metrics_registry> registry;
   const std::shared_ptr<net::admission> guests;
   common::permits body_bytes;
+  common::receive_shares body_shares;
   /// By thread; each is written by its thread only.
   struct alignas(64) thread_counts {
     std::atomic<std::size_t> in_work{

@@ -114,7 +114,7 @@ bool http2_exchange::read_field(const http2::field& one) {
   return true;
 }
 
-/// Finds the row and makes room for the body. False: refused.
+/// Finds the row and checks the announced length. False: refused.
 bool http2_exchange::take_head() {
   if (!call_.find(request_))
     return false;
@@ -125,10 +125,8 @@ bool http2_exchange::take_head() {
   std::from_chars(stated.data(), stated.data() + stated.size(), length);
   if (length > body_max_)
     return call_.refuse(refusal_kind::body_too_large, "body is too large");
-  if (!call_.hold_body(length))
-    return false;
-  body_.reserve(length);
-  return true;
+  announced_ = length;
+  return call_.expect_body(length);
 }
 
 void http2_exchange::wait_for_body() {
@@ -150,8 +148,10 @@ void http2_exchange::on_data(std::string_view bytes) {
     call_.refuse(refusal_kind::body_too_large, "body is too large");
     return reject();
   }
-  if (!call_.hold_body(size))
+  if (!call_.hold_body(size, [this]() -> const request& { return request_; }))
     return reject();
+  if (size > body_.capacity() && size <= announced_)
+    body_.reserve(next_body_capacity(size, announced_));
   body_ += bytes;
   const auto left =
       std::chrono::ceil<milliseconds>(body_until_ - steady_clock::now());
@@ -198,7 +198,7 @@ asio::awaitable<void> http2_exchange::answer() {
 void http2_exchange::forget_request() {
   call_.next();
   request_.reset();
-  body_ = {};
+  std::string().swap(body_); // assignment would keep the memory
 }
 
 void http2_exchange::send(response r) {

@@ -66,7 +66,8 @@ private:
   std::list<std::string> mended_;  ///< fields that were no UTF-8
   std::optional<net::timer> room_; ///< cancelled when there is some
   std::size_t body_max_ = 0;
-  std::size_t unsent_ = 0; ///< at the last look
+  std::size_t announced_ = 0; ///< Content-Length
+  std::size_t unsent_ = 0;    ///< at the last look
   io_time body_until_{};
   phase phase_ = phase::reading;
   bool is_live_ = false;

@@ -9,11 +9,13 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/trace/propagation.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/requests/params.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/http/access_log.hpp"
 #include "protocols/http/held_request.hpp"
+#include "protocols/http/params_check.hpp"
 #include "protocols/http/request_audit.hpp"
 #include "protocols/http/request_log.hpp"
 #include "protocols/http/request_trace.hpp"
@@ -85,6 +87,7 @@ void mend_headers(request& asked, std::list<std::string>& mended) {
 }
 
 bool request_call::find(request& asked) {
+  peer_ip_ = asked.peer_ip;
   auto found = home_.core().dispatcher.find(asked);
   if (asked.has_encoded_slash && !found.owner->paths.slashes_in_values)
     return refuse(refusal_kind::malformed, "request target is malformed");
@@ -108,10 +111,28 @@ std::size_t request_call::body_bytes_max() const {
                   limits.body_bytes_max);
 }
 
-bool request_call::hold_body(std::size_t bytes) {
+bool request_call::expect_body(std::size_t bytes) {
+  const auto& budget = home_.core().body_bytes;
+  return bytes == 0 || bytes <= budget.max() - budget.in_use()
+         || refuse(refusal_kind::busy, "too many request bodies at once");
+}
+
+bool request_call::hold_body(std::size_t bytes,
+                             const std::function<const request&()>& head) {
   if (bytes <= body_permits_)
     return true;
-  if (!home_.core().body_bytes.take(bytes - body_permits_))
+  auto& core = home_.core();
+  const auto added = bytes - body_permits_;
+  if (!is_authenticated_ && !body_share_.grow(peer_ip_, added, bytes)) {
+    is_authenticated_ =
+        route_ != nullptr && core.dispatcher.has_valid_token(*route_, head());
+    if (!is_authenticated_)
+      return refuse(refusal_kind::busy,
+                    "too many unauthenticated request bodies at once; retry "
+                    "later, or send the token in a header");
+    body_share_.release();
+  }
+  if (!core.body_bytes.take(added))
     return refuse(refusal_kind::busy, "too many request bodies at once");
   body_permits_ = bytes;
   return true;
@@ -125,15 +146,55 @@ bool request_call::refuse(refusal_kind why, std::string detail) {
 
 void request_call::check(request& asked) {
   started_ = steady_clock::now();
-  is_checked_ = !refusal_;
-  if (!refusal_)
+  has_large_body_ = !refusal_ && has_large_body(asked);
+  is_checked_ = !refusal_ && !has_large_body_;
+  if (is_checked_)
     take(home_.core().dispatcher.check(*route_, asked));
+}
+
+/// Admission may have to parse the body: it can hold the credentials and the
+/// name of the resource.
+asio::awaitable<void> request_call::check_in_worker(request& asked) {
+  const auto& core = home_.core();
+  result<void> fine;
+  admission found;
+  std::function<void()> job = [&] {
+    const bool reads_forms = core.settings.reads_forms;
+    fine = check_all_params(asked, reads_forms);
+    if (!fine)
+      return;
+    if (reads_forms)
+      asked.params(); // cached for the handler
+    found = core.dispatcher.check(*route_, asked);
+  };
+  auto ran = co_await common::offload(std::move(job));
+  is_checked_ = ran && fine;
+  if (!ran)
+    refuse(refusal_kind::busy, std::move(ran.error().message));
+  else if (!fine)
+    refuse(refusal_kind::malformed, std::move(fine.error().message));
+  else
+    take(std::move(found));
+}
+
+/// Naming the resource may parse the body again.
+asio::awaitable<void> request_call::audit_in_worker(const request& asked,
+                                                    const response& r) {
+  std::function<void()> job = [&] { audit(asked, r); };
+  const auto ran = co_await common::offload(std::move(job));
+  if (!ran && ran.error().code == errc::resource_exhausted)
+    audit(asked, r);
 }
 
 void request_call::take(admission found) {
   refusal_ = std::move(found.refused);
   needs_log_in_ = found.needs_log_in;
   who_ = std::move(found.who);
+  // In these two scopes the handler decides who the caller is.
+  const auto where = route_->row->needs.where;
+  if (!refusal_ && !needs_log_in_ && where != common::scope::always
+      && where != common::scope::product)
+    body_share_.release();
 }
 
 asio::awaitable<response> request_call::answer(request& asked, requester& by) {
@@ -141,11 +202,17 @@ asio::awaitable<response> request_call::answer(request& asked, requester& by) {
   is_traced_ = static_cast<bool>(traced);
   take_id(asked);
   response r;
+  if (has_large_body_)
+    co_await check_in_worker(asked);
   if (!refusal_)
     r = co_await call(asked, by);
-  if (refusal_)
+  const bool is_refused = refusal_.has_value();
+  if (is_refused)
     r = say_no(asked);
-  audit(asked, r);
+  if (is_refused && has_large_body_ && home_.core().settings.audit)
+    co_await audit_in_worker(asked, r);
+  else
+    audit(asked, r);
   if (!r.live)
     add_ids(asked, r);
   record(asked, r, steady_clock::now() - started_);
@@ -296,6 +363,9 @@ void request_call::add_ids(const request& asked, response& to) const {
 void request_call::next() noexcept {
   if (body_permits_ != 0)
     home_.core().body_bytes.give(std::exchange(body_permits_, 0));
+  body_share_.release();
+  is_authenticated_ = false;
+  has_large_body_ = false;
   route_ = nullptr;
   owner_ = nullptr;
   refusal_.reset();

@@ -1,7 +1,9 @@
 #pragma once
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <list>
 #include <optional>
 #include <string>
@@ -9,6 +11,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
+#include "protocols/common/limits/receive_shares.hpp"
 #include "protocols/common/requests/http_types.hpp"
 #include "protocols/common/requests/route.hpp"
 #include "protocols/http/request_dispatcher.hpp"
@@ -26,6 +29,14 @@ bool set_path(request& asked, std::string_view target, std::string& decoded);
 /// holds such values.
 void mend_headers(request& asked, std::list<std::string>& mended);
 
+/// The next size of a full buffer. It grows with what has arrived, not with
+/// what the head has announced.
+constexpr std::size_t next_body_capacity(std::size_t received,
+                                         std::size_t announced) noexcept {
+  constexpr std::size_t first = std::size_t{64} << 10U;
+  return std::min(announced, std::max(first, 8 * received));
+}
+
 /// Whoever sent a request, as its handler's answer needs it.
 class requester : public client_link {
 public:
@@ -38,7 +49,8 @@ public:
 /// stream, and to its thread.
 class request_call {
 public:
-  explicit request_call(worker& home) : home_(home) {}
+  explicit request_call(worker& home)
+      : home_(home), body_share_(home.core().body_shares) {}
   ~request_call() { next(); }
   request_call(const request_call&) = delete;
 
@@ -47,9 +59,14 @@ public:
   bool find(request& asked);
   /// How large a body may be, by what was found.
   std::size_t body_bytes_max() const;
-  /// Accounts for a body of that size, in all. False: refused, there are too
-  /// many.
-  bool hold_body(std::size_t bytes);
+  /// Whether a body of the announced size would fit now. Reserves nothing.
+  /// False: refused.
+  bool expect_body(std::size_t bytes);
+  /// Accounts for the bytes of the body that have arrived so far. False:
+  /// refused, there are too many. `head` gives the request with valid views; it
+  /// is called only if the caller's share is used up.
+  bool hold_body(std::size_t bytes,
+                 const std::function<const request&()>& head);
   /// Gives false.
   bool refuse(common::refusal_kind why, std::string detail);
 
@@ -75,6 +92,9 @@ public:
 private:
   asio::awaitable<response> call(request& asked, requester& by);
   asio::awaitable<response> handle(request& asked, requester& by);
+  asio::awaitable<void> check_in_worker(request& asked);
+  asio::awaitable<void> audit_in_worker(const request& asked,
+                                        const response& r);
   void take(admission found);
   bool take_place();
   response say_no(const request& asked);
@@ -99,6 +119,12 @@ private:
   /// Among the clients that stay, if it waits.
   std::optional<common::traffic_control::place> place_;
   std::size_t body_permits_ = 0;
+  std::string_view peer_ip_; ///< owned by the connection
+  common::receive_shares::claim body_share_;
+  /// The head has a valid token, so the body does not count against a share.
+  bool is_authenticated_ = false;
+  /// `check` has left its work to `answer`.
+  bool has_large_body_ = false;
   io_time started_{};
 };
 

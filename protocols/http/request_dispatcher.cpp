@@ -111,6 +111,21 @@ request_dispatcher::log_in(const common::bound_route& to,
   co_return admit(to, request, std::move(known));
 }
 
+bool request_dispatcher::has_valid_token(const common::bound_route& to,
+                                         const http::request& head) const {
+  const auto where = to.row->needs.where;
+  if (!auth_.guards(where))
+    return false;
+  // A copy, because a request caches its parameters, and the form is missing.
+  http::request copy;
+  copy.query = head.query;
+  copy.headers = head.headers;
+  const auto token = shown_by(to, copy).token;
+  const auto known = auth_.recognise(where, access::door::http, head.peer_ip,
+                                     {.token = token});
+  return known && *known && (*known)->by.who;
+}
+
 common::shown_credentials
 request_dispatcher::shown_by(const common::bound_route& to,
                              const http::request& request) const {

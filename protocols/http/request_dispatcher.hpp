@@ -62,6 +62,11 @@ public:
   boost::asio::awaitable<admission> log_in(const common::bound_route& to,
                                            http::request& request) const;
 
+  /// Whether the headers or the query authenticate the caller without a login.
+  /// For a request whose body has not arrived yet.
+  bool has_valid_token(const common::bound_route& to,
+                       const http::request& head) const;
+
   /// Whether it matters who calls the row.
   bool is_guarded(const common::route& row) const noexcept {
     return row.needs.what != common::action::none

@@ -161,7 +161,7 @@ session::next session::on_head() {
       return refuse(refusal_kind::body_too_large, "body is too large");
     body_size_ = static_cast<std::size_t>(s.parser->length());
   }
-  if (!call_.hold_body(body_size_))
+  if (!call_.expect_body(body_size_))
     return next::refused;
   wants_continue_ = s.head.expects_continue && !s.parser->is_http_1_0();
   in_body_ = true;
@@ -178,7 +178,7 @@ session::next session::on_body() {
     s.in.cut(head, consumed);
     if (step == head_parser::step::refused)
       return refuse(s.parser->why(), std::string(s.parser->detail()));
-    if (!call_.hold_body(s.body.size()))
+    if (!hold_body(s.body.size()))
       return next::refused;
     if (step == head_parser::step::more) {
       if (s.in.size() - head > chunk_line_max)
@@ -186,6 +186,9 @@ session::next session::on_body() {
       views_stale_ = true;
       return next::more;
     }
+  } else if (body_size_ != 0
+             && !hold_body(std::min(s.in.size() - head, body_size_))) {
+    return next::refused;
   } else if (s.in.size() < head + body_size_) {
     views_stale_ = true;
     return next::more;
@@ -201,6 +204,14 @@ session::next session::on_body() {
       !fine)
     return refuse(refusal_kind::malformed, fine.error().message);
   return next::ready;
+}
+
+bool session::hold_body(std::size_t bytes) {
+  return call_.hold_body(bytes, [this]() -> const request& {
+    if (views_stale_)
+      place_views();
+    return scratch_->request;
+  });
 }
 
 /// Makes the request's views from the head's offsets. False: bad target.
@@ -296,10 +307,13 @@ net::io_step session::receive() {
   if (!scratch_)
     scratch_ = worker_->scratches().take();
   auto& in = scratch_->in;
-  if (in_body_ && !scratch_->parser->chunked())
-    in.reserve(scratch_->parser->head_size() + body_size_);
-  else if (in.room_size() == 0)
+  if (in_body_ && !scratch_->parser->chunked()) {
+    const auto announced = scratch_->parser->head_size() + body_size_;
+    if (in.room_size() == 0)
+      in.reserve(next_body_capacity(in.size(), announced));
+  } else if (in.room_size() == 0) {
     in.reserve(in.size() + in_buffer::block_size);
+  }
   const auto [step, bytes] = stream_.read(in.room(), in.room_size());
   if (step == net::io_step::done)
     in.added(bytes);

@@ -56,6 +56,7 @@ private:
   next advance();
   next on_head();
   next on_body();
+  bool hold_body(std::size_t bytes);
   bool place_views();
   void place_body();
   void renew_views();

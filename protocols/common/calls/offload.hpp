@@ -1,0 +1,26 @@
+#pragma once
+
+#include <cstddef>
+#include <functional>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/core/base/result.hpp"
+
+/// Moves a step of an ordinary request from its I/O thread to the worker pool.
+namespace muster::common {
+
+/// Parsing more than this can take tens of milliseconds.
+inline constexpr std::size_t large_input_bytes = std::size_t{512} << 10U;
+
+/// Runs `job` in the worker pool. The job may use the caller's variables. If
+/// the queue is full this waits for room, so that a burst of requests is not
+/// refused; after 5 s it fails with `resource_exhausted` and the job has not
+/// run. An exception from the job becomes `internal`.
+boost::asio::awaitable<result<void>> offload(std::function<void()> job);
+
+/// Offloads `job` if its input is large, and otherwise runs it at once.
+boost::asio::awaitable<result<void>>
+offload_if_large(std::size_t input_bytes, std::function<void()> job);
+
+} // namespace muster::common
