@@ -52,7 +52,8 @@ private:
 pb::TxnResult read_txn(const book& from, const pb::Txn& txn) {
   const book_tables rows(from);
   model::draft_state draft(rows);
-  return tables::apply_txn({0, {}, {}, draft}, txn);
+  return tables::apply_txn({0, {}, {}, draft}, txn,
+                           tables::at_read_limit::stops);
 }
 
 pb::CatalogImage image_of(const book& from) {

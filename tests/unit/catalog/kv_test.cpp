@@ -146,3 +146,23 @@ TEST_CASE_FIXTURE(catalog_tables, "kv: after a session ended, nobody may lock "
   now_ms += 60'000;
   CHECK(kv(verb::LOCK, "b", "x", "two").empty());
 }
+
+TEST_CASE_FIXTURE(catalog_tables, "kv: a log entry reports every read past the "
+                                  "limit, a local read only the first") {
+  constexpr std::size_t mib = std::size_t{1} << 20U;
+  for (int i = 0; i < 17; ++i)
+    kv(verb::SET, (i < 9 ? "a/" : "b/") + std::to_string(i),
+       std::string(mib, 'x'));
+  pb::Txn reads;
+  for (const auto* prefix : {"a/", "b/", "a/", "", "b/"})
+    *reads.add_ops() = kv_op(verb::GET_TREE, prefix);
+  const auto logged = catalog::apply_txn(next(), reads);
+  REQUIRE(logged.failures_size() == 2);
+  CHECK(logged.failures(0).op() == 1);
+  CHECK(logged.failures(1).op() == 3);
+  const auto local =
+      catalog::apply_txn(next(), reads, catalog::at_read_limit::stops);
+  REQUIRE(local.failures_size() == 1);
+  CHECK(local.failures(0).op() == 1);
+  CHECK(local.rows().empty());
+}

@@ -5,6 +5,8 @@
 #include <string>
 #include <utility>
 
+#include <google/protobuf/io/coded_stream.h>
+
 #include "actors/core/model/catalog/hosts.hpp"
 #include "actors/core/model/catalog/kv.hpp"
 #include "actors/core/model/catalog/tables.hpp"
@@ -17,8 +19,12 @@ namespace {
 
 using failure = std::optional<op_failure>;
 
-/// Of what a transaction reads: it may have to go to another node.
-constexpr std::size_t result_bytes_max = 16U << 20U;
+/// What a row or failure adds to the serialized result: tag, length and bytes.
+std::size_t bytes_in_result(const google::protobuf::MessageLite& one) {
+  const auto bytes = one.ByteSizeLong();
+  return 1 + google::protobuf::io::CodedOutputStream::VarintSize64(bytes)
+         + bytes;
+}
 
 apply_step on_draft(const apply_step& step, draft_state& draft) {
   return {step.time_ms, step.partition, step.index, draft};
@@ -181,22 +187,33 @@ refusal put_all(const apply_step& step, const pb::Registration& what) {
 
 } // namespace
 
-pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn) {
+pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn,
+                        at_read_limit then) {
   draft_state draft(step.state);
   const auto inner = on_draft(step, draft);
   pb::TxnResult out;
+  std::size_t row_bytes = 0;
+  std::size_t failure_bytes = 0;
   for (int at = 0; at < txn.ops_size(); ++at) {
+    const auto first_new = out.rows_size();
     auto failed = apply_op(inner, txn.ops(at), out);
-    if (out.ByteSizeLong() > result_bytes_max) {
+    for (int row = first_new; row < out.rows_size(); ++row)
+      row_bytes += bytes_in_result(out.rows(row));
+    const bool is_too_large = row_bytes + failure_bytes > result_bytes_max;
+    if (is_too_large) {
       failed = op_failure{"the transaction reads more than 16 MiB", false};
       out.clear_rows();
+      row_bytes = 0;
     }
     if (failed) {
       auto& one = *out.add_failures();
       one.set_op(static_cast<std::uint32_t>(at));
       one.set_why(std::move(failed->why));
       one.set_is_condition(failed->is_condition);
+      failure_bytes += bytes_in_result(one);
     }
+    if (is_too_large && then == at_read_limit::stops)
+      break;
   }
   if (out.failures_size() > 0)
     out.clear_rows();

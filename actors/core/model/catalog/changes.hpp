@@ -1,5 +1,7 @@
 #pragma once
 
+#include <cstdint>
+
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
@@ -7,8 +9,14 @@
 /// nothing.
 namespace muster::model::catalog {
 
+/// What a transaction does once it has read more than the limit. It fails in
+/// both cases. A log entry must continue: its list of failures is stored, and
+/// has to be the same in all versions.
+enum class at_read_limit : std::uint8_t { continues, stops };
+
 /// The failures name all operations that cannot be done.
-pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn);
+pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn,
+                        at_read_limit then = at_read_limit::continues);
 
 /// `failed_precondition` with the reason.
 applied register_all(const apply_step& step, const pb::Registration& what);

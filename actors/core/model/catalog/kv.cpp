@@ -159,12 +159,15 @@ failure write_if_asked(const apply_step& step, const pb::KvOp& op,
   return std::nullopt;
 }
 
+/// Stops once the result is certain to be refused as too large.
 void show_tree(const apply_step& step, const std::string& prefix,
                pb::TxnResult& shown) {
+  std::size_t bytes = 0;
   scan_prefix(step.state, kv_table::id, prefix,
               [&](std::string_view key, std::string_view value) {
                 show(shown, std::string(key), kv_table::parse(value), true);
-                return true;
+                bytes += shown.rows().rbegin()->ByteSizeLong();
+                return bytes <= result_bytes_max;
               });
 }
 

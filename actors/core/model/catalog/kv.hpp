@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -9,6 +10,9 @@
 
 /// Keys, and the locks on them.
 namespace muster::model::catalog {
+
+/// Of what a transaction reads: it may have to go to another node.
+inline constexpr std::size_t result_bytes_max = 16U << 20U;
 
 /// Why an operation cannot be done.
 struct op_failure {

@@ -4,6 +4,7 @@
 
 #include "actors/core/catalog/reads.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/consul/v1/services/records.hpp"
@@ -69,6 +70,8 @@ struct txn_reader {
     if (op.key().empty() && op.verb() != pb::KvOp::DELETE_TREE
         && op.verb() != pb::KvOp::GET_TREE)
       refuse(409, "Must provide key");
+    if (op.verb() <= pb::KvOp::LOCK)
+      limit_length("Key", op.key(), key_length_max);
     if (is_config(c, op.key()))
       refuse(409, "keys below " + c.at.config_prefix
                       + " are configs, which take no part in transactions");
@@ -176,6 +179,22 @@ reply show_read(call& c, const pb::TxnResult& said, bool was_run) {
   return out;
 }
 
+/// Tries the reads of trees on this node, so that replicas do not spend time on
+/// a write that fails because it reads too much. No failures: it may be
+/// proposed.
+pb::TxnResult try_tree_reads(const call& c, const pb::Txn& txn) {
+  pb::Txn trial;
+  bool has_trees = false;
+  for (const auto& op : txn.ops()) {
+    auto& copy = *trial.add_ops(); // an empty one keeps the numbering
+    if (op.kv().verb() == pb::KvOp::GET_TREE) {
+      copy = op;
+      has_trees = true;
+    }
+  }
+  return has_trees ? catalog::read_txn(*c.stored, trial) : pb::TxnResult{};
+}
+
 reply transact(call& c) {
   limit_body(c, "txn_max_req_len");
   const auto given = parse_body(c.body, parse_failed);
@@ -205,6 +224,9 @@ reply transact(call& c) {
     return reader.writes ? show(c, unfit) : show_read(c, unfit, false);
   if (!reader.writes)
     return show_read(c, catalog::read_txn(*c.stored, change.txn()), true);
+  if (const auto tried = try_tree_reads(c, change.txn());
+      !tried.failures().empty())
+    return show(c, tried);
   return {.effect = std::move(change),
           .then = [](call& next, const outcome& done) {
             pb::TxnResult said;
