@@ -1,7 +1,10 @@
 #include "protocols/console/relay.hpp"
 
+#include <functional>
+#include <optional>
 #include <utility>
 
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/requests/cookies.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/requests/response_writer.hpp"
@@ -128,7 +131,15 @@ relay::relay(std::span<const common::product> products, const reach& reach_of,
 
 boost::asio::awaitable<answer>
 relay::make(common::context& page, const call& wanted, purpose why) const {
-  attempt one(*this, page.request, wanted);
+  std::optional<attempt> parsed;
+  std::function<void()> parse = [&] {
+    parsed.emplace(*this, page.request, wanted).request.params();
+  };
+  const auto ran =
+      co_await common::offload_if_large(wanted.body.size(), std::move(parse));
+  if (!ran)
+    co_return answer{503, ran.error().message};
+  auto& one = *parsed;
   auto& request = one.request;
   if (one.refused)
     co_return told(common::plain_refusal(*one.refused, request));

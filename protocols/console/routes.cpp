@@ -1,8 +1,10 @@
 #include "protocols/console/routes.hpp"
 
+#include <functional>
 #include <limits>
 #include <utility>
 
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/console/events.hpp"
 #include "protocols/console/files.hpp"
@@ -22,6 +24,9 @@ using http::response;
 constexpr std::size_t questions_max = 256;
 /// What the listener takes at all.
 constexpr auto any_size = std::numeric_limits<std::size_t>::max();
+constexpr common::json_limits page_json{.text_bytes_max = any_size,
+                                        .depth_max = 8,
+                                        .memory_bytes_max = 128U << 20U};
 
 response unkept(response answer) {
   answer.headers.emplace_back("Cache-Control", "no-store");
@@ -45,10 +50,14 @@ template <awaitable<response> (*Handler)(context&, const json_value&)>
 awaitable<response> with_json(context& c) {
   if (auto refused = refuse_stranger(c.request))
     co_return unkept(std::move(*refused));
-  constexpr common::json_limits limits{.text_bytes_max = any_size,
-                                       .depth_max = 8,
-                                       .memory_bytes_max = 128U << 20U};
-  const auto body = common::parse_json(c.request.body, limits);
+  result<common::json_document> body;
+  std::function<void()> parse = [&] {
+    body = common::parse_json(c.request.body, page_json);
+  };
+  const auto ran = co_await common::offload_if_large(c.request.body.size(),
+                                                     std::move(parse));
+  if (!ran)
+    co_return unkept(refuse(503, ran.error().message));
   if (!body)
     co_return unkept(refuse(400, body.error().message));
   auto answer = co_await Handler(c, **body);
@@ -56,7 +65,12 @@ awaitable<response> with_json(context& c) {
 }
 
 awaitable<response> make_call(context& c, const json_value& body) {
-  const auto wanted = read_call(body);
+  result<call> wanted;
+  std::function<void()> convert = [&] { wanted = read_call(body); };
+  const auto ran = co_await common::offload_if_large(c.request.body.size(),
+                                                     std::move(convert));
+  if (!ran)
+    co_return refuse(503, ran.error().message);
   if (!wanted)
     co_return refuse(400, wanted.error().message);
   auto said = co_await parts_of(c).to_apis->make(c, *wanted);

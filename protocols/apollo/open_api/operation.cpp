@@ -1,11 +1,13 @@
 #include "protocols/apollo/open_api/operation.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <limits>
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/apollo/access/rights.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
 
 namespace muster::apollo {
@@ -195,8 +197,13 @@ awaitable<http::response> run(operation& what, common::context& request,
   if (auto* turned_away = std::get_if<http::response>(&seen))
     co_return std::move(*turned_away);
   call in(request, std::get<visitor>(std::move(seen)));
-  if (body == body_is::json)
-    in.read_body();
+  if (body == body_is::json) {
+    std::function<void()> parse = [&in] { in.read_body(); };
+    const auto ran = co_await common::offload_if_large(
+        request.request.body.size(), std::move(parse));
+    if (!ran)
+      co_return respond(ran.error());
+  }
   auto now = what(in);
   while (!in.fault() && std::holds_alternative<step::later>(now.next)) {
     const auto then = std::get<step::later>(std::move(now.next));

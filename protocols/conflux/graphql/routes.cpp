@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <string>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/utf8.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/graphql/plan.hpp"
 #include "protocols/conflux/http/answers.hpp"
@@ -123,7 +125,12 @@ awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
       out.add_failure(root, "RESOURCE_EXHAUSTED",
                       "it was not carried out: the answer is too large");
     } else if (does == nullptr) {
-      add_introspection(out, root, wanted.is_mutation);
+      std::function<void()> describe = [&] {
+        add_introspection(out, root, wanted.is_mutation);
+      };
+      const auto ran = co_await common::offload(std::move(describe));
+      if (!ran)
+        add_failure(out, root, ran.error());
     } else if (const auto named = split_key(root.given); !named) {
       add_failure(out, root, named.error());
     } else {
@@ -201,7 +208,12 @@ awaitable<http::response> serve_graphql(common::context& c) {
       && !has_type(c.request, "application/graphql"))
     co_return refuse_with(415, {"the Content-Type has to be application/json "
                                 "or application/graphql"});
-  auto wanted = plan_of(c.request);
+  std::expected<graphql::plan, graphql::fault> wanted;
+  std::function<void()> parse = [&] { wanted = plan_of(c.request); };
+  const auto ran = co_await common::offload_if_large(c.request.body.size(),
+                                                     std::move(parse));
+  if (!ran)
+    co_return refuse_with(503, {ran.error().message});
   if (!wanted)
     co_return refuse_with(400, wanted.error());
   if (wanted->is_mutation && !is_post) {

@@ -1,5 +1,6 @@
 #include "protocols/conflux/http/answers.hpp"
 
+#include <functional>
 #include <new>
 #include <string>
 #include <utility>
@@ -9,6 +10,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/utf8.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/requests/error_status.hpp"
 #include "protocols/common/text/words.hpp"
@@ -130,6 +132,16 @@ std::vector<std::string> name_path(const common::route& /*row*/,
   return {std::string(request.path)};
 }
 
+awaitable<http::response> run_with_large_body(operation& what,
+                                              common::context& request) {
+  result<json::object> given;
+  std::function<void()> parse = [&] { given = given_of(request.request); };
+  const auto ran = co_await common::offload(std::move(parse));
+  if (!ran)
+    co_return respond(ran.error());
+  co_return co_await run(what, request, std::move(given));
+}
+
 } // namespace
 
 call call_of(const common::context& request) {
@@ -211,6 +223,8 @@ awaitable<http::response> run(operation& what, common::context& request,
 }
 
 awaitable<http::response> run(operation& what, common::context& request) {
+  if (request.request.body.size() > common::large_input_bytes)
+    return run_with_large_body(what, request);
   return run(what, request, given_of(request.request));
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/guards/content.hpp"
@@ -218,7 +219,13 @@ awaitable<http::response> run_with_content(operation& what, context& request,
       "the body is one line: curl's -d drops the line ends of a file, "
       "--data-binary keeps them";
   const auto& sent = request.request;
-  auto [asked, is_file] = read_body(sent, is);
+  body_read parsed;
+  std::function<void()> parse = [&] { parsed = read_body(sent, is); };
+  const auto ran =
+      co_await common::offload_if_large(sent.body.size(), std::move(parse));
+  if (!ran)
+    co_return respond(ran.error());
+  auto& [asked, is_file] = parsed;
   if (!asked)
     co_return respond(asked.error());
   asked->erase("raw");

@@ -306,6 +306,15 @@ result<std::shared_ptr<const program>> compile(std::string_view text,
   auto tree = parse(text);
   if (!tree)
     return std::unexpected(std::move(tree.error()));
+  // Some patterns take long to parse and still compile to a small program.
+  constexpr std::size_t pattern_text_max = 16'384;
+  std::size_t pattern_text = 0;
+  for (const auto& each : tree->matches)
+    pattern_text += each.how == comparison::matches ? each.value.size() : 0;
+  if (pattern_text > pattern_text_max)
+    return refused("Failed to compile regular expressions: expression too "
+                   "large: longer than "
+                   + std::to_string(pattern_text_max) + " bytes together");
   std::vector<question> questions;
   questions.reserve(tree->matches.size());
   int pattern_size_left = pattern_size_max;

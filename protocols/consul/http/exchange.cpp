@@ -1,11 +1,13 @@
 #include "protocols/consul/http/exchange.hpp"
 
 #include <algorithm>
+#include <functional>
 
 #include <boost/asio/steady_timer.hpp>
 
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/consul/http/config_keys.hpp"
 #include "protocols/consul/http/effects.hpp"
 #include "protocols/consul/http/monitoring.hpp"
@@ -41,6 +43,24 @@ token_now(const api::node& node, const v1::door& at, std::string_view secret) {
   } catch (const v1::refused&) {
     return nullptr;
   }
+}
+
+/// Whether the request can make its handler compute for long, even without any
+/// permission: by regular expressions, many conditions or a large JSON body.
+bool is_expensive(const v1::endpoint& to, const v1::call& c,
+                  std::string_view query) {
+  constexpr std::size_t query_bytes_max = 1'024;
+  constexpr std::size_t name_bytes_max = 256;
+  constexpr std::size_t body_bytes_max = std::size_t{64} << 10U;
+  if (to.pattern.starts_with("/v1/kv/"))
+    return false;
+  if (query.size() > query_bytes_max || c.name.size() > name_bytes_max
+      || c.body.size() > body_bytes_max || c.get("filter").contains("matches"))
+    return true;
+  if (to.pattern == "/v1/txn") // the verb may be written with escapes
+    return c.body.contains("get-tree") || c.body.contains("\\u");
+  return to.pattern.starts_with("/v1/event/")
+         || (to.pattern.starts_with("/v1/query") && to.method != "GET");
 }
 
 /// Calls a function again and again for as long as it lives.
@@ -79,7 +99,7 @@ public:
   std::optional<reply> read();
   /// Whether the node has to do something before the handler may run.
   bool must_prepare() const {
-    return !by_.parts.is_announced || needs_leader();
+    return !by_.parts.is_announced || is_expensive_ || needs_leader();
   }
   reply decide();
   awaitable<reply> prepare_and_decide();
@@ -91,6 +111,9 @@ public:
   }
   awaitable<void> hold(reply& said);
   http::response respond(reply said);
+  /// Whether `respond` has to compress or indent a large body.
+  bool has_large_response(const reply& said) const;
+  awaitable<http::response> respond_in_worker(reply said);
 
 private:
   using inbox = common::actor_bridge::inbox;
@@ -106,6 +129,9 @@ private:
     return by_.parts.requires_token && to_.pattern != "/v1/status/leader"
            && to_.pattern != "/v1/acl/login";
   }
+  bool has_unknown_token() const;
+  void load_state();
+  awaitable<reply> decide_in_worker();
   reply go_on(const reply& after, const v1::outcome& done);
   awaitable<reply> take_over(handed_over what);
   awaitable<bool> watch(inbox& with, std::vector<std::string> names);
@@ -118,6 +144,8 @@ private:
   v1::call call_;
   v1::query_options options_;
   bool is_of_configs_ = false;
+  bool is_expensive_ = false;
+  bool is_in_worker_ = false; ///< another thread is using `call_`
   std::shared_ptr<const http::live_answer> live_;
 };
 
@@ -132,6 +160,7 @@ std::optional<reply> exchange::read() {
   if (!request.path_values.empty())
     call_.name = request.path_values.front().second;
   call_.body = request.body;
+  is_expensive_ = is_expensive(to_, call_, request.query);
   call_.accept = request.header("Accept");
   call_.from = caller_of(request, by_.parts.proxies);
   if (call_.at.acl_enabled)
@@ -173,15 +202,38 @@ bool exchange::needs_leader() const {
          && has_leader() && !token_now(from_.node, call_.at, call_.secret);
 }
 
-reply exchange::decide() {
-  // The dispatcher accepts an unknown token on these routes.
-  if (to_.is(v1::tokenless) && requires_token()
-      && !token_now(from_.node, call_.at, call_.secret))
-    return v1::text_reply("ACL not found", 403);
+/// Strict mode's check of routes on which the dispatcher accepts any token.
+bool exchange::has_unknown_token() const {
+  return to_.is(v1::tokenless) && requires_token()
+         && !token_now(from_.node, call_.at, call_.secret);
+}
+
+void exchange::load_state() {
   refresh(call_, from_.node);
   if (const auto space = v1::other_namespace(call_); !space.empty())
     call_.of_namespace = from_.node.catalog_of(space);
+}
+
+reply exchange::decide() {
+  if (has_unknown_token())
+    return v1::text_reply("ACL not found", 403);
+  load_state();
   return v1::dispatch(to_, call_);
+}
+
+/// Handlers only read immutable snapshots, so any thread can run them.
+awaitable<reply> exchange::decide_in_worker() {
+  if (has_unknown_token())
+    co_return decide();
+  load_state();
+  reply said;
+  std::function<void()> job = [&] { said = v1::dispatch(to_, call_); };
+  is_in_worker_ = true;
+  const auto ran = co_await common::offload(std::move(job));
+  is_in_worker_ = false;
+  if (!ran)
+    co_return unanswered(ran.error());
+  co_return said;
 }
 
 awaitable<reply> exchange::prepare_and_decide() {
@@ -194,6 +246,8 @@ awaitable<reply> exchange::prepare_and_decide() {
     if (!done)
       co_return v1::text_reply("No cluster leader", 500);
   }
+  if (is_expensive_)
+    co_return co_await decide_in_worker();
   co_return decide();
 }
 
@@ -277,6 +331,8 @@ awaitable<void> exchange::hold(reply& said) {
   std::unique_ptr<ticker> guard;
   if (call_.at.acl_enabled || needs_leader())
     guard = std::make_unique<ticker>([this, &news] {
+      if (is_in_worker_)
+        return;
       if ((!has_leader() && needs_leader())
           || (call_.at.acl_enabled
               && call_.who != token_now(from_.node, call_.at, call_.secret)))
@@ -296,10 +352,12 @@ awaitable<void> exchange::hold(reply& said) {
     is_watching &= !news->take_lost();
     news->take_configs();
     news->take_overflow();
-    if (has_leader() || from_.client_gone())
-      said = decide();
-    else
+    if (!has_leader() && !from_.client_gone())
       said = co_await prepare_and_decide();
+    else if (is_expensive_)
+      said = co_await decide_in_worker();
+    else
+      said = decide();
     if (said.effect.index() != 0)
       co_await settle(said);
   } while (!query.is_news(said, now()) && now() < until
@@ -344,6 +402,21 @@ http::response exchange::respond(reply said) {
   return out;
 }
 
+bool exchange::has_large_response(const reply& said) const {
+  return (said.kept ? *said.kept : said.body).size() > common::large_input_bytes
+         && (call_.has("pretty")
+             || from_.request.header("Accept-Encoding").contains("gzip"));
+}
+
+awaitable<http::response> exchange::respond_in_worker(reply said) {
+  http::response out;
+  std::function<void()> job = [&] { out = respond(std::move(said)); };
+  const auto ran = co_await common::offload(std::move(job));
+  if (!ran)
+    co_return respond(unanswered(ran.error()));
+  co_return out;
+}
+
 } // namespace
 
 awaitable<http::response> exchange_with(common::context& from,
@@ -360,6 +433,8 @@ awaitable<http::response> exchange_with(common::context& from,
     co_await one.settle(*said);
   if (one.may_wait(*said))
     co_await one.hold(*said);
+  if (one.has_large_response(*said))
+    co_return co_await one.respond_in_worker(std::move(*said));
   co_return one.respond(std::move(*said));
 }
 

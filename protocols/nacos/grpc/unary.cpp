@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <exception>
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
@@ -85,6 +87,8 @@ public:
     call_.fail(std::move(status));
   }
   bool decode();
+  /// Parses the body ahead of `open`. May run on another thread.
+  void parse_body() { parsed_ = common::parse_json(wire_.body, unary_json); }
   bool is_server_check_while_draining() const {
     return wire_.type == server_check
            && parts_.streams.node.state() == api::node_state::draining;
@@ -115,6 +119,7 @@ private:
   envelope wire_;
   const message_type* type_ = nullptr;
   std::shared_ptr<client> from_;
+  std::optional<result<common::json_document>> parsed_;
   common::json_document body_;
   access::caller caller_;
   api::request_meta meta_;
@@ -198,7 +203,9 @@ job::refusal_of(std::optional<common::overload> over) const {
 }
 
 std::optional<reply> job::read_body() {
-  auto body = common::parse_json(wire_.body, unary_json);
+  if (!parsed_)
+    parse_body();
+  auto& body = *parsed_;
   if (!body)
     return refusal(code::malformed, body.error().message);
   body_ = std::move(*body);
@@ -378,36 +385,23 @@ bool too_long(const unary_parts& parts, const job& work) {
          && unescaped_size(work.bytes()) > parts.message_bytes_max;
 }
 
-} // namespace
-
-std::size_t unescaped_size(std::string_view message) noexcept {
-  auto size = message.size();
-  for (std::size_t i = 0; i + 1 < message.size(); ++i) {
-    if (message[i] != '\\')
-      continue;
-    // \uXXXX stands for one to three bytes; half of a pair for two.
-    size -= message[i + 1] == 'u' ? 3 : 1;
-    ++i;
-  }
-  return size;
-}
-
-void serve_unary(const unary_parts& parts, rpc::unary_call& call) {
-  const auto work = std::make_shared<job>(parts, call);
-  if (too_long(parts, *work)) {
-    work->fail({errc::resource_exhausted,
+/// Any thread.
+result<void> check_and_decode(const unary_parts& parts, job& work) {
+  if (too_long(parts, work))
+    return fail(errc::resource_exhausted,
                 "gRPC message exceeds maximum size "
                     + std::to_string(parts.message_bytes_max) + ": "
-                    + std::to_string(work->bytes().size())});
-    return;
-  }
-  if (!work->admitted()) {
-    work->fail(
-        {errc::resource_exhausted, "too many bytes are being worked on"});
-    return;
-  }
-  if (!work->decode()) {
-    work->fail({errc::invalid_argument, "not a Payload message"});
+                    + std::to_string(work.bytes().size()));
+  if (!work.admitted())
+    return fail(errc::resource_exhausted, "too many bytes are being worked on");
+  if (!work.decode())
+    return fail(errc::invalid_argument, "not a Payload message");
+  return {};
+}
+
+void serve_decoded(const std::shared_ptr<job>& work, result<void> decoded) {
+  if (!decoded) {
+    work->fail(std::move(decoded.error()));
     return;
   }
   // An SDK that passes this check gives up its old connection. Its stream would
@@ -424,6 +418,42 @@ void serve_unary(const unary_parts& parts, rpc::unary_call& call) {
     common::io_pool::spawn_here([work] { return log_in(work); });
   else
     go_on(work);
+}
+
+/// Parses in the worker pool.
+boost::asio::awaitable<void> serve_large(const unary_parts& parts,
+                                         std::shared_ptr<job> work) {
+  result<void> decoded;
+  std::function<void()> parse = [&] {
+    decoded = check_and_decode(parts, *work);
+    if (decoded)
+      work->parse_body();
+  };
+  const auto ran = co_await common::offload(std::move(parse));
+  serve_decoded(work, ran ? decoded : ran);
+}
+
+} // namespace
+
+std::size_t unescaped_size(std::string_view message) noexcept {
+  auto size = message.size();
+  for (std::size_t i = 0; i + 1 < message.size(); ++i) {
+    if (message[i] != '\\')
+      continue;
+    // \uXXXX stands for one to three bytes; half of a pair for two.
+    size -= message[i + 1] == 'u' ? 3 : 1;
+    ++i;
+  }
+  return size;
+}
+
+void serve_unary(const unary_parts& parts, rpc::unary_call& call) {
+  const auto work = std::make_shared<job>(parts, call);
+  if (work->bytes().size() > common::large_input_bytes)
+    common::io_pool::spawn_here(
+        [&parts, work] { return serve_large(parts, work); });
+  else
+    serve_decoded(work, check_and_decode(parts, *work));
 }
 
 } // namespace muster::nacos::remote

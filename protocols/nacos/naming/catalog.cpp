@@ -290,7 +290,10 @@ awaitable<response> service_names_v1(context& c) {
   if (const auto fine = check_filters(c); !fine)
     co_return refusal(c, fine.error());
   const auto& params = c.request.params();
-  const RE2 wanted(std::string{params.get("expr")}, RE2::Quiet);
+  // With the default, a dozen bytes can take a quarter of a second to compile.
+  RE2::Options options(RE2::Quiet);
+  options.set_max_mem(std::int64_t{256} << 10U);
+  const RE2 wanted(std::string{params.get("expr")}, options);
   if (!wanted.ok())
     co_return refusal(c, invalid("expr: " + wanted.error()));
   std::vector<std::string> spaces(1);
