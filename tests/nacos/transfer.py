@@ -129,7 +129,13 @@ def all_arrives_as_it_left() -> None:
                            ("ids", orders[0][0])):
             assert list(source.contents(**{key: value})) == ["G/app.yml"], key
         source.publish("x", "would be unpacked above its folder", "..")
-        assert source.export()[0] == 400
+        source.publish(".", "would be its own folder")
+        for form in ({}, {"export": "true", "exportV2": ""}):
+            dots = source.another(f"dots-{len(form)}")
+            archive = source.export(V1, **form)[1]
+            assert {"%2E%2E/x", "G/%2E"} <= set(unzipped(archive))
+            data(dots.load(archive))
+            assert dots.contents() == source.contents()
 
 
 def policies_decide() -> None:
@@ -273,6 +279,10 @@ def many_on_three_nodes() -> None:
         assert copy.contents() == {"G0/c0": "n=0"}
 
 
+def attributes(count: int) -> str:
+    return "<!ATTLIST a " + " ".join(f"n{n} CDATA #IMPLIED" for n in range(count)) + ">"
+
+
 WELL_FORMED = {
     "json": '{\n"a": [1e3, null, "值"]\n}',
     "yaml": "a: &x {k: k}\nb:\n  <<: *x\n  a: ${HOME:x}\n---\na: 2\n",
@@ -288,6 +298,9 @@ MALFORMED = [
     ("yaml", "- x\n" * 9_000 + "- \1", 9_001, "control"),
     ("xml", "<a>\n<b></a>", 2, "mismatched"), ("xml", "<a>" * 999, 1, "levels"),
     ("xml", f'<!DOCTYPE a [<!ENTITY e0 "{"x" * 999}">{LAUGHS}]><a>&e9;</a>', 1, "amplification"),
+    ("xml", f'<!DOCTYPE a [<!ENTITY e "{"x" * 2000}">]><a>{"&e;" * 1_000}</a>', 1, "amplification"),
+    ("xml", f"<!DOCTYPE a [{attributes(10_001)}]><a/>", 1, "more than 10000 attributes"),
+    ("xml", f"<!DOCTYPE r [{attributes(5_000)}]><r>{'<a/>' * 10_001}</r>", 1, "element 'a'"),
     ("toml", "a = 1\na = 2", 2, "redefine"), ("toml", "a." * 200_000 + "a = 1", 1, "parts"),
     ("toml", "a = 1\né = 2", 2, "é"), ("toml", "[=", 1, "key"),
     ("properties", "a=1\nb=C:\\users", 2, "escape")]

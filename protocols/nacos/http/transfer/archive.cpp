@@ -44,6 +44,16 @@ bool is_plain_part(std::string_view name) {
          && name.find_first_of("/\\") == name.npos;
 }
 
+/// `.` and `..` are valid names of groups and configs, but not of files. No
+/// valid name contains `%`, so the escaped forms are unambiguous.
+std::string escape_dots(const std::string& name) {
+  return name == "." ? "%2E" : name == ".." ? "%2E%2E" : name;
+}
+
+std::string unescape_dots(const std::string& name) {
+  return name == "%2E" ? "." : name == "%2E%2E" ? ".." : name;
+}
+
 bool is_litter(const zip_entry& file) {
   constexpr std::string_view apple_double{"\0\5\26\7", 4};
   const auto name = last_part(file.name);
@@ -97,6 +107,8 @@ std::optional<parcel> named_by(std::string_view path, std::string_view root) {
   out.data_id = path.substr(slash + 1);
   if (!is_plain_part(out.group) || !is_plain_part(out.data_id))
     return std::nullopt;
+  out.group = unescape_dots(out.group);
+  out.data_id = unescape_dots(out.data_id);
   return out;
 }
 
@@ -378,10 +390,13 @@ result<std::vector<zip_entry>> pack(std::vector<parcel> all, metadata_form as) {
     return std::unexpected(metadata.error());
   std::vector<zip_entry> files;
   for (auto& one : all) {
-    if (!is_plain_part(one.group) || !is_plain_part(one.data_id))
+    auto path = escape_dots(one.group);
+    const auto file = escape_dots(one.data_id);
+    if (!is_plain_part(path) || !is_plain_part(file))
       return fail(errc::invalid_argument,
                   one.path() + " cannot be the name of a file in an archive");
-    files.push_back({one.path(), std::move(one.content)});
+    path.append("/").append(file);
+    files.push_back({std::move(path), std::move(one.content)});
   }
   if (!metadata->empty())
     files.push_back(
