@@ -6,6 +6,7 @@
 
 #include "protocols/common/text/digest.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
+#include "protocols/nacos/codec/field_lengths.hpp"
 #include "protocols/nacos/codec/names.hpp"
 
 namespace muster::nacos {
@@ -19,6 +20,8 @@ constexpr std::int32_t beta_priority = std::numeric_limits<std::int32_t>::max();
 constexpr std::int32_t tag_priority = beta_priority - 1;
 constexpr std::string_view rule_version = "1.0.0";
 constexpr std::size_t tags_max = 5;
+constexpr std::size_t author_bytes_max = 8'192;
+constexpr std::size_t beta_bytes_max = std::size_t{64} << 10U;
 
 std::unexpected<form_fault> early(std::string text) {
   return std::unexpected(form_fault{std::move(text), false});
@@ -34,7 +37,9 @@ std::string over(std::string_view what, std::size_t length_max) {
 }
 
 bool longer(std::string_view text, std::size_t length_max) noexcept {
-  return text.size() > length_max && java_length(text) > length_max;
+  // A character has at most four bytes.
+  return text.size() > length_max
+         && (text.size() / 4 > length_max || java_length(text) > length_max);
 }
 
 std::expected<void, form_fault> check_tags(std::string_view list) {
@@ -122,6 +127,16 @@ std::expected<void, form_fault> check_form(const config_form& form,
   const auto quoted = [](std::string_view what, std::string_view value) {
     return early(std::string{what} + " : " + std::string{value});
   };
+  // First, so that the other checks and their messages get short values only.
+  if (auto fault = check_lengths({{"namespaceId", form.key.space},
+                                  {"group", form.key.group},
+                                  {"dataId", form.key.name},
+                                  {"tag", form.tag},
+                                  {"appName", form.app_name.value_or("")},
+                                  {"encryptedDataKey", form.encrypted_data_key},
+                                  {"srcUser", form.user, author_bytes_max},
+                                  {"betaIps", form.beta_ips, beta_bytes_max}}))
+    return early(std::move(*fault));
   if (blank(form.key.name) || !valid_config_name(form.key.name))
     return quoted("invalid dataId", form.key.name);
   if (blank(form.key.group) || !valid_config_name(form.key.group))

@@ -4,6 +4,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/nacos/codec/field_lengths.hpp"
 #include "protocols/nacos/codec/heartbeat.hpp"
 
 namespace muster::nacos {
@@ -54,7 +55,7 @@ std::optional<std::string> check(std::string_view param, std::string_view value,
                                  std::size_t length_max, bool legal) {
   if (blank(value))
     return std::nullopt;
-  if (java_length(value) > length_max)
+  if (value.size() / 4 > length_max || java_length(value) > length_max)
     return illegal(param, "the param length should not exceed "
                               + std::to_string(length_max) + ".");
   if (!legal)
@@ -112,7 +113,13 @@ std::string_view space_or_public(std::string_view sent) noexcept {
 std::optional<std::string> check_names(const checked_names& n,
                                        const request_rules& rules) {
   if (!rules.check_parameters)
-    return std::nullopt;
+    return check_lengths({{"namespaceShowName", n.space_name},
+                          {"namespaceId", n.space},
+                          {"dataId", n.data_id},
+                          {"serviceName", n.service},
+                          {"group", n.group},
+                          {"cluster", n.cluster},
+                          {"ip", n.ip}});
   const auto no_signs =
       n.space_name.find_first_of("@#$%^&*") == std::string_view::npos;
   if (auto fault = check("namespaceShowName", n.space_name, 256, no_signs))
@@ -151,6 +158,11 @@ std::optional<std::string> check_metadata(const naming::metadata_map& metadata,
 }
 
 std::optional<std::string> check_instance(const naming::instance& instance) {
+  if (auto fault = check_lengths({{"ip", instance.ip},
+                                  {"clusterName", instance.cluster},
+                                  {"instanceId", instance.instance_id},
+                                  {"app", instance.app}}))
+    return fault;
   const auto times = heartbeat_times(instance.metadata);
   if (times.timeout < times.interval || times.remove_after < times.interval)
     return "Instance 'heart beat interval' must less than 'heart beat timeout' "

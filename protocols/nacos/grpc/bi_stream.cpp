@@ -19,6 +19,7 @@ constexpr common::json_limits stream_json{
   .memory_bytes_max = 4U << 20U,
   .ignore_rest = true};
 constexpr std::size_t labels_max = 256;
+constexpr std::size_t client_ip_bytes_max = 1'024;
 
 /// Who is there, from the set-up's body.
 api::client_info read_info(json_fields& in, const envelope& wire) {
@@ -49,9 +50,16 @@ cache_report read_cache(json_fields& in) {
 } // namespace
 
 void bi_stream::on_message(std::string_view message) {
+  // Its body would be ignored as too long; do not spend time on its envelope.
+  if (message.size() > 2 * stream_json.text_bytes_max)
+    return;
   const auto wire = parse_envelope(message);
   if (!wire)
     return;
+  // It is stored with the client's changes.
+  if (wire->client_ip.size() > client_ip_bytes_max)
+    return stream_->close(
+        {errc::invalid_argument, "clientIp is longer than 1024 bytes"});
   if (wire->type == connection_setup)
     set_up(*wire);
   else if (client_ && wire->type.ends_with("Response"))

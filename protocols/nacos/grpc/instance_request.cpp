@@ -69,10 +69,10 @@ read_instance(const request& r, const common::json_value& object,
   auto instance = std::make_shared<naming::instance>(std::move(*parsed));
   if (const auto fault = check_metadata(instance->metadata, r.rules))
     return std::unexpected(param_fault(r, *fault));
+  instance->app = r.wire.header("app");
   if (const auto fault = check_instance(*instance))
     return std::unexpected(bad(r, code::invalid, *fault));
   instance->ephemeral = ephemeral;
-  instance->app = r.wire.header("app");
   if (instance->instance_id.empty())
     instance->instance_id = make_instance_id(*instance, grouped_name(key));
   return instance;

@@ -1,3 +1,6 @@
+#include <map>
+#include <set>
+
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
@@ -133,6 +136,10 @@ std::vector<naming::hosted_ptr> batch_targets(const naming::service_view& view,
   const auto list = common::parse_json(instances, client_json);
   if (!list || (*list)->items().empty())
     return view.hosts;
+  std::multimap<std::pair<std::string_view, std::uint16_t>, naming::hosted_ptr>
+      by_address;
+  for (const auto& host : view.hosts)
+    by_address.insert({{host->shown->ip, host->shown->port}, host});
   std::vector<naming::hosted_ptr> targets;
   for (const auto& item : (*list)->items()) {
     if (!item.is(common::json_kind::object))
@@ -140,12 +147,36 @@ std::vector<naming::hosted_ptr> batch_targets(const naming::service_view& view,
     const auto wanted = parse_instance(item);
     if (!wanted)
       return view.hosts;
-    for (const auto& host : view.hosts)
-      if (host->shown->ip == wanted->ip && host->shown->port == wanted->port
-          && host->shown->cluster == wanted->cluster)
-        targets.push_back(host);
+    const auto [first, last] =
+        by_address.equal_range({wanted->ip, wanted->port});
+    for (auto each = first; each != last; ++each)
+      if (each->second->shown->cluster == wanted->cluster)
+        targets.push_back(each->second);
   }
   return targets;
+}
+
+/// Repeated merges would otherwise grow a record without limit.
+or_error<void> check_merged_size(const std::vector<naming::hosted_ptr>& targets,
+                                 const naming::metadata_map& added) {
+  constexpr std::size_t bytes_max = std::size_t{1} << 20U;
+  std::size_t added_bytes = 0;
+  for (const auto& [key, value] : added)
+    added_bytes += key.size() + value.size();
+  std::set<const naming::hosted_instance*> checked;
+  for (const auto& host : targets) {
+    if (!checked.insert(host.get()).second)
+      continue;
+    auto bytes = added_bytes;
+    for (const auto& [key, value] : host->shown->metadata)
+      bytes += added.contains(key) ? 0 : key.size() + value.size();
+    if (bytes > bytes_max)
+      return refuse(invalid("metadata of " + host->shown->ip + " would have "
+                            + std::to_string(bytes)
+                            + " bytes; reduce it to at most "
+                            + std::to_string(bytes_max)));
+  }
+  return {};
 }
 
 /// Earlier versions take a broken list for all instances, and any length.
@@ -193,6 +224,9 @@ awaitable<or_error<std::string>> change_metadata(context& c, naming_names how,
   const auto view = view_of(c, key->view());
   const auto targets = view ? batch_targets(*view, params.get("instances"))
                             : std::vector<naming::hosted_ptr>{};
+  if (mode == put_mode::MERGE)
+    if (const auto fine = check_merged_size(targets, *metadata); !fine)
+      co_return refuse(fine.error());
   std::string body;
   json_out out(body);
   out.object().key("updated").array();

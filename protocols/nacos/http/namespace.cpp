@@ -5,6 +5,7 @@
 #include "protocols/common/calls/census.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/nacos/codec/field_lengths.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/calls.hpp"
 #include "protocols/nacos/http/core_handlers.hpp"
@@ -120,6 +121,10 @@ or_error<void> check_space(const context& c, const space_names& names) {
   checked.space = trim(params.get(names.id));
   checked.space_name = params.get(names.name);
   if (auto fault = check_names(checked, parts_of(c).rules))
+    return refuse(illegal_name(std::move(*fault)));
+  if (auto fault =
+          check_lengths({{"namespaceName", checked.space_name},
+                         {"namespaceDesc", params.get("namespaceDesc")}}))
     return refuse(illegal_name(std::move(*fault)));
   return {};
 }

@@ -1,10 +1,12 @@
 // Events that users fire. The newest are kept, the same on all nodes.
 #include <algorithm>
 #include <charconv>
+#include <map>
 
 #include <re2/re2.h>
 
 #include "actors/core/base/base64.hpp"
+#include "protocols/consul/filter/expression.hpp"
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
@@ -22,9 +24,10 @@ std::string pattern(const call& c, const std::string& of) {
   std::string text(c.get(of));
   if (text.size() > event_bytes_max)
     refuse(500, "Invalid " + of + " filter: longer than 512 bytes");
-  if (const RE2 read(text, RE2::Quiet); !read.ok())
-    refuse(500,
-           "Invalid " + of + " filter: error parsing regexp: " + read.error());
+  const RE2 read(text, RE2::Quiet);
+  if (!read.ok() || read.ProgramSize() > filter::pattern_size_max)
+    refuse(500, "Invalid " + of + " filter: error parsing regexp: "
+                    + (read.ok() ? "expression too large" : read.error()));
   return text;
 }
 
@@ -69,9 +72,13 @@ reply fire(call& c) {
 
 bool reaches(const call& c, const json::object& event,
              const std::string& host) {
+  std::map<std::string_view, RE2> compiled;
   const auto fits = [&](std::string_view by, const std::string& text) {
     const auto wanted = text_of(event, by);
-    return wanted.empty() || RE2::PartialMatch(text, RE2(wanted, RE2::Quiet));
+    return wanted.empty()
+           || RE2::PartialMatch(
+               text,
+               compiled.try_emplace(by, wanted, RE2::Quiet).first->second);
   };
   if (!fits("NodeFilter", host))
     return false;

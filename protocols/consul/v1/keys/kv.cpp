@@ -6,6 +6,7 @@
 #include "actors/core/catalog/watched_rows.hpp"
 #include "protocols/consul/acl/refusal.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/lengths.hpp"
 
 namespace muster::consul::v1 {
 
@@ -103,6 +104,8 @@ reply put(call& c) {
     op.set_session(std::string(c.get(locks ? "acquire" : "release")));
   }
   limit_body(c, "kv_max_value_size");
+  if (op.verb() != pb::KvOp::UNLOCK)
+    limit_length("Key", op.key(), key_length_max);
   if (is_config(c, c.name))
     return {.effect = handed_over::config};
   refuse_reserved_key(c, c.name, 403);

@@ -3,6 +3,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json.hpp"
+#include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 
@@ -67,6 +68,7 @@ pb::SessionRecord read_session(const call& c, const json::object& given) {
   require_default_namespace(c, text_of(given, "Namespace"));
   pb::SessionRecord out;
   out.set_name(text_of(given, "Name"));
+  limit_length("Session name", out.name());
   nanoseconds delay = 15s;
   if (given.contains("LockDelay"))
     delay = std::max(nanoseconds{integer_of(given, "LockDelay")}, 0ns);

@@ -5,6 +5,7 @@
 #include "actors/core/model/table.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/services/filters.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/consul/v1/services/records.hpp"
@@ -70,6 +71,8 @@ reply put(call& c) {
   auto checks = objects_of(given, "Checks");
   if (given.contains("Check"))
     checks.push_back(object_of(given, "Check"));
+  limit_count("The registration", checks.size(), registered_checks_max,
+              "checks");
   for (const auto& each : checks) {
     require_default_namespace(c, text_of(each, "Namespace"));
     auto& check = *what.add_checks() = read_check(each);

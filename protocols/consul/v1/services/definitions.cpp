@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/services/records.hpp"
 #include "protocols/dns/address.hpp"
 
@@ -16,6 +17,8 @@ constexpr std::size_t meta_pairs_max = 64;
 constexpr std::size_t meta_key_max = 128;
 constexpr std::size_t meta_value_max = 512;
 constexpr std::int64_t output_bytes_max = 65'536;
+constexpr std::size_t check_headers_max = 256;
+constexpr std::size_t header_name_length_max = 256;
 constexpr std::uint32_t first_sidecar_port = 21'000;
 
 constexpr field probe_fields[] = {
@@ -125,6 +128,11 @@ void read_headers(const json::object& given, pb::Probe& into) {
     if (!each.value().is_array())
       refuse(400, "Invalid check: Header " + quote(each.key())
                       + " must be a list of strings");
+    limit_length("A header name", each.key(), header_name_length_max);
+    limit_count("The check",
+                static_cast<std::size_t>(into.headers_size())
+                    + each.value().get_array().size(),
+                check_headers_max, "headers");
     for (auto& value : texts_of(all, each.key())) {
       auto& one = *into.add_headers();
       one.set_name(std::string(each.key()));
@@ -254,6 +262,7 @@ pb::HostedServiceRecord& add_service(const call& c, const json::object& given,
           {side + (ip->v6 ? "_ipv6" : "_ipv4"), own});
   }
   const auto checks = checks_in(given);
+  limit_count("The service", checks.size(), registered_checks_max, "checks");
   for (std::size_t at = 0; at < checks.size(); ++at) {
     auto& check = *into.add_checks() = read_agent_check(c, checks[at], true);
     check.set_service_id(out.id());

@@ -6,9 +6,11 @@
 #include <re2/re2.h>
 
 #include "actors/core/base/text.hpp"
+#include "protocols/consul/filter/expression.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/services/views.hpp"
 
 namespace muster::consul::v1 {
@@ -18,6 +20,7 @@ namespace query_api {
 
 constexpr std::string_view queries = "query";
 constexpr std::string_view not_applied = "raft apply failed: ";
+constexpr std::size_t regexp_length_max = 1'024;
 
 constexpr field template_fields[] = {
     {"Type"}, {"Regexp"}, {"RemoveEmptyTags", as::flag}};
@@ -124,6 +127,14 @@ json::object rendered(json::object query, std::string_view name) {
   return query;
 }
 
+/// The expression is compiled and run for each lookup, also from DNS.
+void limit_regexp(const json::object& query) {
+  const auto text = text_of(object_of(query, "Template"), "Regexp");
+  limit_length("Template.Regexp", text, regexp_length_max);
+  if (RE2(text, RE2::Quiet).ProgramSize() > filter::pattern_size_max)
+    renderer::fault("Bad Regexp: expression too large");
+}
+
 void validate(const call& c, const json::object& query) {
   const auto invalid = [](const std::string& why) {
     refuse(500, "Invalid prepared query: " + why);
@@ -144,6 +155,9 @@ void validate(const call& c, const json::object& query) {
       invalid("Bad DNS TTL '" + text
               + "': " + (ttl ? "must be >= 0" : ttl.error().message));
   const auto name = text_of(query, "Name");
+  limit_length("Query name", name);
+  if (is_template(query))
+    limit_regexp(query);
   if (const auto type = text_of(object_of(query, "Template"), "Type");
       type == "name_prefix_match")
     rendered(query, name);
@@ -154,6 +168,12 @@ void validate(const call& c, const json::object& query) {
         && groups::lower(text_of(other, "Name")) == groups::lower(name))
       refuse(500, "raft apply failed: name '" + name
                       + "' aliases an existing query name");
+  // A query without a name needs no permission, so only its session keeps
+  // anonymous callers from filling the log.
+  if (const auto session = text_of(query, "Session");
+      !session.empty() && !c.stored->sessions().find(session))
+    refuse(500,
+           std::string(not_applied) + "invalid session \"" + session + '"');
 }
 
 reply store(call& c, std::string_view id, reply said) {

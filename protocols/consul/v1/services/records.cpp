@@ -4,6 +4,7 @@
 #include <map>
 
 #include "protocols/consul/v1/base/documents.hpp"
+#include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/dns/address.hpp"
 
 namespace muster::consul::v1 {
@@ -11,6 +12,10 @@ namespace muster::consul::v1 {
 namespace {
 
 constexpr std::int64_t port_max = 65'535;
+/// Of all tags of a service. Each of its checks stores a copy.
+constexpr std::size_t tags_length_max = std::size_t{256} << 10U;
+/// The default ID and name of a check contain those of its service.
+constexpr std::size_t check_name_length_max = 2 * name_length_max;
 
 std::string text_if_any(const json::object& given) {
   const auto set = without_empty(given);
@@ -147,9 +152,16 @@ pb::HostedServiceRecord read_service(const json::object& given,
   out.set_id(text_of(given, "ID"));
   if (out.id().empty())
     out.set_id(out.name());
-  for (auto& tag : texts_of(given, "Tags"))
+  limit_length("Service name", out.name());
+  limit_length("Service ID", out.id());
+  std::size_t tags_length = 0;
+  for (auto& tag : texts_of(given, "Tags")) {
+    tags_length += tag.size() + 1;
     out.add_tags(std::move(tag));
+  }
+  limit_count("The list of tags", tags_length, tags_length_max, "bytes");
   out.set_address(text_of(given, "Address"));
+  limit_length("Service address", out.address());
   if (out.address() == "0.0.0.0" || out.address() == "::"
       || out.address() == "[::]")
     refuse(status, "Invalid service address");
@@ -207,6 +219,8 @@ pb::CheckRecord read_check(const json::object& given) {
 void vet_host(const call& c, const pb::HostRecord& record) {
   if (record.name().empty())
     refuse(500, "Must provide node");
+  limit_length("Node name", record.name());
+  limit_length("Node address", record.address());
   if (const auto why = uuid_fault(record.id());
       !record.id().empty() && !why.empty())
     refuse(500, "Bad node ID: " + std::string(why));
@@ -235,6 +249,8 @@ void vet_service(const call& c, const pb::HostedServiceRecord& record) {
 void vet_check(const call& c, const pb::CheckRecord& record) {
   if (record.id().empty())
     refuse(500, "Must provide check ID or name");
+  limit_length("Check ID", record.id(), check_name_length_max);
+  limit_length("Check name", record.name(), check_name_length_max);
   if (record.service_id().empty())
     c.require(action::write, kind::node, record.host());
   const auto on = c.stored->find_host(record.host());

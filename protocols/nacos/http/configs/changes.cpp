@@ -1,3 +1,4 @@
+#include "protocols/nacos/codec/field_lengths.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/configs/capacity.hpp"
@@ -35,6 +36,8 @@ or_error<void> read_part(const context& c, pb::ConfigChange::Part& into) {
   const auto content = need(params, "content", &missing_servlet);
   if (!content)
     return refuse(content.error());
+  if (const auto fault = check_lengths({{"appName", params.get("appName")}}))
+    return refuse(invalid(*fault));
   into.set_content(std::string(*content));
   into.set_whole_bytes_max(parts_of(c).rules.content_length_max);
   if (const auto app = params.find("appName"))

@@ -58,7 +58,6 @@ config_form form_of(const parcel& one, const destination& to) {
 
 std::optional<std::string> fault_of(const config_form& form,
                                     const destination& to) {
-  constexpr std::size_t word_bytes_max = 4'096;
   checked_names names;
   names.group = form.key.group;
   names.data_id = form.key.name;
@@ -66,9 +65,6 @@ std::optional<std::string> fault_of(const config_form& form,
     return fault;
   if (!is_utf8(form.content))
     return "the content is not UTF-8; save the file in that encoding";
-  if (form.app_name.value_or("").size() > word_bytes_max
-      || form.encrypted_data_key.size() > word_bytes_max)
-    return "appName or encryptedDataKey is too long";
   if (const auto fine = check_form(form, to.rules); !fine)
     return fine.error().text;
   if (const auto of = configs::syntax_to_check(form, to.rules, to.validates))
