@@ -1,0 +1,8 @@
+# shellcheck shell=bash
+# about: one client cannot use up the memory for bodies or hold an I/O thread; stored fields have limits
+# needs: release
+# cpu: 0.8
+# seconds: 10
+# asan: long
+# covers: tests/robustness/request_cost.py protocols/
+exec python3 "$ROOT/tests/robustness/request_cost.py"
