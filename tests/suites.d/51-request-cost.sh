@@ -4,5 +4,6 @@
 # cpu: 0.8
 # seconds: 10
 # asan: long
+# tsan: yes
 # covers: tests/robustness/request_cost.py protocols/
 exec python3 "$ROOT/tests/robustness/request_cost.py"

@@ -6,5 +6,6 @@
 # seconds: 15
 # minutes: 10
 # asan: long
+# tsan: yes
 # covers: tests/strict/ tests/interfaces/ actors/node/ protocols/ proto/doors/
 exec python3 "$ROOT/tests/strict/run.py" "$@"

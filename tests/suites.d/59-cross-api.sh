@@ -8,4 +8,5 @@
 # covers: protocols/apollo/ protocols/conflux/ protocols/console/ protocols/consul/ protocols/dns/
 # covers: protocols/memquorum/ protocols/nacos/ tests/cross_api/ tests/apollo/ tests/conflux/
 # asan: yes
+# tsan: yes
 exec python3 "$ROOT/tests/cross_api/run.py" "$@"
