@@ -88,6 +88,22 @@ def a_signature_is_good_for_one_decision() -> None:
         assert config.fetch().text == "n = 1\n"
 
 
+def a_signature_is_a_credential_in_strict_mode() -> None:
+    strict = {"security.mode": "strict", "security.initial-admin-password": shared.PASSWORD}
+    with nodes(1, {**shared.settings(), **strict}) as (node,), listening(
+            lambda _: (200, {})) as outside:
+        login = shared.nacos(node, "/v3/auth/user/login", username=shared.ADMIN,
+                             password=shared.PASSWORD)
+        config = guarded_config(node, login["accessToken"])
+        hook(config, outside.url)
+        proposal = propose(config)
+        yes = decision(proposal, "approve")
+        for secret in ("", "wrong"):
+            refused(send(node, proposal, "approve", yes, secret), 401, SIGNATURE)
+        ok(send(node, proposal, "approve", yes))
+        config.await_content("n = 2\n")
+
+
 def a_named_webhook_decides_also_without_accounts() -> None:
     config = guarded_config(shared.single())
     with listening(lambda _: (200, {})) as outside:
@@ -188,7 +204,7 @@ def a_new_leader_makes_the_call_that_was_owed() -> None:
 
 
 CHECKS = [an_approval_goes_its_whole_way_though_calls_fail, a_signature_is_good_for_one_decision,
-          a_named_webhook_decides_also_without_accounts,
+          a_signature_is_a_credential_in_strict_mode, a_named_webhook_decides_also_without_accounts,
           a_slow_target_holds_up_no_other_and_tries_end, calls_stay_within_the_networks,
           administrators_keep_webhooks_and_see_no_secret,
           a_new_leader_makes_the_call_that_was_owed]

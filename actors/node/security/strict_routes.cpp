@@ -51,6 +51,10 @@ common::permission strict_permission(const common::product& owner,
         || pattern.starts_with("/notifications"))
       return {scope::product, action::read};
   }
+  // Conflux's handlers require an account or a webhook's signature.
+  if (pattern.ends_with("/proposals/{id}/approve")
+      || pattern.ends_with("/proposals/{id}/reject"))
+    return row.needs;
   if (is_public_route(pattern, row.needs))
     return row.needs;
   // Creating the first administrator. A login is not enough: LDAP and OIDC
