@@ -19,7 +19,7 @@ from apollo.clients import (
     stored_setting,
     values,
 )
-from apollo.shared import SETTINGS, USER, Portal, cluster, fresh, path_of, single
+from apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, cluster, fresh, path_of, single
 from support.consul_door import receive
 from support.server import wait_until
 from support.shared_doors import PATIENCE_S, Node, nodes
@@ -190,7 +190,7 @@ def clients_are_told_of_a_restore() -> None:
         def musterctl(*words: str) -> None:
             done = subprocess.run([Path(node.server.binary).with_name("musterctl"), *words],
                                   capture_output=True, text=True, timeout=PATIENCE_S, check=False,
-                                  env={"HOME": folder}, cwd=folder)
+                                  env={"HOME": folder, "APOLLO_TOKEN": ADMIN_TOKEN}, cwd=folder)
             assert done.returncode == 0, done.stderr
 
         portal = Portal(node)
