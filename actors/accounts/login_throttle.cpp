@@ -76,6 +76,19 @@ milliseconds login_throttle::begin(std::string_view user,
 bool login_throttle::is_throttled(std::string_view user,
                                   std::string_view address,
                                   steady_time now) const {
+  // Every login asks this. Usually there are a few keys, all far from their
+  // limits, and checking them is much cheaper than the two digests.
+  constexpr std::size_t scanned_keys_max = 64;
+  const auto burst = [](const attempts& limit) {
+    return (limit.at_once - 1) * limit.every;
+  };
+  const auto harmless_until =
+      now + std::min(burst(limits_.of_user), burst(limits_.of_address));
+  if (all_.size() <= scanned_keys_max
+      && std::ranges::all_of(all_, [harmless_until](const tries& each) {
+           return each.none_at <= harmless_until;
+         }))
+    return false;
   const auto of = find_keys(user, address);
   return wait(of.user, limits_.of_user, now) > milliseconds{0}
          || wait(of.address, limits_.of_address, now) > milliseconds{0};

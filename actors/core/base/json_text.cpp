@@ -1,5 +1,6 @@
 #include "actors/core/base/json_text.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 
@@ -24,12 +25,27 @@ constexpr auto escapes = [] {
   return table;
 }();
 
+/// The bytes that are neither escaped nor part of a multibyte character.
+constexpr auto is_plain_byte = [] {
+  std::array<bool, 256> out{};
+  for (std::size_t byte = 0; byte < 0x80; ++byte)
+    out[byte] = escapes[byte] == 0;
+  return out;
+}();
+
 } // namespace
 
 void append_json_string(std::string& out, std::string_view text) {
   static constexpr char digits[] = "0123456789abcdef";
   const auto begin = out.size();
   out += '"';
+  if (std::ranges::all_of(text, [](unsigned char byte) {
+        return is_plain_byte[byte];
+      })) {
+    out += text;
+    out += '"';
+    return;
+  }
   std::size_t plain = 0;
   unsigned all = 0;
   for (std::size_t i = 0; i < text.size(); ++i) {
