@@ -64,7 +64,8 @@ if(MUSTER_SANITIZE STREQUAL "address")
   set(MUSTER_CLOSE_CHECKS
     "SHELL:-O1 -fsanitize=alignment,object-size,pointer-overflow ${MUSTER_COVERAGE}")
 elseif(MUSTER_SANITIZE STREQUAL "thread")
-  add_compile_options(-fsanitize=thread)
+  # With this macro, protobuf's maps have another layout than in Debian's library.
+  add_compile_options(-fsanitize=thread -U__SANITIZE_THREAD__)
   add_link_options(-fsanitize=thread)
 endif()
 
