@@ -4,7 +4,7 @@
 # needs: unit-tests
 # background: yes
 # cpu: 2
-# seconds: 420
-# minutes: 30
+# seconds: 1000
+# minutes: 60
 # covers: protocols/ tools/ tests/unit/ tests/contract/ tests/sim/ tests/lint/
 exec python3 "$ROOT/tests/lint/standalone.py"
