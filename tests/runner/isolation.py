@@ -105,6 +105,9 @@ assert socket.gethostbyname(socket.gethostname()) == "127.0.0.1"
 socket.create_server((socket.gethostbyname("muster-test"), 8848))
 assert os.readlink("/proc/self") == str(os.getpid())
 assert b"supervisor" in open("/proc/1/cmdline", "rb").read()
+# An address that is still tentative (flag 0x40) appears later, which browsers see as a change.
+if os.path.exists("/proc/net/if_inet6"):
+    assert not any(int(line.split()[4], 16) & 0x40 for line in open("/proc/net/if_inet6"))
 open("both-listen", sys.argv[1]).close()
 '''
 
