@@ -75,10 +75,10 @@ distro::remembered recall_instances(const journal_settings& settings,
   if (found.publications.empty())
     return found;
   const bool is_old = away > settings.absence_max;
-  spdlog::info("{} publications of ephemeral clients, known {} s ago, are {}",
-               found.publications.size(), away.count() / 1'000,
-               is_old ? "too old to be shown"
-                      : "shown until the clients are back");
+  spdlog::info("{} {} registrations of ephemeral instances, saved {} s ago{}",
+               is_old ? "discarded" : "restored", found.publications.size(),
+               away.count() / 1'000,
+               is_old ? ", which is longer than naming.restore-within" : "");
   if (is_old)
     found.publications.clear();
   return found;
@@ -189,11 +189,11 @@ void journal_writer::flush() {
   if (!done) {
     figures_.journal_failures.add();
     if (!std::exchange(failed_, true))
-      spdlog::warn("ephemeral instances are not kept for a restart now: {}",
+      spdlog::warn("cannot save ephemeral instances for the next start: {}",
                    done.error().message);
     arm(shown_.settings.retry_after);
   } else if (std::exchange(failed_, false)) {
-    spdlog::info("ephemeral instances are kept for a restart again");
+    spdlog::info("saving ephemeral instances works again");
   }
 }
 

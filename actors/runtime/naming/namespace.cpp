@@ -140,14 +140,14 @@ void name_space::load() {
   const auto again = [this](const caf::error& e) {
     const auto wait
       = std::max(load_delay_.died(node_.serving.now()), backoff::first);
-    spdlog::warn("namespace {}: stored services cannot be listed ({}), again "
-                 "in {} ms",
+    spdlog::warn("cannot list the stored services of namespace {}: {}; "
+                 "retrying in {} ms",
                  space_, api::from_caf(e).message, wait.count());
     self_->delayed_send(self_, wait, load_stored{});
   };
   const auto tables = node_.tables(meta_partition);
   if (!tables) {
-    again(api::to_caf({errc::unavailable, "the tables' worker is restarting"}));
+    again(api::to_caf({errc::unavailable, "the storage worker is restarting"}));
     return;
   }
   api::query own{{}, meta_partition, {}};
@@ -220,7 +220,9 @@ void name_space::handle(const api::open_service& m, reply to) {
   auto found = services_.find(m.key);
   if (found == services_.end()) {
     if (services_.size() >= rules_.services_per_space_max) {
-      to.fail({errc::resource_exhausted, "too many services in one namespace"});
+      to.fail({errc::resource_exhausted,
+               "too many services in one namespace: the limit is "
+                 + std::to_string(rules_.services_per_space_max)});
       return;
     }
     add(node_.services.insert(m.key)).opening.push_back(std::move(to));
@@ -268,8 +270,8 @@ void name_space::on_down(const caf::down_msg& m) {
   child.actor = nullptr;
   child.slot->set_actor(api::service_actor{});
   const auto wait = child.delay.died(node_.serving.now());
-  spdlog::error("service {}@@{} of namespace {} ended ({}), starting it anew "
-                "in {} ms",
+  spdlog::error("the actor of service {}@@{} in namespace {} failed: {}; "
+                "restarting it in {} ms",
                 key.group, key.service, space_, caf::to_string(m.reason),
                 wait.count());
   if (wait == milliseconds{0})
@@ -287,7 +289,7 @@ void name_space::restart(const service_key& key) {
 caf::result<api::done> name_space::retire(const retire_service& m) {
   auto* child = child_of(m.slot);
   if (child && !child->opening.empty())
-    return api::to_caf({errc::failed_precondition, "it is being opened"});
+    return api::to_caf({errc::failed_precondition, "the service is starting"});
   if (child) {
     service_of_.erase(child->actor.address());
     node_.services.erase(m.slot->key());
@@ -320,7 +322,8 @@ void name_space::handle(const api::open_config_group& m, reply to) {
   }
   if (groups_.size() >= rules_.groups_per_space_max) {
     to.fail({errc::resource_exhausted,
-             "too many watched config groups in one namespace"});
+             "too many watched config groups in one namespace: the limit is "
+               + std::to_string(rules_.groups_per_space_max)});
     return;
   }
   auto actor

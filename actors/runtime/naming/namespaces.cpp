@@ -70,7 +70,8 @@ public:
     if (found == spaces_.end()) {
       if (spaces_.size() >= rules_.spaces_max)
         return api::to_caf(
-          {errc::resource_exhausted, "too many namespaces in use"});
+          {errc::resource_exhausted, "too many namespaces in use: the limit is "
+                                       + std::to_string(rules_.spaces_max)});
       return self_->delegate(add(space), m);
     }
     if (!found->second.actor)
@@ -167,7 +168,7 @@ void namespaces::open(const pb::ServiceNames& stored) {
   opening_ = found.size();
   for (const auto& space : found) {
     const auto failed = [this, space](const caf::error& e) {
-      spdlog::warn("namespace {}: what is stored is not up yet: {}", space,
+      spdlog::warn("cannot load the services of namespace {} yet: {}", space,
                    api::from_caf(e).message);
       opened();
     };
@@ -209,8 +210,8 @@ void namespaces::on_down(const caf::down_msg& m) {
       continue;
     c.actor = nullptr;
     const auto wait = c.delay.died(node_.serving.now());
-    spdlog::error("namespace {} ended ({}), starting it anew in {} ms", space,
-                  caf::to_string(m.reason), wait.count());
+    spdlog::error("the actor of namespace {} failed: {}; restarting it in {} ms",
+                  space, caf::to_string(m.reason), wait.count());
     if (wait == milliseconds{0})
       start(space, c);
     else
