@@ -1,7 +1,12 @@
 """Members that come, go and give their leaderships away, while clients write."""
 
+import json
 import time
+from concurrent.futures import ThreadPoolExecutor
+from urllib.parse import urlencode
+from urllib.request import urlopen
 
+from clients.harness.cluster_probe import hosts
 from cluster.history import OK
 from support.server import wait_until
 
@@ -39,6 +44,26 @@ def leaders_move(stage):
     assert max(stalls) < STALL_MS_MAX, f"a group took no write for {max(stalls):.0f} ms"
 
 
+def join_with_instances(stage, node, asked):
+    """The first list that a joining node returns has the ephemeral instances."""
+    ips = {f"10.7.0.{number}" for number in range(1, 21)}
+    lasting = json.dumps({"preserved.heart.beat.timeout": "170000",
+                          "preserved.ip.delete.timeout": "175000"})
+    for ip in ips:
+        query = urlencode({"serviceName": "joined", "ip": ip, "port": 80, "metadata": lasting})
+        urlopen(asked.url(f"/v1/ns/instance?{query}"), b"", timeout=20).close()
+    serving = [each for each in stage.nodes if each is not node]
+    wait_until(lambda: all(hosts(each, "joined") == ips for each in serving), 20,
+               "the members list the instances")
+    with ThreadPoolExecutor(1) as pool:
+        joining = pool.submit(stage.cluster.join, node, asked)
+        lists = []
+        wait_until(lambda: lists.append(hosts(node, "joined")) or lists[-1] is not None, 120,
+                   f"{node.name} lists instances", pause_s=0.01)
+        joining.result()
+    assert lists[-1] == ips, f"{node.name} first listed {sorted(lists[-1])}"
+
+
 def members_change(stage):
     """Three become four, one loses its disk and comes back under its name, and the
     fourth drains and goes."""
@@ -46,7 +71,7 @@ def members_change(stage):
         fourth = stage.cluster.spares[0]
         first, second, _third = stage.nodes
         since = time.monotonic_ns()
-        stage.cluster.join(fourth, first)
+        join_with_instances(stage, fourth, first)
         stage.wait_for_progress(since, "a fourth member")
 
         stage.cluster.wipe(second)
@@ -55,7 +80,7 @@ def members_change(stage):
         assert not second.ready(), "a node that forgot its votes serves"
         # One after the other, as one types them: `add` waits for the removal.
         stage.cluster.musterctl(first, "remove", second.address)
-        stage.cluster.join(second, fourth)
+        join_with_instances(stage, second, fourth)
         stage.wait_for_writes_at(second)
 
         stage.cluster.musterctl(second, "drain", fourth.address, "--wait")

@@ -24,7 +24,7 @@ distro_core::distro_core(node_life self, const distro_settings& settings,
                          naming::revision_clock& revisions, steady_time now)
     : self_(self), settings_(settings), revisions_(revisions),
       verify_at_(now + settings.verify_every), started_(now),
-      out_(self.boot, settings.message_bytes_max) {}
+      progressed_(now), out_(self.boot, settings.message_bytes_max) {}
 
 void distro_core::found(publication_ptr p) {
   revisions_.observe(p->from.revision);
@@ -48,8 +48,27 @@ void distro_core::changed(publication_ptr p, steady_time now) {
     // Whom the service let it go to may have ended meanwhile.
     settle(p);
   }
+  resolve_claim(*p);
   if (p->from.owner == self_)
     tell(std::move(p), now);
+}
+
+/// A service reports only the first claim that it gives way to. The table has to
+/// follow later ones too, or the orders that end them would name a revision that
+/// the service no longer has, and the instances would stay forever.
+void distro_core::resolve_claim(const publication& decided) {
+  const auto claim = claims_.find(name_of(decided));
+  if (!claim)
+    return;
+  const bool is_newer = decided.from < claim->from;
+  if (is_newer && decided.from.owner == self_ && !decided.removed())
+    return; // The service has not seen it yet.
+  claims_.erase(name_of(*claim));
+  if (!is_newer)
+    return;
+  table_.put(claim);
+  put_order(order::what::apply, claim);
+  settle(claim);
 }
 
 void distro_core::tell(publication_ptr p, steady_time now) {
@@ -144,8 +163,12 @@ void distro_core::merge(const publication_ptr& p, node_id from) {
   if (mine && is_weak(*p, *mine, from))
     return;
   put_order(order::what::apply, p);
-  if (mine && mine->from.owner == self_)
+  if (mine && mine->from.owner == self_) {
+    if (const auto claim = claims_.find(name_of(*p));
+        !claim || claim->from < p->from)
+      claims_.put(p);
     return; // the service decides whether to let it go, and says so
+  }
   table_.put(p);
   settle(p);
 }

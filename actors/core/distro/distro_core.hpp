@@ -88,6 +88,10 @@ public:
 
   /// All that could be learned at start has been asked for.
   bool loaded() const noexcept { return loaded_; }
+  /// Repeats the load if it learned nothing certain and skipped a peer that has
+  /// been seen since. That happens when a node starts before it is a member, or
+  /// while it is cut off.
+  void reload_if_incomplete(steady_time now);
   std::size_t size() const noexcept { return table_.size(); }
   const table& known() const noexcept { return table_; }
 
@@ -97,7 +101,8 @@ private:
     enum class load : std::uint8_t {
       waiting,
       running,
-      over
+      complete,
+      given_up
     } loading = load::waiting;
     bool unsent = false;
     bool knows = false;   ///< it does not only remember
@@ -116,6 +121,7 @@ private:
                node_id from) const;
   void merge(const publication_ptr& p, node_id from);
   void merge_removal(const publication_ptr& p, const publication_ptr& mine);
+  void resolve_claim(const publication& decided);
   void put_order(order::what kind, publication_ptr p);
   void settle(const publication_ptr& p);
   void reassess();
@@ -142,6 +148,9 @@ private:
   const distro_settings& settings_;
   naming::revision_clock& revisions_;
   table table_;
+  /// The newest claims of other nodes on publications of this node, until the
+  /// service has decided on them.
+  table claims_;
   ring_ptr ring_;
   std::map<node_id, peer_state> peers_;
   /// Owners of publications that are gone for good or for now.
@@ -152,6 +161,8 @@ private:
   std::optional<steady_time> flush_at_;
   steady_time verify_at_;
   steady_time started_;
+  /// When the load began, or last received a response.
+  steady_time progressed_;
   bool loaded_ = false;
   /// A peer that knew told all it knows.
   bool informed_ = false;

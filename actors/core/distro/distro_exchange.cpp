@@ -191,6 +191,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
   const auto ago = std::min(static_cast<std::uint64_t>(ages.count()),
                             m.remembered_ago());
   if (told_all) {
+    progressed_ = now;
     p.told.insert(p.told.end(), memories.begin(), memories.end());
     const auto is_done = [&](const publication_ptr& each) {
       const auto part = bucket_of(name_of(*each));
@@ -221,7 +222,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
 void distro_core::load(steady_time now) {
   if (loaded_ || !ring_)
     return;
-  const bool over = now - started_ >= settings_.load_at_most;
+  const bool over = now - progressed_ >= settings_.load_at_most;
   for (const auto id : reachable()) {
     auto& p = peers_[id];
     using phase = peer_state::load;
@@ -230,7 +231,7 @@ void distro_core::load(steady_time now) {
       p.asks.want_all();
       p.unsent = false;
     }
-    if (p.loading == phase::over)
+    if (p.loading == phase::complete || p.loading == phase::given_up)
       continue;
     const bool given_up =
         over || p.lost > settings_.pulls_at_once
@@ -238,7 +239,7 @@ void distro_core::load(steady_time now) {
     if (given_up)
       p.asks.give_up();
     if (given_up || p.asks.idle()) {
-      p.loading = phase::over;
+      p.loading = given_up ? phase::given_up : phase::complete;
       p.told.clear();
       informed_ |= !given_up && p.knows;
       continue;
@@ -249,6 +250,25 @@ void distro_core::load(steady_time now) {
   }
   loaded_ = true;
   take_remembered();
+}
+
+void distro_core::reload_if_incomplete(steady_time now) {
+  using phase = peer_state::load;
+  if (!loaded_ || informed_)
+    return;
+  for (const auto id : reachable()) {
+    auto& p = peers_[id];
+    if (p.loading == phase::complete || ring_->find(id)->boot == 0)
+      continue;
+    p.loading = phase::waiting;
+    p.lost = 0;
+    p.asks.give_up();
+    loaded_ = false;
+  }
+  if (loaded_)
+    return;
+  started_ = progressed_ = now;
+  load(now);
 }
 
 // -- what is only remembered --------------------------------------------------

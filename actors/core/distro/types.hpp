@@ -18,8 +18,8 @@ struct distro_settings {
   milliseconds flush_every{20};
   /// How often nodes compare what they have.
   milliseconds verify_every{5'000};
-  /// At start: how long a peer that cannot be reached is tried, and all of
-  /// them.
+  /// At start: how long a peer that cannot be reached is tried, and how long
+  /// the load waits without any response.
   milliseconds unreachable_after{2'000};
   milliseconds load_at_most{10'000};
   /// After so long, clients of processes that ended are back or gone, and a node

@@ -55,7 +55,8 @@ namespace {
 using keeper_actor = api::catalog_keeper_actor::extend<
     caf::reacts_to<model::event>, caf::reacts_to<keeper_turn>,
     caf::reacts_to<look_at_sessions>, caf::reacts_to<exchange_instances>,
-    caf::reacts_to<service_news>>;
+    caf::reacts_to<service_news>,
+    caf::replies_to<merge_views>::with<api::done>>;
 
 constexpr milliseconds session_tick{500};
 /// Without a majority for so long, clients could not renew either.
@@ -395,6 +396,10 @@ run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
       [&s](const keeper_turn& m) { s.rows().on_turn(m); },
       [&s](const service_news& m) { s.on_news(m); },
       [&s](exchange_instances) { s.end_pause(); },
+      [&s](merge_views) {
+        s.end_pause();
+        return api::done{};
+      },
       [&s](look_at_sessions) { s.tick(); },
   };
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/fwd.hpp>
 
 #include "actors/api/catalog.hpp"
@@ -21,7 +22,13 @@ void tell_catalog(const node_context& node, const service_key& key,
 /// By a service that has retired: its successor has to read the catalog.
 void tell_catalog_anew(const node_context& node, const service_key& key);
 
+/// A request to the catalog's actor. It responds with `api::done` when the
+/// merged catalog contains all views that were reported before.
+struct merge_views {};
+
 /// As `api::node::catalog_of`. Any thread.
 api::catalog_ptr catalog_of(const node_context& node, std::string_view space);
 
 } // namespace muster::runtime
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::merge_views)

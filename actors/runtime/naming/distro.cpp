@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 
@@ -12,6 +13,7 @@
 #include "actors/core/distro/distro_core.hpp"
 #include "actors/core/distro/ring_of.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/naming/distro_traces.hpp"
 #include "actors/runtime/node/handles.hpp"
 
@@ -80,7 +82,7 @@ private:
   distro_parts parts_;
   distro::distro_core core_;
   api::member_list_ptr members_;
-  const steady_time started_;
+  std::optional<steady_time> loaded_at_;
   /// Who waits for the end of a call.
   std::unordered_map<std::uint64_t, reply> callers_;
   distro_traces to_tell_, heard_;
@@ -88,14 +90,14 @@ private:
   std::size_t unshown_ = 0;
   bool carry_sent_ = false;
   bool tell_armed_ = false;
+  bool load_checked_ = false;
   bool ready_ = false;
 };
 
 distro_state::distro_state(distro_impl::pointer self, distro_parts parts)
     : self_(self), parts_(std::move(parts)),
       core_(parts_.share.sharing.self, parts_.share.settings,
-            parts_.share.revisions, now()),
-      started_(now()) {
+            parts_.share.revisions, now()) {
   // In this order: what a service tells nobody, because nobody is there, is in
   // its view when that is read.
   parts_.handles.distro.store(self_);
@@ -260,18 +262,35 @@ void distro_state::give(const service_key& key,
 }
 
 void distro_state::check_ready() {
-  if (ready_)
+  if (ready_ || !core_.loaded() || !parts_.share.has_joined)
     return;
-  const auto& s = parts_.share.settings;
-  const bool late = now() - started_
-                    >= s.load_at_most + parts_.context.naming.request_timeout;
-  const bool shown = unshown_ == 0 && !core_.has_missed();
-  if (!core_.loaded() || !(shown || late))
+  if (!std::exchange(load_checked_, true)) {
+    follow_members();
+    core_.reload_if_incomplete(now());
+    later();
+    return;
+  }
+  const auto timeout = parts_.context.naming.request_timeout;
+  loaded_at_ = loaded_at_.value_or(now());
+  const bool late =
+      now() - *loaded_at_ >= parts_.share.settings.load_at_most + timeout;
+  if ((unshown_ > 0 || core_.has_missed()) && !late)
     return;
   ready_ = true;
   parts_.share.remembered = {};
-  spdlog::info("distro knows {} publications", core_.size());
-  parts_.ready();
+  const auto report = [this] {
+    spdlog::info("loaded {} registrations of ephemeral instances",
+                 core_.size());
+    parts_.ready();
+  };
+  // Consul's API and DNS read the services through the catalog. A catalog actor
+  // that is starting reads all of them by itself.
+  if (const auto catalog = parts_.context.catalog_keeper())
+    self_->request(caf::actor_cast<caf::actor>(catalog), timeout, merge_views{})
+        .then([report](const api::done&) { report(); },
+              [report](const caf::error&) { report(); });
+  else
+    report();
 }
 
 // -- calls of other nodes -----------------------------------------------------

@@ -63,6 +63,9 @@ struct distro_share {
   std::function<distro_actor()> actor;
   /// Null until the members are known.
   std::atomic<distro::ring_ptr> ring;
+  /// Whether the node has had all of its partitions. It is then a member, and
+  /// has reached its peers.
+  std::atomic<bool> has_joined{false};
   distro::distro_settings settings;
   /// Of an earlier process. Used by distro actors until one of them is ready.
   distro::remembered remembered;

@@ -224,10 +224,12 @@ result<void> node::start() {
     .own_facts = [&i] { return i.own_facts(); },
     .partitions_usable =
       [&i](bool usable) {
-        if (usable)
+        if (usable) {
+          i.share.has_joined = true;
           i.ready(impl::partitions_up);
-        else
+        } else {
           i.parts_up.fetch_and(~impl::partitions_up);
+        }
       },
     .distro_ready = [&i] { i.ready(impl::distro_up); }};
   i.context.members = i.first_members();

@@ -228,6 +228,53 @@ TEST_CASE("distro: without a peer that can be reached, the load is over soon") {
   }
 }
 
+TEST_CASE("distro: a load that reached no peer is repeated") {
+  pair_of_nodes nodes;
+  nodes.a.found(made(1, {node_id{1}, 1}, 100));
+  nodes.meet();
+  nodes.pass(nodes.settings.load_at_most + 1s, false);
+  REQUIRE(nodes.b.loaded());
+  REQUIRE(nodes.b.size() == 0);
+  nodes.b.reload_if_incomplete(nodes.now);
+  CHECK_FALSE(nodes.b.loaded());
+  while (nodes.carry()) {
+  }
+  CHECK(nodes.b.loaded());
+  CHECK(nodes.b.size() == 1);
+  nodes.b.reload_if_incomplete(nodes.now);
+  CHECK(nodes.b.loaded());
+}
+
+TEST_CASE("distro: a long load continues while responses arrive") {
+  distro_settings small;
+  small.message_bytes_max = 2'000;
+  pair_of_nodes nodes(small);
+  for (std::size_t n = 0; n < 600; ++n)
+    nodes.a.found(made(n, {node_id{1}, 1}, 100 + n, std::string(500, 'x')));
+  nodes.meet();
+  while (!nodes.b.loaded()) {
+    nodes.now += 500ms;
+    nodes.b.tick(nodes.now);
+    nodes.carry();
+  }
+  CHECK(nodes.now - start > 2 * small.load_at_most);
+  CHECK(nodes.b.size() == 600);
+}
+
+TEST_CASE("distro: two claims in a row leave the later one in the table") {
+  pair_of_nodes nodes;
+  nodes.meet();
+  nodes.pass(1s);
+  const node_life other{node_id{2}, 2};
+  nodes.a.found(made(1, {node_id{1}, 1}, 100));
+  nodes.b.changed(made(1, other, 101), nodes.now);
+  nodes.b.changed(made(1, other, 102), nodes.now);
+  nodes.pass(200ms);
+  // The service gives way to the first, and takes the second without a report.
+  nodes.a.changed(made(1, other, 101), nodes.now);
+  CHECK(nodes.equal());
+}
+
 TEST_CASE("distro: what does not parse, or no node makes, is dropped alone") {
   pair_of_nodes nodes;
   nodes.meet();
