@@ -1,5 +1,6 @@
 #include "actors/core/distro/wire.hpp"
 
+#include <algorithm>
 #include <limits>
 
 #include "muster/peer.pb.h"
@@ -43,6 +44,7 @@ void to_wire(const naming::publication& in, pb::DistroPublication& out) {
   out.set_owner(in.from.owner.node.value);
   out.set_boot(in.from.owner.boot);
   out.set_taken(in.from.taken);
+  out.set_registered(in.from.registered);
   out.set_health(static_cast<std::uint32_t>(in.health));
   out.set_asked(in.asked);
   for (const auto& i : in.instances)
@@ -83,7 +85,10 @@ result<naming::publication_ptr> from_wire(const pb::DistroPublication& in) {
   auto out = std::make_shared<naming::publication>();
   out->service = std::make_shared<const service_key>(from_wire(in.service()));
   out->client_id = in.client_id();
-  out->from = {in.revision(), {node_id{in.owner()}, in.boot()}, in.taken()};
+  out->from = {.revision = in.revision(),
+               .owner = {node_id{in.owner()}, in.boot()},
+               .taken = in.taken(),
+               .registered = std::min(in.registered(), in.revision())};
   out->health = static_cast<naming::beat_health>(in.health());
   out->asked = in.asked();
   for (const auto& i : in.instances()) {

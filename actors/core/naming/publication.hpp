@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "actors/core/base/ids.hpp"
@@ -38,7 +39,16 @@ struct origin {
   node_life owner;
   /// The owner took it over and has not heard of the client since.
   bool taken = false;
-  auto operator<=>(const origin&) const = default;
+  /// The revision at which the client registered these instances. A change of
+  /// owner or health keeps it. It is 0 after passing through an older version,
+  /// and is therefore not compared.
+  std::uint64_t registered = 0;
+
+  std::strong_ordering operator<=>(const origin& other) const {
+    return std::tie(revision, owner, taken)
+           <=> std::tie(other.revision, other.owner, other.taken);
+  }
+  bool operator==(const origin& other) const { return (*this <=> other) == 0; }
 };
 
 /// What beats, or their absence, made of a client's instances.

@@ -191,6 +191,27 @@ result<void> service_core::publish(std::string_view client_id,
   return {};
 }
 
+/// Calls `visit(host, client)` for what other connections, present or past,
+/// have published at the address, port and cluster of `host`.
+template <class Visit>
+void service_core::each_other_connection(const hosted_ptr& host, Visit visit) {
+  const auto consider = [&](const hosted_ptr& other) {
+    if (!is_same_place(other, host))
+      return false;
+    const auto& id = other->client_id;
+    if (id != host->client_id && !lives_by_beats(id))
+      if (const auto owner = clients_.find(id); owner != clients_.end())
+        visit(other, owner->second);
+    return true;
+  };
+  // Hosts are sorted by place and then by client, so these are neighbors.
+  const auto at = locate(host);
+  for (auto it = at; it != hosts_.begin() && consider(*std::prev(it)); --it) {
+  }
+  for (auto it = at; it != hosts_.end() && consider(*it); ++it) {
+  }
+}
+
 /// Puts a publication in the place of the client's earlier one.
 void service_core::place(std::string_view client_id, client_kind kind,
                          health state, origin_ptr from,
@@ -213,7 +234,11 @@ void service_core::place(std::string_view client_id, client_kind kind,
     c.hosts.push_back(host(filled_in(i), client_id, c.state, c.from));
   set_times(c);
   insert(c.hosts);
-  replace_orphans(client_id, c);
+  if (kind == client_kind::stream)
+    each_other_connection(c.hosts.front(), [&](const auto&, const client&) {
+      c.switching_until = now + rules_.switching_kept;
+    });
+  replace_orphans(c);
   note_deadline(c);
   touched(now);
 }
@@ -221,30 +246,16 @@ void service_core::place(std::string_view client_id, client_kind kind,
 /// Connected clients come back with a new id. What they publish again takes the
 /// place of what was kept for them, in the same view. Not the other way round: of
 /// two that are kept the older one may be heard of last.
-void service_core::replace_orphans(std::string_view client_id,
-                                   const client& c) {
+void service_core::replace_orphans(const client& c) {
   if (!has_orphans_)
     return;
   std::set<hosted_ptr> gone;
-  for (const auto& h : c.hosts) {
-    // Neighbours, on both sides: the order is by place and then by client.
-    const auto at = locate(h);
-    const auto consider = [&](const hosted_ptr& other) {
-      if (!is_same_place(other, h))
-        return false;
-      const auto& id = other->client_id;
-      const auto owner = clients_.find(id);
-      if (id != client_id && !lives_by_beats(id) && owner != clients_.end()
-          && owner->second.kind == client_kind::orphan
-          && !(c.from && owner->second.from && *c.from < *owner->second.from))
+  for (const auto& h : c.hosts)
+    each_other_connection(h, [&](const hosted_ptr& other, const client& owner) {
+      if (owner.kind == client_kind::orphan
+          && !(c.from && owner.from && *c.from < *owner.from))
         gone.insert(other);
-      return true;
-    };
-    for (auto it = at; it != hosts_.begin() && consider(*std::prev(it)); --it) {
-    }
-    for (auto it = at; it != hosts_.end() && consider(*it); ++it) {
-    }
-  }
+    });
   for (const auto& h : gone) {
     const auto owner = clients_.find(h->client_id);
     std::erase(owner->second.hosts, h);
@@ -265,6 +276,29 @@ bool service_core::retract(std::string_view client_id, steady_time now) {
   clients_.erase(found);
   touched(now);
   return true;
+}
+
+void service_core::disconnect(std::string_view client_id, steady_time now) {
+  const auto found = clients_.find(client_id);
+  if (found == clients_.end())
+    return;
+  auto& c = found->second;
+  bool is_kept = now < c.switching_until;
+  if (is_kept)
+    each_other_connection(c.hosts.front(), [&](const auto&, const client& other) {
+      // It has already registered through its next connection.
+      if (other.kind == client_kind::stream
+          || (c.from && other.from && *c.from < *other.from))
+        is_kept = false;
+    });
+  if (!is_kept) {
+    retract(client_id, now);
+    return;
+  }
+  c.kind = client_kind::orphan;
+  c.seen = now + rules_.switching_kept - rules_.orphan_kept;
+  has_orphans_ = true;
+  note_deadline(c);
 }
 
 std::vector<instance_ptr>

@@ -39,6 +39,10 @@ struct service_rules {
   /// And the process before on a node that stands alone: SDKs connect again within
   /// 5 s, and some register anew only each 30 s.
   milliseconds earlier_process_kept{40'000};
+  /// A client that has just come from another connection may switch once more,
+  /// as the Go SDK does. If its new connection ends within this time, its
+  /// instances are kept for this time.
+  milliseconds switching_kept{3'000};
   /// Kept overrides of an instance that is not there.
   milliseconds override_kept{60'000};
   std::size_t batch_max = 1'000;
@@ -134,6 +138,10 @@ public:
   /// Forgets a client's publication; false if there was none.
   bool retract(std::string_view client_id, steady_time now);
 
+  /// The client's connection has ended. This retracts its instances, except as
+  /// `service_rules::switching_kept` says.
+  void disconnect(std::string_view client_id, steady_time now);
+
   /// What a client has published here, as registered.
   std::vector<instance_ptr> published_by(std::string_view client_id) const;
 
@@ -217,6 +225,8 @@ private:
     bool checked = true; ///< its own metadata does not take it out
     bool untold = false; ///< stands in `untold_`
     origin_ptr from;     ///< as in `hosted_instance`
+    /// Until then, it has just come from another connection.
+    steady_time switching_until{};
   };
   using client_map = text_map<client>;
   struct overlay {
@@ -230,7 +240,9 @@ private:
   void place(std::string_view client_id, client_kind kind, health state,
              origin_ptr from, const std::vector<instance_ptr>& instances,
              steady_time now);
-  void replace_orphans(std::string_view client_id, const client& c);
+  template <class Visit>
+  void each_other_connection(const hosted_ptr& host, Visit visit);
+  void replace_orphans(const client& c);
   hosted_ptr host(instance_ptr registered, std::string_view client_id,
                   health state, const origin_ptr& from) const;
   std::vector<hosted_ptr>::iterator locate(const hosted_ptr& host);
@@ -242,7 +254,8 @@ private:
   bool keeps(const client& c, const publication& p, bool responsible) const;
   void told(std::string_view client_id, client& c);
   void told_removed(std::string_view client_id, const client& c, bool asked);
-  origin_ptr own_origin(bool taken) const;
+  /// Without `before`, it is the origin of a new registration.
+  origin_ptr own_origin(bool taken, const origin* before = nullptr) const;
   bool is_own(const client& c) const;
   void set_times(client& c) const;
   bool is_checked(const client& c) const;

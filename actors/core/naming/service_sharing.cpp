@@ -6,20 +6,30 @@
 /// The part of a service that nodes of a cluster share.
 namespace muster::naming {
 
+namespace {
+
+/// Whether the client is known to have registered `a` after `b`.
+bool is_registered_later(const origin& a, const origin& b) {
+  return b.registered != 0 && a.registered > b.registered;
+}
+
+} // namespace
+
 bool service_core::is_own(const client& c) const {
   return !shared_ || (c.from && c.from->owner == shared_->self);
 }
 
-origin_ptr service_core::own_origin(bool taken) const {
+origin_ptr service_core::own_origin(bool taken, const origin* before) const {
   if (!shared_)
     return nullptr;
-  return std::make_shared<const origin>(
-      origin{shared_->revisions.next(), shared_->self, taken});
+  const auto revision = shared_->revisions.next();
+  return std::make_shared<const origin>(origin{
+      revision, shared_->self, taken, before ? before->registered : revision});
 }
 
 /// From now on the client is this node's, by a newer revision than any.
 void service_core::own(std::string_view client_id, client& c, bool taken) {
-  c.from = own_origin(taken);
+  c.from = own_origin(taken, c.from.get());
   host_anew(c);
   dirty_ = true;
   told(client_id, c);
@@ -124,11 +134,23 @@ void service_core::apply(const publication& p, bool responsible,
       return;
     }
     if (keeps(c, p, responsible)) {
-      if (c.kind == client_kind::heart_beat)
+      if (c.kind == client_kind::heart_beat) {
+        // The owner stays, but the latest registration counts.
+        if (is_registered_later(p.from, *c.from))
+          place(p.client_id, c.kind, health::as_registered,
+                std::make_shared<const origin>(p.from), p.instances, now);
         own(p.client_id, c, false);
+      }
       // The other node heard it; that beat counts here, too.
       if (!p.from.taken && p.health != health::sick)
         c.seen = now;
+      return;
+    }
+    // The other node missed a registration. It takes the client over once it
+    // has received that.
+    if (c.kind == client_kind::heart_beat
+        && is_registered_later(*c.from, p.from)) {
+      own(p.client_id, c, c.from->taken);
       return;
     }
     lets_go = is_own(c);

@@ -347,7 +347,7 @@ void service::on_down(const caf::down_msg& m) {
     // When this node stops, its clients connect to others or to its next
     // process: it is not said that they ended.
     if (m.reason != caf::exit_reason::user_shutdown)
-      core_.retract(owner->second, now());
+      core_.disconnect(owner->second, now());
     owners_.erase(owner);
   }
   if (const auto target = caf::actor_cast<caf::actor>(m.source))
@@ -543,7 +543,7 @@ void service::load() {
   reload_delay_.started(now());
   const auto tables = parts_.node.tables(meta_partition);
   if (!tables) {
-    load_failed({errc::unavailable, "the tables' worker is restarting"});
+    load_failed({errc::unavailable, "the storage worker is restarting"});
     return;
   }
   self_
@@ -579,12 +579,12 @@ void service::stored(const api::service_state& state) {
 
 void service::load_failed(const error& e) {
   const auto wait = std::max(reload_delay_.died(now()), backoff::first);
-  spdlog::warn("service {}@@{}: what is stored cannot be read ({}), again in "
-               "{} ms",
+  spdlog::warn("cannot read the stored data of service {}@@{}: {}; retrying "
+               "in {} ms",
                parts_.slot->key().group, parts_.slot->key().service, e.message,
                wait.count());
   for (auto& s : std::exchange(unshown_, {}))
-    s.to.fail({errc::unknown, "the change is made but cannot be shown yet"});
+    s.to.fail({errc::unknown, "the change was saved but is not visible yet"});
   self_->delayed_send(self_, wait, reload_stored{});
 }
 
@@ -615,7 +615,7 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
             const bool silent = e == caf::sec::request_timeout
                                 || e == caf::sec::request_receiver_down;
             if (silent)
-              owed->fail({errc::unknown, "no answer from partition 0"});
+              owed->fail({errc::unknown, "partition 0 did not respond in time"});
             else
               owed->fail(api::from_caf(e));
             settled();

@@ -104,7 +104,7 @@ void distro_node::publish_stream(const service_key& key,
 
 void distro_node::retract(const service_key& key, const std::string& client,
                           steady_time now) {
-  open(key, now).core.retract(client, now);
+  open(key, now).core.disconnect(client, now);
 }
 
 // -- time ---------------------------------------------------------------------

@@ -169,6 +169,9 @@ void distro_world::break_things() {
       p.awaited.clear(); // it may be on the wrong side
     }
     for (auto& c : clients_) {
+      // A change that has not spread can expire on the side without the client.
+      if (parted_ && !agree_on_registration(*c))
+        c->is_change_safe = false;
       c->side = c->at >= 0 ? places_[static_cast<std::size_t>(c->at)].side
                            : static_cast<int>(chance_.between(0, 1));
       // On the other side nobody can know whether it lives.
@@ -337,6 +340,32 @@ void distro_world::end_some_client() {
                  [](const client_reply&) {});
 }
 
+/// The clocks differ by hours, so only a registration that follows a known one
+/// is certain to count as later. A crash can lose a change that has not spread.
+void distro_world::change_some_client() {
+  auto& c = *chance_.pick(clients_);
+  if (faults_.crashes || faults_.power_cuts || faults_.actors_die || !c.live
+      || !c.beats || c.busy || !c.registered || !agree_on_registration(c))
+    return;
+  auto changed = std::make_shared<naming::instance>(*c.instance);
+  changed->weight += 1;
+  c.instance = std::move(changed);
+  c.registered = false;
+  c.next = now_;
+}
+
+bool distro_world::agree_on_registration(const client& c) const {
+  std::set<std::uint64_t> revisions;
+  for (const auto& p : places_) {
+    const auto known =
+        p.node ? p.node->known().find({c.service.view(), c.id}) : nullptr;
+    if (!known || known->instances.front()->weight != c.instance->weight)
+      return false;
+    revisions.insert(known->from.registered);
+  }
+  return revisions.size() == 1;
+}
+
 // -- checks -------------------------------------------------------------------
 
 bool distro_world::shows(const distro_node& n, const client& c,
@@ -427,6 +456,16 @@ void distro_world::check_equal() {
   }
 }
 
+void distro_world::check_registrations() {
+  for (const auto& c : clients_)
+    if (c->live && c->is_change_safe)
+      for (const auto& p : places_)
+        for (const auto& h : p.node->view(c->service)->hosts)
+          if (h->client_id == c->id && h->shown->weight != c->instance->weight)
+            fault("node " + std::to_string(p.node->id().value)
+                  + " lost the latest registration of " + c->id);
+}
+
 // -- run ----------------------------------------------------------------------
 
 void distro_world::step() {
@@ -462,6 +501,8 @@ std::string distro_world::run() {
       break_things();
       if (chance_.chance(5'000))
         end_some_client();
+      if (chance_.chance(10'000))
+        change_some_client();
       if (chance_.chance(5'000) && clients_.size() < 40)
         add_client(chance_.chance(600'000));
     }
@@ -473,6 +514,8 @@ std::string distro_world::run() {
     step();
   if (fault_.empty())
     check_equal();
+  if (fault_.empty())
+    check_registrations();
   return fault_;
 }
 

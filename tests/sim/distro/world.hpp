@@ -28,7 +28,8 @@ struct distro_faults {
 ///    could before, and that stays up, from the moment it was shown there;
 ///  - the revision that one owner gave never goes back on a node;
 ///  - after a power cut each node serves with what it showed before.
-/// At the end, with everything healed, all nodes show the same: what lives.
+/// At the end, with everything healed, all nodes show the same: what lives, as
+/// it was last registered.
 class distro_world {
 public:
   explicit distro_world(std::uint64_t seed);
@@ -50,6 +51,8 @@ private:
     bool busy = false; ///< a request is under way
     steady_time next{};
     steady_time ended{};
+    /// Its latest registration has to be shown at the end.
+    bool is_change_safe = true;
     /// Of a stream: where it is connected; -1: nowhere.
     int at = -1;
     /// The side of a partition it is on.
@@ -99,6 +102,9 @@ private:
   int some_node(const client& c);
   void add_client(bool beats);
   void end_some_client();
+  void change_some_client();
+  bool agree_on_registration(const client& c) const;
+  void check_registrations();
   void step();
   void check_shown();
   void check_awaited();

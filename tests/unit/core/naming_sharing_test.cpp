@@ -230,3 +230,82 @@ TEST_CASE("sharing: what is kept for a client gives way to what came later") {
     CHECK((view->hosts.back()->client_id == "kept") != is_later);
   }
 }
+
+TEST_CASE("sharing: the later registration wins, whoever keeps the client") {
+  struct row {
+    const char* name;
+    std::uint64_t registered; ///< on the other node; here it is 101
+    bool responsible;
+    bool owned;
+    double weight;
+  };
+  const row rows[] = {
+      {"changed there, kept here", 500, true, true, 5},
+      {"changed there, handed over", 500, false, false, 5},
+      {"changed here, kept here", 50, true, true, 1},
+      {"changed here, sent before it is handed over", 50, false, true, 1},
+      {"unchanged, handed over", 101, false, false, 5},
+      {"an older version there, kept here", 0, true, true, 1},
+      {"an older version there, handed over", 0, false, false, 5},
+  };
+  for (const auto& r : rows) {
+    CAPTURE(r.name);
+    shared_service s;
+    s.revisions.observe(100);
+    REQUIRE(s.core.publish(beating, client_kind::heart_beat, {at("1.1.1.1")},
+                           start));
+    REQUIRE(s.last()->from.registered == 101);
+    auto claim = theirs(beating, 1'000);
+    claim.from.registered = r.registered;
+    auto heavier = *at("1.1.1.1");
+    heavier.weight = 5;
+    claim.instances = {std::make_shared<const instance>(heavier)};
+    s.revisions.observe(claim.from.revision);
+    s.core.apply(claim, r.responsible, start + 1s);
+    const auto said = s.last();
+    REQUIRE(said);
+    CHECK((said->from.owner == s.shared.self) == r.owned);
+    CHECK(said->instances.front()->weight == r.weight);
+    CHECK(said->from.registered == (r.weight == 5 ? r.registered : 101));
+  }
+}
+
+TEST_CASE("sharing: a client that switches twice stays listed") {
+  shared_service s;
+  s.core.apply(theirs("first", 7), false, start);
+  s.core.abandon("first", 7, start);
+  s.revisions.observe(7);
+  REQUIRE(s.core.publish("second", client_kind::stream, {at("1.1.1.1")}, start));
+  REQUIRE(s.shown() == texts{"1.1.1.1"});
+  const auto soon = start + 100ms;
+  s.revisions.observe(1'000);
+
+  SUBCASE("until its third connection registers") {
+    s.core.disconnect("second", soon);
+    CHECK(s.shown() == texts{"1.1.1.1"});
+    s.core.apply(theirs("third", 1'000), false, soon);
+    CHECK(s.shown() == texts{"1.1.1.1"});
+    CHECK(s.core.published_by("second").empty());
+  }
+  SUBCASE("once, if its third connection came first") {
+    s.core.apply(theirs("third", 1'000), false, soon);
+    s.core.disconnect("second", soon);
+    CHECK(s.shown() == texts{"1.1.1.1"});
+  }
+  SUBCASE("only briefly, if it does not return") {
+    s.core.disconnect("second", soon);
+    s.core.expire(soon + rules.switching_kept - 1ms);
+    CHECK(s.shown() == texts{"1.1.1.1"});
+    s.core.expire(soon + rules.switching_kept);
+    CHECK(s.shown().empty());
+  }
+  SUBCASE("not after it has settled") {
+    s.core.disconnect("second", start + rules.switching_kept);
+    CHECK(s.shown().empty());
+  }
+  SUBCASE("but a new client does not") {
+    REQUIRE(s.core.publish("new", client_kind::stream, {at("2.2.2.2")}, start));
+    s.core.disconnect("new", soon);
+    CHECK(s.shown() == texts{"1.1.1.1"});
+  }
+}
