@@ -9,7 +9,7 @@
 
 #include "actors/core/base/clock.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/musterctl/certificates.hpp"
+#include "tools/musterctl/tls/certificates.hpp"
 
 namespace muster::test {
 

@@ -1,12 +1,13 @@
 # The command line, and the making of certificates, which tests use as well.
 find_package(CLI11 REQUIRED)
-file(GLOB sources CONFIGURE_DEPENDS "*.cpp" "apollo/*.cpp" "conflux/*.cpp")
+file(GLOB sources CONFIGURE_DEPENDS "*.cpp" "*/*.cpp" "migrate/apollo/*.cpp")
+list(FILTER sources EXCLUDE REGEX "/tool/main\\.cpp$")
 muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 24
   DEPS muster_core muster_accounts muster_http_client muster_version
   CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres
   muster_storage_mysql yaml-cpp)
-add_subdirectory(archive)
+add_subdirectory(backup/archive)
 target_link_libraries(muster_ctl PRIVATE muster_ctl_archive)
 add_executable(musterctl tool/main.cpp)
 target_link_libraries(musterctl PRIVATE muster_ctl muster_options)

@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "tools/musterctl/certificates.hpp"
+#include "tools/musterctl/tls/certificates.hpp"
 
 namespace muster::test {
 

@@ -14,7 +14,7 @@
 #include "tests/support/http2_client.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/unit/grpc/fixture.hpp"
-#include "tools/musterctl/certificates.hpp"
+#include "tools/musterctl/tls/certificates.hpp"
 
 using namespace muster;
 using namespace muster::test;

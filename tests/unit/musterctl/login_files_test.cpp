@@ -11,8 +11,8 @@
 #include <string_view>
 
 #include "tests/support/temporary_directory.hpp"
-#include "tools/musterctl/login_files.hpp"
-#include "tools/musterctl/password_input.hpp"
+#include "tools/musterctl/client/login_files.hpp"
+#include "tools/musterctl/io/password_input.hpp"
 
 using namespace muster;
 using namespace muster::ctl;

@@ -1,7 +1,7 @@
 // What musterctl makes of a node's answers about the members.
 #include <doctest/doctest.h>
 
-#include "tools/musterctl/member_text.hpp"
+#include "tools/musterctl/cluster/member_text.hpp"
 
 using namespace muster;
 using namespace muster::ctl;

@@ -1,7 +1,7 @@
 // What musterctl makes of a node's answers about accounts.
 #include <doctest/doctest.h>
 
-#include "tools/musterctl/account_client.hpp"
+#include "tools/musterctl/accounts/account_client.hpp"
 
 using namespace muster;
 using namespace muster::ctl;

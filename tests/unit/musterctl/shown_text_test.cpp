@@ -1,7 +1,7 @@
 // Texts that users wrote, as musterctl shows them.
 #include <doctest/doctest.h>
 
-#include "tools/musterctl/shown_text.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
 
 using namespace muster::ctl;
 

@@ -12,8 +12,8 @@
 
 #include "actors/core/cluster/node_role.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/musterctl/certificates.hpp"
-#include "tools/musterctl/tls_files.hpp"
+#include "tools/musterctl/tls/certificates.hpp"
+#include "tools/musterctl/tls/tls_files.hpp"
 
 using namespace muster;
 

@@ -5,10 +5,10 @@
 #include <unistd.h>
 
 #include "actors/core/base/utc_text.hpp"
+#include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/conflux/client.hpp"
-#include "tools/musterctl/contents.hpp"
-#include "tools/musterctl/login_files.hpp"
-#include "tools/musterctl/password_input.hpp"
+#include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/password_input.hpp"
 
 namespace muster::ctl::conflux {
 

@@ -4,7 +4,7 @@
 #include <set>
 
 #include "tools/musterctl/conflux/plan.hpp"
-#include "tools/musterctl/contents.hpp"
+#include "tools/musterctl/io/contents.hpp"
 
 namespace muster::ctl::conflux {
 

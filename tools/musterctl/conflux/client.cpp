@@ -12,9 +12,9 @@
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/percent.hpp"
 #include "protocols/http_client/fetch.hpp"
-#include "tools/musterctl/contents.hpp"
-#include "tools/musterctl/login_files.hpp"
-#include "tools/musterctl/shown_text.hpp"
+#include "tools/musterctl/client/login_files.hpp"
+#include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl::conflux {
 

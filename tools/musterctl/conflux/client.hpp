@@ -5,9 +5,9 @@
 #include <string>
 
 #include "protocols/http_client/trust_store.hpp"
+#include "tools/musterctl/client/node_client.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/conflux/wishes.hpp"
-#include "tools/musterctl/node_client.hpp"
 
 /// Conflux' door as its commands use it.
 namespace muster::ctl::conflux {

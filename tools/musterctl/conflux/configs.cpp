@@ -5,7 +5,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "tools/musterctl/conflux/client.hpp"
-#include "tools/musterctl/contents.hpp"
+#include "tools/musterctl/io/contents.hpp"
 
 namespace muster::ctl::conflux {
 

@@ -10,7 +10,7 @@
 #include "actors/core/base/lines.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "tools/musterctl/shown_text.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl::conflux {
 

@@ -11,7 +11,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/releases/rules.hpp"
-#include "tools/musterctl/contents.hpp"
+#include "tools/musterctl/io/contents.hpp"
 
 namespace muster::ctl::conflux {
 

@@ -9,7 +9,7 @@
 #include <openssl/sha.h>
 
 #include "actors/core/base/percent.hpp"
-#include "tools/musterctl/text_diff.hpp"
+#include "tools/musterctl/io/text_diff.hpp"
 
 namespace muster::ctl::conflux {
 

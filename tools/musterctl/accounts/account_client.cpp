@@ -1,0 +1,35 @@
+#include "tools/musterctl/accounts/account_client.hpp"
+
+#include "tools/musterctl/client/json_fields.hpp"
+
+namespace muster::ctl {
+
+const list_kind users{"/v3/auth/user", {"username"}};
+const list_kind roles{"/v3/auth/role", {"role", "username"}};
+const list_kind permissions{"/v3/auth/permission",
+                            {"role", "resource", "action"}};
+
+result<std::string> log_in(const node_client& at, const std::string& user,
+                           const std::string& password) {
+  const auto body =
+      at.ask({.method = "POST",
+              .path = std::string(users.path) + "/login",
+              .form = {{"username", user}, {"password", password}}});
+  if (!body)
+    return std::unexpected(body.error());
+  const auto fields = object_in(*body);
+  if (!fields)
+    return std::unexpected(fields.error());
+  auto token = text_in(*fields, "accessToken");
+  if (token.empty())
+    return fail(errc::data_loss, at.name() + " answered without a token");
+  // What Nacos' servers say while they take any password.
+  if (token == "AUTH_DISABLED")
+    return fail(errc::failed_precondition,
+                at.name()
+                    + " has accounts switched off (core.auth.enabled): all "
+                      "commands work without a log-in");
+  return token;
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,179 @@
+// musterctl role …, musterctl permission …
+#include <memory>
+
+#include <CLI/CLI.hpp>
+
+#include "tools/musterctl/accounts/account_client.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/commands.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+struct role_request {
+  node_options at;
+  std::string role, user, resource, action;
+  std::string format;
+  bool of_all = false;
+};
+
+parameters binding(const role_request& wanted) {
+  return {{"role", wanted.role}, {"username", wanted.user}};
+}
+
+parameters permission(const role_request& wanted) {
+  return {{"role", wanted.role},
+          {"resource", wanted.resource},
+          {"action", wanted.action}};
+}
+
+result<std::string> show(const role_request& wanted, const list_kind& what,
+                         const parameters& filter) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto all = list(*node, what, filter);
+  if (!all)
+    return std::unexpected(all.error());
+  return shown(*all, wanted.format);
+}
+
+result<std::string> add(const role_request& wanted, const list_kind& what,
+                        const parameters& row) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  if (const auto done = change(*node, "POST", what.path, row); !done)
+    return std::unexpected(done.error());
+  return printable(wanted.role) + ": done\n";
+}
+
+/// Whether `rows` has one with exactly these values.
+bool has(const text_table& rows, const parameters& values) {
+  for (const auto& row : rows.rows) {
+    bool same = true;
+    for (std::size_t i = 0; i < row.size(); ++i)
+      same = same && (values[i].second.empty() || row[i] == values[i].second);
+    if (same)
+      return true;
+  }
+  return false;
+}
+
+/// The API takes any name, and what is misspelt would still count: `missing`
+/// says that it is not there.
+result<std::string> remove(const role_request& wanted, const list_kind& what,
+                           const parameters& row, const std::string& missing) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const parameters of_role{{"role", wanted.role}};
+  auto known = list(*node, what, of_role);
+  bool is_there = known && has(*known, row);
+  // A role that nobody has may still have permissions.
+  if (known && !is_there && wanted.of_all) {
+    known = list(*node, permissions, of_role);
+    is_there = known && !known->rows.empty();
+  }
+  if (!known)
+    return std::unexpected(known.error());
+  if (!is_there)
+    return fail(errc::not_found, printable(missing));
+  if (const auto done = change(*node, "DELETE", what.path, row); !done)
+    return std::unexpected(done.error());
+  return printable(wanted.role) + ": done\n";
+}
+
+result<std::string> remove_role(const role_request& wanted) {
+  return remove(wanted, roles, binding(wanted),
+                wanted.of_all
+                    ? "there is no role '" + wanted.role + "'"
+                    : "the user '" + wanted.user + "' does not have the role '"
+                          + wanted.role + "'");
+}
+
+result<std::string> remove_permission(const role_request& wanted) {
+  return remove(wanted, permissions, permission(wanted),
+                "the role '" + wanted.role + "' has no permission '"
+                    + wanted.action + "' for '" + wanted.resource + "'");
+}
+
+} // namespace
+
+void add_role(CLI::App& app, action& chosen) {
+  auto* role = app.add_subcommand("role", "Which roles users have");
+  role->require_subcommand(1);
+  const auto wanted = std::make_shared<role_request>();
+  add_node_options(*role, wanted->at);
+
+  auto* all = role->add_subcommand("list", "Shows who has which role");
+  all->add_option("--role", wanted->role, "Only this one");
+  all->add_option("--user", wanted->user, "Only of this user");
+  add_output_option(*all, wanted->format);
+  all->callback([wanted, &chosen] {
+    chosen = [wanted] { return show(*wanted, roles, binding(*wanted)); };
+  });
+
+  auto* addition = role->add_subcommand(
+      "add", "Gives a role to a user; a new one has no permissions");
+  addition->add_option("role", wanted->role, "The role")->required();
+  addition->add_option("--user", wanted->user, "Who gets it")->required();
+  addition->callback([wanted, &chosen] {
+    chosen = [wanted] { return add(*wanted, roles, binding(*wanted)); };
+  });
+
+  auto* removal = role->add_subcommand("remove", "Takes a role from a user");
+  removal->add_option("role", wanted->role, "The role")->required();
+  auto* user = removal->add_option("--user", wanted->user, "Who loses it");
+  removal
+      ->add_flag("--all", wanted->of_all,
+                 "Takes it from everybody, and deletes its permissions")
+      ->excludes(user);
+  removal->callback([wanted, &chosen] {
+    if (wanted->user.empty() && !wanted->of_all)
+      throw CLI::RequiredError("--user or --all");
+    chosen = [wanted] { return remove_role(*wanted); };
+  });
+}
+
+void add_permission(CLI::App& app, action& chosen) {
+  auto* group = app.add_subcommand("permission", "What roles may do");
+  group->require_subcommand(1);
+  const auto wanted = std::make_shared<role_request>();
+  add_node_options(*group, wanted->at);
+
+  auto* all = group->add_subcommand("list", "Shows all permissions");
+  all->add_option("--role", wanted->role, "Only of this role");
+  add_output_option(*all, wanted->format);
+  all->callback([wanted, &chosen] {
+    chosen = [wanted] {
+      return show(*wanted, permissions, {{"role", wanted->role}});
+    };
+  });
+
+  const auto name_it = [&wanted](CLI::App& command) {
+    command.add_option("--role", wanted->role, "Whose it is")->required();
+    command
+        .add_option("--resource", wanted->resource,
+                    "NAMESPACE:GROUP:TYPE/NAME, such as 'public:*:*'")
+        ->required();
+    command.add_option("--action", wanted->action, "r (read), w (write) or rw")
+        ->required()
+        ->check(CLI::IsMember({"r", "w", "rw"}));
+  };
+  auto* addition = group->add_subcommand("add", "Lets a role do something");
+  name_it(*addition);
+  addition->callback([wanted, &chosen] {
+    chosen = [wanted] {
+      return add(*wanted, permissions, permission(*wanted));
+    };
+  });
+  auto* removal = group->add_subcommand("remove", "No longer lets it do that");
+  name_it(*removal);
+  removal->callback([wanted, &chosen] {
+    chosen = [wanted] { return remove_permission(*wanted); };
+  });
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,165 @@
+// musterctl user …
+#include <cstdio>
+#include <memory>
+
+#include <CLI/CLI.hpp>
+
+#include "actors/accounts/passwords.hpp"
+#include "tools/musterctl/accounts/account_client.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/login_files.hpp"
+#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/password_input.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+struct user_request {
+  node_options at;
+  std::string name;
+  std::string format;
+  bool is_first_admin = false;
+  bool asks_password = false;
+  bool draws_password = false;
+};
+
+result<std::string> list_users(const user_request& wanted) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto all = list(*node, users);
+  if (!all)
+    return std::unexpected(all.error());
+  return shown(*all, wanted.format);
+}
+
+/// One that is drawn is the result, alone, so that a script can take it.
+std::string told(const std::string& user, bool drawn,
+                 const std::string& password) {
+  if (!drawn)
+    return printable(user) + ": done\n";
+  std::fprintf(stderr, "%s has this password, which is shown only now:\n",
+               printable(user).c_str());
+  return password + '\n';
+}
+
+result<std::string> add_user(const user_request& wanted) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto password = wanted.asks_password ? read_new_password(wanted.name)
+                                             : accounts::draw_password();
+  if (!password)
+    return std::unexpected(password.error());
+  const std::string path = users.path;
+  const auto done =
+      wanted.is_first_admin
+          ? change(*node, "POST", path + "/admin", {{"password", *password}})
+          : change(*node, "POST", path,
+                   {{"username", wanted.name}, {"password", *password}});
+  if (!done)
+    return std::unexpected(done.error());
+  return told(wanted.name, !wanted.asks_password, *password);
+}
+
+result<std::string> remove_user(const user_request& wanted) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const parameters who{{"username", wanted.name}};
+  // The API takes any name, and one that is misspelt is still there.
+  const auto known = list(*node, users, who);
+  if (!known)
+    return std::unexpected(known.error());
+  if (known->rows.empty())
+    return fail(errc::not_found,
+                "there is no user '" + printable(wanted.name) + "'");
+  if (const auto done = change(*node, "DELETE", users.path, who); !done)
+    return std::unexpected(done.error());
+  return printable(wanted.name) + ": done\n";
+}
+
+/// A new password ends the tokens of before, also that of the log-in here.
+result<void> log_in_again(const node_client& node,
+                          const std::string& password) {
+  const auto& user = node.login().user;
+  const auto files = login_files::of_user();
+  const auto token = log_in(node, user, password);
+  const auto saved =
+      files && token ? files->save(node.where(), {user, *token, node.ca()})
+                     : std::unexpected(token ? files.error() : token.error());
+  if (!saved)
+    return fail(saved.error().code, "the new password counts, but you have to "
+                                    "log in again: "
+                                        + saved.error().message);
+  return {};
+}
+
+result<std::string> set_password(const user_request& wanted) {
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto password = wanted.draws_password ? accounts::draw_password()
+                                              : read_new_password(wanted.name);
+  if (!password)
+    return std::unexpected(password.error());
+  if (const auto done =
+          change(*node, "PUT", users.path,
+                 {{"username", wanted.name}, {"newPassword", *password}});
+      !done)
+    return std::unexpected(done.error());
+  if (node->login().user == wanted.name)
+    if (const auto done = log_in_again(*node, *password); !done)
+      std::fprintf(stderr, "%s\n", done.error().message.c_str());
+  return told(wanted.name, wanted.draws_password, *password);
+}
+
+void add_user_add(CLI::App& user, const std::shared_ptr<user_request>& wanted,
+                  action& chosen) {
+  auto* command = user.add_subcommand(
+      "add", "Makes a user, with a password that is drawn and shown once");
+  auto* name = command->add_option("name", wanted->name, "The new user");
+  auto* first = command->add_flag(
+      "--first-admin", wanted->is_first_admin,
+      "Makes the first administrator, nacos, which needs no log-in");
+  name->excludes(first);
+  command->add_flag("--ask-password", wanted->asks_password,
+                    "Reads a password, from the terminal or standard input");
+  command->callback([wanted, &chosen] {
+    if (wanted->is_first_admin)
+      wanted->name = "nacos";
+    if (wanted->name.empty())
+      throw CLI::RequiredError("name");
+    chosen = [wanted] { return add_user(*wanted); };
+  });
+}
+
+} // namespace
+
+void add_user(CLI::App& app, action& chosen) {
+  auto* user = app.add_subcommand("user", "Who may log in");
+  user->require_subcommand(1);
+  const auto wanted = std::make_shared<user_request>();
+  add_node_options(*user, wanted->at);
+  auto* all = user->add_subcommand("list", "Shows all users");
+  add_output_option(*all, wanted->format);
+  all->callback(
+      [wanted, &chosen] { chosen = [wanted] { return list_users(*wanted); }; });
+  add_user_add(*user, wanted, chosen);
+  auto* removal = user->add_subcommand("remove", "Deletes a user");
+  removal->add_option("name", wanted->name, "The user")->required();
+  removal->callback([wanted, &chosen] {
+    chosen = [wanted] { return remove_user(*wanted); };
+  });
+  auto* password = user->add_subcommand(
+      "password", "Reads a new password, from the terminal or standard input");
+  password->add_option("name", wanted->name, "Whose it is")->required();
+  password->add_flag("--draw", wanted->draws_password,
+                     "Draws one instead, and shows it once");
+  password->callback([wanted, &chosen] {
+    chosen = [wanted] { return set_password(*wanted); };
+  });
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,135 @@
+#include "tools/musterctl/api/api_client.hpp"
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+
+#include <boost/json.hpp>
+
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/io/contents.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+/// As long as an import may take.
+constexpr milliseconds patience{900'000};
+
+bool is_visible(char c) {
+  return c > ' ' && c < 127;
+}
+
+bool is_control(char c) {
+  return (static_cast<unsigned char>(c) < ' ' && c != '\t') || c == 127;
+}
+
+/// Without a context path Nacos has some paths below `/v1`, too.
+bool is_consuls(std::string_view target) {
+  constexpr std::array of_nacos{"/v1/auth/", "/v1/cmdb/", "/v1/console/",
+                                "/v1/core/", "/v1/cs/",   "/v1/ns/"};
+  return target.starts_with("/v1/")
+         && std::ranges::none_of(of_nacos, [target](const char* path) {
+              return target.starts_with(path);
+            });
+}
+
+/// The first `=` or `@` ends the name.
+result<parameters::value_type> field_in(const std::string& text) {
+  const auto at = text.find_first_of("=@");
+  if (at == 0 || at == std::string::npos)
+    return fail(errc::invalid_argument, "-d takes NAME=VALUE or NAME@FILE");
+  const auto rest = text.substr(at + 1);
+  auto value = text[at] == '@' ? read_file(rest) : rest;
+  if (!value)
+    return std::unexpected(value.error());
+  return parameters::value_type{text.substr(0, at), std::move(*value)};
+}
+
+result<parameters::value_type> header_in(std::string_view text) {
+  const auto colon = text.find(':');
+  if (colon == 0 || colon == std::string_view::npos
+      || !std::ranges::all_of(text.substr(0, colon), is_visible)
+      || std::ranges::any_of(text, is_control))
+    return fail(errc::invalid_argument, "-H takes 'Name: value', in one line");
+  // Blanks around a header's value do not count.
+  return parameters::value_type{text.substr(0, colon), text.substr(colon + 1)};
+}
+
+result<node_request> request_of(const api_request& wanted) {
+  if (!wanted.target.starts_with('/')
+      || !std::ranges::all_of(wanted.target, is_visible))
+    return fail(errc::invalid_argument,
+                "the target is a path that begins with /, percent-encoded");
+  auto body =
+      wanted.body_file.empty() ? wanted.body : read_file(wanted.body_file);
+  if (!body)
+    return std::unexpected(body.error());
+  node_request out{.method = wanted.method,
+                   .path = wanted.target,
+                   .bytes = std::move(*body),
+                   .at_most = patience,
+                   .answer_bytes_max = file_bytes_max};
+  for (const auto& text : wanted.fields) {
+    auto field = field_in(text);
+    if (!field)
+      return std::unexpected(field.error());
+    out.form.push_back(std::move(*field));
+  }
+  for (const auto& text : wanted.headers) {
+    auto header = header_in(text);
+    if (!header)
+      return std::unexpected(header.error());
+    out.headers.push_back(std::move(*header));
+  }
+  return out;
+}
+
+/// Some refusals come with status 200.
+result<void> check_answer(const api_request& wanted, const std::string& body) {
+  const std::string_view target = wanted.target;
+  const bool reads = wanted.method == "GET";
+  const auto said_no = fail(errc::failed_precondition, "the answer is false");
+  if (!reads && (body == "false" || body == "false\n"))
+    return said_no;
+  // These hand out what users wrote, which may look like anything.
+  if (is_consuls(target)
+      || (reads
+          && target.substr(0, target.find('?')).ends_with("/v1/cs/configs")))
+    return {};
+  const auto envelope = object_in(body);
+  if (!envelope || !envelope->contains("code")
+      || !envelope->contains("message"))
+    return {};
+  // Those of v1 say 200 for done.
+  if (const auto code = number_in(*envelope, "code"); code != 0 && code != 200)
+    return fail(errc::failed_precondition, "code " + std::to_string(code) + ": "
+                                               + refusal_in(200, body).message);
+  if (const auto* data = envelope->if_contains("data");
+      !reads && data != nullptr && *data == false)
+    return said_no;
+  return {};
+}
+
+} // namespace
+
+result<std::string> ask_api(const api_request& wanted) {
+  const auto sent = request_of(wanted);
+  if (!sent)
+    return std::unexpected(sent.error());
+  // Consul would take an account's token for one of its own, and refuse it.
+  const auto node = is_consuls(wanted.target)
+                        ? node_client::of_nobody(wanted.at)
+                        : node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto body = node->ask(*sent);
+  if (!body)
+    return std::unexpected(body.error());
+  if (const auto done = check_answer(wanted, *body); !done)
+    return fail(done.error().code,
+                node->name() + " refused: " + done.error().message);
+  return for_output(*body);
+}
+
+} // namespace muster::ctl

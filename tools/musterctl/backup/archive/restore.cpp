@@ -1,0 +1,146 @@
+#include "tools/musterctl/backup/archive/restore.hpp"
+
+#include <cerrno>
+#include <random>
+#include <system_error>
+
+#include <sys/stat.h>
+
+#include "actors/core/model/apollo/clients/numbers.hpp"
+#include "actors/core/model/table.hpp"
+#include "storage/rocksdb/engine.hpp"
+
+namespace muster::archive {
+
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Within the data directory, which may be a file system of its own.
+constexpr const char* unfinished = "unfinished-restore";
+
+/// Who the members were, and what tied them to their SQL mirror.
+bool is_of_old_cluster(table_id table, std::string_view key) {
+  std::string name;
+  return table == table_id::cluster || table == model::apollo::door_table
+         || (table == table_id::secret && key_codec::decode(key, name)
+             && name.starts_with("sql."));
+}
+
+/// Leaves a group as if its only voter had written the rows and compacted its
+/// log. The log goes on behind the archive's position, since ids and indexes
+/// that clients know are positions in it.
+class group_importer final : public importer {
+public:
+  group_importer(storage::engine& stores, partition_id partition)
+      : stores_(stores), partition_(partition),
+        rows_(stores.tables().import_group(partition)) {}
+
+  result<void> add(table_id table, std::string_view key,
+                   std::string_view value) override {
+    return is_of_old_cluster(table, key) ? result<void>{}
+                                         : rows_->add(table, key, value);
+  }
+
+  result<void> finish(const raft::snapshot_meta& meta) override {
+    auto alone = meta;
+    alone.members.voters.push_back(stores_.owner().node);
+    if (auto done = rows_->finish(alone); !done)
+      return done;
+    if (auto done = stores_.logs().compact(partition_, alone); !done)
+      return done;
+    // Terms in a log never fall.
+    const raft::append_batch term{
+        partition_, raft::hard_state{meta.last.term, node_id{}}, {}};
+    return stores_.logs().append({&term, 1});
+  }
+
+private:
+  storage::engine& stores_;
+  partition_id partition_;
+  std::unique_ptr<importer> rows_;
+};
+
+/// `own`: a name that may be there.
+result<void> check_empty(const fs::path& directory, std::string_view own = {}) {
+  std::error_code problem;
+  for (fs::directory_iterator at(directory, problem), end;
+       !problem && at != end; at.increment(problem))
+    if (const auto name = at->path().filename().string();
+        name != own && name != "lost+found")
+      return fail(errc::failed_precondition,
+                  directory.string() + " is not empty (it has " + name
+                      + "): a restore needs a new or empty directory");
+  if (problem && problem != std::errc::no_such_file_or_directory)
+    return fail(errc::invalid_argument,
+                directory.string() + ": " + problem.message());
+  return {};
+}
+
+/// With ids of its own, by which it refuses members of the old cluster.
+result<void> fill(const fs::path& directory, const fs::path& file,
+                  const manifest& checked) {
+  std::random_device device;
+  std::uniform_int_distribution<std::uint64_t> any(1);
+  storage::engine_options options;
+  options.data.directory = directory;
+  options.data.fresh = {
+      node_id{any(device)}, "muster-" + std::to_string(any(device)),
+      static_cast<std::uint32_t>(checked.positions.size() - 1)};
+  const auto stores = storage::engine::open(options);
+  if (!stores)
+    return std::unexpected(stores.error());
+  const auto found = read(file, [&stores](partition_id partition) {
+    return std::make_unique<group_importer>(**stores, partition);
+  });
+  if (!found)
+    return std::unexpected(found.error());
+  if (found->about.positions != checked.positions)
+    return fail(errc::aborted, file.string() + " was replaced meanwhile");
+  return {};
+}
+
+result<void> move_up(const fs::path& directory) {
+  // A node may have been started there while the archive was checked.
+  if (auto empty = check_empty(directory, unfinished); !empty)
+    return empty;
+  for (const char* name : {"db", "tables", "IDENTITY"}) {
+    const auto from = directory / unfinished / name;
+    if (std::rename(from.c_str(), (directory / name).c_str()) != 0)
+      return system_failure(from, "cannot move");
+    if (auto synced = sync_directory(directory); !synced)
+      return synced;
+  }
+  return {};
+}
+
+} // namespace
+
+result<summary> restore(const fs::path& file, const fs::path& directory) {
+  if (const auto empty = check_empty(directory); !empty)
+    return std::unexpected(empty.error());
+  auto checked = read(file);
+  if (!checked)
+    return checked;
+  const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
+  if (!is_new && errno != EEXIST)
+    return system_failure(directory, "cannot make the directory");
+  // Of two restores at once, one fails here.
+  const auto work = directory / unfinished;
+  if (::mkdir(work.c_str(), S_IRWXU) != 0)
+    return system_failure(work, "cannot make the directory");
+  auto done = is_new ? sync_directory(directory / "..") : result<void>{};
+  if (done)
+    done = fill(work, file, checked->about);
+  if (done)
+    done = move_up(directory);
+  std::error_code ignored;
+  fs::remove_all(work, ignored);
+  if (done)
+    return checked;
+  if (is_new)
+    fs::remove(directory, ignored);
+  return std::unexpected(done.error());
+}
+
+} // namespace muster::archive

@@ -1,0 +1,103 @@
+// musterctl backup, verify and restore.
+#include <algorithm>
+#include <cstdio>
+#include <memory>
+#include <string>
+#include <thread>
+
+#include <CLI/CLI.hpp>
+
+#include "actors/core/base/utc_text.hpp"
+#include "tools/musterctl/backup/archive/restore.hpp"
+#include "tools/musterctl/backup/backup_cut.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/commands.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+/// Between tries. It grows, since each of them may hold writes.
+constexpr milliseconds pause_min{1'000}, pause_max{16'000};
+
+struct archive_request {
+  node_options at;
+  std::string file, directory;
+  std::uint32_t timeout_s = 60;
+};
+
+void print_note(const std::string& text) {
+  std::fprintf(stderr, "%s\n", printable(text).c_str());
+}
+
+result<std::string> described(const std::string& name,
+                              const result<archive::summary>& done) {
+  if (!done)
+    return fail(done.error().code, printable(done.error().message));
+  const auto& about = done->about;
+  return name + ": " + std::to_string(done->rows) + " rows, "
+         + std::to_string(done->bytes) + " bytes, as of "
+         + utc_text(about.time_ms) + "Z, Muster "
+         + printable(about.made_by.version) + ", storage.partitions="
+         + std::to_string(about.positions.size() - 1) + "\n";
+}
+
+result<archive::summary> back_up(const archive_request& wanted) {
+  const auto first = backup_client::open(wanted.at);
+  if (!first)
+    return std::unexpected(first.error());
+  auto file = archive::frame_writer::create(wanted.file);
+  if (!file)
+    return std::unexpected(file.error());
+  const auto latest =
+      system_clock().steady() + std::chrono::seconds(wanted.timeout_s);
+  for (auto pause = pause_min;; pause = std::min(2 * pause, pause_max)) {
+    backup_cut cut(*first, &print_note);
+    const auto about = cut.make();
+    if (about) {
+      print_note("writes were held for " + std::to_string(cut.held().count())
+                 + " ms");
+      return archive::write(*file, *about,
+                            std::bind_front(&backup_cut::part, &cut));
+    }
+    const auto& why = about.error();
+    const bool may_pass =
+        why.retriable() || why.code == errc::deadline_exceeded;
+    if (!may_pass || system_clock().steady() + pause >= latest)
+      return std::unexpected(why);
+    print_note("trying again: " + why.message);
+    std::this_thread::sleep_for(pause);
+  }
+}
+
+} // namespace
+
+void add_backup(CLI::App& app, action& chosen) {
+  const auto wanted = std::make_shared<archive_request>();
+  const auto add = [&](const char* name, const char* about,
+                       const action& what) {
+    auto* command = app.add_subcommand(name, about);
+    command->add_option("file", wanted->file, "The archive")->required();
+    command->callback([&chosen, what] { chosen = what; });
+    return command;
+  };
+  auto* backup =
+      add("backup", "Write all data of a running cluster to a new archive",
+          [wanted] { return described(wanted->file, back_up(*wanted)); });
+  add_node_options(*backup, wanted->at);
+  backup->add_option(
+      "--timeout", wanted->timeout_s,
+      "Seconds to keep trying while the cluster is not ready for it (60)");
+  add("verify", "Check that an archive is whole", [wanted] {
+    return described(wanted->file, archive::read(wanted->file));
+  });
+  auto* restore = add(
+      "restore", "Make a new node's data directory from an archive", [wanted] {
+        return described(wanted->directory,
+                         archive::restore(wanted->file, wanted->directory));
+      });
+  restore->add_option("--data", wanted->directory, "A new or empty directory")
+      ->required();
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,169 @@
+#include "tools/musterctl/backup/backup_cut.hpp"
+
+#include <algorithm>
+#include <future>
+#include <thread>
+
+namespace muster::ctl {
+
+namespace {
+
+/// The longest that nodes grant.
+constexpr milliseconds hold_max{2'000};
+/// Pins expire after two minutes, also while other members are being read.
+constexpr milliseconds renew_every{20'000};
+
+steady_time now() {
+  return system_clock().steady();
+}
+
+} // namespace
+
+backup_cut::~backup_cut() {
+  // What cannot be released expires.
+  (void)with_each([](const member& each) {
+    return each.pins.empty() ? result<void>{} : each.client.release_pins();
+  });
+}
+
+result<void> backup_cut::with_each(
+    const std::function<result<void>(const member&)>& ask) const {
+  std::vector<std::future<result<void>>> answers;
+  answers.reserve(members_.size());
+  for (const auto& each : members_)
+    answers.push_back(std::async(std::launch::async, ask, std::cref(each)));
+  for (auto& each : answers)
+    if (auto done = each.get(); !done)
+      return done;
+  return {};
+}
+
+/// Before any write waits, so that none waits for a member that stands still.
+result<void> backup_cut::find_members() {
+  const auto first = members_.front().client;
+  const auto known = first.survey();
+  if (!known)
+    return std::unexpected(known.error());
+  members_.front().said = *known;
+  const auto meet = [&](const backup_survey::other& who) -> result<member> {
+    const auto client = first.at(who.address);
+    if (!client)
+      return std::unexpected(client.error());
+    const auto said = client->survey();
+    if (!said)
+      return std::unexpected(said.error());
+    // From here the address may lead to a node of another cluster.
+    if (said->process != who.process
+        || said->partitions.size() != known->partitions.size())
+      return fail(errc::unavailable, who.address + " is not the process that "
+                                         + first.name() + " knows");
+    return member{*client, *said};
+  };
+  std::vector<std::future<result<member>>> others;
+  others.reserve(known->others.size());
+  for (const auto& each : known->others)
+    others.push_back(std::async(std::launch::async, meet, each));
+  for (auto& each : others) {
+    if (auto met = each.get())
+      members_.push_back(std::move(*met));
+    else
+      tell_("going on without a member: " + met.error().message);
+  }
+  return {};
+}
+
+/// Leaders first: they are never behind, and are spread over the members.
+result<void> backup_cut::choose_sources() {
+  about_.positions.resize(members_.front().said.partitions.size());
+  for (std::size_t p = 0; p < about_.positions.size(); ++p) {
+    auto& best =
+        *std::ranges::max_element(members_, {}, [p](const member& each) {
+          const auto& there = each.said.partitions[p];
+          return std::pair{there.held, there.leads};
+        });
+    if (!best.said.partitions[p].held)
+      return fail(errc::unavailable,
+                  "no member that can be reached has partition "
+                      + std::to_string(p));
+    best.pins.emplace_back(p);
+    sources_.push_back(&best);
+  }
+  const auto newest =
+      std::ranges::max_element(members_, {}, [](const member& each) {
+        return std::pair{each.said.runs.data_format,
+                         each.said.runs.command_set};
+      });
+  about_.made_by = newest->said.runs;
+  return {};
+}
+
+result<void> backup_cut::pin_all() {
+  return with_each([this](const member& each) -> result<void> {
+    if (each.pins.empty())
+      return {};
+    const auto positions = each.client.pin(each.pins);
+    if (!positions)
+      return std::unexpected(positions.error());
+    // No two members have the same partition to write to.
+    for (std::size_t i = 0; i < each.pins.size(); ++i)
+      about_.positions[each.pins[i].value] = (*positions)[i];
+    return {};
+  });
+}
+
+/// Writes that were in a log before the hold are still committed during it.
+result<void> backup_cut::pin_until_proven(steady_time latest) {
+  for (milliseconds pause{2};; pause *= 2) {
+    if (auto pinned = pin_all(); !pinned)
+      return pinned;
+    about_.time_ms = to_unix_ms(system_clock().wall());
+    const auto after = members_.front().client.survey();
+    if (!after)
+      return std::unexpected(after.error());
+    if (std::ranges::equal(about_.positions, after->partitions, {},
+                           &raft::log_position::index,
+                           &backup_survey::partition::committed))
+      return {};
+    if (now() + pause >= latest)
+      return fail(errc::unavailable,
+                  "the partitions did not come to rest: their leaders are "
+                  "slow, or cannot be reached from here");
+    std::this_thread::sleep_for(pause);
+  }
+}
+
+result<archive::manifest> backup_cut::make() {
+  if (const auto found = find_members(); !found)
+    return std::unexpected(found.error());
+  if (const auto chosen = choose_sources(); !chosen)
+    return std::unexpected(chosen.error());
+  const auto hold = [this](milliseconds at_most) {
+    return with_each([at_most](const member& each) {
+      return each.client.hold_writes(at_most);
+    });
+  };
+  const auto began = renewed_ = now();
+  auto proven = hold(hold_max);
+  if (proven)
+    proven = pin_until_proven(began + hold_max);
+  // A hold that cannot be ended ends by itself.
+  const bool has_ended = hold(milliseconds{0}).has_value();
+  held_ = has_ended ? std::min(now() - began, hold_max) : hold_max;
+  if (!proven)
+    return std::unexpected(proven.error());
+  return about_;
+}
+
+result<std::string> backup_cut::part(partition_id partition,
+                                     std::uint64_t number) {
+  if (now() - renewed_ >= renew_every) {
+    renewed_ = now();
+    // A pin that is lost is found when it is read.
+    (void)with_each([](const member& each) {
+      return each.pins.empty() ? result<void>{} : each.client.renew_pins();
+    });
+  }
+  return sources_.at(partition.value)->client.part(partition, number);
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,139 @@
+#include "tools/musterctl/client/nacos_api.hpp"
+
+#include <array>
+#include <charconv>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+#include <boost/json.hpp>
+
+#include "tools/musterctl/client/json_fields.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+namespace json = boost::json;
+
+/// With the longest names, some hundred KiB.
+constexpr const char* rows_a_page = "200";
+
+/// Boost would write a weight of 2.5 as 2.5E0.
+std::string json_text_of(const json::value* value) {
+  if (value == nullptr)
+    return "null";
+  if (!value->is_double())
+    return json::serialize(*value);
+  std::array<char, 32> digits{};
+  const auto end =
+      std::to_chars(digits.begin(), digits.end(), value->get_double());
+  return {digits.data(), end.ptr};
+}
+
+} // namespace
+
+std::int64_t number_in(const json::object& from, const char* name) {
+  const auto* value = from.if_contains(name);
+  return value != nullptr && value->is_int64() ? value->get_int64() : -1;
+}
+
+result<json::object> object_in(const std::string& body) {
+  boost::system::error_code broken;
+  auto parsed = json::parse(body, broken);
+  if (broken || !parsed.is_object())
+    return fail(errc::data_loss, "the answer is not that of a node");
+  return std::move(parsed.get_object());
+}
+
+result<json::value> data_in(const std::string& body) {
+  auto envelope = object_in(body);
+  if (!envelope)
+    return std::unexpected(envelope.error());
+  if (number_in(*envelope, "code") != 0)
+    return std::unexpected(refusal_in(200, body));
+  const auto* data = envelope->if_contains("data");
+  return data != nullptr ? *data : json::value{};
+}
+
+result<json::value> ask_data(const node_client& at, const node_request& what) {
+  const auto body = at.ask(what);
+  if (!body)
+    return std::unexpected(body.error());
+  return data_in(*body);
+}
+
+result<text_table> rows_in(const json::value& items, const list_kind& of) {
+  if (!items.is_array())
+    return fail(errc::data_loss, "the answer is no list");
+  text_table out{of.names, {}, of.json_names};
+  for (const auto& each : items.get_array()) {
+    const auto* fields = each.if_object();
+    if (fields == nullptr)
+      return fail(errc::data_loss, "the answer is no list");
+    auto& row = out.rows.emplace_back();
+    for (const auto& name : of.names)
+      row.push_back(of.json_names.contains(name)
+                        ? json_text_of(fields->if_contains(name))
+                        : text_in(*fields, name.c_str()));
+  }
+  return out;
+}
+
+result<list_page> parse_page(const std::string& body, const list_kind& of) {
+  const auto data = data_in(body);
+  if (!data)
+    return std::unexpected(data.error());
+  const auto* page = data->if_object();
+  const auto* items =
+      page != nullptr ? page->if_contains("pageItems") : nullptr;
+  if (items == nullptr || !items->is_array())
+    return fail(errc::data_loss, "the answer is no list");
+  list_page out;
+  out.is_last =
+      items->get_array().empty()
+      || number_in(*page, "pageNumber") >= number_in(*page, "pagesAvailable");
+  auto rows = rows_in(*items, of);
+  if (!rows)
+    return std::unexpected(rows.error());
+  out.rows = std::move(rows->rows);
+  return out;
+}
+
+result<text_table> list(const node_client& at, const list_kind& of,
+                        const parameters& filter) {
+  text_table all{of.names, {}, of.json_names};
+  for (std::size_t number = 1;; ++number) {
+    auto query = filter;
+    query.emplace_back("pageNo", std::to_string(number));
+    query.emplace_back("pageSize", rows_a_page);
+    const auto body =
+        at.ask({.path = std::string(of.path) + "/list", .query = query});
+    if (!body)
+      return std::unexpected(body.error());
+    auto page = parse_page(*body, of);
+    if (!page)
+      return fail(page.error().code, at.name() + ": " + page.error().message);
+    for (auto& row : page->rows)
+      all.rows.push_back(std::move(row));
+    if (page->is_last)
+      return all;
+  }
+}
+
+result<void> change(const node_client& at, const std::string& method,
+                    const std::string& path, const parameters& what) {
+  // Proxies may drop a body that DELETE has.
+  const bool in_query = method == "DELETE";
+  const auto body = at.ask({.method = method,
+                            .path = path,
+                            .query = in_query ? what : parameters{},
+                            .form = in_query ? parameters{} : what});
+  if (!body)
+    return std::unexpected(body.error());
+  if (const auto done = data_in(*body); !done)
+    return fail(done.error().code, at.name() + ": " + done.error().message);
+  return {};
+}
+
+} // namespace muster::ctl

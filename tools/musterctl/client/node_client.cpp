@@ -1,0 +1,228 @@
+#include "tools/musterctl/client/node_client.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <cstdlib>
+#include <filesystem>
+#include <optional>
+#include <string_view>
+
+#include <boost/json.hpp>
+
+#include "actors/core/base/percent.hpp"
+#include "actors/core/cluster/members.hpp"
+#include "protocols/http_client/fetch.hpp"
+#include "protocols/http_client/trust_store.hpp"
+#include "tools/musterctl/client/json_fields.hpp"
+#include "tools/musterctl/client/login_files.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+namespace json = boost::json;
+
+constexpr const char* token_variable = "MUSTER_TOKEN";
+
+constexpr std::string_view with_tls = "https://";
+constexpr std::string_view without_tls = "http://";
+
+/// The last log-in there; none, too, if there is no place to keep one.
+result<std::optional<saved_login>> last_login(const host_port& node) {
+  const auto files = login_files::of_user();
+  return files ? files->find(node) : std::optional<saved_login>{};
+}
+
+/// Of MUSTER_TOKEN, else of the last log-in.
+result<shown_login> login_of(const std::optional<saved_login>& last) {
+  shown_login out;
+  if (const char* token = secure_getenv(token_variable);
+      token != nullptr && *token != '\0')
+    out = {shown_login::source::environment, {}, token};
+  else if (last)
+    out = {shown_login::source::file, last->user, last->token};
+  // What goes into a header is one word of visible letters.
+  if (std::ranges::all_of(out.token, [](char c) { return c > ' ' && c < 127; }))
+    return out;
+  return fail(errc::invalid_argument,
+              out.from == shown_login::source::environment
+                  ? std::string(token_variable) + " holds no token"
+                  : "the last log-in there is spoilt; log in again");
+}
+
+/// As `saved_login::ca`.
+result<std::optional<std::string>>
+choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
+  const auto kept = last ? last->ca : std::nullopt;
+  if (wanted.node.starts_with(without_tls)) {
+    if (!wanted.ca.empty())
+      return fail(errc::invalid_argument, "--ca is for https://");
+    return std::nullopt;
+  }
+  // Later commands may be given elsewhere.
+  if (!wanted.ca.empty())
+    return std::filesystem::absolute(wanted.ca).string();
+  if (!kept && wanted.node.starts_with(with_tls))
+    return std::string{};
+  return kept;
+}
+
+/// The sentence in an answer's body that says most.
+std::string sentence_in(const std::string& body) {
+  constexpr std::size_t bytes_max = 500; // a page of a proxy is no sentence
+  boost::system::error_code broken;
+  const auto parsed = json::parse(body, broken);
+  const auto* fields = broken ? nullptr : parsed.if_object();
+  if (fields == nullptr)
+    return body.size() <= bytes_max && !body.starts_with('<') ? body : "";
+  // Nacos' envelopes have a code's name as message, and the reason as data.
+  auto reason = text_in(*fields, "data");
+  return reason.empty() ? text_in(*fields, "message") : reason;
+}
+
+std::string advice(const shown_login& login, const std::string& node,
+                   const std::string& reason, const std::string& flags) {
+  const auto again = "musterctl login --node " + flags;
+  switch (login.from) {
+  case shown_login::source::environment:
+    return node + " does not take the token in " + token_variable + " ("
+           + reason
+           + "): put a new one there, or unset it and log in again: " + again;
+  case shown_login::source::file:
+    return node + " does not take this log-in any more (" + reason
+           + "): log in again: " + again;
+  default:
+    return node + " wants to know who asks: log in: " + again;
+  }
+}
+
+} // namespace
+
+std::string encoded(const parameters& all) {
+  std::string out;
+  for (const auto& [name, value] : all) {
+    if (!out.empty())
+      out += '&';
+    out += percent_encode(name) + '=' + percent_encode(value);
+  }
+  return out;
+}
+
+error refusal_in(unsigned status, const std::string& body) {
+  constexpr std::string_view nobody = "Code: 401, Message: ";
+  constexpr std::string_view somebody = "Code: 403, Message: ";
+  auto text = sentence_in(body);
+  // Nacos answers 403 to those it does not know, too.
+  const bool unknown = status == 401 || text.starts_with(nobody);
+  if (text.starts_with(nobody) || text.starts_with(somebody))
+    text.erase(0, nobody.size());
+  while (text.ends_with('\n') || text.ends_with('\r') || text.ends_with('.'))
+    text.pop_back();
+  const auto code = unknown         ? errc::unauthenticated
+                    : status == 403 ? errc::permission_denied
+                    : status == 503 ? errc::unavailable
+                                    : errc::failed_precondition;
+  return {code, printable(text)};
+}
+
+result<host_port> address_in(const std::string& node) {
+  constexpr std::uint16_t usual_port = 8848;
+  std::string_view rest = node;
+  for (const auto scheme : {with_tls, without_tls})
+    if (rest.starts_with(scheme))
+      rest.remove_prefix(scheme.size());
+  if (auto at = parse_host_port(rest, usual_port))
+    return std::move(*at);
+  return fail(errc::invalid_argument,
+              "--node: '" + printable(node) + "' is not host or host:port");
+}
+
+node_client::node_client(host_port where)
+    : where_(std::move(where)),
+      name_(cluster::address_text(where_.host, where_.port)) {}
+
+result<node_client> node_client::open(const node_options& wanted,
+                                      bool as_user) {
+  auto where = address_in(wanted.node);
+  if (!where)
+    return std::unexpected(where.error());
+  node_client out(std::move(*where));
+  const auto last = last_login(out.where_);
+  if (!last)
+    return std::unexpected(last.error());
+  auto ca = choose_ca(wanted, *last);
+  if (!ca)
+    return std::unexpected(ca.error());
+  out.ca_ = std::move(*ca);
+  if (out.ca_) {
+    auto trusted = http_client::trust_store::read("--ca", *out.ca_);
+    if (!trusted)
+      return std::unexpected(trusted.error());
+    out.trusted_ = std::move(*trusted);
+  }
+  if (as_user) {
+    auto login = login_of(*last);
+    if (!login)
+      return std::unexpected(login.error());
+    out.login_ = std::move(*login);
+  }
+  return out;
+}
+
+result<node_client> node_client::of_nobody(const node_options& wanted) {
+  return open(wanted, false);
+}
+
+result<node_client> node_client::of_user(const node_options& wanted) {
+  return open(wanted, true);
+}
+
+result<node_client> node_client::at(const std::string& node) const {
+  auto where = address_in(node);
+  if (!where)
+    return std::unexpected(where.error());
+  auto out = *this;
+  out.where_ = std::move(*where);
+  out.name_ = cluster::address_text(out.where_.host, out.where_.port);
+  return out;
+}
+
+result<std::string> node_client::ask(const node_request& what) const {
+  http_client::request sent{.host = where_.host,
+                            .port = where_.port,
+                            .method = what.method,
+                            .target = what.path,
+                            .trusted = trusted_};
+  if (!what.query.empty())
+    sent.target += '?' + encoded(what.query);
+  if (!what.form.empty()) {
+    sent.headers.emplace_back("Content-Type",
+                              "application/x-www-form-urlencoded");
+    sent.body = encoded(what.form);
+  } else if (!what.bytes.empty()) {
+    sent.headers.emplace_back("Content-Type", "application/octet-stream");
+    sent.body = what.bytes;
+  }
+  if (!login_.token.empty())
+    sent.headers.emplace_back("Authorization", "Bearer " + login_.token);
+  // The last of a name counts.
+  sent.headers.insert(sent.headers.end(), what.headers.begin(),
+                      what.headers.end());
+  auto answer = http_client::fetch(
+      sent, {.at_most = what.at_most, .body_bytes_max = what.answer_bytes_max});
+  if (!answer)
+    return std::unexpected(answer.error());
+  if (answer->status == 200)
+    return std::move(answer->body);
+  const auto why = refusal_in(answer->status, answer->body);
+  if (why.code == errc::unauthenticated) {
+    const auto flags = (ca_ ? std::string(with_tls) : "") + name_
+                       + (ca_.value_or("").empty() ? "" : " --ca " + *ca_);
+    return fail(why.code, advice(login_, name_, why.message, flags));
+  }
+  return fail(why.code, name_ + " answered " + std::to_string(answer->status)
+                            + (why.message.empty() ? "" : ": ") + why.message);
+}
+
+} // namespace muster::ctl

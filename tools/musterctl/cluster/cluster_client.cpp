@@ -1,0 +1,137 @@
+#include "tools/musterctl/cluster/cluster_client.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include <boost/json.hpp>
+
+namespace muster::ctl {
+
+namespace {
+
+namespace json = boost::json;
+
+constexpr const char* members_path = "/muster/v1/cluster/members";
+
+std::string cell_text(const json::object& row, const char* name) {
+  const auto* value = row.if_contains(name);
+  if (!value)
+    return "?";
+  return value->is_string() ? std::string(value->as_string())
+                            : json::serialize(*value);
+}
+
+std::optional<wall_time> time_in(const json::object& row) {
+  const auto* value = row.if_contains("since");
+  if (!value || !value->is_int64() || value->get_int64() == 0)
+    return std::nullopt;
+  return wall_time(milliseconds(value->get_int64()));
+}
+
+member_row member_of(const json::object& row) {
+  // Older nodes write IPv6 addresses without brackets.
+  return {.address = to_ask(cell_text(row, "address")),
+          .wish = cell_text(row, "wish"),
+          .state = cell_text(row, "state"),
+          .held = cell_text(row, "held"),
+          .votes = cell_text(row, "votes"),
+          .leads = cell_text(row, "leads"),
+          .drained = cell_text(row, "drained"),
+          .entered = cell_text(row, "entered"),
+          .since = time_in(row)};
+}
+
+} // namespace
+
+const member_row* member_table::find(const std::string& address) const {
+  const auto found = std::ranges::find(rows, address, &member_row::address);
+  return found != rows.end() ? &*found : nullptr;
+}
+
+result<member_table> parse_members(const std::string& body) {
+  boost::system::error_code broken;
+  const auto parsed = json::parse(body, broken);
+  const auto* whole = broken ? nullptr : parsed.if_object();
+  const auto* rows = whole ? whole->if_contains("members") : nullptr;
+  if (!rows || !rows->is_array())
+    return fail(errc::data_loss, "it answered something else than members");
+  member_table out;
+  for (const auto& each : rows->get_array())
+    if (each.is_object())
+      out.rows.push_back(member_of(each.get_object()));
+  // Older nodes do not say it: they answer only if it is so.
+  out.confirmed = cell_text(*whole, "confirmed") != "false";
+  if (const auto* lost = whole->if_contains("leaderless");
+      lost && lost->is_array())
+    for (const auto& each : lost->get_array())
+      if (const auto* group = each.if_object())
+        if (const auto* number = group->if_contains("partition");
+            number && number->is_int64())
+          out.without_leader.push_back(
+              {static_cast<std::uint64_t>(number->get_int64()),
+               time_in(*group)});
+  return out;
+}
+
+std::string to_ask(const std::string& address) {
+  const auto port = address.rfind(':');
+  return address.starts_with('[') || address.find(':') == port
+             ? address
+             : '[' + address.substr(0, port) + ']' + address.substr(port);
+}
+
+void cluster_client::remember(const member_table& seen) {
+  others_.clear();
+  for (const auto& each : seen.rows)
+    if (const auto other = to_ask(each.address); other != node_.name())
+      others_.push_back(other);
+}
+
+result<member_table> cluster_client::members() {
+  const auto body = node_.ask({.path = members_path});
+  if (!body)
+    return std::unexpected(body.error());
+  auto table = parse_members(*body);
+  if (!table)
+    return fail(table.error().code,
+                node_.name() + ": " + table.error().message);
+  return table;
+}
+
+result<member_table> cluster_client::confirmed_members() {
+  auto first = members();
+  if (first && first->confirmed) {
+    remember(*first);
+    return first;
+  }
+  for (const auto& other : others_) {
+    const auto node = node_.at(other);
+    const auto body = node ? node->ask({.path = members_path})
+                           : std::unexpected(node.error());
+    if (auto table =
+            body ? parse_members(*body) : std::unexpected(body.error());
+        table && table->confirmed)
+      return table;
+  }
+  if (!first)
+    return first;
+  return fail(errc::unavailable, "partition 0 has no leader");
+}
+
+result<bool> cluster_client::change(const member_change& what,
+                                    const std::string& address) {
+  const auto body = node_.ask({.method = what.method,
+                               .path = members_path + what.path,
+                               .query = {{"address", address}}});
+  if (!body)
+    return std::unexpected(body.error());
+  boost::system::error_code broken;
+  const auto parsed = json::parse(*body, broken);
+  const auto* fields = broken ? nullptr : parsed.if_object();
+  if (fields == nullptr)
+    return fail(errc::data_loss,
+                node_.name() + " answered something else than a change");
+  return cell_text(*fields, "changed") == "true";
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,131 @@
+#include "tools/musterctl/io/password_input.hpp"
+
+#include <csignal>
+#include <cstdio>
+
+#include <poll.h>
+#include <sys/signalfd.h>
+#include <termios.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <optional>
+#include <system_error>
+
+#include "tools/musterctl/io/shown_text.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+/// Far beyond what a server takes: what is longer is no password.
+constexpr std::size_t password_bytes_max = 4096;
+
+/// Up to the end of the line, byte by byte: what follows is for others.
+result<std::string> read_line(int input) {
+  std::string line;
+  for (;;) {
+    char next = 0;
+    const auto got = ::read(input, &next, 1);
+    if (got < 0 && errno == EINTR)
+      continue;
+    if (got < 0)
+      return fail(errc::failed_precondition,
+                  "the password cannot be read: "
+                      + std::system_category().message(errno));
+    if (got == 0 || next == '\n')
+      break;
+    line += next;
+    if (line.size() > password_bytes_max)
+      return fail(errc::invalid_argument, "the password is too long");
+  }
+  if (line.ends_with('\r'))
+    line.pop_back();
+  if (line.empty())
+    return fail(errc::invalid_argument, "no password was given");
+  return line;
+}
+
+/// A terminal that does not show what is typed. Signals that end or stop the
+/// program wait until it does again, or it would stay as it is for whoever uses
+/// it next.
+class hidden_typing {
+public:
+  explicit hidden_typing(int terminal) : terminal_(terminal) {
+    sigset_t held;
+    sigemptyset(&held);
+    for (const int each : {SIGINT, SIGQUIT, SIGTERM, SIGHUP, SIGTSTP})
+      sigaddset(&held, each);
+    pthread_sigmask(SIG_BLOCK, &held, &before_);
+    signals_ = signalfd(-1, &held, SFD_CLOEXEC);
+    hides_ = signals_ >= 0 && tcgetattr(terminal_, &shown_) == 0;
+    auto hidden = shown_;
+    hidden.c_lflag &= ~static_cast<tcflag_t>(ECHO);
+    hides_ = hides_ && tcsetattr(terminal_, TCSAFLUSH, &hidden) == 0;
+  }
+  hidden_typing(const hidden_typing&) = delete;
+  ~hidden_typing() {
+    if (hides_)
+      tcsetattr(terminal_, TCSANOW, &shown_);
+    if (signals_ >= 0)
+      ::close(signals_);
+    pthread_sigmask(SIG_SETMASK, &before_, nullptr);
+  }
+
+  bool hides() const { return hides_; }
+
+  /// False: a signal came first.
+  bool wait_for_line() const {
+    std::array<pollfd, 2> both{{{signals_, POLLIN, 0}, {terminal_, POLLIN, 0}}};
+    while (::poll(both.data(), both.size(), -1) < 0 && errno == EINTR)
+      ;
+    return both[0].revents == 0;
+  }
+
+private:
+  int terminal_;
+  int signals_ = -1;
+  bool hides_ = false;
+  sigset_t before_{};
+  termios shown_{};
+};
+
+/// None: a signal came first, and did not end the program.
+std::optional<result<std::string>> ask_once(const std::string& question,
+                                            int terminal) {
+  std::optional<result<std::string>> line;
+  const hidden_typing now(terminal);
+  if (!now.hides())
+    return fail(errc::failed_precondition,
+                "this terminal cannot hide a password");
+  std::fprintf(stderr, "%s: ", printable(question).c_str());
+  if (now.wait_for_line())
+    line = read_line(terminal);
+  // The one that was typed is not seen either.
+  std::fputc('\n', stderr);
+  return line;
+}
+
+} // namespace
+
+result<std::string> read_password(const std::string& question, int input) {
+  if (::isatty(input) == 0)
+    return read_line(input);
+  for (;;)
+    if (auto line = ask_once(question, input))
+      return std::move(*line);
+}
+
+result<std::string> read_new_password(const std::string& user, int input) {
+  auto first = read_password("New password of " + user, input);
+  if (!first || ::isatty(input) == 0)
+    return first;
+  const auto again = read_password("The same again", input);
+  if (again && *again != *first)
+    return fail(errc::invalid_argument,
+                "these are two passwords; nothing was changed");
+  return again;
+}
+
+} // namespace muster::ctl

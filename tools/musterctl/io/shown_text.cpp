@@ -1,0 +1,127 @@
+#include "tools/musterctl/io/shown_text.hpp"
+
+#include <algorithm>
+#include <array>
+#include <clocale>
+#include <cstdio>
+#include <cwchar>
+
+#include <boost/json.hpp>
+
+#include "actors/core/base/utf8.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+struct range {
+  char32_t first;
+  char32_t last;
+};
+
+/// All below U+10000, so that four digits name them.
+constexpr std::array disturbing{
+    range{0x00, 0x1F},     range{0x7F, 0x9F}, // controls
+    range{0x061C, 0x061C}, range{0x200E, 0x200F},
+    range{0x202A, 0x202E}, range{0x2066, 0x2069}, // direction
+    range{0x2028, 0x2029}, range{0xFEFF, 0xFEFF}, // breaks, byte order
+};
+
+bool disturbs(char32_t code) {
+  return std::ranges::any_of(disturbing, [code](const range& each) {
+    return code >= each.first && code <= each.last;
+  });
+}
+
+std::string json_string(const std::string& text) {
+  return printable(boost::json::serialize(boost::json::value(text)));
+}
+
+/// In JSON, which YAML reads as well.
+std::string value_of(const text_table& in, std::size_t column,
+                     const std::string& cell) {
+  return in.json_names.contains(in.names[column]) ? printable(cell)
+                                                  : json_string(cell);
+}
+
+} // namespace
+
+std::string printable(std::string_view text) {
+  const auto whole = to_utf8(text);
+  std::string out;
+  for (std::string_view rest = whole; !rest.empty();) {
+    const auto [code, length] = first_code_point(rest);
+    if (disturbs(code)) {
+      std::array<char, 8> escaped{};
+      std::snprintf(escaped.data(), escaped.size(), "\\u%04x",
+                    static_cast<unsigned>(code));
+      out += escaped.data();
+    } else {
+      out += rest.substr(0, length);
+    }
+    rest.remove_prefix(length);
+  }
+  return out;
+}
+
+std::size_t columns_of(std::string_view text) {
+  // `wcwidth` goes by the locale of its thread; beyond ASCII only one of UTF-8
+  // will do, whatever that of the user is.
+  static const auto utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
+  const auto before = uselocale(utf8);
+  const auto whole = to_utf8(text);
+  std::size_t sum = 0;
+  for (std::string_view rest = whole; !rest.empty();) {
+    const auto [code, length] = first_code_point(rest);
+    const int known = wcwidth(static_cast<wchar_t>(code));
+    sum += known < 0 ? 1 : static_cast<std::size_t>(known);
+    rest.remove_prefix(length);
+  }
+  uselocale(before);
+  return sum;
+}
+
+std::string as_table(const text_table& from) {
+  std::vector<std::vector<std::string>> lines{from.names};
+  for (const auto& row : from.rows) {
+    auto& line = lines.emplace_back();
+    for (const auto& cell : row)
+      line.push_back(printable(cell));
+  }
+  std::vector<std::size_t> widths(from.names.size());
+  for (const auto& line : lines)
+    for (std::size_t i = 0; i < widths.size(); ++i)
+      widths[i] = std::max(widths[i], columns_of(line[i]));
+  std::string out;
+  for (const auto& line : lines) {
+    for (std::size_t i = 0; i + 1 < widths.size(); ++i)
+      out += line[i] + std::string(widths[i] + 2 - columns_of(line[i]), ' ');
+    out += line.back() + '\n';
+  }
+  return out;
+}
+
+std::string as_json(const text_table& from) {
+  std::string out = "[";
+  for (const auto& row : from.rows) {
+    out += out.size() > 1 ? ",\n {" : "\n {";
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      out += i == 0 ? "" : ",";
+      out += json_string(from.names[i]) + ':' + value_of(from, i, row[i]);
+    }
+    out += '}';
+  }
+  return out + (from.rows.empty() ? "]\n" : "\n]\n");
+}
+
+std::string as_yaml(const text_table& from) {
+  std::string out = from.rows.empty() ? "[]\n" : "";
+  for (const auto& row : from.rows)
+    for (std::size_t i = 0; i < row.size(); ++i) {
+      out += i == 0 ? "- " : "  ";
+      out += from.names[i] + ": " + value_of(from, i, row[i]) + '\n';
+    }
+  return out;
+}
+
+} // namespace muster::ctl

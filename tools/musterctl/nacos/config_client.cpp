@@ -1,0 +1,334 @@
+#include "tools/musterctl/nacos/config_client.hpp"
+
+#include <cstdio>
+
+#include <unistd.h>
+
+#include "actors/core/base/text.hpp"
+#include "actors/core/base/utc_text.hpp"
+#include "actors/core/base/utf8.hpp"
+#include "protocols/nacos/codec/config_type.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/json_fields.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/progress.hpp"
+#include "tools/musterctl/io/text_diff.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+namespace json = boost::json;
+
+constexpr const char* config_path = "/v3/admin/cs/config";
+constexpr const char* history_path = "/v3/admin/cs/history";
+constexpr milliseconds long_work{900'000};
+
+std::string group_of(const config_request& wanted) {
+  return wanted.group.empty() ? "DEFAULT_GROUP" : wanted.group;
+}
+
+parameters key_of(const config_request& wanted) {
+  parameters out{{"namespaceId", wanted.space},
+                 {"groupName", group_of(wanted)},
+                 {"dataId", wanted.data_id}};
+  if (!wanted.version.empty())
+    out.emplace_back("nid", wanted.version);
+  return out;
+}
+
+parameters filter_of(const config_request& wanted) {
+  return {{"namespaceId", wanted.space}, {"groupName", wanted.group},
+          {"dataId", wanted.data_id},    {"appName", wanted.app_name},
+          {"configTags", wanted.tags},   {"search", "blur"}};
+}
+
+std::string name_of(const config_request& wanted) {
+  return printable(wanted.space + '/' + group_of(wanted) + '/' + wanted.data_id
+                   + (wanted.version.empty() ? "" : "@") + wanted.version);
+}
+
+result<json::object> ask_object(const node_client& node, node_request what) {
+  what.answer_bytes_max = file_bytes_max;
+  auto data = ask_data(node, what);
+  if (!data)
+    return std::unexpected(data.error());
+  if (!data->is_object())
+    return fail(errc::data_loss, "the answer is not that of a node");
+  return std::move(data->get_object());
+}
+
+/// As it is now, or in that version.
+result<json::object> fetch(const node_client& node,
+                           const config_request& wanted) {
+  auto found = ask_object(
+      node, {.path = wanted.version.empty() ? config_path : history_path,
+             .query = key_of(wanted)});
+  // Nacos' words for an id that it does not know.
+  if (!found && found.error().message.ends_with("Source must not be null"))
+    return fail(errc::not_found, "there is no version " + name_of(wanted));
+  return found;
+}
+
+result<named_text> content_of(const node_client& node,
+                              const config_request& wanted) {
+  const auto found = fetch(node, wanted);
+  if (!found)
+    return std::unexpected(found.error());
+  return named_text{name_of(wanted), text_in(*found, "content")};
+}
+
+result<std::int64_t> count_configs(const node_client& node, parameters query) {
+  query.emplace_back("pageSize", "1");
+  const auto page = ask_object(
+      node, {.path = std::string{config_path} + "/list", .query = query});
+  if (!page)
+    return std::unexpected(page.error());
+  return number_in(*page, "totalCount");
+}
+
+/// 1 if that very config is there, else 0.
+result<std::int64_t> count_named(const node_client& node,
+                                 const config_request& wanted) {
+  auto query = key_of(wanted);
+  query.emplace_back("search", "accurate");
+  return count_configs(node, query);
+}
+
+/// What a publish would wipe unless it is sent again.
+result<json::object> kept_fields(const node_client& node,
+                                 const config_request& wanted) {
+  const auto count = count_named(node, wanted);
+  if (!count && count.error().code != errc::permission_denied)
+    return std::unexpected(count.error());
+  if (count.value_or(0) > 0)
+    return fetch(node, wanted);
+  json::object fresh;
+  fresh["type"] = nacos::type_by_ending(wanted.data_id);
+  return fresh;
+}
+
+/// Of a list in an import's answer.
+std::vector<std::string> names_in(const json::object& answer, const char* key) {
+  const auto* items = answer.if_contains(key);
+  if (items == nullptr)
+    return {};
+  const auto all = rows_in(*items, {"", {"itemName", "group", "dataId"}});
+  std::vector<std::string> out;
+  if (all)
+    for (const auto& row : all->rows)
+      out.push_back(printable(row[0].empty() ? row[1] + '/' + row[2] : row[0]));
+  return out;
+}
+
+result<std::string> import_report(const json::object& answer,
+                                  const std::string& format) {
+  const auto written = std::to_string(number_in(answer, "succCount"));
+  const auto skipped = std::to_string(number_in(answer, "skipCount"));
+  const auto unknown = names_in(answer, "unrecognizedData");
+  for (const auto& name : unknown)
+    std::fprintf(stderr, "not imported: %s\n", name.c_str());
+  if (const auto failed = names_in(answer, "failData"); !failed.empty())
+    return fail(errc::already_exists,
+                failed.front() + " is there already: " + written
+                    + " before it were imported, " + skipped
+                    + " behind it were not; see --policy");
+  text_table counts{{"imported", "skipped", "unrecognized"}, {}};
+  counts.json_names.insert(counts.names.begin(), counts.names.end());
+  counts.rows.push_back({written, skipped, std::to_string(unknown.size())});
+  return shown(counts, format);
+}
+
+} // namespace
+
+result<std::string> list_configs(const node_client& node,
+                                 const config_request& wanted) {
+  const list_kind configs{config_path,
+                          {"groupName", "dataId", "type", "appName", "md5"}};
+  const auto all =
+      with_progress([] { return "listing configs"; },
+                    [&] { return list(node, configs, filter_of(wanted)); });
+  if (!all)
+    return std::unexpected(all.error());
+  return shown(*all, wanted.format);
+}
+
+result<std::string> get_config(const node_client& node,
+                               const config_request& wanted) {
+  const auto found = fetch(node, wanted);
+  if (!found)
+    return std::unexpected(found.error());
+  if (wanted.format.empty())
+    return for_output(text_in(*found, "content"));
+  text_table one{{"namespaceId", "groupName", "dataId", "type", "appName",
+                  "configTags", "desc", "md5", "content"},
+                 {}};
+  auto& row = one.rows.emplace_back();
+  for (const auto& name : one.names)
+    row.push_back(text_in(*found, name.c_str()));
+  return shown(one, wanted.format);
+}
+
+result<std::string> put_config(const node_client& node,
+                               const config_request& wanted) {
+  const auto content = read_file(wanted.file);
+  if (!content)
+    return std::unexpected(content.error());
+  if (!is_utf8(*content))
+    return fail(errc::invalid_argument,
+                "the content is not UTF-8; save it in that encoding");
+  const auto kept = kept_fields(node, wanted);
+  if (!kept)
+    return std::unexpected(kept.error());
+  if (!text_in(*kept, "encryptedDataKey").empty())
+    return fail(errc::failed_precondition,
+                name_of(wanted)
+                    + " is encrypted by its clients; publish it "
+                      "with one of them");
+  node_request sent{
+      .method = "POST", .path = config_path, .form = key_of(wanted)};
+  const parameters given{{"type", wanted.type},
+                         {"desc", wanted.description},
+                         {"appName", wanted.app_name},
+                         {"configTags", wanted.tags},
+                         {"use", ""},
+                         {"effect", ""},
+                         {"schema", ""}};
+  for (const auto& [name, value] : given)
+    if (auto text = value.empty() ? text_in(*kept, name.c_str()) : value;
+        !text.empty())
+      sent.form.emplace_back(name, std::move(text));
+  sent.form.emplace_back("content", *content);
+  if (wanted.validates)
+    sent.form.emplace_back("validate", "true");
+  if (!wanted.cas_md5.empty())
+    sent.headers.emplace_back("casMd5", printable(wanted.cas_md5));
+  if (const auto done = ask_data(node, sent); !done)
+    return std::unexpected(done.error());
+  return name_of(wanted) + ": done\n";
+}
+
+result<std::string> remove_config(const node_client& node,
+                                  const config_request& wanted) {
+  // The API takes any name, and one that is misspelt is still there.
+  const auto count = count_named(node, wanted);
+  if (!count && count.error().code != errc::permission_denied)
+    return std::unexpected(count.error());
+  if (count == 0)
+    return fail(errc::not_found, "there is no config " + name_of(wanted));
+  if (const auto done = change(node, "DELETE", config_path, key_of(wanted));
+      !done)
+    return std::unexpected(done.error());
+  return name_of(wanted) + ": done\n";
+}
+
+result<std::string> list_history(const node_client& node,
+                                 const config_request& wanted) {
+  const list_kind history{
+      history_path,
+      {"id", "modifyTime", "opType", "publishType", "srcUser", "srcIp"},
+      {"modifyTime"}};
+  auto all = with_progress([] { return "reading the history"; },
+                           [&] { return list(node, history, key_of(wanted)); });
+  if (!all)
+    return std::unexpected(all.error());
+  all->names = {"version", "time", "change", "kind", "user", "from"};
+  for (auto& row : all->rows) {
+    auto& moment = row[1];
+    auto& letter = row[2];
+    moment = utc_text(parse_number<std::uint64_t>(moment).value_or(0)) + 'Z';
+    letter = letter.starts_with('I')   ? "created"
+             : letter.starts_with('D') ? "deleted"
+                                       : "replaced";
+  }
+  return shown(*all, wanted.format);
+}
+
+result<std::string> roll_back(const node_client& node,
+                              const config_request& wanted) {
+  const auto done = change(
+      node, "POST", std::string{history_path} + "/rollback", key_of(wanted));
+  if (!done)
+    return std::unexpected(done.error());
+  return name_of(wanted) + ": done\n";
+}
+
+result<std::string> diff_config(const node_client& node,
+                                const config_request& wanted) {
+  const auto before = content_of(node, wanted);
+  if (!before)
+    return std::unexpected(before.error());
+  if (!wanted.file.empty()) {
+    const auto text = read_file(wanted.file);
+    if (!text)
+      return std::unexpected(text.error());
+    return for_output(unified_diff(*before, {wanted.file, *text}));
+  }
+  auto other = wanted;
+  other.version.clear();
+  if (!wanted.other_space.empty())
+    other.space = wanted.other_space;
+  const auto after = content_of(node, other);
+  if (!after)
+    return std::unexpected(after.error());
+  return for_output(unified_diff(*before, *after));
+}
+
+result<std::string> import_configs(const node_client& node,
+                                   const config_request& wanted) {
+  auto bytes = read_file(wanted.file);
+  if (!bytes)
+    return std::unexpected(bytes.error());
+  const parameters place{{"namespaceId", wanted.space},
+                         {"groupName", wanted.group}};
+  node_request sent{.method = "POST",
+                    .path = std::string{config_path} + "/import",
+                    .bytes = std::move(*bytes),
+                    .query = place,
+                    .at_most = long_work};
+  sent.query.emplace_back("policy", wanted.policy);
+  if (wanted.validates)
+    sent.query.emplace_back("validate", "true");
+  const auto state = [&] {
+    std::string text = "importing";
+    if (const auto count = count_configs(node, place))
+      text += ": " + std::to_string(*count) + " configs are there";
+    return text;
+  };
+  const auto answer =
+      with_progress(state, [&] { return ask_object(node, std::move(sent)); });
+  if (!answer)
+    return std::unexpected(answer.error());
+  return import_report(*answer, wanted.format);
+}
+
+result<std::string> export_configs(const node_client& node,
+                                   const config_request& wanted) {
+  const auto is_output = wanted.file == "-";
+  if (is_output && isatty(STDOUT_FILENO) != 0)
+    return fail(errc::invalid_argument, "an archive is nothing for a terminal");
+  // A misspelt name would give an archive that only looks like a copy.
+  const auto count = count_configs(node, filter_of(wanted));
+  if (!count)
+    return std::unexpected(count.error());
+  if (*count == 0)
+    return fail(errc::not_found,
+                "no such config in the namespace " + printable(wanted.space));
+  const node_request sent{.path = std::string{config_path} + "/export",
+                          .query = filter_of(wanted),
+                          .at_most = long_work,
+                          .answer_bytes_max = file_bytes_max};
+  auto bytes = with_progress(
+      [&] { return "exporting " + std::to_string(*count) + " configs"; },
+      [&] { return node.ask(sent); });
+  if (bytes && !bytes->starts_with("PK"))
+    return fail(errc::data_loss, "the answer is no archive");
+  if (!bytes || is_output)
+    return bytes;
+  if (const auto done = write_file(wanted.file, *bytes); !done)
+    return std::unexpected(done.error());
+  return wanted.file + ": " + std::to_string(bytes->size()) + " bytes\n";
+}
+
+} // namespace muster::ctl

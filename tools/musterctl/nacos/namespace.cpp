@@ -1,0 +1,105 @@
+// musterctl namespace …
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <boost/json/value.hpp>
+
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/commands.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+constexpr const char* spaces_path = "/v3/admin/core/namespace";
+
+struct space_request {
+  node_options at;
+  std::string id;
+  std::string name;
+  std::string description;
+  std::string format;
+};
+
+bool is_word(const std::string& id) {
+  return !id.empty() && id.find_first_of(" \t\r\n") == std::string::npos;
+}
+
+result<std::string> list_spaces(const node_client& node,
+                                const space_request& wanted) {
+  const list_kind spaces{
+      spaces_path,
+      {"namespace", "namespaceShowName", "configCount", "namespaceDesc"},
+      {"configCount"}};
+  const auto items =
+      ask_data(node, {.path = std::string{spaces_path} + "/list"});
+  if (!items)
+    return std::unexpected(items.error());
+  auto all = rows_in(*items, spaces);
+  if (!all)
+    return std::unexpected(all.error());
+  all->names = {"id", "name", "configCount", "description"};
+  return shown(*all, wanted.format);
+}
+
+result<std::string> add_space(const node_client& node,
+                              const space_request& wanted) {
+  // The API would draw one, and not say which.
+  if (!is_word(wanted.id))
+    return fail(errc::invalid_argument, "an id is one word");
+  const auto done = change(node, "POST", spaces_path,
+                           {{"namespaceId", wanted.id},
+                            {"namespaceName", wanted.name},
+                            {"namespaceDesc", wanted.description}});
+  if (!done)
+    return std::unexpected(done.error());
+  return printable(wanted.id) + ": done\n";
+}
+
+result<std::string> remove_space(const node_client& node,
+                                 const space_request& wanted) {
+  if (!is_word(wanted.id))
+    return fail(errc::invalid_argument, "an id is one word");
+  // The API says "done" to this one, and to those that are not there.
+  if (wanted.id == "public")
+    return fail(errc::invalid_argument, "the namespace public always stays");
+  const parameters which{{"namespaceId", wanted.id}};
+  const auto known = ask_data(node, {.path = spaces_path, .query = which});
+  if (!known && known.error().code != errc::permission_denied)
+    return std::unexpected(known.error());
+  if (const auto done = change(node, "DELETE", spaces_path, which); !done)
+    return std::unexpected(done.error());
+  return printable(wanted.id) + ": done\n";
+}
+
+} // namespace
+
+void add_namespace(CLI::App& app, action& chosen) {
+  auto* group = app.add_subcommand("namespace", "Namespaces");
+  group->require_subcommand(1);
+  const auto wanted = std::make_shared<space_request>();
+  add_node_options(*group, wanted->at);
+  const auto add = [&](const char* name, const char* about,
+                       decltype(&add_space) does) {
+    const action work = [wanted, does]() -> result<std::string> {
+      const auto node = node_client::of_user(wanted->at);
+      if (!node)
+        return std::unexpected(node.error());
+      return does(*node, *wanted);
+    };
+    return group->add_subcommand(name, about)->callback([work, &chosen] {
+      chosen = work;
+    });
+  };
+  add_output_option(*add("list", "Shows them", &list_spaces), wanted->format);
+  auto* making = add("add", "Makes one", &add_space);
+  making->add_option("id", wanted->id, "What clients name")->required();
+  making->add_option("--name", wanted->name, "What people read")->required();
+  making->add_option("--description", wanted->description, "What it is for");
+  add("remove", "Deletes one; its configs and services stay", &remove_space)
+      ->add_option("id", wanted->id, "The namespace")
+      ->required();
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,146 @@
+// musterctl service …, musterctl instance …
+#include <memory>
+
+#include <CLI/CLI.hpp>
+#include <boost/json/value.hpp>
+
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/progress.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+struct naming_request {
+  node_options at;
+  std::string space = "public";
+  std::string group;
+  std::string service;
+  std::string format;
+  std::string address; ///< of an instance
+  std::string cluster = "DEFAULT";
+  /// Empty: stays as it is.
+  std::string weight;
+  std::string enabled;
+  std::string metadata;
+};
+
+result<text_table> services(const node_client& node,
+                            const naming_request& wanted) {
+  const list_kind kind{"/v3/admin/ns/service",
+                       {"groupName", "name", "ipCount", "healthyInstanceCount"},
+                       {"ipCount", "healthyInstanceCount"}};
+  auto all =
+      list(node, kind,
+           {{"namespaceId", wanted.space}, {"groupNameParam", wanted.group}});
+  // The API finds every group that has those letters in its name.
+  if (all && !wanted.group.empty())
+    std::erase_if(all->rows,
+                  [&](const auto& row) { return row[0] != wanted.group; });
+  return all;
+}
+
+result<text_table> instances(const node_client& node,
+                             const naming_request& wanted) {
+  constexpr std::size_t list_bytes_max = 256U << 20U;
+  const list_kind kind{
+      "/v3/admin/ns/instance",
+      {"ip", "port", "clusterName", "weight", "healthy", "enabled", "ephemeral",
+       "metadata"},
+      {"port", "weight", "healthy", "enabled", "ephemeral", "metadata"}};
+  const auto items = ask_data(node, {.path = std::string{kind.path} + "/list",
+                                     .query = {{"namespaceId", wanted.space},
+                                               {"groupName", wanted.group},
+                                               {"serviceName", wanted.service}},
+                                     .answer_bytes_max = list_bytes_max});
+  if (!items)
+    return std::unexpected(items.error());
+  return rows_in(*items, kind);
+}
+
+CLI::App& add_list(CLI::App& parent,
+                   const std::shared_ptr<naming_request>& wanted,
+                   decltype(&services) rows_of, action& chosen) {
+  parent.require_subcommand(1);
+  add_node_options(parent, wanted->at);
+  parent.add_option("-n,--namespace", wanted->space,
+                    "The id of the namespace (public)");
+  auto* command = parent.add_subcommand("list", "Shows them");
+  add_output_option(*command, wanted->format);
+  const action work = [wanted, rows_of]() -> result<std::string> {
+    const auto node = node_client::of_user(wanted->at);
+    if (!node)
+      return std::unexpected(node.error());
+    const auto all = with_progress([] { return "listing"; },
+                                   [&] { return rows_of(*node, *wanted); });
+    if (!all)
+      return std::unexpected(all.error());
+    return shown(*all, wanted->format);
+  };
+  return *command->callback([work, &chosen] { chosen = work; });
+}
+
+result<std::string> set_instance(const naming_request& wanted) {
+  // As it was registered: parse_host_port would write it otherwise.
+  const auto colon = wanted.address.rfind(':');
+  auto ip = wanted.address.substr(0, colon);
+  if (colon == std::string::npos || ip.empty())
+    return fail(errc::invalid_argument,
+                "'" + printable(wanted.address) + "' is not IP:PORT");
+  if (ip.starts_with('[') && ip.ends_with(']'))
+    ip = ip.substr(1, ip.size() - 2);
+  const auto node = node_client::of_user(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto done = change(*node, "PUT", "/v3/admin/ns/instance/partial",
+                           {{"namespaceId", wanted.space},
+                            {"groupName", wanted.group},
+                            {"serviceName", wanted.service},
+                            {"clusterName", wanted.cluster},
+                            {"ip", ip},
+                            {"port", wanted.address.substr(colon + 1)},
+                            {"weight", wanted.weight},
+                            {"enabled", wanted.enabled},
+                            {"metadata", wanted.metadata}});
+  if (!done)
+    return std::unexpected(done.error());
+  return printable(wanted.service + ' ' + wanted.address) + ": done\n";
+}
+
+void add_set(CLI::App& parent, const std::shared_ptr<naming_request>& wanted,
+             action& chosen) {
+  auto* command =
+      parent.add_subcommand("set", "Changes one; what is not given stays");
+  command->add_option("name", wanted->service, "The service")->required();
+  command->add_option("address", wanted->address, "IP:PORT")->required();
+  command->add_option("-g,--group", wanted->group, "Its group (DEFAULT_GROUP)");
+  command->add_option("--cluster", wanted->cluster, "Its cluster (DEFAULT)");
+  command->add_option("--weight", wanted->weight, "Its share of the requests");
+  command->add_option("--enabled", wanted->enabled, "Whether clients get it")
+      ->check(CLI::IsMember({"true", "false"}));
+  command->add_option("--metadata", wanted->metadata,
+                      "A JSON object, in place of what was set before");
+  command->callback([wanted, &chosen] {
+    if ((wanted->weight + wanted->enabled + wanted->metadata).empty())
+      throw CLI::RequiredError("--weight, --enabled or --metadata");
+    chosen = [wanted] { return set_instance(*wanted); };
+  });
+}
+
+} // namespace
+
+void add_naming(CLI::App& app, action& chosen) {
+  const auto wanted = std::make_shared<naming_request>();
+  add_list(*app.add_subcommand("service", "The services of a namespace"),
+           wanted, &services, chosen)
+      .add_option("-g,--group", wanted->group, "Only of this group");
+  auto* instance = app.add_subcommand("instance", "The instances of a service");
+  auto& of_one = add_list(*instance, wanted, &instances, chosen);
+  of_one.add_option("name", wanted->service, "The service")->required();
+  of_one.add_option("-g,--group", wanted->group, "Its group (DEFAULT_GROUP)");
+  add_set(*instance, wanted, chosen);
+}
+
+} // namespace muster::ctl
