@@ -41,7 +41,8 @@ public:
     add_line(key + ": " + what);
   }
   void add_line(const std::string& line) {
-    text_ += (text_.empty() ? "" : "\n") + line;
+    if (!('\n' + text_ + '\n').contains('\n' + line + '\n'))
+      text_ += (text_.empty() ? "" : "\n") + line;
   }
   const std::string& text() const { return text_; }
 
@@ -174,6 +175,41 @@ std::string why_no_access(const fs::path& path, int how) {
              : path.string() + ": " + text_of(errno);
 }
 
+/// The directory in `base` that `path` is or is in, if it does not exist yet.
+std::optional<fs::path> missing_directory_in(const fs::path& base,
+                                             const fs::path& path) {
+  const auto below = path.lexically_normal().lexically_relative(base);
+  if (below.empty() || *below.begin() == "..")
+    return std::nullopt;
+  auto directory = base / *below.begin();
+  std::error_code failed;
+  if (fs::symlink_status(directory, failed).type() != fs::file_type::not_found)
+    return std::nullopt;
+  return directory;
+}
+
+void check_directories(const settings& s, findings& found,
+                       std::vector<std::string>* notes) {
+  const auto report = [&](const std::string& key, const std::string& why,
+                          const char* base, const fs::path& directory) {
+    if (why.empty())
+      return;
+    const auto missing = missing_directory_in(base, directory);
+    if (notes == nullptr || !missing)
+      found.add(key, why);
+    else
+      notes->push_back(key + ": " + missing->string()
+                       + " does not exist yet, and this user cannot create "
+                         "it; create it before the first start, unless the "
+                         "systemd unit does");
+  };
+  report("data.dir", why_no_directory(s.storage.data_dir), "/var/lib",
+         s.storage.data_dir);
+  if (!s.log.file.empty())
+    report("log.file", why_not_writable(s.log.file), "/var/log",
+           fs::path(s.log.file).parent_path());
+}
+
 } // namespace
 
 std::string why_no_directory(const std::string& path) {
@@ -198,7 +234,7 @@ std::string why_not_writable(const std::string& path) {
   return why_no_directory(fs::absolute(path, failed).parent_path());
 }
 
-result<void> check_on_host(const settings& s) {
+result<void> check_on_host(const settings& s, std::vector<std::string>* notes) {
   findings found;
   const auto host = own_host(s);
   if (!host && is_of_settings(host.error().code))
@@ -207,11 +243,7 @@ result<void> check_on_host(const settings& s) {
   check_doors(doors_of(s, clustered), found);
   if (s.dns.enabled)
     check_resolvers(s, found);
-  if (const auto why = why_no_directory(s.storage.data_dir); !why.empty())
-    found.add("data.dir", why);
-  if (!s.log.file.empty())
-    if (const auto why = why_not_writable(s.log.file); !why.empty())
-      found.add("log.file", why);
+  check_directories(s, found, notes);
   if (clustered)
     if (const auto own = peer_credentials(s, host ? **host : std::string{});
         !own)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
@@ -14,7 +15,11 @@ namespace muster {
 /// `invalid_argument`: the settings are wrong, a line for each fault with its
 /// key; others: that cannot be said now (a name server does not answer, the
 /// data directory is damaged).
-result<void> check_on_host(const settings& s);
+///
+/// With `notes`, a directory that systemd would create before the first start
+/// (in /var/lib or /var/log) may be missing; that is noted instead.
+result<void> check_on_host(const settings& s,
+                           std::vector<std::string>* notes = nullptr);
 
 /// Why a file cannot be written there; empty if it can, or could be made.
 std::string why_not_writable(const std::string& path);

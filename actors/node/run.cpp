@@ -8,6 +8,7 @@
 #include <sstream>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -157,9 +158,13 @@ int check(const loaded_settings& loaded) {
     std::printf("%s\n", w.c_str());
   for (const auto& w : tracing_warnings(loaded.values))
     std::printf("%s\n", w.c_str());
-  if (const auto fine = check_on_host(loaded.values); !fine) {
-    std::fprintf(stderr, "%s\n", fine.error().message.c_str());
-    return exit_code(fine.error());
+  std::vector<std::string> notes;
+  const auto on_host = check_on_host(loaded.values, &notes);
+  for (const auto& note : notes)
+    std::printf("%s\n", note.c_str());
+  if (!on_host) {
+    std::fprintf(stderr, "%s\n", on_host.error().message.c_str());
+    return exit_code(on_host.error());
   }
   if (const auto fine = accounts_of(loaded.values); !fine) {
     std::fprintf(stderr, "%s\n", fine.error().message.c_str());

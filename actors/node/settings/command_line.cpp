@@ -4,6 +4,7 @@
 #include <array>
 #include <exception>
 #include <filesystem>
+#include <utility>
 
 #include <CLI/CLI.hpp>
 
@@ -61,42 +62,76 @@ struct flags {
     std::string value{};
   };
   std::array<named, 11> plain{{
-    {"--data", "data.dir", "Data directory"},
-    {"--bind", "server.address", "IP address to listen on"},
+    {"--data", "data.dir", "Data directory (default: ./data)"},
+    {"--bind", "server.address", "IP address to listen on (default: 0.0.0.0)"},
     {"--port", "server.main.port",
-     "HTTP port N; SDK gRPC listens on N+1000, N+1001 is the cluster's"},
+     "Main HTTP port (default: 8848); gRPC uses PORT+1000, the cluster PORT+1001"},
     {"--members", "member.list",
-     "HOST:PORT,… the main addresses of all nodes of a cluster, this one's too"},
+     "Main addresses of all nodes of the cluster, including this one"},
     {"--moved", "cluster.moved",
-     "OLD=NEW,… main addresses of members that have moved, this one's too"},
-    {"--log-level", "log.level", "trace, debug, info, warn, error, off"},
-    {"--log-format", "log.format", "plain or json"},
+     "Old and new main addresses of members that have moved"},
+    {"--log-level", "log.level", "trace, debug, info (default), warn, error or off"},
+    {"--log-format", "log.format", "plain (default) or json"},
     {"-f,--function-mode,--function_mode", "functionMode",
      "config, naming, microservice, ai, all"},
     {"-d,--deployment", "deployment.type", "merged, server, console"},
-    {"--db-url", "db.url", "PostgreSQL that mirrors the data"},
+    {"--db-url", "db.url", "PostgreSQL database that receives a copy of the data"},
     {"-p", "embeddedStorage", "embedded: no external database"},
   }};
 };
 
+constexpr const char* help_footer = R"(APIs:
+  The Nacos API (ports 8848 and 9848) and the console (8081) are on by default.
+  --consul.enabled=true       Consul HTTP API, port 8500
+  --dns.enabled=true          DNS, port 8600
+  --apollo.enabled=true       Apollo API, port 8080
+  --conflux.enabled=true      Conflux API, ports 8080 and 9090
+  --memquorum.enabled=true    MemQuorum API, ports 8080 and 9090
+  --security.mode=strict      Require authentication on all APIs
+
+Settings:
+  Any setting can be given as --dotted.name=value or -Ddotted.name=value. These
+  override flags, which override environment variables (MUSTER_DOTTED_NAME),
+  which override the file. conf/application.yml describes all settings.
+
+Examples:
+  musterd --data ./data --consul.enabled=true --dns.enabled=true
+  musterd --config /etc/muster/application.yml --check-config)";
+
+void improve_help(CLI::App& app, const flags& declared) {
+  for (const auto& [flag, type] :
+       {std::pair{"--config", "FILE"}, {"-c", "FILE|MEMBERS"},
+        {"--data", "DIR"}, {"--bind", "IP"}, {"--port", "PORT"},
+        {"--members", "HOST:PORT,..."}, {"--moved", "OLD=NEW,..."},
+        {"--log-level", "LEVEL"}, {"--log-format", "FORMAT"},
+        {"--db-url", "URL"}, {"--mode", "standalone|cluster"}})
+    app.get_option(flag)->option_text(type);
+  // Flags of Nacos' start script are accepted, but have no effect.
+  for (const auto& each : declared.plain)
+    if (const auto* key = keys::find(each.key);
+        key != nullptr && key->does != keys::effect::effective) {
+      const std::string names = each.flag;
+      app.get_option(names.substr(0, names.find(',')))->group("");
+    }
+  app.footer(help_footer);
+}
+
 void declare(CLI::App& app, flags& into) {
   app.add_option("--config", into.config,
-                 "Settings: a .yml, .yaml or .properties file");
+                 "Settings file: .yml, .yaml or .properties");
   app.add_option("-c", into.file_or_members,
-                 "The same, or a comma-separated list of members");
+                 "Short for --config or --members, depending on the value");
   for (auto& each : into.plain)
     app.add_option(each.flag, each.value, each.help);
-  app.add_option("-m,--mode", into.mode, "standalone or cluster")
+  app.add_option("-m,--mode", into.mode, "standalone ignores any member list")
     ->check(CLI::IsMember({"standalone", "cluster"}));
   app.add_flag("--check-config", into.check,
-               "Say what is wrong with the settings, then end");
+               "Validate the settings, print a summary and exit");
   app.add_flag("--list-interfaces", into.list,
-               "List all flags, settings, requests and messages, then end");
+               "List all flags, settings, routes and messages, and exit");
   app.add_flag("-s", into.startup_script)->group("");
   app.set_version_flag("--version", std::string(version_text()));
-  app.footer("Any setting: --dotted.name=value or -Ddotted.name=value.\n"
-             "Order: these, flags, environment, file, defaults. "
-             "conf/application.yml explains the settings.");
+  improve_help(app, into);
 }
 
 /// A hint for the first unknown flag that resembles a flag or a setting.
@@ -146,7 +181,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
       rest.emplace_back(argv[i]);
   // CLI11 takes a vector from its back.
   std::ranges::reverse(rest);
-  CLI::App app("Muster: service registry and configuration centre.",
+  CLI::App app("Run a Muster node: a service registry and configuration center.",
                "musterd");
   flags given;
   declare(app, given);

@@ -100,6 +100,11 @@ void warn_missing_prefix(const std::string& variable,
 }
 
 rank rank_of(std::string_view variable) {
+  // These belong to musterctl, which often runs in the same shell.
+  for (const auto* own :
+       {"MUSTER_ADDR", "MUSTER_CACERT", "MUSTER_OUTPUT", "MUSTER_TOKEN"})
+    if (variable == own)
+      return rank::none;
   const auto name = values::lower(variable);
   if (name.starts_with("muster_") || has_misspelt_prefix(name))
     return rank::muster;

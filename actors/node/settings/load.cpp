@@ -277,6 +277,59 @@ std::string reachable(const std::string& address) {
   return address == "::" ? "[::1]" : "[" + address + "]";
 }
 
+std::string summary_line(std::string label, const std::string& text) {
+  label.resize(10, ' ');
+  return label + text + '\n';
+}
+
+std::string port_line(bool is_on, const char* label, const std::string& address,
+                      std::uint16_t port) {
+  return is_on ? summary_line(label,
+                              reachable(address) + ':' + std::to_string(port))
+               : "";
+}
+
+std::string cluster_summary(const settings& values) {
+  std::string list;
+  if (const auto members = configured_members(values); members && *members)
+    for (const auto& each : **members)
+      list += (list.empty() ? "" : ", ") + reachable(each.host) + ':'
+              + std::to_string(each.port);
+  else if (asks_address_server(values))
+    list = "from the address server " + values.cluster.address_server_domain;
+  if (list.empty())
+    return summary_line("members", "none configured");
+  return summary_line("members", list)
+         + port_line(true, "cluster", values.server.address,
+                     values.cluster_port());
+}
+
+std::string tls_summary(const settings::client_tls_group& tls) {
+  return !tls.is_on() ? "off" : tls.plain_too ? "optional" : "required";
+}
+
+std::string security_summary(const settings& values) {
+  const auto word = [](bool is_on) { return std::string(is_on ? "on" : "off"); };
+  const auto& auth = values.auth;
+  auto accounts = word(auth.enabled);
+  if (auth.guards_admin() != auth.enabled
+      || auth.guards_console() != auth.enabled)
+    accounts += " for clients, " + word(auth.guards_admin())
+                + " for the admin API, " + word(auth.guards_console())
+                + " for the console";
+  else if (!auth.enabled)
+    accounts += " (no authentication)";
+  const auto& key_file = values.encryption.key_file;
+  return summary_line("accounts", accounts)
+         + summary_line("TLS", "HTTP " + tls_summary(values.tls) + ", gRPC "
+                                 + tls_summary(values.tls_of_sdk())
+                                 + ", between members "
+                                 + word(values.cluster.has_tls()))
+         + summary_line("storage", key_file.empty()
+                                     ? "no encryption at rest"
+                                     : "encryption at rest with " + key_file);
+}
+
 /// What the settings come to, for `--check-config`; tools/run reads it.
 std::string summary(const loaded_settings& from) {
   const auto& values = from.values;
@@ -298,7 +351,13 @@ std::string summary(const loaded_settings& from) {
          + (values.apollo.enabled ? "Apollo    " + shared_http + "\n" : "")
          + (values.conflux.enabled ? "Conflux   " + shared : "")
          + (values.memquorum.enabled ? "MemQuorum " + shared : "")
-         + (values.auth.enabled ? "accounts  on\n" : "");
+         + port_line(values.dns.enabled, "DNS", values.dns_address(),
+                     values.dns.port)
+         + port_line(values.console_port() != 0, "console",
+                     values.server.address, values.console_port())
+         + port_line(values.mcp_registry.enabled, "MCP", values.server.address,
+                     values.mcp_registry.port)
+         + cluster_summary(values) + security_summary(values);
 }
 
 result<loaded_settings> load(int argc, const char* const* argv,

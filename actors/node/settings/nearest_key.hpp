@@ -1,18 +1,15 @@
 #pragma once
 
-#include <cstddef>
 #include <optional>
 #include <string_view>
 
+#include "actors/core/base/edit_distance.hpp"
 #include "actors/node/settings/keys.hpp"
 
 /// Finds the obeyed setting that an unknown name was probably meant to be.
 namespace muster::keys {
 
-/// Insertions, deletions, replacements and swaps of neighbors that turn one
-/// text into the other; `limit + 1` if there are more than `limit`.
-std::size_t edit_distance(std::string_view one, std::string_view other,
-                          std::size_t limit);
+using muster::edit_distance;
 
 struct near_match {
   const row* key = nullptr;
