@@ -72,7 +72,7 @@ def bad_archives_change_nothing() -> None:
     whole = b"".join(frames)
     places = range(len(FIRST_LINE), len(whole), 3)
     cases = {
-        "is no archive": [b"", b"\x1f\x8b" + bytes(100), b"muster archive x\n"],
+        "is not a Muster backup archive": [b"", b"\x1f\x8b" + bytes(100), b"muster archive x\n"],
         "newer musterctl": [whole.replace(b"archive 1", b"archive 2"),
                             b"".join(framed(MANIFEST.replace(b"set 4", b"set 999"), *PARTS)),
                             b"".join(framed(MANIFEST.replace(b"format 1", b"format 99"), *PARTS))],
@@ -80,7 +80,7 @@ def bad_archives_change_nothing() -> None:
         "checksum is wrong": [
             b"".join(frames[at] for at in (0, 1, 3, 2, 4)), b"".join(frames[:2] + frames[3:]),
             *(whole[:at] + bytes([whole[at] ^ 1 << at % 8]) + whole[at + 1:] for at in places)],
-        "follows its end": [whole + b"\0", b"".join(framed(MANIFEST, *PARTS, part()))],
+        "data after its end": [whole + b"\0", b"".join(framed(MANIFEST, *PARTS, part()))],
         "rows are missing": [b"".join(framed(MANIFEST, PARTS[0]))],
         "manifest cannot be read": [b"".join(framed(b"hello", *PARTS))],
     }
@@ -93,7 +93,7 @@ def bad_archives_change_nothing() -> None:
             shell.fails("verify", "a", says=says)
         (shell.folder / "a").write_bytes(whole)
         shell.fails("restore", "a", "--data", "a", says="Not a directory")
-        shell.fails("restore", "a", "--data", "", says="cannot make")
+        shell.fails("restore", "a", "--data", "", says="cannot create the directory")
         for name in ("empty", "unused"):  # as a new file system is
             (shell.folder / name / "lost+found").mkdir(parents=True)
         shell.node(data="unused").start()
@@ -114,7 +114,7 @@ def interruptions_leave_nothing_that_passes() -> None:
         shell.fails("verify", left.name, says="end is missing")
         assert shell.does(*backup) == shell.does("verify", "a")
         assert (shell.folder / "a").stat().st_mode & 0o777 == 0o600
-        shell.fails(*backup, says="is there already")
+        shell.fails(*backup, says="already exists")
         assert node.stop(PATIENCE_S) == 0, "with the pins of the back-up that was killed"
 
         restore = ("restore", "a", "--data", "half")

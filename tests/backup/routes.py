@@ -65,7 +65,7 @@ def unproven_cuts_are_not_written() -> None:
         threading.Thread(target=proxy.serve_forever, args=(0.02,)).start()
         shell.callback(proxy.shutdown)
         backup = ("backup", "a", "--node", f"127.0.0.1:{proxy.server_port}")
-        shell.fails(*backup, "--timeout", "0", says="did not come to rest")
+        shell.fails(*backup, "--timeout", "0", says="cannot get a consistent snapshot")
         del writes[2:]
         shell.does(*backup)
         assert b"behind pin 0." in (shell.folder / "a").read_bytes()

@@ -171,8 +171,8 @@ def apollo_1_with_its_portal() -> None:
                 ("super administrator", migrate(api.node, url, login="wrong", code=1)),
                 ("one line", migrate(api.node, url, "--token-file", __file__, code=1)),
                 ("invalid env", migrate(api.node, url, env="UAT", code=1)),
-                ("no ApolloConfigDB", migrate(api.node, portal, code=1)),
-                ("no ApolloPortalDB", migrate(api.node, url, "--portal", url, code=1))]:
+                ("not an ApolloConfigDB", migrate(api.node, portal, code=1)),
+                ("not an ApolloPortalDB", migrate(api.node, url, "--portal", url, code=1))]:
             assert words in run.errors, run.errors
         same(api.do("GET", "/apps"), [])
         said = migrate(api.node, url, "--portal", portal, login=admin).differences

@@ -135,7 +135,7 @@ TEST_CASE("tls init: what is there stays as it is") {
                 fs::copy_options::overwrite_existing);
   const auto mixed = ctl::make_tls_files({in, {"n2"}}, now);
   REQUIRE_FALSE(mixed);
-  CHECK(mixed.error().message.find("not that of") != std::string::npos);
+  CHECK(mixed.error().message.find("does not match") != std::string::npos);
   CHECK_FALSE(fs::exists(in / "n2.crt"));
 }
 

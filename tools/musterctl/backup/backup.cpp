@@ -77,26 +77,29 @@ void add_backup(CLI::App& app, action& chosen) {
   const auto add = [&](const char* name, const char* about,
                        const action& what) {
     auto* command = app.add_subcommand(name, about);
-    command->add_option("file", wanted->file, "The archive")->required();
+    command->add_option("file", wanted->file, "Path of the archive")
+        ->required();
     command->callback([&chosen, what] { chosen = what; });
     return command;
   };
   auto* backup =
-      add("backup", "Write all data of a running cluster to a new archive",
+      add("backup", "Back up a running cluster to a new archive",
           [wanted] { return described(wanted->file, back_up(*wanted)); });
   add_node_options(*backup, wanted->at);
   backup->add_option(
       "--timeout", wanted->timeout_s,
-      "Seconds to keep trying while the cluster is not ready for it (60)");
-  add("verify", "Check that an archive is whole", [wanted] {
+      "How long to retry while the cluster is not ready (default: 60)");
+  add("verify", "Check an archive for corruption", [wanted] {
     return described(wanted->file, archive::read(wanted->file));
   });
-  auto* restore = add(
-      "restore", "Make a new node's data directory from an archive", [wanted] {
+  auto* restore =
+      add("restore", "Create a data directory from an archive", [wanted] {
         return described(wanted->directory,
                          archive::restore(wanted->file, wanted->directory));
       });
-  restore->add_option("--data", wanted->directory, "A new or empty directory")
+  restore
+      ->add_option("--data", wanted->directory, "New or empty data directory")
+      ->option_text("DIR")
       ->required();
 }
 

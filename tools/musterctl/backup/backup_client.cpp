@@ -57,8 +57,9 @@ result<Answer> ask_for(const node_client& node, const node_request& what,
   try {
     return read(json::parse(*body));
   } catch (const std::exception&) {
-    return fail(errc::data_loss, node.name() + " does not answer " + what.path
-                                     + " as Muster does");
+    return fail(errc::data_loss, node.name()
+                                     + " returned an unexpected response to "
+                                     + what.path);
   }
 }
 
@@ -81,7 +82,7 @@ result<backup_client> backup_client::open(const node_options& wanted) {
     if (!std::ranges::all_of(std::string_view(token),
                              [](char c) { return c >= ' ' && c < 127; }))
       return fail(errc::invalid_argument,
-                  std::string(variable) + " holds no token");
+                  std::string(variable) + " is not a valid token");
     out.headers_.emplace_back(header, token);
   }
   return out;
@@ -130,7 +131,8 @@ backup_client::pin(const std::vector<partition_id>& partitions) const {
   what.form.emplace_back("partitions", list);
   auto out = ask_for(node_, what, &positions_in);
   if (out && out->size() != partitions.size())
-    return fail(errc::data_loss, name() + " has pinned other partitions");
+    return fail(errc::data_loss,
+                name() + " did not pin the requested partitions");
   return out;
 }
 

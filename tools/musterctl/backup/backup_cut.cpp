@@ -55,8 +55,10 @@ result<void> backup_cut::find_members() {
     // From here the address may lead to a node of another cluster.
     if (said->process != who.process
         || said->partitions.size() != known->partitions.size())
-      return fail(errc::unavailable, who.address + " is not the process that "
-                                         + first.name() + " knows");
+      return fail(errc::unavailable,
+                  who.address
+                      + " has restarted, or is not in the same cluster as "
+                      + first.name());
     return member{*client, *said};
   };
   std::vector<std::future<result<member>>> others;
@@ -67,7 +69,7 @@ result<void> backup_cut::find_members() {
     if (auto met = each.get())
       members_.push_back(std::move(*met));
     else
-      tell_("going on without a member: " + met.error().message);
+      tell_("continuing without a member: " + met.error().message);
   }
   return {};
 }
@@ -83,8 +85,7 @@ result<void> backup_cut::choose_sources() {
         });
     if (!best.said.partitions[p].held)
       return fail(errc::unavailable,
-                  "no member that can be reached has partition "
-                      + std::to_string(p));
+                  "no reachable member has partition " + std::to_string(p));
     best.pins.emplace_back(p);
     sources_.push_back(&best);
   }
@@ -126,8 +127,8 @@ result<void> backup_cut::pin_until_proven(steady_time latest) {
       return {};
     if (now() + pause >= latest)
       return fail(errc::unavailable,
-                  "the partitions did not come to rest: their leaders are "
-                  "slow, or cannot be reached from here");
+                  "cannot get a consistent snapshot: the partition leaders are "
+                  "slow or unreachable from this host");
     std::this_thread::sleep_for(pause);
   }
 }

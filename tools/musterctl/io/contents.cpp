@@ -26,7 +26,7 @@ result<std::string> read_file(const std::string& path) {
   while (const auto got = std::fread(part.data(), 1, part.size(), from)) {
     out.append(part.data(), got);
     if (out.size() > file_bytes_max)
-      return fail(errc::out_of_range, path + " has more than 256 MiB");
+      return fail(errc::out_of_range, path + " is larger than 256 MiB");
   }
   if (std::ferror(from) != 0)
     return system_failure(path, "cannot be read");
@@ -37,7 +37,7 @@ result<void> write_file(const std::string& path, const std::string& bytes) {
   const auto made =
       ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
   if (made < 0)
-    return system_failure(path, "cannot be made");
+    return system_failure(path, "cannot be created");
   const open_file to(fdopen(made, "wb"));
   if (to && std::fwrite(bytes.data(), 1, bytes.size(), to.get()) == bytes.size()
       && std::fflush(to.get()) == 0 && fsync(made) == 0)

@@ -97,8 +97,9 @@ std::optional<result<std::string>> ask_once(const std::string& question,
   std::optional<result<std::string>> line;
   const hidden_typing now(terminal);
   if (!now.hides())
-    return fail(errc::failed_precondition,
-                "this terminal cannot hide a password");
+    return fail(
+        errc::failed_precondition,
+        "this terminal cannot hide the password; pipe it to standard input");
   std::fprintf(stderr, "%s: ", printable(question).c_str());
   if (now.wait_for_line())
     line = read_line(terminal);
@@ -118,13 +119,13 @@ result<std::string> read_password(const std::string& question, int input) {
 }
 
 result<std::string> read_new_password(const std::string& user, int input) {
-  auto first = read_password("New password of " + user, input);
+  auto first = read_password("New password for " + user, input);
   if (!first || ::isatty(input) == 0)
     return first;
-  const auto again = read_password("The same again", input);
+  const auto again = read_password("Repeat the password", input);
   if (again && *again != *first)
     return fail(errc::invalid_argument,
-                "these are two passwords; nothing was changed");
+                "the passwords do not match; nothing was changed");
   return again;
 }
 

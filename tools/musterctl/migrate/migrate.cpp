@@ -14,32 +14,33 @@ namespace {
 void add_apollo_options(CLI::App& command, apollo_options& wanted) {
   auto* env = command
                   .add_option("--env", wanted.env,
-                              "The source is an ApolloConfigDB, and goes into "
-                              "this one of apollo.envs")
+                              "Migrate an ApolloConfigDB into this "
+                              "environment, which must be in apollo.envs")
                   ->check([](const std::string& name) {
-                    return name.empty() ? "names no environment" : "";
+                    return name.empty() ? "must not be empty" : "";
                   });
-  auto* portal =
-      command
-          .add_option("--portal", wanted.portal,
-                      "mysql://HOST/ApolloPortalDB: consumers, roles "
-                      "and the portal's settings, too")
-          ->needs(env);
+  auto* portal = command
+                     .add_option("--portal", wanted.portal,
+                                 "Also migrate consumers, roles and settings "
+                                 "from mysql://HOST/ApolloPortalDB")
+                     ->needs(env);
   command
       .add_option("--portal-user", wanted.portal_user,
-                  "Who reads there, if not --from-user")
+                  "User for the portal database (default: --from-user)")
       ->needs(portal);
   command
       .add_option("--apollo-port", wanted.port,
-                  "The node's shared.http-port (8080)")
+                  "Port of the node's Apollo API (default: 8080)")
       ->needs(env);
-  auto* file = command
-                   .add_option("--token-file", wanted.token_file,
-                               "Has apollo.admin-token, in place of a log-in")
-                   ->needs(env);
+  auto* file =
+      command
+          .add_option("--token-file", wanted.token_file,
+                      "File with apollo.admin-token, to use instead of a login")
+          ->needs(env);
   command
       .add_option("--token", wanted.token,
-                  "The same on the command line, where others can read it")
+                  "The token itself. Other users of this host can see it, so "
+                  "prefer --token-file")
       ->needs(env)
       ->excludes(file);
 }
@@ -49,7 +50,7 @@ void add_apollo_options(CLI::App& command, apollo_options& wanted) {
 void add_migrate(CLI::App& app, action& chosen) {
   const auto wanted = std::make_shared<migration_options>();
   auto& command = *app.add_subcommand(
-      "migrate", "Brings in the configs and accounts of a Nacos or an Apollo");
+      "migrate", "Copy configs and accounts from Nacos or Apollo");
   add_node_options(command, wanted->to);
   command
       .add_option("--from", wanted->from,
@@ -57,15 +58,17 @@ void add_migrate(CLI::App& app, action& chosen) {
                   "http[s]://HOST:PORT/nacos")
       ->required();
   command.add_option("--from-user", wanted->user,
-                     "Who reads there; the password is asked for");
-  command.add_option("--from-ca", wanted->ca,
-                     "With TLS: the CAs that vouch for the source (PEM)");
-  command.add_option("--time-zone", wanted->time_zone,
-                     "Of the times in the database (that of this host)");
+                     "User for the source; prompts for the password");
+  command.add_option(
+      "--from-ca", wanted->ca,
+      "Verify the source with the CA certificates in this PEM file");
+  command.add_option(
+      "--time-zone", wanted->time_zone,
+      "Time zone of the database's timestamps (default: this host's)");
   command.add_flag("--dry-run", wanted->dry_run,
-                   "Report what differs, and change nothing");
+                   "Report the differences, but change nothing");
   command.add_flag("--overwrite", wanted->overwrite,
-                   "Also replace what was changed in Muster");
+                   "Also replace records that were changed in Muster");
   add_apollo_options(command, wanted->apollo);
   command.callback([wanted, &chosen] {
     chosen = [wanted] {

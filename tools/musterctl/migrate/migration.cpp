@@ -51,7 +51,10 @@ public:
         || !std::ranges::all_of(answer.verdicts(), [](const verdict& each) {
              return verdict::Kind_IsValid(each.kind());
            }))
-      return fail(errc::data_loss, to_.name() + " does not answer as Muster");
+      return fail(
+          errc::data_loss,
+          to_.name()
+              + " returned an unexpected response; is this a Muster node?");
     return answer;
   }
 
@@ -183,7 +186,7 @@ result<void> read_database(const migration_options& wanted,
 result<secret> password_of(const std::string& user) {
   secret password;
   if (!user.empty()) {
-    auto typed = read_password("Password of " + user + " there: ");
+    auto typed = read_password("Password for " + user + " at the source");
     if (!typed)
       return std::unexpected(typed.error());
     password.text = std::move(*typed);
@@ -198,9 +201,10 @@ result<database_url> url_of(const std::string& flag,
   if (!url)
     return fail(errc::invalid_argument, flag + ": " + url.error().message);
   if (!url->password.text.empty())
-    return fail(errc::invalid_argument,
-                flag + ": others can read a password on the command line; with "
-                    + flag + "-user it is asked for");
+    return fail(
+        errc::invalid_argument,
+        flag + ": other users can see a password on the command line; use "
+            + flag + "-user to be prompted for it");
   url->password = password;
   if (!wanted.user.empty())
     url->user = wanted.user;
@@ -215,11 +219,12 @@ result<database_url> url_of(const std::string& flag,
 }
 
 std::unexpected<error> broken_off(const error& why, bool has_written) {
-  return fail(why.code,
-              printable(why.message)
-                  + (has_written
-                         ? "; a part may be in, and a new run does the rest"
-                         : ""));
+  return fail(
+      why.code,
+      printable(why.message)
+          + (has_written
+                 ? "; the migration is incomplete, run it again to finish"
+                 : ""));
 }
 
 result<std::string> summed_up(const std::string& sums, std::size_t refused,
@@ -228,7 +233,7 @@ result<std::string> summed_up(const std::string& sums, std::size_t refused,
   std::fflush(stdout);
   if (refused > 0)
     return fail(errc::invalid_argument,
-                "records that Muster refuses: " + std::to_string(refused));
+                "records that Muster rejected: " + std::to_string(refused));
   return dry_run ? "dry run: nothing was changed\n" : "";
 }
 

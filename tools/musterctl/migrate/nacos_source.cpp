@@ -165,10 +165,11 @@ public:
     if (answer.status != 200)
       if (auto older = call(v1.login, {}, form); older.status != 404)
         answer = std::move(older);
-    const auto token = row_of(data_in(answer, "the log-in"))["accessToken"];
+    const auto token =
+        row_of(data_in(answer, "the login request"))["accessToken"];
     if (token.empty()
         || !std::ranges::all_of(token, [](char c) { return c > ' '; }))
-      failed("the log-in", "no token");
+      failed("the login request", "no token");
     base_.headers.emplace_back("Authorization", "Bearer " + token);
   }
 
@@ -178,7 +179,8 @@ public:
     api_ = is_old ? v1 : v3;
     const auto spaces = is_old ? get(v1.spaces, {}) : data_in(first, v3.spaces);
     if (!spaces.is_array())
-      failed(api_.spaces, "no list: is this Nacos' URL, with its /nacos?");
+      failed(api_.spaces,
+             "something other than a list; does the URL end in /nacos?");
     for (const auto& each : spaces.get_array())
       if (auto one = row_of(each);
           !one["tenant_id"].empty() && one["tenant_id"] != public_namespace)
@@ -253,7 +255,7 @@ private:
           get(path, with(paged, "pageNo", std::to_string(number)));
       const auto* items = member(page, "pageItems");
       if (items == nullptr || !items->is_array())
-        failed(path, "no page of a list");
+        failed(path, "something other than a page of a list");
       for (const auto& each : items->get_array())
         all.emplace_back(row_of(each)).erase("content");
       if (items->get_array().empty()
@@ -320,7 +322,7 @@ result<http_client::request> base_of(const migration_options& wanted) {
       rest.substr(0, slash), static_cast<std::uint16_t>(has_tls ? 443 : 80));
   if (!at || rest.find_first_of(" ?#@\r\n") != rest.npos)
     return fail(errc::invalid_argument,
-                "--from: the URL is not like http://HOST:PORT/nacos");
+                "--from: expected a URL like http://HOST:PORT/nacos");
   http_client::request out{.host = at->host, .port = at->port};
   out.target = slash == rest.size() ? "/nacos" : rest.substr(slash);
   if (out.target.ends_with('/'))
@@ -331,7 +333,7 @@ result<http_client::request> base_of(const migration_options& wanted) {
       return std::unexpected(trusted.error());
     out.trusted = std::move(*trusted);
   } else if (!wanted.ca.empty()) {
-    return fail(errc::invalid_argument, "--from-ca is for https://");
+    return fail(errc::invalid_argument, "--from-ca needs an https:// URL");
   }
   return out;
 }
@@ -346,8 +348,8 @@ result<void> read_nacos(const migration_options& wanted, const secret& password,
     if (!wanted.user.empty())
       source.log_in(wanted.user, password);
     source.read_all();
-    std::fputs("Nacos' API does not list grays by tag, capacities and the "
-               "history of deleted configs: only its database has them\n",
+    std::fputs("Nacos' API does not list tag releases, capacities or the "
+               "history of deleted configs; only its database has them\n",
                stderr);
   });
 }

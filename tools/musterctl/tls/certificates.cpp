@@ -78,18 +78,18 @@ bool extend(X509& to, X509& by, int nid, const std::string& value) {
 /// A certificate without extensions and signature, and its key.
 result<identity> begin(const std::string& common_name, const validity& when) {
   if (common_name.empty() || common_name.size() > common_name_max)
-    return fail(errc::invalid_argument, "a common name has 1 to "
+    return fail(errc::invalid_argument, "a common name must have 1 to "
                                             + std::to_string(common_name_max)
                                             + " bytes");
   identity out{certificate_ptr{X509_new()}, key_ptr{EVP_EC_gen("P-256")}};
   if (!out.certificate || !out.key)
-    return failed("a key cannot be made");
+    return failed("cannot generate a key");
   auto& to = *out.certificate;
   if (X509_set_version(&to, X509_VERSION_3) != 1 || !set_serial(to)
       || !set_time(X509_getm_notBefore(&to), when.from)
       || !set_time(X509_getm_notAfter(&to), when.until)
       || !set_name(to, common_name) || X509_set_pubkey(&to, out.key.get()) != 1)
-    return failed("a certificate cannot be made");
+    return failed("cannot create a certificate");
   return out;
 }
 
@@ -109,7 +109,7 @@ template <class Write>
 result<std::string> written(const Write& write) {
   const bio_ptr to{BIO_new(BIO_s_mem())};
   if (!to || write(to.get()) != 1)
-    return failed("PEM cannot be written");
+    return failed("cannot encode as PEM");
   char* data = nullptr;
   const auto size = BIO_get_mem_data(to.get(), &data);
   return std::string(data, static_cast<std::size_t>(size));
@@ -143,7 +143,7 @@ result<identity> make_authority(const std::string& common_name,
       || !extend(it, it, NID_key_usage, "critical,keyCertSign,cRLSign")
       || !extend(it, it, NID_subject_key_identifier, "hash")
       || !sign(it, made->key.get()))
-    return failed("a CA cannot be made");
+    return failed("cannot create a CA");
   return made;
 }
 
@@ -165,7 +165,7 @@ result<identity> issue(const subject& whom, const validity& when,
           && !extend(it, signer, NID_authority_key_identifier, "keyid:always"))
       || (!names.empty() && !extend(it, signer, NID_subject_alt_name, names))
       || !sign(it, issuer.key.get()))
-    return failed("a certificate for " + whom.common_name + " cannot be made");
+    return failed("cannot create a certificate for " + whom.common_name);
   return made;
 }
 
@@ -182,7 +182,7 @@ result<void> check_issued(const X509& certificate, const X509& ca,
                              const_cast<X509*>(&certificate), nullptr)
              != 1
       || X509_STORE_CTX_set_default(chain.get(), "ssl_server") != 1)
-    return failed("a certificate cannot be checked");
+    return failed("cannot verify a certificate");
   auto* rules = X509_STORE_CTX_get0_param(chain.get());
   X509_VERIFY_PARAM_set_auth_level(rules, cluster::tls_security_level);
   X509_VERIFY_PARAM_set_time(rules, std::chrono::system_clock::to_time_t(at));
@@ -197,7 +197,7 @@ result<void> check_issued(const X509& certificate, const X509& ca,
 result<wall_time> valid_until(const X509& certificate) {
   std::tm fields{};
   if (ASN1_TIME_to_tm(X509_get0_notAfter(&certificate), &fields) != 1)
-    return failed("the end of a certificate cannot be read");
+    return failed("cannot read the certificate's expiry date");
   return std::chrono::time_point_cast<milliseconds>(
       std::chrono::system_clock::from_time_t(timegm(&fields)));
 }
@@ -231,7 +231,7 @@ result<identity> identity_from_pem(const std::string& certificate,
                 "the key is not PEM, or has a pass phrase");
   if (!fits)
     return fail(errc::invalid_argument,
-                "the key is not that of the certificate");
+                "the key does not match the certificate");
   return out;
 }
 

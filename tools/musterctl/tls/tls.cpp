@@ -17,7 +17,8 @@ result<std::string> init(const tls_request& wanted) {
   const auto in = wanted.directory.string();
   const auto& node = wanted.nodes.front();
   return *made
-         + "A node needs three of the files; ca.key is for none of them. For "
+         + "Each node needs three of these files. Keep ca.key off the nodes. "
+           "For "
          + node + ":\n  --cluster.tls.ca=" + in + "/ca.crt"
          + " --cluster.tls.certificate=" + in + "/" + node + ".crt"
          + " --cluster.tls.key=" + in + "/" + node + ".key\n";
@@ -26,22 +27,22 @@ result<std::string> init(const tls_request& wanted) {
 } // namespace
 
 void add_tls(CLI::App& app, action& chosen) {
-  auto* tls = app.add_subcommand("tls", "Certificates for the nodes' own TLS");
+  auto* tls = app.add_subcommand("tls", "Create TLS certificates for nodes");
   tls->require_subcommand(1);
   auto* command = tls->add_subcommand(
-      "init", "Makes a CA, and a certificate and key for each node; with a CA "
-              "that is there already, those of further nodes");
+      "init", "Create a certificate and key for each node, and a CA if there "
+              "is none yet");
   const auto wanted = std::make_shared<tls_request>();
-  command->add_option("--dir", wanted->directory, "Where the files are")
+  command->add_option("--dir", wanted->directory, "Directory for the files")
       ->required();
   command
       ->add_option("--node", wanted->nodes,
-                   "NAME[,NAME…]: the nodes' hosts, as the list of members "
-                   "has them")
+                   "Comma-separated host names or IP addresses, as in the "
+                   "member list")
       ->required()
       ->delimiter(',');
   command->add_option("--days", wanted->days,
-                      "For how long the nodes' certificates hold (825)");
+                      "Validity of the node certificates (default: 825)");
   command->callback(
       [wanted, &chosen] { chosen = [wanted] { return init(*wanted); }; });
 }

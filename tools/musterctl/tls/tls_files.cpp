@@ -66,11 +66,11 @@ file_pair files_of(const fs::path& directory, const std::string& name) {
 
 result<void> check(const tls_request& wanted) {
   if (wanted.directory.empty())
-    return fail(errc::invalid_argument, "no directory is named");
+    return fail(errc::invalid_argument, "--dir must not be empty");
   if (wanted.nodes.empty())
-    return fail(errc::invalid_argument, "no node is named");
+    return fail(errc::invalid_argument, "--node must not be empty");
   if (wanted.days < 1 || wanted.days > authority_days)
-    return fail(errc::invalid_argument, "certificates hold for 1 to "
+    return fail(errc::invalid_argument, "certificates must be valid for 1 to "
                                             + std::to_string(authority_days)
                                             + " days");
   for (auto each = wanted.nodes.begin(); each != wanted.nodes.end(); ++each) {
@@ -84,7 +84,7 @@ result<void> check(const tls_request& wanted) {
     if (is_there(files.certificate) || is_there(files.key))
       return fail(errc::already_exists,
                   files.certificate.string()
-                      + " or its key is there already; to replace them, move "
+                      + " or its key already exists; to replace them, move "
                         "both away first");
   }
   return {};
@@ -92,7 +92,7 @@ result<void> check(const tls_request& wanted) {
 
 result<void> make_directory(const fs::path& directory) {
   if (mkdir(directory.c_str(), S_IRWXU) != 0 && errno != EEXIST)
-    return file_error(directory, "cannot be made");
+    return file_error(directory, "cannot be created");
   return {};
 }
 
@@ -102,7 +102,7 @@ result<void> write_new(const named_file& file) {
                          O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW,
                          S_IRUSR | S_IWUSR);
   if (fd < 0)
-    return file_error(file.path, "cannot be made");
+    return file_error(file.path, "cannot be created");
   const auto size = static_cast<ssize_t>(file.content.size());
   const auto whole =
       ::write(fd, file.content.data(), file.content.size()) == size
@@ -145,7 +145,7 @@ result<std::optional<identity>> read_authority(const file_pair& files) {
   if (has_certificate != has_key)
     return fail(errc::failed_precondition,
                 (has_key ? files.certificate : files.key).string()
-                    + " is missing beside "
+                    + " is missing; it belongs to "
                     + (has_key ? files.key : files.certificate).string());
   const auto certificate = read(files.certificate);
   const auto key = read(files.key);
@@ -204,7 +204,7 @@ result<std::string> make_tls_files(const tls_request& wanted, wall_time now) {
   const auto last = valid_until(*by->certificate);
   if (!last || *last < when.until)
     return fail(errc::failed_precondition,
-                of_authority.certificate.string() + " does not hold for "
+                of_authority.certificate.string() + " expires within "
                     + std::to_string(wanted.days) + " days");
   for (const auto& node : wanted.nodes) {
     const auto made = issue_for(node, when, *by);
@@ -214,7 +214,7 @@ result<std::string> make_tls_files(const tls_request& wanted, wall_time now) {
             check_issued(*made->certificate, *by->certificate, now);
         !fine)
       return fail(errc::failed_precondition,
-                  "nodes would not believe a certificate of "
+                  "nodes would not trust a certificate issued by "
                       + of_authority.certificate.string() + ": "
                       + fine.error().message);
     if (auto added =

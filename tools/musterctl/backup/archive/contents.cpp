@@ -67,7 +67,7 @@ result<void> write_partition(frame_writer& to, partition_id partition,
     if (!sink.take(*part) || !sink.fill(rows))
       return fail(errc::data_loss, "rows of partition "
                                        + std::to_string(partition.value)
-                                       + " were damaged on their way here");
+                                       + " were corrupted in transit");
     if (auto added = to.add(*part); !added)
       return added;
   }
@@ -118,8 +118,8 @@ result<summary> read(const std::filesystem::path& file,
   if (about->made_by.data_format > storage::data_dir::format_version
       || about->made_by.command_set > model::newest_commands)
     return fail(errc::failed_precondition,
-                file.string() + " has data of Muster " + about->made_by.version
-                    + ", which need a newer musterctl");
+                file.string() + " contains data from Muster "
+                    + about->made_by.version + " and needs a newer musterctl");
   summary out{*about};
   for (std::size_t each = 0; each < about->positions.size(); ++each) {
     counting_importer rows(out, into ? into(partition_id{each}) : nullptr);

@@ -46,7 +46,7 @@ result<void> check_free(const fs::path& path) {
   std::error_code unknown;
   if (fs::exists(fs::symlink_status(path, unknown)))
     return fail(errc::already_exists,
-                path.string() + " is there already, and is not overwritten");
+                path.string() + " already exists; choose another name");
   return {};
 }
 
@@ -67,7 +67,7 @@ result<void> sync_directory(const fs::path& directory) {
 result<frame_writer> frame_writer::create(const fs::path& path) {
   if (!path.has_filename())
     return fail(errc::invalid_argument,
-                "'" + path.string() + "' names no file");
+                "'" + path.string() + "' is not a file name");
   if (const auto is_free = check_free(path); !is_free)
     return std::unexpected(is_free.error());
   frame_writer out;
@@ -136,7 +136,7 @@ result<frame_reader> frame_reader::open(const fs::path& path) {
   const auto found = format_in(line);
   if (found == 0)
     return fail(errc::invalid_argument,
-                path.string() + " is no archive of Muster");
+                path.string() + " is not a Muster backup archive");
   if (found > format)
     return fail(errc::failed_precondition,
                 path.string() + " has format " + std::to_string(found)
@@ -181,7 +181,7 @@ result<void> frame_reader::finish() {
   if (!mark)
     return std::unexpected(mark.error());
   if (!mark->empty() || offset_ != size_)
-    return damaged("something follows its end");
+    return damaged("there is data after its end");
   return {};
 }
 

@@ -96,7 +96,7 @@ result<void> fill(const fs::path& directory, const fs::path& file,
   if (!found)
     return std::unexpected(found.error());
   if (found->about.positions != checked.positions)
-    return fail(errc::aborted, file.string() + " was replaced meanwhile");
+    return fail(errc::aborted, file.string() + " changed during the restore");
   return {};
 }
 
@@ -124,11 +124,11 @@ result<summary> restore(const fs::path& file, const fs::path& directory) {
     return checked;
   const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
   if (!is_new && errno != EEXIST)
-    return system_failure(directory, "cannot make the directory");
+    return system_failure(directory, "cannot create the directory");
   // Of two restores at once, one fails here.
   const auto work = directory / unfinished;
   if (::mkdir(work.c_str(), S_IRWXU) != 0)
-    return system_failure(work, "cannot make the directory");
+    return system_failure(work, "cannot create the directory");
   auto done = is_new ? sync_directory(directory / "..") : result<void>{};
   if (done)
     done = fill(work, file, checked->about);

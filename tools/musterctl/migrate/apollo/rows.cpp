@@ -24,7 +24,7 @@ json::value json_at(const row& from, const char* column, json::kind wanted) {
   auto value = json::parse(text, broken);
   if (broken || (!value.is_null() && value.kind() != wanted))
     throw unreadable{std::string(column) + " of the row with Id "
-                     + text_at(from, "Id") + " is no JSON "
+                     + text_at(from, "Id") + " is not a JSON "
                      + json::to_string(wanted).data()};
   return value;
 }

@@ -74,8 +74,9 @@ mg::Answer sender::ask(const char* path,
   auto body = to_.ask(request);
   if (!body && body.error().code == errc::unauthenticated)
     body.error().message =
-        to_.name() + " wants a super administrator: give apollo.admin-token "
-        + "by --token-file, or log in by musterctl login";
+        to_.name()
+        + " requires a super administrator; pass apollo.admin-token with "
+          "--token-file, or run 'musterctl login'";
   mg::Answer answer;
   if (!answer.ParseFromString(must(std::move(body)))
       || answer.verdicts_size() != verdicts
@@ -83,7 +84,9 @@ mg::Answer sender::ask(const char* path,
            return verdict::Kind_IsValid(each.kind());
          }))
     throw state_error{
-        {errc::data_loss, to_.name() + " does not answer as Muster"}};
+        {errc::data_loss, to_.name()
+                              + " returned an unexpected response; is this "
+                                "Muster's Apollo port?"}};
   return answer;
 }
 

@@ -29,9 +29,9 @@ void send_settings(const database& from, bool of_portal, sender& out) {
     unit.mutable_setting()->set_of_portal(of_portal);
     const auto& name = unit.setting().name();
     if (name == "namespace.value.length.limit.override")
-      leave_out(unit, "it names namespaces by ids, which are others here");
+      leave_out(unit, "it refers to namespaces by IDs, which differ in Muster");
     else if (model::apollo::find_setting(of_portal, name) == nullptr)
-      leave_out(unit, "Muster has no use for it");
+      leave_out(unit, "Muster does not use it");
     else if (!of_portal && text_at(one, "Cluster") != "default")
       leave_out(unit, "it is for the cluster " + text_at(one, "Cluster"));
     else
@@ -63,7 +63,7 @@ private:
     if (out_.has(mg::Unit::kApp, app))
       all.push_back(std::move(unit));
     else
-      leave_out(unit, "its application is not there");
+      leave_out(unit, "its application does not exist");
   }
 
   void send_keys(const units& apps) {
@@ -145,11 +145,11 @@ private:
         continue;
       const auto path = path_of(one, text_at(one, "ClusterName"));
       if (!out_.has(mg::Unit::kCluster, cluster_of(one)))
-        leave_out(namespace_named(one), "its cluster is not there");
+        leave_out(namespace_named(one), "its cluster does not exist");
       else if (!is_defined(one))
-        leave_out(namespace_named(one), "its definition is not there");
+        leave_out(namespace_named(one), "its definition does not exist");
       else if (!sent.insert(path).second)
-        leave_out(namespace_named(one), "a second row of that name");
+        leave_out(namespace_named(one), "duplicate name");
       else
         out_.send(from_, one, branches[path]);
     }
@@ -196,8 +196,8 @@ void send_portal(const database& from, sender& out) {
     unit.mutable_consumer()->mutable_roles()->Add(roles[id].begin(),
                                                   roles[id].end());
     if (its.size() != 1)
-      leave_out(unit,
-                its.empty() ? "it has no token" : "its tokens but the newest");
+      leave_out(unit, its.empty() ? "it has no token"
+                                  : "all tokens except the newest");
     if (!its.empty())
       all.push_back(std::move(unit));
   }
@@ -214,14 +214,15 @@ void send_portal(const database& from, sender& out) {
 database open(const database_url& url, const std::string& flag,
               const char* mark, const char* usual_name) {
   if (url.kind != database_url::product::mysql)
-    throw state_error{{errc::invalid_argument,
-                       flag + ": Apollo is read from mysql://HOST/DATABASE"}};
+    throw state_error{
+        {errc::invalid_argument,
+         flag + ": Apollo needs a URL like mysql://HOST/DATABASE"}};
   database out(must(storage::mysql::open_snapshot(url)),
                !url.time_zone.empty());
   if (!out.has(mark))
     throw state_error{
-        {errc::failed_precondition,
-         flag + ": that is no " + usual_name + ": it has no table " + mark}};
+        {errc::failed_precondition, flag + ": this is not an " + usual_name
+                                        + ": it has no table " + mark}};
   return out;
 }
 
@@ -233,7 +234,8 @@ std::string token_of(const apollo_options& wanted) {
   token.erase(token.find_last_not_of(" \r\n") + 1);
   if ((token.empty() && !wanted.token_file.empty())
       || printable(token) != token)
-    throw state_error{{errc::invalid_argument, "a token is one line of text"}};
+    throw state_error{
+        {errc::invalid_argument, "the token must be one line of text"}};
   return token;
 }
 

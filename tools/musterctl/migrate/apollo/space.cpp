@@ -176,7 +176,7 @@ void space::read_releases(packer& out, bool of_branch, std::uint64_t first) {
     const auto id = number_at(one, "Id");
     const auto listed = releases_.find(id);
     if (listed == releases_.end())
-      throw unreadable{"its releases change while they are read"};
+      throw unreadable{"its releases changed while they were being read"};
     auto release = release_of(one);
     if (!keys.insert(release.key()).second)
       throw unreadable{"two releases have the key " + release.key()};
