@@ -56,7 +56,7 @@ run_cluster() {
   # One may be killed to see what the others do.
   while ((count > 0)); do
     wait -n || true
-    say "a node has ended; $((--count)) are left"
+    say "a node has stopped; $((--count)) still running"
   done
 }
 
@@ -82,12 +82,12 @@ _await_cluster() {
   for ((i = 0; i < count; ++i)); do
     until _is_ready $((port + 10 * i)); do
       [ "$(jobs -rp | wc -l)" = "$count" ] ||
-        die "a node has ended before the cluster was ready"
+        die "a node stopped before the cluster was ready; see its log above"
       sleep 0.1
     done
   done
-  say "$count nodes serve; the first is http://127.0.0.1:$port$context"
-  say "their console is http://127.0.0.1:$((port - 8848 + 8081))/"
+  say "$count nodes are ready; the first is http://127.0.0.1:$port$context"
+  say "the console is at http://127.0.0.1:$((port - 8848 + 8081))/"
   printf 'try: curl "http://127.0.0.1:%s%s/v1/cs/configs" -d dataId=hello -d group=DEFAULT_GROUP -d content=world\n' "$port" "$context" >&2
   printf 'and: curl "http://127.0.0.1:%s%s/v1/cs/configs?dataId=hello&group=DEFAULT_GROUP"\n' "$((port + 10 * (count - 1)))" "$context" >&2
 }
