@@ -72,7 +72,7 @@ class Shell:
         self.git("commit -m change")
 
     def applies(self, flags: str = "") -> dict[str, str]:
-        """What was done to those configs that were not as in the folder."""
+        """What was done to those configs that were not unchanged."""
         return {row["config"].split("/")[-1]: row["action"]
                 for row in self.json(f"apply -f repo {flags}") if row["action"] != "none"}
 
@@ -83,10 +83,13 @@ class Shell:
 def cli_logs_in_and_administers() -> None:
     root = Shell(is_admin=False)
     server, tenant, user = f"--server {root.node.url}", root.tenant, fresh("ann")
-    root.fails(f"config get a {root.at} {server}", "musterctl auth login")
+    root.fails(f"config get a {root.at} {server}", "musterctl login --server")
     root.fails(f"auth login {server}", "Authentication failed", f"{ADMIN}\nwrong\n")
     assert not list(root.home.iterdir())
     root.does(f"auth login {server}", f"{ADMIN}\r\n{PASSWORD}\r\n")
+    root.does(f"logout {server}")
+    root.fails("auth status", "not logged in")
+    root.does(f"login {server} --user {ADMIN}", PASSWORD)
     status = root.json("auth status")
     assert (status["user"], status["server"]) == (ADMIN, root.node.url), status
     root.fails(f"admin tenant create {tenant} --quotas max_confgs=1", "max_confgs")
@@ -104,7 +107,7 @@ def cli_logs_in_and_administers() -> None:
     assert ann.does("config get a.txt --app shop --env prod") == "one"
     ann.fails(write, "403", "two")
     ann.save({f"repo/{tenant}/shop/prod/a.txt": "two"})
-    assert ann.applies("--dry-run") == {"a.txt": "update"} and "not checked" in ann.said
+    assert ann.applies("--dry-run") == {"a.txt": "update"} and "not validated" in ann.said
     ann.fails("apply -f repo", "nothing was changed")
     for action in ("write", "publish"):
         root.does(f"admin permission add qa --resource /tenants/{tenant}/apps/shop/* "
@@ -118,7 +121,7 @@ def cli_logs_in_and_administers() -> None:
     assert ENDED not in saved.read_text()
     ann.fails(f"admin tenant create {fresh()}", "403")
     ann.does("auth logout")
-    ann.fails("auth status", "auth login")
+    ann.fails("auth status", "login --server")
 
     assert len(root.json("admin cluster status")["nodes"]) == 1
     assert root.node.server.address in root.does("admin cluster status")
@@ -138,6 +141,7 @@ def cli_releases_and_rolls_back() -> None:
     assert me.does(f"config get {one} --output raw") == first
     assert me.json(f"config get {one} --version 2")["content"] == second
     assert [row["id"] for row in me.json(f"config versions {one}")] == [2, 1]
+    assert me.json(f"config history {one}") == me.json(f"config versions {one}")
     assert me.does(f"config list --tenant {me.tenant}").split()[:10] == [
         "NAME", "FORMAT", "LATEST_VERSION", "LAST_MODIFIED", "TENANT", "APP", "ENV",
         "db.toml", "toml", "2"]
@@ -164,8 +168,8 @@ def cli_releases_and_rolls_back() -> None:
         return False
 
     wait_until(is_mirrored, PATIENCE_S, lambda: me.said)
-    me.fails(f"{nacos} --env prod", "for Nacos' configs", code=2)
-    me.fails(f"config list {me.at} --node {me.node.server.address}", "Conflux' port")
+    me.fails(f"{nacos} --env prod", "for Nacos configs", code=2)
+    me.fails(f"config list {me.at} --node {me.node.server.address}", "the Conflux port")
 
 
 def apply_follows_git() -> None:
@@ -187,7 +191,7 @@ def apply_follows_git() -> None:
     before = me.state()
     assert before["configs"][0]["schema"] == SCHEMA
     assert me.does("apply -f repo/ --check") == ""
-    assert me.does("apply -f repo") == "" and me.said == "Nothing to change, 2 as in the folder\n"
+    assert me.does("apply -f repo") == "" and me.said == "Nothing to change, 2 unchanged\n"
     assert me.state() == before
 
     ok(db.ask("POST", "/publish", {"content": "n = 7\n"}))

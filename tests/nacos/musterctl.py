@@ -34,6 +34,8 @@ def a_config_and_its_versions() -> None:
         at.fails("config", "get", "a.yml", says="not exist")
         at.does("config", "put", "a.yml", "--description", "main", typed=first)
         at.fails("config", "put", "a.yml", "--validate", typed="a: 1\na: 2", says="line 2")
+        for blank in ("", " \n"):
+            at.fails("config", "put", "a.yml", typed=blank, says="empty or blank")
         at.fails("config", "put", "a.yml", "--if-md5", "0" * 32, typed="a: 1", says="md5")
         file = at.home / "next"
         file.write_bytes(second.encode("utf-16"))
@@ -53,9 +55,9 @@ def a_config_and_its_versions() -> None:
         at.does("config", "rollback", *version)
         assert at.does("config", "get", "a.yml") == first
         assert at.does("config", "diff", *version) == ""
-        at.fails("config", "get", "a.yml", "--version", "1", says="no version")
+        at.fails("config", "get", "a.yml", "--version", "1", says="a.yml@1 does not exist")
         assert at.tries("config", "diff", "a.yml").returncode == 2
-        at.fails("config", "remove", "a.y", says="there is no config")
+        at.fails("config", "remove", "a.y", says="config public/DEFAULT_GROUP/a.y does not exist")
         at.does("config", "remove", "a.yml")
         at.fails("config", "get", "a.yml", says="not exist")
 
@@ -65,10 +67,10 @@ def archives_in_and_out() -> None:
     with operator() as at:
         made, exported = at.home / "in.zip", at.home / "out.zip"
         made.write_bytes(zipped(files))
-        at.fails("config", "export", str(exported), says="no such config")
+        at.fails("config", "export", str(exported), says="no configs match")
         assert at.does("config", "import", str(made), "--output", "yaml") == (
             "- imported: 210\n  skipped: 0\n  unrecognized: 0\n")
-        at.fails("config", "import", str(made), says="G/c0 is there already")
+        at.fails("config", "import", str(made), says="G/c0 already exists")
         assert at.does("config", "import", str(made), "--policy", "skip").split()[3:] == [
             "0", "210", "0"]
         assert len(at.does("config", "list").splitlines()) == 1 + len(files)
@@ -76,7 +78,7 @@ def archives_in_and_out() -> None:
         at.fails("config", "export", str(exported), says="exists")
         assert files.items() < unzipped(exported.read_bytes()).items()
         assert exported.stat().st_mode & 0o777 == 0o600
-        at.fails("config", "import", str(exported), "-n", "prod", says="namespace not exist")
+        at.fails("config", "import", str(exported), "-n", "prod", says="namespace does not exist")
         ask(at.node, "POST", "/v1/console/namespaces", customNamespaceId="prod", namespaceName="p")
         at.does("config", "import", str(exported), "-n", "prod")
         assert at.does("config", "get", "c7", "-g", "G", "-n", "prod") == "7\0"
@@ -114,7 +116,7 @@ def an_instance_keeps_what_is_not_given() -> None:
             ask(at.node, "POST", "/v1/ns/instance", serviceName=name, groupName="G", ip=ip,
                 port="1", clusterName="east", weight="2", metadata="v=1", ephemeral=is_ephemeral)
             which = ["instance", "set", name, "[::1]:1" if ":" in ip else f"{ip}:1", "-g", "G"]
-            at.fails(*which, "--weight", "3", says="no matched ip")
+            at.fails(*which, "--weight", "3", says="no instance has this address")
             which += ["--cluster", "east"]
             assert at.tries(*which).returncode == 2
             for words, wanted in ((("--weight", "0.5"), (0.5, True, "1")),
@@ -132,7 +134,7 @@ def namespaces_come_and_go() -> None:
         at.does("config", "put", "c", "-n", "prod", typed="1")
         assert json.loads(at.does("namespace", "list", "--output", "json"))[1:] == [
             {"id": "prod", "name": "Live", "configCount": 1, "description": "a, b"}]
-        at.fails("namespace", "remove", "public", says="always stays")
+        at.fails("namespace", "remove", "public", says="cannot be deleted")
         at.does("namespace", "remove", "prod")
         at.fails("namespace", "remove", "prod", says="not exist")
 
@@ -150,7 +152,7 @@ def any_request() -> None:
         at.does(*publish, "-d", f"content@{at.home / 'file'}")
         at.fails(*publish, "-d", "content=2", "-H", f"casMd5: {'0' * 32}", says="md5")
         assert at.does(*read) == "of a file\n"
-        at.fails("api", "POST", "/nacos/v3/admin/cs/config/import", "--body", "x", says="refused")
+        at.fails("api", "POST", "/nacos/v3/admin/cs/config/import", "--body", "x", says="rejected")
         at.fails(*read, "-H", "A: b\r\nC: d", says="in one line")
         at.fails("api", "GET", "/a b", says="percent-encoded")
         at.fails(*publish, "-d", "content", says="NAME=VALUE")

@@ -6,6 +6,7 @@ import http.server
 import json
 import os
 import pty
+import re
 import signal
 import socket
 import ssl
@@ -91,6 +92,31 @@ def wrong_settings() -> None:
                     f"{arguments} {mode}: {done.returncode}\n{done.stderr}")
             assert not (at / "data").exists(), f"{arguments}: the data directory was made"
     family.release()
+
+
+def check_before_the_first_start() -> None:
+    """systemd creates the directories later; the summary names ports, members and protection."""
+    unprivileged = ("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups")
+    name = f"muster-check-{os.getpid()}"
+    # Through a descriptor, because that user may be unable to enter the build directory.
+    with Path(MUSTERD).open("rb") as program:
+        def check(*flags: str) -> subprocess.CompletedProcess[str]:
+            return subprocess.run(
+                [*(unprivileged if os.geteuid() == 0 else ()), f"/proc/self/fd/{program.fileno()}",
+                 "--check-config", "--bind=127.0.0.1", *flags], pass_fds=[program.fileno()],
+                cwd="/", env={"MUSTER_ADDR": "127.0.0.1:1"}, capture_output=True, text=True,
+                timeout=SAID_S, check=False)
+        done = check(f"--data=/var/lib/{name}", f"--log.file=/var/log/{name}/log",
+                     "--dns.enabled=true", "--members=127.0.0.1:8848,127.0.0.1:8858")
+        assert done.returncode == 0 and "MUSTER_ADDR" not in done.stdout, done
+        for line in (f"data.dir: /var/lib/{name} does not exist yet", "DNS       127.0.0.1:8600",
+                     "console   127.0.0.1:8081", "cluster   127.0.0.1:9849", "accounts  off",
+                     "members   127.0.0.1:8848, 127.0.0.1:8858", "TLS       HTTP off",
+                     "storage   no encryption"):
+            assert f"\n{line}" in f"\n{done.stdout}", (line, done.stdout)
+        assert check(f"--data=/usr/{name}").returncode == SETTINGS_CODE
+    shown = run(MUSTERD, "--help").stdout
+    assert "--consul.enabled=true" in shown and not re.search("TEXT|--deployment", shown), shown
 
 
 def check_beside_a_node() -> None:
@@ -324,7 +350,7 @@ def adds_who_has_just_gone() -> None:
         added = musterctl("member", "add", "127.0.0.1:2", "--node",
                           f"127.0.0.1:{node.server_port}")
         node.shutdown()
-    assert added.returncode == 0 and added.stdout == "127.0.0.1:2: done\n", added
+    assert added.returncode == 0 and added.stdout == "127.0.0.1:2: join started\n", added
 
 
 def metric(node: Server, name: str) -> float:
@@ -472,7 +498,8 @@ def audit_log_outlives_kill() -> None:
 
 
 TESTS: tuple[Callable[[], None], ...] = (
-    wrong_settings, check_beside_a_node, reloads, renews_certificates, serves_by_tls,
+    wrong_settings, check_before_the_first_start,
+    check_beside_a_node, reloads, renews_certificates, serves_by_tls,
     alone_without_certificates, ends_with_its_terminal, outlives_its_shell,
     adds_who_has_just_gone, shows_who_is_missing, limits_by_files, audit_log_outlives_kill)
 

@@ -18,6 +18,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
+from operations import usability  # noqa: E402
 from support.checks import run_checks  # noqa: E402
 from support.server import PortFamily, Server, wait_until  # noqa: E402
 
@@ -35,7 +36,7 @@ class Operator:
         self.node = node
         self.scheme = ""
         self.environment = {name: value for name, value in os.environ.items()
-                            if name not in ("MUSTER_TOKEN", "XDG_CONFIG_HOME")}
+                            if not name.startswith(("MUSTER_", "CONSUL_", "XDG_CONFIG_HOME"))}
         self.environment["HOME"] = str(home)
 
     def command(self, *words: str) -> list[str]:
@@ -90,15 +91,15 @@ def publishes(node: Server, namespace: str, user: str, password: str) -> int:
 def from_nothing_to_a_client() -> None:
     """As the manual has it: administrator, accounts on, log-in, a client's user; and back."""
     with operator() as at:
-        at.fails("login", typed="any", says="switched off")
+        at.fails("login", typed="any", says="authentication disabled")
         admin = at.does("user", "add", "--first-admin").removesuffix("\n")
-        at.fails("user", "add", "--first-admin", says="have admin user")
+        at.fails("user", "add", "--first-admin", says="an administrator already exists")
         at.node.args.append(ACCOUNTS)
         at.node.restart()
         advice = f"musterctl login --node {at.node.address}"
         for words in (("user", "list"), ("member", "list")):
             at.fails(*words, says=advice)
-        at.fails("login", typed="wrong\n", says="403")
+        at.fails("login", typed="wrong\n", says="403: wrong user name or password")
         assert not at.files()
         at.does("login", typed=f"{admin}\r\n")
         assert at.does("member", "list").splitlines()[1].startswith(at.node.address)
@@ -115,7 +116,7 @@ def from_nothing_to_a_client() -> None:
             {"role": "buyer", "resource": "public:*:*", "action": "rw"}]
         assert publishes(at.node, "", "shop", shop) == 200
         assert publishes(at.node, "other", "shop", shop) == 403
-        at.fails("user", "add", "shop", says="user 'shop' already exist!")
+        at.fails("user", "add", "shop", says="user 'shop' already exists")
 
         at.does("permission", "remove", "--role", "buyer", "--resource", "public:*:*",
                 "--action", "rw")
@@ -134,9 +135,9 @@ def misspelt_names_are_not_removed() -> None:
         at.does("role", "add", "buyer", "--user", "shop")
         right = ("--role", "buyer", "--resource", "public:*:*", "--action")
         at.does("permission", "add", *right, "rw")
-        at.fails("user", "remove", "shp", says="no user 'shp'")
+        at.fails("user", "remove", "shp", says="user 'shp' does not exist")
         at.fails("role", "remove", "buyer", "--user", "shp", says="'shp' does not have")
-        at.fails("role", "remove", "byer", "--all", says="no role 'byer'")
+        at.fails("role", "remove", "byer", "--all", says="role 'byer' does not exist")
         at.fails("permission", "remove", *right, "r", says="no permission 'r'")
         at.does("role", "remove", "buyer", "--user", "shop")
         assert at.does("role", "list") == "role  username\n"
@@ -274,7 +275,7 @@ def an_interrupted_question_leaves_the_terminal_as_it_was() -> None:
             return bool(termios.tcgetattr(screen)[3] & termios.ECHO)
 
         try:
-            read_terminal(terminal, "Password of nacos")
+            read_terminal(terminal, "Password for nacos")
             assert not echoes()
             asking.terminate()
             assert asking.wait(SAID_S) == -15
@@ -293,4 +294,4 @@ TESTS: tuple[Callable[[], None], ...] = (
 
 
 if __name__ == "__main__":
-    sys.exit(run_checks(TESTS))
+    sys.exit(run_checks([*TESTS, *usability.TESTS]))

@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# about: musterctl's login and account commands, against a real node
+# about: musterctl's help, global options, login, accounts, status and keys
 # lane: full
 # needs: release
 # cpu: 0.55
-# seconds: 10
+# seconds: 15
 # minutes: 10
-# covers: tests/operations/command_line.py tools/musterctl/ protocols/nacos/
+# covers: tests/operations/command_line.py tests/operations/usability.py tools/musterctl/ protocols/nacos/
 exec python3 "$ROOT/tests/operations/command_line.py"

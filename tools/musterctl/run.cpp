@@ -1,9 +1,14 @@
 #include <cstdio>
+#include <string>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 
 #include "actors/node/settings/command_list.hpp"
 #include "actors/node/version/version.hpp"
+#include "tools/musterctl/cli/arguments.hpp"
+#include "tools/musterctl/cli/help.hpp"
+#include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/command_line.hpp"
 
@@ -14,15 +19,34 @@ namespace {
 constexpr int not_done = 1;
 constexpr int wrong_command_line = 2;
 
+void report_usage_error(const scanned_arguments& given,
+                        const CLI::ParseError& problem) {
+  const auto& command = *given.command;
+  if (given.mistake.empty() && problem.get_name() == "RequiredError"
+      && !subcommands_of(command).empty()) {
+    std::fputs(command.help().c_str(), stderr);
+    return;
+  }
+  const auto text =
+      printable(given.mistake.empty() ? problem.what() : given.mistake);
+  std::fprintf(stderr, "musterctl: %s\nRun '%s --help' for usage.\n",
+               text.c_str(), full_name(command).c_str());
+}
+
 } // namespace
 
 int run(int argc, const char* const* argv) {
-  CLI::App app("Muster's command line: makes what a cluster needs.",
+  CLI::App app("Manage a Muster cluster: members, configs, services, users and "
+               "backups.",
                "musterctl");
+  set_help_layout(app);
   app.require_subcommand(1);
   app.set_version_flag("--version",
-                       "musterctl " + std::string(build_text()));
+                       "musterctl " + std::string(build_text()),
+                       "Print the version");
+  add_global_options(app);
   action chosen;
+  add_status(app, chosen);
   add_tls(app, chosen);
   add_member(app, chosen);
   add_migrate(app, chosen);
@@ -30,6 +54,7 @@ int run(int argc, const char* const* argv) {
   add_config(app, chosen);
   add_naming(app, chosen);
   add_namespace(app, chosen);
+  add_kv(app, chosen);
   add_api(app, chosen);
   add_login(app, chosen);
   add_user(app, chosen);
@@ -42,11 +67,16 @@ int run(int argc, const char* const* argv) {
         std::printf("%s", list_commands(app, "musterctl").c_str());
         throw CLI::Success();
       },
-      "List all commands and flags, then end");
+      "List all commands and flags, one per line");
+  const auto given = scan_arguments(app, {argv + 1, argv + argc});
   try {
-    app.parse(argc, argv);
+    // CLI11 takes a vector from its back.
+    app.parse(std::vector(given.words.rbegin(), given.words.rend()));
   } catch (const CLI::ParseError& problem) {
-    return app.exit(problem) == 0 ? 0 : wrong_command_line;
+    if (problem.get_exit_code() == 0 && !given.has_unknown_command)
+      return app.exit(problem);
+    report_usage_error(given, problem);
+    return wrong_command_line;
   }
   const auto done = chosen();
   if (!done) {

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <array>
+#include <chrono>
 #include <fstream>
 #include <iterator>
 #include <string>
@@ -71,6 +72,36 @@ TEST_CASE("musterctl login: a file for each node, only for its owner") {
   CHECK(*files.remove(here));
   CHECK_FALSE(*files.find(here));
   CHECK(*files.find(there));
+}
+
+TEST_CASE("musterctl login: one login covers the members that it lists") {
+  const test::temporary_directory at;
+  const login_files files(at.path());
+  const auto token_for = [&](const host_port& node) {
+    return files.find_for_cluster(node)->value_or(saved_login{}).token;
+  };
+  const auto save_earlier = [&](const saved_login& login) {
+    REQUIRE(files.save(here, login));
+    const auto file = at.path() / "login-127.0.0.1:8848.json";
+    fs::last_write_time(file,
+                        fs::last_write_time(file) - std::chrono::hours(1));
+  };
+  const saved_login shared{
+      .user = "ann", .token = "new", .members = {"127.0.0.1:8848", "b:1"}};
+  REQUIRE(files.save(there, shared));
+  CHECK(token_for(here) == "new");
+  CHECK(token_for({"127.0.0.1", 8858}).empty());
+  save_earlier({"ann", "old"});
+  CHECK(token_for(here) == "new");
+  save_earlier({"bob", "of-bob"});
+  CHECK(token_for(here) == "of-bob");
+  save_earlier({"ann", "with-tls", "/ca.crt"});
+  CHECK(token_for(here) == "with-tls");
+  CHECK(token_for({"b", 1}) == "new");
+  REQUIRE(files.forget_member({"b", 1}));
+  CHECK(token_for({"b", 1}).empty());
+  CHECK(*files.remove(here));
+  CHECK(files_in(at.path()) == 0);
 }
 
 TEST_CASE("musterctl login: a folder that all could read is closed") {

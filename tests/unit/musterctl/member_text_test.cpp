@@ -1,6 +1,7 @@
 // What musterctl makes of a node's answers about the members.
 #include <doctest/doctest.h>
 
+#include "tools/musterctl/accounts/cluster_login.hpp"
 #include "tools/musterctl/cluster/member_text.hpp"
 
 using namespace muster;
@@ -49,8 +50,8 @@ TEST_CASE("musterctl member list: who is missing, and since when") {
   const auto table = read(cut_off);
   CHECK_FALSE(table.confirmed);
   CHECK(trouble_text(table, "10.0.0.1:8848")
-        == "partition 0 has no leader: this is what 10.0.0.1:8848 knew last of "
-           "the members\n"
+        == "partition 0 has no leader: this is the last member list that "
+           "10.0.0.1:8848 knows\n"
            "10.0.0.2:8848 is DOWN since 2023-11-14T22:13:20Z\n"
            "without a leader since 1970-01-01T00:15:00Z: partitions 0-1, 3\n");
 }
@@ -77,4 +78,42 @@ TEST_CASE("musterctl member --wait: when a wish has come true") {
   const auto expected =
       state_of(member_wish::added, "10.0.0.2:8848", read(cut_off));
   CHECK(expected.text.find("--members") != std::string::npos);
+}
+
+TEST_CASE("musterctl member list: sorted, with typed fields") {
+  const auto table = read(R"({"members":[
+    {"address":"10.0.0.10:8848","held":17,"drained":false},
+    {"address":"10.0.0.9:8848"}]})");
+  CHECK(table.rows.front().address == "10.0.0.9:8848");
+  const auto json = as_json(typed_table(table));
+  for (const char* field :
+       {R"("held":"17")", R"("drained":"false")", R"("replicaCount":17)",
+        R"("isDrained":false)", R"("replicaCount":null)"})
+    CHECK_MESSAGE(json.contains(field), field);
+}
+
+TEST_CASE("musterctl member drain: a warning below three voters") {
+  auto table = read(healthy);
+  for (const char* address : {"c:1", "d:1"}) {
+    table.rows.push_back(table.rows.front());
+    table.rows.back().address = address;
+  }
+  CHECK(quorum_warning(table, "c:1").starts_with("only 2 voting members"));
+  CHECK(quorum_warning(table, "10.0.0.2:8848").empty());
+}
+
+TEST_CASE("musterctl login: which members may receive the token") {
+  const auto table = read(R"({"members":[
+    {"address":"10.0.0.1:8848","wish":"active","entered":true},
+    {"address":"10.0.0.2:8848","wish":"active","entered":false},
+    {"address":"10.0.0.3:8848","wish":"leaving","entered":true},
+    {"address":"127.0.0.1:8848","wish":"active","entered":true},
+    {"address":"127.0.0.1:8858","wish":"active","entered":true}]})");
+  using addresses = std::vector<std::string>;
+  CHECK(trusted_members(table, "127.0.0.1:8858")
+        == addresses{"10.0.0.1:8848", "127.0.0.1:8848"});
+  // Through a tunnel, 127.0.0.1:8848 is some other server.
+  CHECK(trusted_members(table, "127.0.0.1:18848")
+        == addresses{"10.0.0.1:8848"});
+  CHECK(trusted_members(table, "10.0.0.1:8848").empty());
 }

@@ -17,21 +17,24 @@ TEST_CASE("musterctl: what a refusal says") {
       const auto& [status, body, code, text] : {
           // Muster's own API, Nacos' framework, its envelopes, its log-in
           row{401, R"({"error":"refused","message":"token expired!"})",
-              errc::unauthenticated, "token expired!"},
+              errc::unauthenticated, "the token has expired"},
           row{403,
               R"({"status":403,"message":"Code: 401, Message: token expired!."})",
-              errc::unauthenticated, "token expired!"},
+              errc::unauthenticated, "the token has expired"},
           row{403,
               R"({"status":403,"message":"Code: 403, Message: authorization failed!."})",
-              errc::permission_denied, "authorization failed!"},
+              errc::permission_denied, "permission denied"},
           row{400,
               R"({"code":20002,"message":"parameter validate error","data":"role x not found!"})",
-              errc::failed_precondition, "role x not found!"},
+              errc::failed_precondition, "role x does not exist"},
           row{200,
               R"({"code":409,"message":"have admin user cannot use it.","data":null})",
-              errc::failed_precondition, "have admin user cannot use it"},
-          row{403, "User not found!\r\n", errc::permission_denied,
-              "User not found!"},
+              errc::failed_precondition,
+              "an administrator already exists; log in with 'musterctl login'"},
+          row{403,
+              "User not found! Please check user exist or password is "
+              "right!\r\n",
+              errc::permission_denied, "wrong user name or password"},
           row{503, "busy", errc::unavailable, "busy"},
           row{502, "<html>", errc::failed_precondition, ""},
           row{500, R"({"message":"\u001b[2J"})", errc::failed_precondition,
@@ -84,6 +87,8 @@ TEST_CASE("musterctl: a node is named by host and port") {
   }
   CHECK(node_client::of_nobody({.node = "[fd00::1]:1"})->name()
         == "[fd00::1]:1");
+  CHECK(addresses_in("https://a:1, b,http://c")
+        == std::vector<std::string>{"https://a:1", "https://b", "http://c"});
   // Without TLS there is nobody to vouch for.
   CHECK_FALSE(node_client::of_nobody({.node = "http://a:1", .ca = "ca.crt"}));
 }

@@ -22,13 +22,13 @@ result<std::string> log_in(const node_client& at, const std::string& user,
     return std::unexpected(fields.error());
   auto token = text_in(*fields, "accessToken");
   if (token.empty())
-    return fail(errc::data_loss, at.name() + " answered without a token");
+    return fail(errc::data_loss, at.name() + " returned no token");
   // What Nacos' servers say while they take any password.
   if (token == "AUTH_DISABLED")
     return fail(errc::failed_precondition,
                 at.name()
-                    + " has accounts switched off (core.auth.enabled): all "
-                      "commands work without a log-in");
+                    + " has authentication disabled (core.auth.enabled), so no "
+                      "login is needed");
   return token;
 }
 

@@ -1,14 +1,18 @@
 // musterctl login, logout.
+#include <algorithm>
 #include <cstdio>
-#include <cstdlib>
 #include <memory>
+#include <string>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 
-#include "tools/musterctl/accounts/account_client.hpp"
+#include "tools/musterctl/accounts/cluster_login.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/io/environment.hpp"
 #include "tools/musterctl/io/password_input.hpp"
 
 namespace muster::ctl {
@@ -20,36 +24,56 @@ struct login_request {
   std::string user = "nacos";
 };
 
+/// For nodes that the user named, but that are not known to be members: they
+/// get a login of their own instead of another node's token.
+void log_in_at_others(const login_request& wanted, const std::string& password,
+                      std::vector<std::string> covered) {
+  for (const auto& address : addresses_in(wanted.at.node)) {
+    const auto node = node_client::of_nobody({address, wanted.at.ca});
+    if (!node || std::ranges::count(covered, node->name()) > 0)
+      continue;
+    if (const auto more = log_in_and_save(*node, wanted.user, password))
+      covered.insert(covered.end(), more->begin(), more->end());
+    else
+      warn("not logged in at " + node->name() + ": " + more.error().message);
+  }
+}
+
 result<std::string> enter(const login_request& wanted) {
   const auto node = node_client::of_nobody(wanted.at);
   const auto files = login_files::of_user();
   if (!node || !files)
     return std::unexpected(node ? files.error() : node.error());
   const auto password =
-      read_password("Password of " + wanted.user + " at " + node->name());
+      read_password("Password for " + wanted.user + " at " + node->name());
   if (!password)
     return std::unexpected(password.error());
-  const auto token = log_in(*node, wanted.user, *password);
-  if (!token)
-    return std::unexpected(token.error());
-  if (const auto saved =
-          files->save(node->where(), {wanted.user, *token, node->ca()});
-      !saved)
-    return std::unexpected(saved.error());
-  if (secure_getenv("MUSTER_TOKEN") != nullptr)
-    std::fprintf(stderr, "MUSTER_TOKEN is set, and counts before this\n");
+  auto members = log_in_and_save(*node, wanted.user, *password);
+  if (!members)
+    return std::unexpected(members.error());
+  if (!members->empty())
+    std::fprintf(stderr, "The login also applies to %s\n",
+                 printable(CLI::detail::join(*members, ", ")).c_str());
+  members->push_back(node->name());
+  log_in_at_others(wanted, *password, *members);
+  if (!variable("MUSTER_TOKEN").empty())
+    warn("MUSTER_TOKEN is set and overrides this login");
   return printable(wanted.user) + " is logged in at " + node->name() + '\n';
 }
 
 result<std::string> leave(const std::string& from) {
-  const auto node = address_in(from);
   const auto files = login_files::of_user();
-  if (!node || !files)
-    return std::unexpected(node ? files.error() : node.error());
-  const auto was_there = files->remove(*node);
-  if (!was_there)
-    return std::unexpected(was_there.error());
-  return printable(from) + (*was_there ? ": done\n" : ": was so already\n");
+  bool was_logged_in = false;
+  for (const auto& address : addresses_in(from)) {
+    const auto node = address_in(address);
+    if (!node || !files)
+      return std::unexpected(node ? files.error() : node.error());
+    const auto was_there = files->remove(*node);
+    if (!was_there)
+      return std::unexpected(was_there.error());
+    was_logged_in = was_logged_in || *was_there;
+  }
+  return printable(from) + (was_logged_in ? ": done\n" : ": was so already\n");
 }
 
 } // namespace
@@ -57,13 +81,12 @@ result<std::string> leave(const std::string& from) {
 void add_login(CLI::App& app, action& chosen) {
   const auto wanted = std::make_shared<login_request>();
   auto* login = app.add_subcommand(
-      "login", "Asks for a password, and keeps the node's token for later "
-               "commands");
+      "login", "Log in to a cluster and save the token for later commands");
   add_node_options(*login, wanted->at);
-  login->add_option("--user", wanted->user, "Who logs in (nacos)");
+  login->add_option("--user", wanted->user, "User name (default: nacos)");
   login->callback(
       [wanted, &chosen] { chosen = [wanted] { return enter(*wanted); }; });
-  auto* logout = app.add_subcommand("logout", "Forgets that token");
+  auto* logout = app.add_subcommand("logout", "Delete the saved token");
   add_node_options(*logout, wanted->at);
   logout->callback([wanted, &chosen] {
     chosen = [wanted] { return leave(wanted->at.node); };

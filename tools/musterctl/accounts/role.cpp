@@ -6,6 +6,8 @@
 #include "tools/musterctl/accounts/account_client.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/nacos/namespace_check.hpp"
 
 namespace muster::ctl {
 
@@ -36,7 +38,18 @@ result<std::string> show(const role_request& wanted, const list_kind& what,
   const auto all = list(*node, what, filter);
   if (!all)
     return std::unexpected(all.error());
-  return shown(*all, wanted.format);
+  return shown(sorted(*all), wanted.format);
+}
+
+/// The API accepts any text, although a typo grants nothing.
+void warn_of_unknown_resource(const node_client& node,
+                              const std::string& resource) {
+  if (resource.find_first_of(":/*") == std::string::npos)
+    warn("resource '" + resource + "' matches nothing; a whole namespace is '"
+         + resource + ":*:*'");
+  else if (const auto space = resource.substr(0, resource.find(':'));
+           space.find_first_of("/*") == std::string::npos)
+    warn_of_unknown_namespace(node, space);
 }
 
 result<std::string> add(const role_request& wanted, const list_kind& what,
@@ -46,6 +59,8 @@ result<std::string> add(const role_request& wanted, const list_kind& what,
     return std::unexpected(node.error());
   if (const auto done = change(*node, "POST", what.path, row); !done)
     return std::unexpected(done.error());
+  if (!wanted.resource.empty())
+    warn_of_unknown_resource(*node, wanted.resource);
   return printable(wanted.role) + ": done\n";
 }
 
@@ -88,7 +103,7 @@ result<std::string> remove(const role_request& wanted, const list_kind& what,
 result<std::string> remove_role(const role_request& wanted) {
   return remove(wanted, roles, binding(wanted),
                 wanted.of_all
-                    ? "there is no role '" + wanted.role + "'"
+                    ? "role '" + wanted.role + "' does not exist"
                     : "the user '" + wanted.user + "' does not have the role '"
                           + wanted.role + "'");
 }
@@ -102,33 +117,33 @@ result<std::string> remove_permission(const role_request& wanted) {
 } // namespace
 
 void add_role(CLI::App& app, action& chosen) {
-  auto* role = app.add_subcommand("role", "Which roles users have");
+  auto* role = app.add_subcommand("role", "Assign roles to users");
   role->require_subcommand(1);
   const auto wanted = std::make_shared<role_request>();
   add_node_options(*role, wanted->at);
 
-  auto* all = role->add_subcommand("list", "Shows who has which role");
-  all->add_option("--role", wanted->role, "Only this one");
-  all->add_option("--user", wanted->user, "Only of this user");
+  auto* all = role->add_subcommand("list", "List roles and their users");
+  all->add_option("--role", wanted->role, "Only this role");
+  all->add_option("--user", wanted->user, "Only the roles of this user");
   add_output_option(*all, wanted->format);
   all->callback([wanted, &chosen] {
     chosen = [wanted] { return show(*wanted, roles, binding(*wanted)); };
   });
 
   auto* addition = role->add_subcommand(
-      "add", "Gives a role to a user; a new one has no permissions");
-  addition->add_option("role", wanted->role, "The role")->required();
-  addition->add_option("--user", wanted->user, "Who gets it")->required();
+      "add", "Assign a role to a user. A new role has no permissions");
+  addition->add_option("role", wanted->role, "Role name")->required();
+  addition->add_option("--user", wanted->user, "User name")->required();
   addition->callback([wanted, &chosen] {
     chosen = [wanted] { return add(*wanted, roles, binding(*wanted)); };
   });
 
-  auto* removal = role->add_subcommand("remove", "Takes a role from a user");
-  removal->add_option("role", wanted->role, "The role")->required();
-  auto* user = removal->add_option("--user", wanted->user, "Who loses it");
+  auto* removal = role->add_subcommand("remove", "Remove a role from a user");
+  removal->add_option("role", wanted->role, "Role name")->required();
+  auto* user = removal->add_option("--user", wanted->user, "User name");
   removal
       ->add_flag("--all", wanted->of_all,
-                 "Takes it from everybody, and deletes its permissions")
+                 "Remove the role from all users and delete its permissions")
       ->excludes(user);
   removal->callback([wanted, &chosen] {
     if (wanted->user.empty() && !wanted->of_all)
@@ -138,13 +153,13 @@ void add_role(CLI::App& app, action& chosen) {
 }
 
 void add_permission(CLI::App& app, action& chosen) {
-  auto* group = app.add_subcommand("permission", "What roles may do");
+  auto* group = app.add_subcommand("permission", "Grant permissions to roles");
   group->require_subcommand(1);
   const auto wanted = std::make_shared<role_request>();
   add_node_options(*group, wanted->at);
 
-  auto* all = group->add_subcommand("list", "Shows all permissions");
-  all->add_option("--role", wanted->role, "Only of this role");
+  auto* all = group->add_subcommand("list", "List permissions");
+  all->add_option("--role", wanted->role, "Only the permissions of this role");
   add_output_option(*all, wanted->format);
   all->callback([wanted, &chosen] {
     chosen = [wanted] {
@@ -153,7 +168,7 @@ void add_permission(CLI::App& app, action& chosen) {
   });
 
   const auto name_it = [&wanted](CLI::App& command) {
-    command.add_option("--role", wanted->role, "Whose it is")->required();
+    command.add_option("--role", wanted->role, "Role name")->required();
     command
         .add_option("--resource", wanted->resource,
                     "NAMESPACE:GROUP:TYPE/NAME, such as 'public:*:*'")
@@ -162,14 +177,14 @@ void add_permission(CLI::App& app, action& chosen) {
         ->required()
         ->check(CLI::IsMember({"r", "w", "rw"}));
   };
-  auto* addition = group->add_subcommand("add", "Lets a role do something");
+  auto* addition = group->add_subcommand("add", "Grant a permission");
   name_it(*addition);
   addition->callback([wanted, &chosen] {
     chosen = [wanted] {
       return add(*wanted, permissions, permission(*wanted));
     };
   });
-  auto* removal = group->add_subcommand("remove", "No longer lets it do that");
+  auto* removal = group->add_subcommand("remove", "Revoke a permission");
   name_it(*removal);
   removal->callback([wanted, &chosen] {
     chosen = [wanted] { return remove_permission(*wanted); };

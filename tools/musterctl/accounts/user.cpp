@@ -6,9 +6,10 @@
 
 #include "actors/accounts/passwords.hpp"
 #include "tools/musterctl/accounts/account_client.hpp"
+#include "tools/musterctl/accounts/cluster_login.hpp"
 #include "tools/musterctl/cli/options.hpp"
-#include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 #include "tools/musterctl/io/password_input.hpp"
 
 namespace muster::ctl {
@@ -31,7 +32,7 @@ result<std::string> list_users(const user_request& wanted) {
   const auto all = list(*node, users);
   if (!all)
     return std::unexpected(all.error());
-  return shown(*all, wanted.format);
+  return shown(sorted(*all), wanted.format);
 }
 
 /// One that is drawn is the result, alone, so that a script can take it.
@@ -39,7 +40,7 @@ std::string told(const std::string& user, bool drawn,
                  const std::string& password) {
   if (!drawn)
     return printable(user) + ": done\n";
-  std::fprintf(stderr, "%s has this password, which is shown only now:\n",
+  std::fprintf(stderr, "Password for %s (it will not be shown again):\n",
                printable(user).c_str());
   return password + '\n';
 }
@@ -74,26 +75,10 @@ result<std::string> remove_user(const user_request& wanted) {
     return std::unexpected(known.error());
   if (known->rows.empty())
     return fail(errc::not_found,
-                "there is no user '" + printable(wanted.name) + "'");
+                "user '" + printable(wanted.name) + "' does not exist");
   if (const auto done = change(*node, "DELETE", users.path, who); !done)
     return std::unexpected(done.error());
   return printable(wanted.name) + ": done\n";
-}
-
-/// A new password ends the tokens of before, also that of the log-in here.
-result<void> log_in_again(const node_client& node,
-                          const std::string& password) {
-  const auto& user = node.login().user;
-  const auto files = login_files::of_user();
-  const auto token = log_in(node, user, password);
-  const auto saved =
-      files && token ? files->save(node.where(), {user, *token, node.ca()})
-                     : std::unexpected(token ? files.error() : token.error());
-  if (!saved)
-    return fail(saved.error().code, "the new password counts, but you have to "
-                                    "log in again: "
-                                        + saved.error().message);
-  return {};
 }
 
 result<std::string> set_password(const user_request& wanted) {
@@ -109,23 +94,27 @@ result<std::string> set_password(const user_request& wanted) {
                  {{"username", wanted.name}, {"newPassword", *password}});
       !done)
     return std::unexpected(done.error());
+  // A new password revokes the user's tokens, including the saved one.
   if (node->login().user == wanted.name)
-    if (const auto done = log_in_again(*node, *password); !done)
-      std::fprintf(stderr, "%s\n", done.error().message.c_str());
+    if (const auto done = log_in_and_save(*node, wanted.name, *password); !done)
+      warn("the password was changed, but you must log in again: "
+           + done.error().message);
   return told(wanted.name, wanted.draws_password, *password);
 }
 
 void add_user_add(CLI::App& user, const std::shared_ptr<user_request>& wanted,
                   action& chosen) {
   auto* command = user.add_subcommand(
-      "add", "Makes a user, with a password that is drawn and shown once");
-  auto* name = command->add_option("name", wanted->name, "The new user");
+      "add", "Create a user and print a generated password");
+  auto* name =
+      command->add_option("name", wanted->name, "Name of the new user");
   auto* first = command->add_flag(
       "--first-admin", wanted->is_first_admin,
-      "Makes the first administrator, nacos, which needs no log-in");
+      "Create the first administrator, named nacos. This needs no login");
   name->excludes(first);
-  command->add_flag("--ask-password", wanted->asks_password,
-                    "Reads a password, from the terminal or standard input");
+  command->add_flag(
+      "--ask-password", wanted->asks_password,
+      "Read the password from the terminal or standard input instead");
   command->callback([wanted, &chosen] {
     if (wanted->is_first_admin)
       wanted->name = "nacos";
@@ -138,25 +127,26 @@ void add_user_add(CLI::App& user, const std::shared_ptr<user_request>& wanted,
 } // namespace
 
 void add_user(CLI::App& app, action& chosen) {
-  auto* user = app.add_subcommand("user", "Who may log in");
+  auto* user = app.add_subcommand("user", "Manage users");
   user->require_subcommand(1);
   const auto wanted = std::make_shared<user_request>();
   add_node_options(*user, wanted->at);
-  auto* all = user->add_subcommand("list", "Shows all users");
+  auto* all = user->add_subcommand("list", "List users");
   add_output_option(*all, wanted->format);
   all->callback(
       [wanted, &chosen] { chosen = [wanted] { return list_users(*wanted); }; });
   add_user_add(*user, wanted, chosen);
-  auto* removal = user->add_subcommand("remove", "Deletes a user");
-  removal->add_option("name", wanted->name, "The user")->required();
+  auto* removal = user->add_subcommand("remove", "Delete a user");
+  removal->add_option("name", wanted->name, "User name")->required();
   removal->callback([wanted, &chosen] {
     chosen = [wanted] { return remove_user(*wanted); };
   });
   auto* password = user->add_subcommand(
-      "password", "Reads a new password, from the terminal or standard input");
-  password->add_option("name", wanted->name, "Whose it is")->required();
-  password->add_flag("--draw", wanted->draws_password,
-                     "Draws one instead, and shows it once");
+      "password",
+      "Change a password, read from the terminal or standard input");
+  password->add_option("name", wanted->name, "User name")->required();
+  password->add_flag("--generate,--draw", wanted->draws_password,
+                     "Generate a password and print it");
   password->callback([wanted, &chosen] {
     chosen = [wanted] { return set_password(*wanted); };
   });

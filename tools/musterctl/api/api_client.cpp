@@ -38,7 +38,8 @@ bool is_consuls(std::string_view target) {
 result<parameters::value_type> field_in(const std::string& text) {
   const auto at = text.find_first_of("=@");
   if (at == 0 || at == std::string::npos)
-    return fail(errc::invalid_argument, "-d takes NAME=VALUE or NAME@FILE");
+    return fail(errc::invalid_argument,
+                "invalid -d: expected NAME=VALUE or NAME@FILE");
   const auto rest = text.substr(at + 1);
   auto value = text[at] == '@' ? read_file(rest) : rest;
   if (!value)
@@ -51,7 +52,8 @@ result<parameters::value_type> header_in(std::string_view text) {
   if (colon == 0 || colon == std::string_view::npos
       || !std::ranges::all_of(text.substr(0, colon), is_visible)
       || std::ranges::any_of(text, is_control))
-    return fail(errc::invalid_argument, "-H takes 'Name: value', in one line");
+    return fail(errc::invalid_argument,
+                "invalid -H: expected 'Name: value' in one line");
   // Blanks around a header's value do not count.
   return parameters::value_type{text.substr(0, colon), text.substr(colon + 1)};
 }
@@ -59,8 +61,9 @@ result<parameters::value_type> header_in(std::string_view text) {
 result<node_request> request_of(const api_request& wanted) {
   if (!wanted.target.starts_with('/')
       || !std::ranges::all_of(wanted.target, is_visible))
-    return fail(errc::invalid_argument,
-                "the target is a path that begins with /, percent-encoded");
+    return fail(
+        errc::invalid_argument,
+        "invalid target: expected a percent-encoded path that starts with /");
   auto body =
       wanted.body_file.empty() ? wanted.body : read_file(wanted.body_file);
   if (!body)
@@ -89,7 +92,8 @@ result<node_request> request_of(const api_request& wanted) {
 result<void> check_answer(const api_request& wanted, const std::string& body) {
   const std::string_view target = wanted.target;
   const bool reads = wanted.method == "GET";
-  const auto said_no = fail(errc::failed_precondition, "the answer is false");
+  const auto said_no =
+      fail(errc::failed_precondition, "the response was 'false'");
   if (!reads && (body == "false" || body == "false\n"))
     return said_no;
   // These hand out what users wrote, which may look like anything.
@@ -127,8 +131,8 @@ result<std::string> ask_api(const api_request& wanted) {
   if (!body)
     return std::unexpected(body.error());
   if (const auto done = check_answer(wanted, *body); !done)
-    return fail(done.error().code,
-                node->name() + " refused: " + done.error().message);
+    return fail(done.error().code, node->name() + " rejected the request: "
+                                       + done.error().message);
   return for_output(*body);
 }
 

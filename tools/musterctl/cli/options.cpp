@@ -1,25 +1,74 @@
 #include "tools/musterctl/cli/options.hpp"
 
+#include <utility>
+
 #include <CLI/CLI.hpp>
+
+#include "tools/musterctl/io/environment.hpp"
 
 namespace muster::ctl {
 
+namespace {
+
+void declare_node_options(CLI::App& command, std::string* node,
+                          std::string* ca) {
+  const auto add = [&](const char* flag, std::string* to, const char* about) {
+    return command
+        .add_option_function<std::string>(
+            flag,
+            [to](const std::string& value) {
+              if (to != nullptr)
+                *to = value;
+            },
+            about)
+        ->group(global_options);
+  };
+  add("--node", node,
+      "Node to connect to; use https://HOST:PORT for TLS. Of several, the "
+      "first ready one is used (default: $MUSTER_ADDR, or 127.0.0.1:8848)")
+      ->option_text("HOST:PORT,...");
+  add("--ca", ca,
+      "Use TLS, and verify the node with the CA certificates in this PEM file "
+      "(default: $MUSTER_CACERT)");
+}
+
+constexpr const char* output_help =
+    "Format of lists and reports (default: $MUSTER_OUTPUT, or table)";
+
+} // namespace
+
+void add_global_options(CLI::App& root) {
+  declare_node_options(root, nullptr, nullptr);
+  root.add_option("--output")
+      ->description(output_help)
+      ->option_text("table|json|yaml")
+      ->group(global_options);
+}
+
 void add_node_options(CLI::App& group, node_options& wanted) {
-  group.add_option("--node", wanted.node,
-                   "HOST:PORT of a node to ask (127.0.0.1:8848); with TLS: "
-                   "https://HOST:PORT");
-  group.add_option("--ca", wanted.ca,
-                   "With TLS, and a node that one of the CAs in this file "
-                   "vouches for (PEM)");
+  if (auto address = variable("MUSTER_ADDR"); !address.empty())
+    wanted.node = std::move(address);
+  declare_node_options(group, &wanted.node, &wanted.ca);
   // Commands inherit this.
   group.fallthrough();
 }
 
 void add_output_option(CLI::App& command, std::string& format) {
+  command.add_option("--output", format, output_help)
+      ->check(CLI::IsMember({"table", "json", "yaml"}))
+      ->group(global_options);
+}
+
+void add_raw_output_option(CLI::App& command, std::string& format) {
   command
-      .add_option("--output", format,
-                  "table, or json or yaml: a list with an object for each row")
-      ->check(CLI::IsMember({"table", "json", "yaml"}));
+      .add_option_function<std::string>(
+          "--output",
+          [&format](const std::string& word) {
+            format = word == "raw" ? "" : word;
+          },
+          "raw prints only the value; the others add metadata (default: raw)")
+      ->check(CLI::IsMember({"raw", "table", "json", "yaml"}))
+      ->group(global_options);
 }
 
 std::string shown(const text_table& rows, const std::string& format) {

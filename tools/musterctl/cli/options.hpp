@@ -12,12 +12,22 @@ class App;
 /// Flags that several commands have.
 namespace muster::ctl {
 
-/// `--node` and `--ca`, before or behind the commands of `group`, which are
-/// added later.
+/// The CLI11 group of the options that are accepted in any position.
+constexpr const char* global_options = "Global options";
+
+/// Declares them for the program as a whole. Their values go to the command's
+/// own declarations (arguments.hpp).
+void add_global_options(CLI::App& root);
+
+/// `--node` and `--ca`, for the commands of `group`, which are added later.
+/// MUSTER_ADDR is the default.
 void add_node_options(CLI::App& group, node_options& wanted);
 
 /// `--output table|json|yaml`; `format` lives as long as the command line.
 void add_output_option(CLI::App& command, std::string& format);
+
+/// The same with `raw`, the default, for commands that print a stored value.
+void add_raw_output_option(CLI::App& command, std::string& format);
 
 /// In that format.
 std::string shown(const text_table& rows, const std::string& format);

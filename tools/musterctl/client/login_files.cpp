@@ -3,14 +3,18 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
+#include <string_view>
 #include <system_error>
 
 #include <boost/json.hpp>
 
+#include "actors/core/base/text.hpp"
+#include "actors/core/cluster/members.hpp"
 #include "tools/musterctl/client/json_fields.hpp"
 
 namespace muster::ctl {
@@ -45,11 +49,11 @@ result<void> make_folder(const fs::path& folder) {
   if (!why && ::mkdir(folder.c_str(), S_IRWXU) != 0 && errno != EEXIST)
     why = last_error();
   if (why)
-    return of_system(folder, "cannot be made", why);
+    return of_system(folder, "cannot be created", why);
   // Somebody else may have made it, for all to read.
   fs::permissions(folder, fs::perms::owner_all, why);
   if (why)
-    return of_system(folder, "cannot be kept from others", why);
+    return of_system(folder, "cannot be restricted to its owner", why);
   return {};
 }
 
@@ -58,7 +62,7 @@ result<fs::path> write_beside(const fs::path& path, const std::string& text) {
   std::string name = path.string() + ".XXXXXX";
   const int file = ::mkstemp(name.data()); // mode 0600
   if (file < 0)
-    return of_system(name, "cannot be made", last_error());
+    return of_system(name, "cannot be created", last_error());
   const bool whole = ::write(file, text.data(), text.size())
                      == static_cast<ssize_t>(text.size());
   const auto why = last_error();
@@ -76,9 +80,9 @@ result<login_files> login_files::of_user() {
     return login_files(*config / "muster");
   if (const auto home = folder_in("HOME"))
     return login_files(*home / ".config" / "muster");
-  return fail(errc::failed_precondition,
-              "neither XDG_CONFIG_HOME nor HOME names a folder to keep a "
-              "log-in in");
+  return fail(
+      errc::failed_precondition,
+      "cannot save a login: set HOME or XDG_CONFIG_HOME to an absolute path");
 }
 
 fs::path login_files::file_of(const host_port& node) const {
@@ -102,15 +106,75 @@ login_files::find(const host_port& node) const {
   const auto parsed = json::parse(text, broken);
   const auto* fields = broken ? nullptr : parsed.if_object();
   if (fields == nullptr || text_in(*fields, "accessToken").empty())
-    return fail(errc::data_loss,
-                path.string()
-                    + " holds no log-in; `musterctl logout` removes it");
+    return fail(
+        errc::data_loss,
+        path.string()
+            + " is not a valid login file; remove it with 'musterctl logout'");
   saved_login out{text_in(*fields, "username"),
                   text_in(*fields, "accessToken")};
   if (fields->contains("ca"))
     out.ca = text_in(*fields, "ca");
   out.refresh_token = text_in(*fields, "refreshToken");
+  if (const auto* members = fields->if_contains("members");
+      members != nullptr && members->is_array())
+    for (const auto& each : members->get_array())
+      if (each.is_string())
+        out.members.emplace_back(each.get_string());
   return out;
+}
+
+std::vector<std::pair<host_port, saved_login>>
+login_files::logins_listing(const host_port& member) const {
+  constexpr std::string_view prefix = "login-";
+  const auto address = cluster::address_text(member.host, member.port);
+  std::vector<std::pair<host_port, saved_login>> out;
+  std::error_code ignored;
+  for (const auto& file : fs::directory_iterator(folder_, ignored)) {
+    const auto name = file.path().stem().string();
+    const auto colon = name.rfind(':');
+    if (file.path().extension() != ".json" || !name.starts_with(prefix)
+        || colon == std::string::npos)
+      continue;
+    const host_port node{
+        name.substr(prefix.size(), colon - prefix.size()),
+        parse_number<std::uint16_t>(name.substr(colon + 1)).value_or(0)};
+    if (auto login = find(node).value_or(std::nullopt);
+        login && std::ranges::count(login->members, address) > 0)
+      out.emplace_back(node, std::move(*login));
+  }
+  std::ranges::sort(out, std::ranges::greater{}, [&](const auto& each) {
+    return fs::last_write_time(file_of(each.first), ignored);
+  });
+  return out;
+}
+
+result<std::optional<saved_login>>
+login_files::find_for_cluster(const host_port& node) const {
+  auto own = find(node);
+  if (!own)
+    return own;
+  std::error_code ignored;
+  for (const auto& [other, login] : logins_listing(node))
+    // A login without TLS never replaces one with TLS.
+    if (!*own
+        || (login.user == (*own)->user && (login.ca || !(*own)->ca)
+            && fs::last_write_time(file_of(other), ignored)
+                   > fs::last_write_time(file_of(node), ignored)))
+      return login;
+  return own;
+}
+
+result<void> login_files::forget_member(const host_port& node) const {
+  for (auto& [other, login] : logins_listing(node)) {
+    std::erase(login.members, cluster::address_text(node.host, node.port));
+    // The file's time decides which login is the newest.
+    std::error_code ignored;
+    const auto written = fs::last_write_time(file_of(other), ignored);
+    if (auto saved = save(other, login); !saved)
+      return saved;
+    fs::last_write_time(file_of(other), written, ignored);
+  }
+  return {};
 }
 
 result<void> login_files::save(const host_port& node,
@@ -122,6 +186,8 @@ result<void> login_files::save(const host_port& node,
     fields["ca"] = *login.ca;
   if (!login.refresh_token.empty())
     fields["refreshToken"] = login.refresh_token;
+  if (!login.members.empty())
+    fields["members"] = json::value_from(login.members);
   const auto path = file_of(node);
   const auto written = write_beside(path, json::serialize(fields) + '\n');
   if (!written)
@@ -134,11 +200,16 @@ result<void> login_files::save(const host_port& node,
 }
 
 result<bool> login_files::remove(const host_port& node) const {
-  const auto path = file_of(node);
-  std::error_code why;
-  const bool was_there = fs::remove(path, why);
-  if (why)
-    return of_system(path, "cannot be removed", why);
+  std::vector paths{file_of(node)};
+  for (const auto& each : logins_listing(node))
+    paths.push_back(file_of(each.first));
+  bool was_there = false;
+  for (const auto& path : paths) {
+    std::error_code why;
+    was_there = fs::remove(path, why) || was_there;
+    if (why)
+      return of_system(path, "cannot be removed", why);
+  }
   return was_there;
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/result.hpp"
@@ -18,6 +19,8 @@ struct saved_login {
   /// for those of the system.
   std::optional<std::string> ca = std::nullopt;
   std::string refresh_token = {}; ///< only Conflux' door gives one
+  /// HOST:PORT of the other members that the token may be sent to.
+  std::vector<std::string> members = {};
   bool operator==(const saved_login&) const = default;
 };
 
@@ -33,14 +36,23 @@ public:
 
   /// None: nobody has logged in there.
   result<std::optional<saved_login>> find(const host_port& node) const;
+  /// Also considers logins at other members that list this node. The node's own
+  /// one wins, unless the same user has logged in at another member since.
+  result<std::optional<saved_login>>
+  find_for_cluster(const host_port& node) const;
   /// Makes the folder if need be. An earlier log-in there is replaced at once,
   /// or stays if that fails.
   result<void> save(const host_port& node, const saved_login& login) const;
-  /// Whether there was one.
+  /// Whether there was one. Logins that list this node are removed too.
   result<bool> remove(const host_port& node) const;
+  /// No other member's login applies to this address any more.
+  result<void> forget_member(const host_port& node) const;
 
 private:
   std::filesystem::path file_of(const host_port& node) const;
+  /// The logins that list this member, newest first.
+  std::vector<std::pair<host_port, saved_login>>
+  logins_listing(const host_port& member) const;
 
   std::filesystem::path folder_;
 };

@@ -42,8 +42,16 @@ result<json::object> object_in(const std::string& body) {
   boost::system::error_code broken;
   auto parsed = json::parse(body, broken);
   if (broken || !parsed.is_object())
-    return fail(errc::data_loss, "the answer is not that of a node");
+    return fail(errc::data_loss,
+                "unexpected response; is this the main port of a Muster node?");
   return std::move(parsed.get_object());
+}
+
+result<json::object> ask_json(const node_client& at, const char* path) {
+  const auto body = at.ask({.path = path});
+  if (!body)
+    return std::unexpected(body.error());
+  return object_in(*body);
 }
 
 result<json::value> data_in(const std::string& body) {
@@ -65,12 +73,12 @@ result<json::value> ask_data(const node_client& at, const node_request& what) {
 
 result<text_table> rows_in(const json::value& items, const list_kind& of) {
   if (!items.is_array())
-    return fail(errc::data_loss, "the answer is no list");
+    return fail(errc::data_loss, "unexpected response: not a list");
   text_table out{of.names, {}, of.json_names};
   for (const auto& each : items.get_array()) {
     const auto* fields = each.if_object();
     if (fields == nullptr)
-      return fail(errc::data_loss, "the answer is no list");
+      return fail(errc::data_loss, "unexpected response: not a list");
     auto& row = out.rows.emplace_back();
     for (const auto& name : of.names)
       row.push_back(of.json_names.contains(name)
@@ -88,7 +96,7 @@ result<list_page> parse_page(const std::string& body, const list_kind& of) {
   const auto* items =
       page != nullptr ? page->if_contains("pageItems") : nullptr;
   if (items == nullptr || !items->is_array())
-    return fail(errc::data_loss, "the answer is no list");
+    return fail(errc::data_loss, "unexpected response: not a list");
   list_page out;
   out.is_last =
       items->get_array().empty()

@@ -15,6 +15,12 @@ std::int64_t number_in(const boost::json::object& from, const char* name);
 
 result<boost::json::object> object_in(const std::string& body);
 
+/// The enabled APIs with their addresses. For administrators only.
+constexpr const char* exposure_path = "/muster/v1/cluster/exposure";
+
+/// For routes that return a JSON object without an envelope.
+result<boost::json::object> ask_json(const node_client& at, const char* path);
+
 /// What an envelope holds. Some refusals come with status 200.
 result<boost::json::value> data_in(const std::string& body);
 result<boost::json::value> ask_data(const node_client& at,

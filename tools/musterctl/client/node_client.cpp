@@ -1,6 +1,7 @@
 #include "tools/musterctl/client/node_client.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
@@ -15,6 +16,8 @@
 #include "protocols/http_client/trust_store.hpp"
 #include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/login_files.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
+#include "tools/musterctl/io/environment.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl {
@@ -31,7 +34,7 @@ constexpr std::string_view without_tls = "http://";
 /// The last log-in there; none, too, if there is no place to keep one.
 result<std::optional<saved_login>> last_login(const host_port& node) {
   const auto files = login_files::of_user();
-  return files ? files->find(node) : std::optional<saved_login>{};
+  return files ? files->find_for_cluster(node) : std::optional<saved_login>{};
 }
 
 /// Of MUSTER_TOKEN, else of the last log-in.
@@ -47,8 +50,8 @@ result<shown_login> login_of(const std::optional<saved_login>& last) {
     return out;
   return fail(errc::invalid_argument,
               out.from == shown_login::source::environment
-                  ? std::string(token_variable) + " holds no token"
-                  : "the last log-in there is spoilt; log in again");
+                  ? std::string(token_variable) + " is not a valid token"
+                  : "the saved login is corrupt; run 'musterctl login' again");
 }
 
 /// As `saved_login::ca`.
@@ -57,12 +60,15 @@ choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
   const auto kept = last ? last->ca : std::nullopt;
   if (wanted.node.starts_with(without_tls)) {
     if (!wanted.ca.empty())
-      return fail(errc::invalid_argument, "--ca is for https://");
+      return fail(errc::invalid_argument,
+                  "--ca cannot be used with an http:// address");
     return std::nullopt;
   }
   // Later commands may be given elsewhere.
   if (!wanted.ca.empty())
     return std::filesystem::absolute(wanted.ca).string();
+  if (const auto file = variable("MUSTER_CACERT"); !file.empty())
+    return std::filesystem::absolute(file).string();
   if (!kept && wanted.node.starts_with(with_tls))
     return std::string{};
   return kept;
@@ -81,19 +87,57 @@ std::string sentence_in(const std::string& body) {
   return reason.empty() ? text_in(*fields, "message") : reason;
 }
 
+constexpr std::string_view wrong_credentials = "wrong user name or password";
+
+/// Replaces Nacos' error texts, which the server keeps for Nacos' clients.
+std::string in_plain_english(std::string text) {
+  using replacement = std::pair<std::string_view, std::string_view>;
+  static constexpr auto whole_texts = std::to_array<replacement>({
+      {"User not found! Please check user exist or password is right!",
+       wrong_credentials},
+      {"have admin user cannot use it",
+       "an administrator already exists; log in with 'musterctl login'"},
+      {"Config not exist, please publish Config first",
+       "the config does not exist"},
+      {"Cas publish fail, server md5 may have changed",
+       "the config was not changed, because its md5 is not the expected one"},
+      {"no matched ip found!",
+       "no instance has this address; check the group and the cluster"},
+      {"authorization failed!", "permission denied"},
+      {"token expired!", "the token has expired"},
+      {"token invalid!", "the token is invalid"},
+  });
+  static constexpr auto endings = std::to_array<replacement>({
+      {" already exist!", " already exists"},
+      {" already exist", " already exists"},
+      {" does not exist", " does not exist"},
+      {" is not exist", " does not exist"},
+      {" not exist!", " does not exist"},
+      {" not exist", " does not exist"},
+      {" is not found!", " does not exist"},
+      {" not found!", " does not exist"},
+  });
+  for (const auto& [theirs, ours] : whole_texts)
+    if (text == theirs)
+      return std::string(ours);
+  for (const auto& [theirs, ours] : endings)
+    if (text.ends_with(theirs))
+      return text.replace(text.size() - theirs.size(), theirs.size(), ours);
+  return text;
+}
+
 std::string advice(const shown_login& login, const std::string& node,
                    const std::string& reason, const std::string& flags) {
   const auto again = "musterctl login --node " + flags;
   switch (login.from) {
   case shown_login::source::environment:
-    return node + " does not take the token in " + token_variable + " ("
-           + reason
-           + "): put a new one there, or unset it and log in again: " + again;
+    return node + " rejected the token in " + token_variable + " (" + reason
+           + "); replace it, or unset it and log in again: " + again;
   case shown_login::source::file:
-    return node + " does not take this log-in any more (" + reason
-           + "): log in again: " + again;
+    return node + " rejected the saved login (" + reason
+           + "); log in again: " + again;
   default:
-    return node + " wants to know who asks: log in: " + again;
+    return node + " requires authentication; log in with: " + again;
   }
 }
 
@@ -123,7 +167,7 @@ error refusal_in(unsigned status, const std::string& body) {
                     : status == 403 ? errc::permission_denied
                     : status == 503 ? errc::unavailable
                                     : errc::failed_precondition;
-  return {code, printable(text)};
+  return {code, printable(in_plain_english(std::move(text)))};
 }
 
 result<host_port> address_in(const std::string& node) {
@@ -134,16 +178,62 @@ result<host_port> address_in(const std::string& node) {
       rest.remove_prefix(scheme.size());
   if (auto at = parse_host_port(rest, usual_port))
     return std::move(*at);
-  return fail(errc::invalid_argument,
-              "--node: '" + printable(node) + "' is not host or host:port");
+  return fail(errc::invalid_argument, "invalid node address '" + printable(node)
+                                          + "': expected HOST or HOST:PORT");
 }
 
 node_client::node_client(host_port where)
     : where_(std::move(where)),
       name_(cluster::address_text(where_.host, where_.port)) {}
 
+std::vector<std::string> addresses_in(const std::string& nodes) {
+  std::vector<std::string> out(1);
+  for (const char c : nodes)
+    if (c == ',')
+      out.emplace_back();
+    else if (c != ' ' || !out.back().empty())
+      out.back() += c;
+  // In `https://a,b`, nothing may go to b in plain text by mistake.
+  if (nodes.starts_with(with_tls))
+    for (auto& each : out)
+      if (!each.contains("://"))
+        each.insert(0, with_tls);
+  return out;
+}
+
 result<node_client> node_client::open(const node_options& wanted,
                                       bool as_user) {
+  constexpr milliseconds probe_timeout{3'000};
+  std::vector<node_client> all;
+  for (const auto& address : addresses_in(wanted.node)) {
+    auto one = open_one({address, wanted.ca}, as_user);
+    if (!one)
+      return one;
+    all.push_back(std::move(*one));
+  }
+  if (all.size() == 1)
+    return all.front();
+  const node_client* reachable = nullptr;
+  for (const auto& each : all) {
+    const auto probe =
+        each.at_port(each.where_.port, {})
+            .send({.path = "/health/ready", .at_most = probe_timeout});
+    // The ports of other APIs have no such route.
+    if (probe && probe->status < 500)
+      return each;
+    warn(probe ? each.name_ + " is not ready" : probe.error().message);
+    if (probe && reachable == nullptr)
+      reachable = &each;
+  }
+  // A node that is not ready can still report what is wrong.
+  if (reachable != nullptr)
+    return *reachable;
+  return fail(errc::unavailable,
+              "none of these nodes can be reached: " + printable(wanted.node));
+}
+
+result<node_client> node_client::open_one(const node_options& wanted,
+                                          bool as_user) {
   auto where = address_in(wanted.node);
   if (!where)
     return std::unexpected(where.error());
@@ -188,7 +278,15 @@ result<node_client> node_client::at(const std::string& node) const {
   return out;
 }
 
-result<std::string> node_client::ask(const node_request& what) const {
+node_client node_client::at_port(std::uint16_t port, std::string token) const {
+  auto out = *this;
+  out.where_.port = port;
+  out.name_ = cluster::address_text(where_.host, port);
+  out.login_ = {shown_login::source::none, {}, std::move(token)};
+  return out;
+}
+
+result<node_response> node_client::send(const node_request& what) const {
   http_client::request sent{.host = where_.host,
                             .port = where_.port,
                             .method = what.method,
@@ -211,18 +309,40 @@ result<std::string> node_client::ask(const node_request& what) const {
                       what.headers.end());
   auto answer = http_client::fetch(
       sent, {.at_most = what.at_most, .body_bytes_max = what.answer_bytes_max});
-  if (!answer)
-    return std::unexpected(answer.error());
-  if (answer->status == 200)
-    return std::move(answer->body);
-  const auto why = refusal_in(answer->status, answer->body);
+  if (answer)
+    return node_response{answer->status, std::move(answer->body)};
+  auto why = answer.error();
+  if (why.message.contains("Connection refused"))
+    why.message += "; is Muster running there?";
+  else if (what.method != "GET" && !what.path.ends_with("/login")
+           && !why.message.contains("certificate"))
+    why.message += "; the change may or may not have been applied";
+  return std::unexpected(why);
+}
+
+error node_client::failure(const node_response& response) const {
+  const auto why = refusal_in(response.status, response.body);
   if (why.code == errc::unauthenticated) {
     const auto flags = (ca_ ? std::string(with_tls) : "") + name_
                        + (ca_.value_or("").empty() ? "" : " --ca " + *ca_);
-    return fail(why.code, advice(login_, name_, why.message, flags));
+    return {why.code, advice(login_, name_, why.message, flags)};
   }
-  return fail(why.code, name_ + " answered " + std::to_string(answer->status)
-                            + (why.message.empty() ? "" : ": ") + why.message);
+  return {why.code, name_ + " returned HTTP " + std::to_string(response.status)
+                        + (why.message.empty() ? "" : ": ") + why.message};
+}
+
+result<std::string> node_client::ask(const node_request& what) const {
+  auto response = send(what);
+  if (!response)
+    return std::unexpected(response.error());
+  if (response->status == 200)
+    return std::move(response->body);
+  // Nacos reports missing credentials as a wrong password.
+  if (response->status == 403 && login_.token.empty()
+      && !what.path.contains("/login")
+      && refusal_in(403, response->body).message == wrong_credentials)
+    response->status = 401;
+  return std::unexpected(failure(*response));
 }
 
 } // namespace muster::ctl

@@ -21,6 +21,7 @@ namespace muster::ctl {
 /// Which node, and how it is reached.
 struct node_options {
   /// HOST or HOST:PORT; behind `https://` with TLS, behind `http://` without.
+  /// Several are separated by commas.
   std::string node = "127.0.0.1:8848";
   /// A file of CAs in PEM form: with TLS, and only if one of them vouches for
   /// the node. Empty: those of the system do.
@@ -42,6 +43,11 @@ struct node_request {
   std::size_t answer_bytes_max = 16U << 20;
 };
 
+struct node_response {
+  unsigned status = 0;
+  std::string body;
+};
+
 /// Who asks. Without a token that is nobody, which is enough while the node has
 /// accounts switched off.
 struct shown_login {
@@ -55,7 +61,14 @@ struct shown_login {
 /// The node's address. `invalid_argument` if there is none in that text.
 result<host_port> address_in(const std::string& node);
 
+/// The entries of a comma-separated list; never none. A leading `https://`
+/// applies to all that have no scheme.
+std::vector<std::string> addresses_in(const std::string& nodes);
+
 /// Asks a node, with the same log-in each time. Blocks.
+///
+/// Of several nodes, one is chosen by its readiness probe before the first
+/// request. A request is never repeated, so no write can be applied twice.
 ///
 /// Where the last log-in went by TLS, so does all that follows, unless the
 /// address says `http://`: neither passwords nor tokens go there in plain text
@@ -68,6 +81,14 @@ public:
 
   /// Another node of that cluster, which knows the same log-in.
   result<node_client> at(const std::string& node) const;
+
+  /// A port of the same host, with this token instead of the login.
+  node_client at_port(std::uint16_t port, std::string token) const;
+
+  /// The response, whatever its status.
+  result<node_response> send(const node_request& what) const;
+  /// Describes a response whose status is not 200.
+  error failure(const node_response& response) const;
 
   /// The body of an answer with status 200. `unauthenticated`: the node wants a
   /// log-in, or another one; the text says how to get it.
@@ -83,6 +104,7 @@ public:
 private:
   explicit node_client(host_port where);
   static result<node_client> open(const node_options& wanted, bool as_user);
+  static result<node_client> open_one(const node_options& wanted, bool as_user);
 
   host_port where_;
   std::string name_;

@@ -5,6 +5,8 @@
 
 #include <boost/json.hpp>
 
+#include "tools/musterctl/io/shown_text.hpp"
+
 namespace muster::ctl {
 
 namespace {
@@ -38,7 +40,8 @@ member_row member_of(const json::object& row) {
           .leads = cell_text(row, "leads"),
           .drained = cell_text(row, "drained"),
           .entered = cell_text(row, "entered"),
-          .since = time_in(row)};
+          .since = time_in(row),
+          .id = cell_text(row, "id")};
 }
 
 } // namespace
@@ -54,11 +57,12 @@ result<member_table> parse_members(const std::string& body) {
   const auto* whole = broken ? nullptr : parsed.if_object();
   const auto* rows = whole ? whole->if_contains("members") : nullptr;
   if (!rows || !rows->is_array())
-    return fail(errc::data_loss, "it answered something else than members");
+    return fail(errc::data_loss, "unexpected response: not a member list");
   member_table out;
   for (const auto& each : rows->get_array())
     if (each.is_object())
       out.rows.push_back(member_of(each.get_object()));
+  std::ranges::sort(out.rows, natural_less, &member_row::address);
   // Older nodes do not say it: they answer only if it is so.
   out.confirmed = cell_text(*whole, "confirmed") != "false";
   if (const auto* lost = whole->if_contains("leaderless");
@@ -88,10 +92,18 @@ void cluster_client::remember(const member_table& seen) {
 }
 
 result<member_table> cluster_client::members() {
-  const auto body = node_.ask({.path = members_path});
-  if (!body)
-    return std::unexpected(body.error());
-  auto table = parse_members(*body);
+  const auto response = node_.send({.path = members_path});
+  if (!response)
+    return std::unexpected(response.error());
+  if (response->status == 409)
+    return fail(errc::failed_precondition,
+                node_.name()
+                    + " is a standalone node and has no member list. Use "
+                      "'musterctl status' to inspect it, or start it with "
+                      "--members to form a cluster");
+  if (response->status != 200)
+    return std::unexpected(node_.failure(*response));
+  auto table = parse_members(response->body);
   if (!table)
     return fail(table.error().code,
                 node_.name() + ": " + table.error().message);
@@ -130,7 +142,7 @@ result<bool> cluster_client::change(const member_change& what,
   const auto* fields = broken ? nullptr : parsed.if_object();
   if (fields == nullptr)
     return fail(errc::data_loss,
-                node_.name() + " answered something else than a change");
+                node_.name() + " returned an unexpected response");
   return cell_text(*fields, "changed") == "true";
 }
 

@@ -18,6 +18,7 @@ struct member_row {
   std::string address;
   std::string wish, state, held, votes, leads, drained, entered;
   std::optional<wall_time> since; ///< when `state` began
+  std::string id;
 };
 
 struct member_table {

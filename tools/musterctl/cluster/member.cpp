@@ -12,9 +12,11 @@
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/cluster/cluster_client.hpp"
 #include "tools/musterctl/cluster/member_text.hpp"
 #include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
 
@@ -35,6 +37,7 @@ struct command {
   const char* about;
   member_change change;
   member_wish wish;
+  const char* process; ///< as in "removal started"
 };
 
 /// Standard output is for results.
@@ -55,17 +58,12 @@ result<std::string> list_members(const member_request& wanted) {
   const auto members = cluster_client(*node).members();
   if (!members)
     return std::unexpected(members.error());
-  if (const auto trouble = trouble_text(*members, wanted.at.node);
+  if (const auto trouble = trouble_text(*members, node->name());
       !trouble.empty())
     std::fprintf(stderr, "%s", trouble.c_str());
   if (wanted.format == "table")
     return table_text(*members);
-  text_table all{
-      {"address", "wish", "state", "held", "votes", "leads", "drained"}, {}};
-  for (const auto& row : members->rows)
-    all.rows.push_back({row.address, row.wish, row.state, row.held, row.votes,
-                        row.leads, row.drained});
-  return shown(all, wanted.format);
+  return shown(typed_table(*members), wanted.format);
 }
 
 /// Until it is so; says what is missing each time that changes.
@@ -77,17 +75,18 @@ result<void> wait_for(member_wish what, const member_request& wanted,
   std::string told;
   for (;;) {
     const auto now = cluster.confirmed_members();
-    const auto state = now ? state_of(what, address, *now)
-                           : wish_state{false, "waits: " + now.error().message};
+    const auto state =
+        now ? state_of(what, address, *now)
+            : wish_state{false, "cannot be checked: " + now.error().message};
     if (state.done)
       return {};
     if (std::exchange(told, state.text) != state.text)
       tell(wanted.address + " " + state.text);
     if (system_clock().steady() >= latest)
       return fail(errc::deadline_exceeded,
-                  "not done within " + std::to_string(wanted.timeout_s)
+                  "timed out after " + std::to_string(wanted.timeout_s)
                       + " s: " + wanted.address + " " + state.text
-                      + "; the cluster goes on with it");
+                      + "; the change continues in the background");
     std::this_thread::sleep_for(look_every);
   }
 }
@@ -101,10 +100,19 @@ result<bool> add_once_gone(const member_request& wanted, const command& what,
   if (!now || (row != nullptr && row->wish != "leaving"))
     return refused;
   if (row != nullptr)
-    tell(wanted.address + " is being removed; it is added once that is over");
+    tell(wanted.address + " is being removed; waiting to add it again");
   if (const auto gone = wait_for(member_wish::removed, wanted, cluster); !gone)
     return std::unexpected(gone.error());
   return cluster.change(what.change, wanted.address);
+}
+
+/// The address may be given to another host.
+void stop_sending_logins_to(const std::string& address) {
+  const auto files = login_files::of_user();
+  const auto node = address_in(address);
+  if (files && node)
+    if (const auto done = files->forget_member(*node); !done)
+      warn(done.error().message);
 }
 
 result<std::string> change_member(const member_request& wanted,
@@ -113,54 +121,75 @@ result<std::string> change_member(const member_request& wanted,
   if (!node)
     return std::unexpected(node.error());
   cluster_client cluster(*node);
-  // Whom else to ask, should that node be the one that goes.
-  if (wanted.wait)
-    (void)cluster.confirmed_members();
+  // This also finds other members to poll, in case that node is removed.
+  const auto before = cluster.confirmed_members();
   auto changed = cluster.change(what.change, wanted.address);
   if (!changed && what.wish == member_wish::added)
     changed = add_once_gone(wanted, what, cluster, std::move(changed));
   if (!changed)
     return std::unexpected(changed.error());
-  if (wanted.wait)
-    if (const auto done = wait_for(what.wish, wanted, cluster); !done)
-      return std::unexpected(done.error());
-  return wanted.address + (*changed ? ": done\n" : ": was so already\n");
+  const auto address = plain(wanted.address);
+  if (before && what.wish != member_wish::added) {
+    if (before->find(address) == nullptr)
+      warn(address + " is not a member");
+    else if (const auto risk = quorum_warning(*before, address); !risk.empty())
+      warn(risk);
+  }
+  if (what.wish == member_wish::removed)
+    stop_sending_logins_to(address);
+  if (!*changed && before && state_of(what.wish, address, *before).done)
+    return wanted.address + ": was so already\n";
+  if (!wanted.wait) {
+    tell("This continues in the background. Follow it with 'musterctl member "
+         "list', or repeat the command with --wait.");
+    return wanted.address + ": " + what.process
+           + (*changed ? " started\n" : " in progress\n");
+  }
+  if (const auto done = wait_for(what.wish, wanted, cluster); !done)
+    return std::unexpected(done.error());
+  return wanted.address + ": done\n";
 }
 
 } // namespace
 
 void add_member(CLI::App& app, action& chosen) {
-  auto* member = app.add_subcommand("member", "Who is in the cluster");
+  auto* member = app.add_subcommand(
+      "member", "List, add, drain and remove cluster members");
   member->require_subcommand(1);
   const auto wanted = std::make_shared<member_request>();
   add_node_options(*member, wanted->at);
   auto* all = member->add_subcommand(
-      "list", "Shows the members, and the groups they hold, vote in and lead");
+      "list",
+      "List members with the number of partitions they hold, vote in and lead");
   add_output_option(*all, wanted->format);
   all->callback([wanted, &chosen] {
     chosen = [wanted] { return list_members(*wanted); };
   });
   const std::vector<command> changes{
       {"add",
-       "Takes a node in, or back that was draining",
+       "Add a node, or reactivate a drained member",
        {"POST", ""},
-       member_wish::added},
+       member_wish::added,
+       "join"},
       {"drain",
-       "The member gives its votes and leaderships away",
+       "Move a member's votes and leaderships to the others",
        {"POST", "/drain"},
-       member_wish::drained},
+       member_wish::drained,
+       "drain"},
       {"remove",
-       "The member leaves all groups and is forgotten",
+       "Move a member's partitions to the others and remove it",
        {"DELETE", ""},
-       member_wish::removed}};
+       member_wish::removed,
+       "removal"}};
   for (const auto& each : changes) {
     auto* command = member->add_subcommand(each.name, each.about);
     command->add_option("address", wanted->address, "HOST:PORT of the member")
         ->required();
-    command->add_flag("--wait", wanted->wait,
-                      "Ends once it is done, and says how far it is");
+    command->add_flag(
+        "--wait", wanted->wait,
+        "Wait until the change is complete, and show its progress");
     command->add_option("--timeout", wanted->timeout_s,
-                        "Seconds to wait at most (300)");
+                        "Time limit for --wait (default: 300)");
     command->callback([wanted, each, &chosen] {
       chosen = [wanted, each] { return change_member(*wanted, each); };
     });

@@ -51,11 +51,42 @@ std::string table_text(const member_table& from) {
   return out;
 }
 
+text_table typed_table(const member_table& from) {
+  text_table out{
+      {"address", "wish", "state", "held", "votes", "leads", "drained", "id",
+       "replicaCount", "voterCount", "leaderCount", "isDrained", "hasJoined"},
+      {},
+      {"replicaCount", "voterCount", "leaderCount", "isDrained", "hasJoined"}};
+  const auto typed = [](const std::string& cell) {
+    return cell == "?" ? "null" : cell;
+  };
+  for (const auto& row : from.rows)
+    out.rows.push_back({row.address, row.wish, row.state, row.held, row.votes,
+                        row.leads, row.drained, row.id, typed(row.held),
+                        typed(row.votes), typed(row.leads), typed(row.drained),
+                        typed(row.entered)});
+  return out;
+}
+
+std::string quorum_warning(const member_table& from,
+                           const std::string& address) {
+  const auto voters = std::ranges::count_if(from.rows, [&](const auto& row) {
+    return row.address != address && row.wish == "active"
+           && row.entered != "false";
+  });
+  if (voters >= 3 || from.find(address) == nullptr)
+    return {};
+  return voters == 1 ? "only 1 voting member remains; if it fails, writes stop"
+                     : "only " + std::to_string(voters)
+                           + " voting members remain; if one of them fails, "
+                             "writes stop";
+}
+
 std::string trouble_text(const member_table& from, const std::string& node) {
   std::string out;
   if (!from.confirmed)
-    out += "partition 0 has no leader: this is what " + node
-           + " knew last of the members\n";
+    out += "partition 0 has no leader: this is the last member list that "
+           + node + " knows\n";
   for (const auto& row : from.rows)
     if (is_missing(row))
       out += row.address + " is " + row.state + text_of(row.since) + "\n";
@@ -77,17 +108,23 @@ wish_state state_of(member_wish what, const std::string& address,
   const auto* row = now.find(address);
   if (what == member_wish::removed)
     return {row == nullptr,
-            row == nullptr ? "" : "is still in " + row->held + " groups"};
+            row == nullptr ? ""
+            : row->held == "0"
+                ? "has handed over its partitions and is leaving the cluster"
+                : "still holds " + row->held + " partitions"};
   if (row == nullptr)
-    return {false, "is no member"};
+    return {false, "is not a member"};
   if (what == member_wish::drained)
-    return {row->drained == "true",
-            "still votes in " + row->votes + " groups and leads " + row->leads};
+    return {row->drained == "true", "still votes in " + row->votes
+                                        + " partitions and leads "
+                                        + row->leads};
   if (row->entered != "true")
-    return {false, "is expected: it has to be started with --members, naming a "
-                   "member and itself"};
+    return {false, "has not joined yet; if it is not running, start it with "
+                   "--members set to its own address and that of a member"};
   return {row->state == "UP" && row->held != "0",
-          "is " + row->state + " and has " + row->held + " groups"};
+          row->state == "UP" || row->state == "ISOLATION"
+              ? "is becoming active and holds " + row->held + " partitions"
+              : "is " + row->state + " and holds " + row->held + " partitions"};
 }
 
 } // namespace muster::ctl

@@ -25,7 +25,8 @@ std::string ask_name() {
   if (name.ends_with('\r'))
     name.pop_back();
   if (name.empty())
-    refuse("no name was given: --user, or the first line of standard input");
+    refuse("no user name was given; use --user, or the first line of standard "
+           "input");
   return name;
 }
 
@@ -34,16 +35,18 @@ std::string ask_name() {
 void remember_server(const client& door) {
   const auto file = defaults_file();
   const auto usual = text_at(read_defaults(), "server_endpoint");
-  if (must(address_in(with_port(usual.empty() ? usual_server : usual)))
-      == door.node().where())
-    return;
+  for (const auto& each :
+       addresses_in(with_port(usual.empty() ? usual_server : usual)))
+    if (must(address_in(each)) == door.node().where())
+      return;
   std::error_code unknown;
   std::filesystem::create_directory(file.parent_path(), unknown);
   if (write_file(file, to_yaml(json::object{{"server_endpoint", door.url()}})))
-    say("Commands ask this server from now on (" + file.string() + ')');
+    say("Conflux commands now use this server by default (" + file.string()
+        + ')');
   else
-    say("Commands ask another server, unless --server or server_endpoint in "
-        "~/.conflux/config.yaml names this one");
+    say("This is not the default server; pass --server, or set server_endpoint "
+        "in ~/.conflux/config.yaml");
 }
 
 std::string path_of_tenant(const wishes& wanted) {
@@ -64,7 +67,7 @@ std::string log_in(const wishes& wanted) {
   auto door = client::of_nobody(wanted);
   const auto user = wanted.user.empty() ? ask_name() : wanted.user;
   const auto password =
-      must(read_password("Password of " + user + " at " + door.node().name()));
+      must(read_password("Password for " + user + " at " + door.node().name()));
   json::value answer;
   try {
     answer =
@@ -73,17 +76,17 @@ std::string log_in(const wishes& wanted) {
   } catch (stop& refusal) {
     auto& [code, why] = refusal.why;
     if (code == errc::unauthenticated)
-      why = "Authentication failed: wrong name or password";
+      why = "Authentication failed: wrong user name or password";
     why = why.substr(0, why.find(outcome_unknown));
     throw;
   }
   if (text_at(answer, "token") == "AUTH_DISABLED") {
-    say(door.url() + " has accounts switched off: no log-in is needed");
+    say(door.url() + " has authentication disabled, so no login is needed");
   } else {
     door.keep_login(user, answer);
     say("Login successful for user '" + user + "' at " + door.url());
     if (secure_getenv("MUSTER_TOKEN") != nullptr)
-      say("MUSTER_TOKEN is set, and counts before this");
+      say("MUSTER_TOKEN is set and overrides this login");
   }
   remember_server(door);
   return {};
@@ -91,16 +94,18 @@ std::string log_in(const wishes& wanted) {
 
 std::string log_out(const wishes& wanted) {
   const auto server = with_port(wanted.server);
-  const bool was_there =
-      must(must(login_files::of_user()).remove(must(address_in(server))));
-  say((was_there ? "Logged out at " : "Nobody was logged in at ") + server);
+  const auto files = must(login_files::of_user());
+  bool was_there = false;
+  for (const auto& each : addresses_in(server))
+    was_there = must(files.remove(must(address_in(each)))) || was_there;
+  say((was_there ? "Logged out at " : "Not logged in at ") + server);
   return {};
 }
 
 std::string login_status(const wishes& wanted) {
   const auto door = client::of_user(wanted);
   if (door.token().empty())
-    refuse("not logged in: musterctl auth login --server " + door.url(),
+    refuse("not logged in; log in with: musterctl login --server " + door.url(),
            errc::unauthenticated);
   // Only the node knows whether the token still counts.
   try {
@@ -146,7 +151,7 @@ std::string create_user(const wishes& wanted) {
     given["password"] = must(password);
   const auto answer = door.send("POST", path, given);
   if (member(answer, "created") == false)
-    say("That user was there already, and keeps their password");
+    say("The user already exists; the password was not changed");
   std::vector<std::string> columns{"username", "roles"};
   if (!member(answer, "password").is_null())
     columns.emplace_back("password");
@@ -186,8 +191,8 @@ std::string add_node(const wishes& wanted) {
   const auto answer = client::of_user(wanted).send(
       "POST", "/api/v1/_cluster/nodes", json::object{{"address", wanted.name}});
   say(member(answer, "changed") == false
-          ? "It is a member already"
-          : "It is a member, and catches up; `admin cluster status` shows it");
+          ? "The node is already a member"
+          : "The node is joining; follow it with 'musterctl member list'");
   return shown_as(wanted.output, answer, {"node_id", "address"});
 }
 

@@ -15,7 +15,7 @@ void stop_for(const std::vector<std::string>& faults) {
     say(fault);
   if (!faults.empty())
     refuse(std::to_string(faults.size())
-           + (faults.size() == 1 ? " fault" : " faults")
+           + (faults.size() == 1 ? " error" : " errors")
            + "; nothing was changed");
 }
 
@@ -26,7 +26,7 @@ void check(const client& door, const plan& what, bool is_dry) {
   } catch (const stop& refusal) {
     if (!is_dry || refusal.why.code != errc::permission_denied)
       throw;
-    say(what.wanted->path() + " is not checked: " + refusal.why.message);
+    say(what.wanted->path() + " was not validated: " + refusal.why.message);
   }
 }
 
@@ -75,7 +75,7 @@ std::map<std::string, json::value> strays_of(const client& door,
   std::vector<std::string> faults;
   for (const auto& [path, config] : out)
     if (member(member(config, "approval_settings"), "required") == true)
-      faults.push_back(path + ": it needs approval; turn that off to prune it");
+      faults.push_back(path + ": cannot be pruned while it requires approval");
   stop_for(faults);
   return out;
 }
@@ -135,7 +135,7 @@ public:
                                     + (is_dry_ ? " to change" : " changed");
     if (count("wait") > 0)
       out += ", " + std::to_string(count("wait")) + " waiting for approval";
-    return out + ", " + std::to_string(count("none")) + " as in the folder";
+    return out + ", " + std::to_string(count("none")) + " unchanged";
   }
 
 private:
@@ -180,9 +180,10 @@ void carry_all(const client& door, std::vector<plan>& plans,
     }
   } catch (const stop& refusal) {
     to.end();
-    refuse(at + ": " + refusal.why.message + ". " + std::to_string(to.changes())
-               + " changed before it; the next run goes on from here",
-           refusal.why.code);
+    refuse(
+        at + ": " + refusal.why.message + ". " + std::to_string(to.changes())
+            + " changed before this error; run the command again to continue",
+        refusal.why.code);
   }
   to.end();
 }
@@ -194,8 +195,8 @@ std::string apply_folder(const wishes& wanted) {
   stop_for(folder.faults);
   for (const auto& file : folder.unused)
     say(file
-        + " is left out: it is no TENANT/APP/ENV/NAME, and no side file "
-          "names it");
+        + " is ignored: its path is not TENANT/APP/ENV/NAME, and no side file "
+          "refers to it");
   // A folder one level off must not look like a wish to delete all.
   if (folder.configs.empty())
     refuse(wanted.file + " has no config; the layout is TENANT/APP/ENV/NAME");
@@ -211,11 +212,11 @@ std::string apply_folder(const wishes& wanted) {
   if (std::ferror(stdout) != 0)
     refuse("standard output cannot be written");
   if (done.count("rejected") > 0)
-    refuse(
-        "a proposal was rejected; other files or another --message ask anew");
+    refuse("a proposal was rejected; change the files or --message to propose "
+           "it again");
   if (wanted.fails_on_drift
       && done.count("none") < plans.size() + strays.size())
-    refuse("the node differs from the folder");
+    refuse("the server differs from the folder");
   return {};
 }
 

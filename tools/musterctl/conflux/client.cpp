@@ -50,7 +50,7 @@ void add_defaults(wishes& to) {
   fill(to.output, "table");
   if (to.output != "table" && to.output != "json" && to.output != "yaml")
     refuse(defaults_file().string()
-           + ": default_output has to be table, json or yaml");
+           + ": default_output must be table, json or yaml");
 }
 
 } // namespace
@@ -79,7 +79,7 @@ json::value read_defaults() {
   try {
     auto all = from_yaml(plain_text(bytes));
     if (!all.is_null() && !all.is_object())
-      refuse("it has to have lines such as 'server_endpoint: URL'");
+      refuse("expected lines such as 'server_endpoint: URL'");
     return all;
   } catch (const stop& fault) {
     refuse(file.string() + ": " + fault.why.message);
@@ -87,6 +87,12 @@ json::value read_defaults() {
 }
 
 std::string with_port(std::string server) {
+  if (const auto all = addresses_in(server); all.size() > 1) {
+    std::string out;
+    for (const auto& each : all)
+      out.append(out.empty() ? "" : ",").append(with_port(each));
+    return out;
+  }
   while (server.ends_with('/'))
     server.pop_back();
   std::string scheme;
@@ -97,8 +103,8 @@ std::string with_port(std::string server) {
   }
   const auto at = parse_host_port(server.substr(scheme.size()), port);
   if (!at)
-    refuse("the server '" + server
-           + "' is not HOST, HOST:PORT or a URL without a path");
+    refuse("invalid server '" + server
+           + "': expected HOST, HOST:PORT or a URL without a path");
   return scheme + (at->host.contains(':') ? '[' + at->host + ']' : at->host)
          + ':' + std::to_string(at->port);
 }
@@ -111,7 +117,7 @@ std::string segment(const std::string& name, const std::string& what) {
   if (name.empty())
     refuse(what + " is required");
   if (name == "." || name == ".." || name.contains('/'))
-    refuse(what + ": '" + name + "' is no name");
+    refuse(what + ": '" + name + "' is not a valid name");
   return '/' + percent_encode(name);
 }
 
@@ -180,7 +186,7 @@ void client::renew() {
 void client::keep_login(const std::string& user, const json::value& answer) {
   auto token = text_at(answer, "token");
   if (token.empty())
-    refuse(node_.name() + " answered without a token", errc::data_loss);
+    refuse(node_.name() + " returned no token", errc::data_loss);
   const auto saved =
       must(login_files::of_user())
           .save(node_.where(),
@@ -202,16 +208,17 @@ void client::refused(unsigned status, const std::string& body) const {
     const auto ca = node_.ca().value_or("");
     refuse("Authentication failed: " + reason
                + (node_.login().from == shown_login::source::environment
-                      ? "; put a new token into MUSTER_TOKEN"
-                      : "; log in: musterctl auth login --server " + url()
+                      ? "; replace the token in MUSTER_TOKEN"
+                      : "; log in with: musterctl login --server " + url()
                             + (ca.empty() ? "" : " --ca " + ca)),
            errc::unauthenticated);
   }
   if (status == 404 && kind == "NotFound")
     refuse(reason, errc::not_found);
-  refuse(node_.name() + " answered " + std::to_string(status)
+  refuse(node_.name() + " returned HTTP " + std::to_string(status)
              + (reason.empty() ? "" : ": ") + reason
-             + (status == 404   ? "; is that Conflux' port (conflux.enabled)?"
+             + (status == 404
+                    ? "; is this the Conflux port, and is conflux.enabled set?"
                 : status == 504 ? outcome_unknown
                                 : ""),
          status >= 500 || status == 429 || status == 404 ? errc::unavailable
@@ -245,14 +252,16 @@ json::value client::send(const std::string& method, const std::string& target,
     if (answer->status / 100 == 2) {
       auto out = parsed(answer->body);
       if (!out.is_structured())
-        refuse(node_.name() + " does not answer as Conflux does",
-               errc::unavailable);
+        refuse(
+            node_.name()
+                + " returned an unexpected response; is this the Conflux port?",
+            errc::unavailable);
       return out;
     }
     if (answer->status != 429 || !is_patient_ || waits == waits_max)
       refused(answer->status, answer->body);
     if (waits == 0)
-      say("The tenant's requests of this minute are used up; waiting");
+      say("The tenant has reached its request limit for this minute; waiting");
     std::this_thread::sleep_for(std::chrono::seconds(2));
   }
 }
@@ -281,7 +290,7 @@ json::array client::all(const std::string& target,
     if (cursor.empty())
       return out;
   }
-  refuse("the list of " + list + " has no end", errc::unavailable);
+  refuse("the list of " + list + " has too many pages", errc::unavailable);
 }
 
 } // namespace muster::ctl::conflux

@@ -15,7 +15,8 @@ namespace muster::ctl::conflux {
 constexpr const char* usual_server = "127.0.0.1:8080";
 
 /// Ends the message of a change whose answer did not come.
-constexpr const char* outcome_unknown = "; whether it was done is not known";
+constexpr const char* outcome_unknown =
+    "; the change may or may not have been applied";
 
 /// `~/.conflux/config.yaml`; empty without a home.
 std::filesystem::path defaults_file();

@@ -5,6 +5,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/conflux/wishes.hpp"
 
 namespace muster::ctl::conflux {
@@ -13,7 +14,7 @@ namespace {
 
 /// A variable that is not set must not mean the default server or tenant.
 std::string not_empty(const std::string& value) {
-  return value.empty() ? "it is empty" : "";
+  return value.empty() ? "must not be empty" : "";
 }
 
 /// Declares commands that all fill the same wishes.
@@ -29,41 +30,43 @@ struct declarer {
                 command& does) const {
     auto& made = *to.add_subcommand(name, about);
     made.callback([*this, &does] { choose(does); });
-    made.add_option("--output", wanted->output, "table, json or yaml")
-        ->check(CLI::IsMember({"table", "json", "yaml"}));
+    add_output_option(made, wanted->output);
     return made;
   }
 
   void add_server(CLI::App& to) const {
     to.add_option("--server,--node", wanted->server,
-                  "Conflux' door: HOST:PORT or a URL (server_endpoint of "
-                  "~/.conflux/config.yaml, else 127.0.0.1:8080)")
-        ->check(not_empty);
+                  "Address of the Conflux API (default: server_endpoint in "
+                  "~/.conflux/config.yaml, or 127.0.0.1:8080)")
+        ->check(not_empty)
+        ->group(global_options);
     to.add_option("--ca", wanted->ca,
-                  "With TLS, and a node that one of the CAs in this file "
-                  "vouches for (PEM)");
+                  "Use TLS, and verify the node with the CA certificates in "
+                  "this PEM file (default: $MUSTER_CACERT)")
+        ->group(global_options);
   }
 
   void add_tenant(CLI::App& to) const {
-    to.add_option("--tenant", wanted->tenant,
-                  "Conflux' tenant (default_tenant)")
+    to.add_option(
+          "--tenant", wanted->tenant,
+          "Conflux tenant (default: default_tenant in ~/.conflux/config.yaml)")
         ->check(not_empty);
   }
 
   CLI::App& add_for_one(CLI::App& to, const char* name, const char* about,
                         command& does) const {
     auto& made = add(to, name, about, does);
-    made.add_option("name", wanted->name, "The config")->required();
+    made.add_option("name", wanted->name, "Name of the config")->required();
     add_tenant(made);
-    made.add_option("--app", wanted->app, "Its application")->required();
-    made.add_option("--env", wanted->env, "Its environment")->required();
+    made.add_option("--app", wanted->app, "Conflux application")->required();
+    made.add_option("--env", wanted->env, "Conflux environment")->required();
     return made;
   }
 
   CLI::App& add_named(CLI::App& to, const char* name, const char* about,
                       command& does, const char* named) const {
     auto& made = add(to, name, about, does);
-    made.add_option(named, wanted->name, "Its name")->required();
+    made.add_option(named, wanted->name, "Name")->required();
     return made;
   }
 
@@ -82,17 +85,19 @@ std::string given_to(const CLI::App& command, const char* name) {
   return all.empty() ? "" : all.back();
 }
 
-/// `get` and `list` are Nacos' commands unless a flag that only Conflux has
-/// says otherwise. Runs when the command has been chosen as one of Nacos.
+/// `get`, `list` and `history` are Nacos' commands unless a flag that only
+/// Conflux has says otherwise. Runs when the command has been chosen as one of
+/// Nacos.
 void choose_door(const declarer& as, const CLI::App& config) {
   const auto& given = *config.get_subcommands().front();
   auto& wanted = *as.wanted;
   const auto& name = given.get_name();
-  const bool is_shared = name == "get" || name == "list";
+  const bool is_shared = name == "get" || name == "list" || name == "history";
   if (!is_shared && name != "versions" && name != "create") {
     if (config.count("--server") > 0)
       throw CLI::ValidationError(
-          "--server", "config " + name + " is for Nacos' configs: use --node");
+          "--server",
+          "config " + name + " works only with Nacos configs; use --node");
     return;
   }
   const auto has = [&](const char* flag) {
@@ -100,13 +105,14 @@ void choose_door(const declarer& as, const CLI::App& config) {
     return option != nullptr && option->count() > 0;
   };
   if (is_shared && !has("--tenant") && !has("--env") && !has("--labels")
-      && config.count("--server") == 0 && !(name == "get" && has("--app")))
+      && config.count("--server") == 0 && !(name != "list" && has("--app")))
     return;
   if (config.count("--namespace") > 0 || has("--group") || has("--data-id")
       || has("--tags"))
     throw CLI::ValidationError(
-        "--namespace, --group, --data-id and --tags are for Nacos' configs, "
-        "--tenant, --env, --labels and --server for Conflux'");
+        "options for Nacos configs (--namespace, --group, --data-id, --tags) "
+        "cannot be combined with those for Conflux (--tenant, --env, --labels, "
+        "--server)");
   if (wanted.server.empty())
     wanted.server = given_to(config, "--node");
   wanted.ca = given_to(config, "--ca");
@@ -114,47 +120,59 @@ void choose_door(const declarer& as, const CLI::App& config) {
     return;
   wanted.app = given_to(given, "--app");
   wanted.output = given_to(given, "--output");
-  if (name == "get") {
+  if (name != "list")
     wanted.name = given_to(given, "data-id");
+  if (name == "get") {
     wanted.version = given_to(given, "--version");
     // Scripts get the content, whatever default_output says.
     if (wanted.output.empty())
       wanted.output = "raw";
   }
-  as.choose(name == "get" ? get_config : list_configs);
+  as.choose(name == "get"    ? get_config
+            : name == "list" ? list_configs
+                             : list_versions);
 }
 
 void extend_config(const declarer& as, CLI::App& config) {
   auto& wanted = *as.wanted;
-  config.add_option("--server", wanted.server, "Conflux' door, as a URL")
+  config
+      .add_option("--server", wanted.server,
+                  "Address of the Conflux API, for Conflux configs")
       ->check(not_empty)
       ->excludes("--node");
   auto& get = *config.get_subcommand("get");
-  for (auto* each : {&get, config.get_subcommand("list")}) {
+  auto& history = *config.get_subcommand("history");
+  for (auto* each : {&get, &history, config.get_subcommand("list")}) {
     as.add_tenant(*each);
-    each->add_option("--env", wanted.env, "Conflux' environment");
+    each->add_option("--env", wanted.env, "Conflux environment");
   }
-  get.add_option("--app", wanted.app, "Conflux' application");
-  as.add_labels(get, "As a client with NAME=VALUE,… gets it")
+  for (auto* each : {&get, &history})
+    each->add_option("--app", wanted.app, "Conflux application");
+  as.add_labels(get, "Print the Conflux version that a client with the labels "
+                     "NAME=VALUE,... gets")
       ->excludes("--version");
-  as.add_for_one(config, "versions", "Shows the versions of Conflux' config",
+  as.add_for_one(config, "versions",
+                 "Alias of 'config history' for Conflux configs",
                  list_versions);
   auto& create = as.add_for_one(
-      config, "create", "Makes Conflux' config, or releases a new version",
-      create_config);
-  auto* file = create.add_option("-f,--file", wanted.file, "The content");
+      config, "create",
+      "Create a Conflux config, or release a new version of it", create_config);
+  auto* file =
+      create.add_option("-f,--file", wanted.file, "File with the content");
   create.add_flag("--from-stdin")
-      ->description("The content is standard input")
+      ->description("Read the content from standard input")
       ->excludes(file);
-  create.add_option("--format", wanted.format,
-                    "Else its name's ending says it");
-  create.add_option("--description", wanted.description, "Of the version");
+  create.add_option(
+      "--format", wanted.format,
+      "Format of the content (default: from the file extension of NAME)");
+  create.add_option("--description", wanted.description,
+                    "Description of the version");
   auto* schema = create.add_option("--schema", wanted.schema_file,
-                                   "A file of JSON Schema");
-  create.add_flag("--encrypt", wanted.encrypts, "Stores it encrypted");
+                                   "JSON Schema that the content must match");
+  create.add_flag("--encrypt", wanted.encrypts, "Store the content encrypted");
   create
       .add_flag("--no-release", wanted.holds_back,
-                "Only adds a version, for `release apply`")
+                "Add the version without releasing it; see 'release apply'")
       ->excludes(schema);
   config.callback([as, &config, &create] {
     if (create.parsed() && as.wanted->file.empty()
@@ -166,48 +184,57 @@ void extend_config(const declarer& as, CLI::App& config) {
 
 void add_release(const declarer& as, CLI::App& app) {
   auto& wanted = *as.wanted;
-  auto& release = add_group(app, "release", "Who gets which version (Conflux)");
+  auto& release = add_group(
+      app, "release", "Release and roll back versions of Conflux configs");
   as.add_server(release);
   auto& apply =
-      as.add_for_one(release, "apply", "Releases a version", apply_release);
-  apply.add_option("--version", wanted.version, "Which")->required();
-  apply.add_option("--strategy", wanted.strategy, "To all, or to some")
+      as.add_for_one(release, "apply", "Release a version", apply_release);
+  apply.add_option("--version", wanted.version, "Version number")->required();
+  apply
+      .add_option(
+          "--strategy", wanted.strategy,
+          "Release to all clients (stable) or to those with --labels (canary)")
       ->transform(CLI::IsMember({"stable", "canary"}, CLI::ignore_case));
-  as.add_labels(apply, "Of a canary's clients: NAME=VALUE,…");
-  auto& back = as.add_for_one(
-      release, "rollback", "Makes an earlier version the default", roll_back);
-  back.add_option("--to-version,--version", wanted.version, "Which")
+  as.add_labels(apply, "Labels of the canary clients: NAME=VALUE,...");
+  auto& back = as.add_for_one(release, "rollback",
+                              "Make an earlier version the default", roll_back);
+  back.add_option("--to-version,--version", wanted.version, "Version number")
       ->required();
-  back.add_option("--mode", wanted.mode,
-                  "emergency drops all rules with labels (stable_only)")
+  back.add_option(
+          "--mode", wanted.mode,
+          "emergency also removes all canary rules (default: stable_only)")
       ->check(CLI::IsMember({"stable_only", "emergency"}));
   for (auto* each : {&apply, &back})
-    each->add_option("--comment", wanted.description, "Why");
-  as.add_for_one(release, "status", "Shows the rules", release_status);
+    each->add_option("--comment", wanted.description, "Reason for the change");
+  as.add_for_one(release, "status", "Show the release rules", release_status);
 }
 
 void add_admin(const declarer& as, CLI::App& app) {
   auto& wanted = *as.wanted;
   auto& admin =
-      add_group(app, "admin", "Tenants, their users, the cluster (Conflux)");
+      add_group(app, "admin", "Manage Conflux tenants and their users");
   as.add_server(admin);
-  as.add_named(add_group(admin, "tenant", "Tenants"), "create",
-               "Makes a tenant", create_tenant, "name")
+  as.add_named(add_group(admin, "tenant", "Manage tenants"), "create",
+               "Create a tenant", create_tenant, "name")
       .add_option("--quotas", wanted.quotas,
-                  "max_configs=N,max_config_size_bytes=N,"
-                  "max_versions_per_config=N,max_api_requests_per_minute=N")
+                  "Comma-separated: max_configs=N, max_config_size_bytes=N, "
+                  "max_versions_per_config=N, max_api_requests_per_minute=N")
       ->allow_extra_args(false);
-  auto& user = as.add_named(add_group(admin, "user", "Users"), "create",
-                            "Makes a user, with a password that is asked for",
-                            create_user, "name");
-  user.add_option("--role", wanted.role, "In that tenant (viewer)");
-  auto& grant = as.add_named(add_group(admin, "role", "Roles"), "grant",
-                             "Gives a user a role", grant_role, "role");
-  grant.add_option("--user", wanted.user, "To whom")->required();
-  auto& allow =
-      as.add_named(add_group(admin, "permission", "What roles may do"), "add",
-                   "Allows a role something", add_permission, "role");
-  allow.add_option("--resource", wanted.resource, "/tenants/T/apps/A/*")
+  auto& user = as.add_named(
+      add_group(admin, "user", "Manage the users of a tenant"), "create",
+      "Create a user; prompts for the password", create_user, "name");
+  user.add_option("--role", wanted.role,
+                  "Role in the tenant (default: viewer)");
+  auto& grant =
+      as.add_named(add_group(admin, "role", "Assign tenant roles"), "grant",
+                   "Assign a role to a user", grant_role, "role");
+  grant.add_option("--user", wanted.user, "User name")->required();
+  auto& allow = as.add_named(
+      add_group(admin, "permission", "Grant permissions on Conflux resources"),
+      "add", "Grant a permission to a role", add_permission, "role");
+  allow
+      .add_option("--resource", wanted.resource,
+                  "Path such as /tenants/acme/apps/shop/*")
       ->required();
   allow
       .add_option("--action", wanted.action,
@@ -215,43 +242,72 @@ void add_admin(const declarer& as, CLI::App& app) {
       ->required();
   for (auto* each : {&user, &grant, &allow})
     as.add_tenant(*each);
-  auto& cluster = add_group(admin, "cluster", "The cluster");
-  as.add(cluster, "status", "Shows its nodes", cluster_status);
-  as.add(add_group(cluster, "node", "Its nodes"), "add",
-         "Makes a running node a member", add_node)
+  auto& cluster = add_group(
+      admin, "cluster",
+      "Aliases of 'status' and 'member add' that use the Conflux API");
+  as.add(cluster, "status", "List the nodes; see 'musterctl status'",
+         cluster_status);
+  as.add(add_group(cluster, "node", "Add nodes"), "add",
+         "Add a running node; see 'musterctl member add'", add_node)
       .add_option("address,--address", wanted.name,
-                  "HOST:PORT, as the list of members has it")
+                  "Main address of the node, as HOST:PORT")
       ->required();
 }
 
 void add_auth(const declarer& as, CLI::App& app) {
-  auto& auth = add_group(app, "auth", "The log-in at Conflux' door");
+  auto& auth =
+      add_group(app, "auth", "Show or change the login for the Conflux API");
   as.add_server(auth);
-  as.add(auth, "login", "Asks for name and password, and keeps the token",
-         log_in)
-      .add_option("--user,--username", as.wanted->user, "Who logs in");
-  as.add(auth, "logout", "Forgets that token", log_out);
-  as.add(auth, "status", "Shows who is logged in, and until when",
+  as.add(auth, "login",
+         "Alias of 'login --server' that prompts for the user name", log_in)
+      .add_option("--user,--username", as.wanted->user, "User name");
+  as.add(auth, "logout", "Alias of 'logout --server'", log_out);
+  as.add(auth, "status", "Show the current user and when the token expires",
          login_status);
+}
+
+/// With --server, `login` and `logout` use the Conflux API.
+void extend_login(const declarer& as, CLI::App& app) {
+  auto& login = *app.get_subcommand("login");
+  auto& logout = *app.get_subcommand("logout");
+  for (auto* each : {&login, &logout})
+    each->add_option("--server", as.wanted->server,
+                     "Address of the Conflux API, for the Conflux commands")
+        ->check(not_empty)
+        ->excludes("--node");
+  // Runs after the commands' own callbacks, and replaces their choice.
+  app.callback([as, &login, &logout] {
+    if (logout.count("--server") > 0)
+      as.choose(log_out);
+    if (login.count("--server") == 0)
+      return;
+    as.wanted->ca = given_to(login, "--ca");
+    as.wanted->user =
+        login.count("--user") > 0 ? given_to(login, "--user") : "nacos";
+    as.choose(log_in);
+  });
 }
 
 void add_apply(const declarer& as, CLI::App& app) {
   auto& wanted = *as.wanted;
-  auto& apply =
-      as.add(app, "apply", "Makes Conflux' configs and rules those of a folder",
-             apply_folder);
+  auto& apply = as.add(
+      app, "apply", "Make Conflux configs and release rules match a directory",
+      apply_folder);
   as.add_server(apply);
-  apply.add_option("-f,--folder", wanted.file, "It has TENANT/APP/ENV/NAME")
+  apply
+      .add_option("-f,--folder", wanted.file,
+                  "Directory with the layout TENANT/APP/ENV/NAME")
       ->required();
   apply.add_flag("--dry-run", wanted.is_dry,
-                 "Checks all and shows the differences; changes nothing");
+                 "Validate and show the differences, but change nothing");
   apply.add_flag("--check", wanted.fails_on_drift,
-                 "As --dry-run, and fails if there are differences");
+                 "Like --dry-run, but exit with 1 if there are differences");
   apply.add_flag("--prune", wanted.prunes,
-                 "Deletes the configs of the folder's applications that have "
-                 "no file");
-  apply.add_option("-m,--message", wanted.description,
-                   "Describes new versions and proposals, such as by a commit");
+                 "Delete configs that have no file, in the applications that "
+                 "the directory contains");
+  apply.add_option(
+      "-m,--message", wanted.description,
+      "Description for new versions and proposals, such as a commit message");
 }
 
 } // namespace
@@ -262,6 +318,7 @@ void add_commands(CLI::App& app, action& chosen) {
   add_release(as, app);
   add_admin(as, app);
   add_auth(as, app);
+  extend_login(as, app);
   add_apply(as, app);
   // Else a stray --version is the program's: nothing is done, and all is well.
   for (const auto* name : {"config", "release", "admin", "auth"})

@@ -6,6 +6,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "tools/musterctl/conflux/client.hpp"
 #include "tools/musterctl/io/contents.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
 
 namespace muster::ctl::conflux {
 
@@ -16,7 +17,8 @@ std::uint64_t version_in(const std::string& text) {
   const auto number =
       parse_number<std::uint64_t>(text.substr(text.starts_with('v') ? 1 : 0));
   if (!number || *number == 0)
-    refuse("'" + text + "' is no version; `config versions` shows them");
+    refuse("'" + text
+           + "' is not a version number; see 'musterctl config history'");
   return *number;
 }
 
@@ -99,6 +101,16 @@ std::string list_configs(const wishes& wanted) {
       query.push_back(each);
   auto all = client::of_user(wanted).all(
       "/api/v1/mgt/configs?" + encoded(query), "configs");
+  const auto path_of = [](const json::value& config) {
+    std::string path;
+    for (const auto* part : {"tenant", "app", "env"})
+      path += text_at(member(config, "namespace"), part) + '\0';
+    return path + text_at(config, "name");
+  };
+  std::sort(all.begin(), all.end(),
+            [&](const json::value& a, const json::value& b) {
+              return natural_less(path_of(a), path_of(b));
+            });
   if (wanted.output != "table")
     return shown_as(wanted.output, all, {});
   json::array rows;
@@ -135,7 +147,7 @@ std::string create_config(const wishes& wanted) {
   if (!member(answer, "proposal_id").is_null())
     return released(wanted, answer);
   if (member(answer, "changed") == json::value(false))
-    say("The default release has this content already");
+    say("The default release already has this content");
   return shown_as(wanted.output, answer, {"version_id"});
 }
 
@@ -145,8 +157,10 @@ std::string apply_release(const wishes& wanted) {
   const bool is_canary = wanted.strategy.empty() ? !wanted.labels.empty()
                                                  : wanted.strategy == "canary";
   if (is_canary == labels.empty())
-    refuse(is_canary ? "a canary needs --labels NAME=VALUE,…"
-                     : "a stable release is for all: it takes no --labels");
+    refuse(
+        is_canary
+            ? "a canary release needs --labels NAME=VALUE,..."
+            : "a stable release goes to all clients and cannot have --labels");
   json::object strategy{{"type", is_canary ? "canary" : "stable"}};
   if (is_canary)
     strategy["canary_labels"] = labels;
@@ -168,7 +182,7 @@ std::string roll_back(const wishes& wanted) {
   const auto answer =
       door.send("POST", path_by_id(door.get(path)) + "/rollback", plan);
   if (list_of(member(answer, "releases")).size() > 1)
-    say("The rules with labels stay; --mode emergency drops them");
+    say("Canary rules remain in place; --mode emergency removes them");
   return released(wanted, answer);
 }
 

@@ -31,7 +31,7 @@ json::value scalar_of(const YAML::Node& node) {
 /// Aliases can make much of little, or a circle: `room` is for how many nodes.
 json::value value_of(const YAML::Node& node, int depth, int& room) {
   if (depth > 32 || --room < 0)
-    refuse("it is too large or nested too deeply");
+    refuse("the document is too large or nested too deeply");
   if (node.IsScalar())
     return scalar_of(node);
   if (node.IsSequence()) {
@@ -47,7 +47,7 @@ json::value value_of(const YAML::Node& node, int depth, int& room) {
     const auto& name = each.first.Scalar();
     if (!all.emplace(name, value_of(each.second, depth + 1, room)).second)
       refuse("line " + std::to_string(each.first.Mark().line + 1) + ": '" + name
-             + "' is there twice");
+             + "' is given twice");
   }
   return all;
 }
@@ -143,14 +143,14 @@ json::object pairs_in(const std::vector<std::string>& words,
       if (sign == std::string::npos || name.empty())
         refuse(flag + ": '" + pair + "' is not NAME=VALUE");
       if (!out.emplace(name, trimmed(pair.substr(sign + 1))).second)
-        refuse(flag + ": '" + name + "' is there twice");
+        refuse(flag + ": '" + name + "' is given twice");
     }
   return out;
 }
 
 void check_encoding(std::string_view bytes) {
   if (bytes.starts_with("\xFF\xFE") || bytes.starts_with("\xFE\xFF"))
-    refuse("it is UTF-16; save it as UTF-8");
+    refuse("the file is UTF-16; save it as UTF-8");
   if (const auto good = bytes.substr(0, utf8_prefix(bytes)); good != bytes)
     refuse("line " + std::to_string(std::ranges::count(good, '\n') + 1)
            + " is not UTF-8; save it in that encoding");
@@ -175,7 +175,7 @@ json::value from_yaml(const std::string& text) {
     replace_lone_cr(lines);
     const auto all = YAML::LoadAll(lines);
     if (all.size() > 1)
-      refuse("it has more than one document");
+      refuse("the file has more than one YAML document");
     int room = 100'000;
     return all.empty() ? json::value() : value_of(all.front(), 0, room);
   } catch (const YAML::Exception& broken) {

@@ -48,11 +48,11 @@ void allow_only(const json::value& in, const std::string& what,
   for (const auto name : names)
     all += (all.empty() ? "" : ", ") + std::string(name);
   if (!in.is_object())
-    refuse(what + " has to be a mapping of " + all);
+    refuse(what + " must be a mapping of " + all);
   for (const auto& each : in.get_object())
     if (std::ranges::count(names, std::string_view(each.key())) == 0)
-      refuse("'" + std::string(each.key()) + "' is not known in " + what
-             + "; there are " + all);
+      refuse("unknown key '" + std::string(each.key()) + "' in " + what
+             + "; valid keys: " + all);
 }
 
 std::string in_lower_case(std::string text) {
@@ -68,7 +68,7 @@ std::optional<bool> truth_at(const json::value& in, const std::string& name) {
   if (word == "true" || word == "yes" || word == "on")
     return true;
   if (word != "false" && word != "no" && word != "off")
-    refuse(name + " has to be true or false");
+    refuse(name + " must be true or false");
   return false;
 }
 
@@ -76,14 +76,14 @@ template <class Number>
 Number whole_at(const json::value& in, const std::string& name) {
   const auto number = parse_number<Number>(text_at(in, name));
   if (!number)
-    refuse(name + " has to be a whole number, not '" + text_at(in, name) + "'");
+    refuse(name + " must be a whole number, not '" + text_at(in, name) + "'");
   return *number;
 }
 
 const json::array& rules_in(const json::value& in) {
   const auto& rules = member(in, "rules");
   if (!rules.is_null() && !rules.is_array())
-    refuse("rules has to be a list");
+    refuse("rules must be a list");
   return list_of(rules);
 }
 
@@ -94,13 +94,13 @@ json::value retention_of(const json::value& given) {
   allow_only(given, "retention_policy", {"strategy", "rules"});
   const auto strategy = in_lower_case(text_at(given, "strategy"));
   if (!strategy.empty() && strategy != "and" && strategy != "or")
-    refuse("strategy has to be AND or OR");
+    refuse("strategy must be AND or OR");
   json::array rules;
   for (const auto& each : rules_in(given)) {
     allow_only(each, "a rule of retention_policy", {"type", "keep"});
     const auto type = in_lower_case(text_at(each, "type"));
     if (type != "count" && type != "days")
-      refuse("type has to be count or days");
+      refuse("type must be count or days");
     rules.push_back(json::object{
         {"type", type}, {"keep", whole_at<std::uint32_t>(each, "keep")}});
   }
@@ -136,7 +136,7 @@ std::string format_of(const json::value& side) {
   if (word == "yml")
     word = "yaml";
   if (!known.contains(word))
-    refuse("format has to be json, yaml, toml, xml, ini, properties or text");
+    refuse("format must be json, yaml, toml, xml, ini, properties or text");
   return word;
 }
 
@@ -174,7 +174,7 @@ json::object labels_of(const json::value& rule) {
     if (each.value().is_structured() || each.value().is_null())
       refuse("the label '" + std::string(each.key()) + "' needs one value");
     if (!out.emplace(in_lower_case(each.key()), text_of(each.value())).second)
-      refuse("the label '" + std::string(each.key()) + "' is there twice");
+      refuse("the label '" + std::string(each.key()) + "' is given twice");
   }
   return out;
 }
@@ -201,7 +201,7 @@ private:
     const auto below = real.lexically_relative(root_);
     if (below.empty() || *below.begin() == ".."
         || std::count(below.begin(), below.end(), ".git") > 0)
-      refuse(file.string() + ": it leads out of the folder, to "
+      refuse(file.string() + ": the path leads out of the folder, to "
              + real.string());
     return real;
   }
@@ -209,7 +209,7 @@ private:
   std::string text_in(const fs::path& file, bool is_verbatim = false) {
     const auto real = inside(file);
     if (!fs::is_regular_file(real))
-      refuse(file.string() + ": it is no file");
+      refuse(file.string() + ": not a regular file");
     used_.insert({real, (root_ / file).lexically_normal()});
     auto bytes = must(read_file(real));
     if ((bytes_ += bytes.size()) > all_bytes_max)
@@ -217,7 +217,7 @@ private:
     try {
       auto text = plain_text(bytes);
       if (('\n' + text).contains("\n<<<<<<< ") && text.contains("\n>>>>>>> "))
-        refuse("it has the marks of a merge conflict");
+        refuse("the file contains merge conflict markers");
       return is_verbatim ? std::move(bytes) : std::move(text);
     } catch (const stop& fault) {
       refuse(file.string() + ": " + fault.why.message);
@@ -240,7 +240,7 @@ private:
     for (const auto& each : rules_in(side)) {
       allow_only(each, "a rule", {"labels", "priority", "file"});
       if (text_at(each, "file").empty())
-        refuse("a rule needs the file that its clients get");
+        refuse("a rule needs a 'file' with the content for its clients");
       const auto file = at / text_at(each, "file");
       auto& rule = to.rules.emplace_back();
       rule.labels = labels_of(each);
@@ -268,7 +268,7 @@ private:
       if (!fs::exists(fs::symlink_status(root_ / side)))
         continue;
       if (std::exchange(is_described, true))
-        refuse(side + ": the config has a side file already");
+        refuse(side + ": the config already has a side file");
       const auto text = text_in(side);
       try {
         if (const auto given = from_yaml(text); !given.is_null())
@@ -290,7 +290,7 @@ private:
     inside(entry);
     if (is_folder && depth == config_depth)
       refuse(entry.string()
-             + ": a folder where configs are; the layout is "
+             + ": expected a config, found a folder; the layout is "
                "TENANT/APP/ENV/NAME");
     if (is_folder && depth == 1)
       out_.applications.emplace_back(entry.parent_path(), name);
@@ -301,7 +301,8 @@ private:
     else if (const auto config = described_by(name); config.empty())
       add_config(entry);
     else if (!fs::exists(root_ / entry.parent_path() / config, unknown))
-      refuse(entry.string() + ": there is no " + config + " beside it");
+      refuse(entry.string() + ": there is no " + config
+             + " in the same folder");
   }
 
   void walk(const fs::path& folder, std::size_t depth) {

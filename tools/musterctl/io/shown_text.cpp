@@ -81,6 +81,32 @@ std::size_t columns_of(std::string_view text) {
   return sum;
 }
 
+bool natural_less(std::string_view one, std::string_view other) {
+  const auto digits = [](std::string_view text) {
+    return std::min(text.find_first_not_of("0123456789"), text.size());
+  };
+  while (!one.empty() && !other.empty()) {
+    const auto left = digits(one);
+    const auto right = digits(other);
+    if (left != 0 && right != 0 && left != right)
+      return left < right;
+    const auto length = std::max<std::size_t>(std::min(left, right), 1);
+    if (const auto order = one.substr(0, length) <=> other.substr(0, length);
+        order != 0)
+      return order < 0;
+    one.remove_prefix(length);
+    other.remove_prefix(length);
+  }
+  return !other.empty();
+}
+
+text_table sorted(text_table table) {
+  std::ranges::sort(table.rows, [](const auto& one, const auto& other) {
+    return std::ranges::lexicographical_compare(one, other, natural_less);
+  });
+  return table;
+}
+
 std::string as_table(const text_table& from) {
   std::vector<std::vector<std::string>> lines{from.names};
   for (const auto& row : from.rows) {

@@ -26,6 +26,12 @@ struct text_table {
   std::set<std::string> json_names = {};
 };
 
+/// Compares runs of digits by their value: `n2` comes before `n10`.
+bool natural_less(std::string_view one, std::string_view other);
+
+/// By the first column, then by the second one, and so on.
+text_table sorted(text_table table);
+
 /// Names above, columns as wide as their widest cell and two blanks apart.
 std::string as_table(const text_table& from);
 

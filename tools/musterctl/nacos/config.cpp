@@ -6,6 +6,7 @@
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/nacos/config_client.hpp"
+#include "tools/musterctl/nacos/namespace_check.hpp"
 
 namespace muster::ctl {
 
@@ -22,6 +23,8 @@ struct config_commands {
       const auto node = node_client::of_user(given->at);
       if (!node)
         return std::unexpected(node.error());
+      warn_of_unknown_namespace(*node, given->space);
+      warn_of_unknown_namespace(*node, given->other_space);
       return does(*node, *given);
     };
     return *parent.add_subcommand(name, about)->callback([work, &to = chosen] {
@@ -32,9 +35,10 @@ struct config_commands {
   CLI::App& add_for_one(const char* name, const char* about,
                         config_command* does) {
     auto& command = add(name, about, does);
-    command.add_option("data-id", wanted->data_id, "The config")->required();
+    command.add_option("data-id", wanted->data_id, "Name of the config")
+        ->required();
     command.add_option("-g,--group", wanted->group,
-                       "Its group (DEFAULT_GROUP)");
+                       "Group of the config (default: DEFAULT_GROUP)");
     return command;
   }
 
@@ -42,96 +46,98 @@ struct config_commands {
                          config_command* does) {
     auto& command = add(name, about, does);
     command.add_option("-g,--group", wanted->group,
-                       "Only of these groups; * stands for any characters");
+                       "Only configs in this group; * is a wildcard");
     command.add_option("--data-id", wanted->data_id,
-                       "Only of these names, likewise");
-    command.add_option("--app", wanted->app_name, "Only of this application");
-    command.add_option("--tags", wanted->tags, "Only with one of TAG,TAG");
+                       "Only configs with this name; * is a wildcard");
+    command.add_option("--app", wanted->app_name,
+                       "Only configs of this application");
+    command.add_option("--tags", wanted->tags,
+                       "Only configs with one of these comma-separated tags");
     return command;
   }
 };
 
 void add_reading(config_commands& to) {
   auto& wanted = *to.wanted;
-  add_output_option(to.add_for_many("list", "Shows configs", &list_configs),
+  add_output_option(to.add_for_many("list", "List configs", &list_configs),
                     wanted.format);
-  auto& get = to.add_for_one(
-      "get", "Prints the content; with --output, its metadata too",
-      &get_config);
-  get.add_option("--version", wanted.version, "As it was in this version");
-  get.add_option_function<std::string>(
-         "--output",
-         [&wanted](const auto& word) {
-           wanted.format = word == "raw" ? "" : word;
-         },
-         "raw: only the content; table, json or yaml")
-      ->check(CLI::IsMember({"raw", "table", "json", "yaml"}));
-  add_output_option(to.add_for_one("history",
-                                   "Shows the versions, the newest first",
-                                   &list_history),
-                    wanted.format);
+  auto& get =
+      to.add_for_one("get", "Print the content of a config", &get_config);
+  get.add_option("--version", wanted.version,
+                 "Print this version from the history");
+  add_raw_output_option(get, wanted.format);
+  add_output_option(
+      to.add_for_one("history", "List the versions of a config, newest first",
+                     &list_history),
+      wanted.format);
   auto& diff = to.add_for_one(
-      "diff", "Compares it with a file, a version or another namespace's",
+      "diff", "Compare a config with a file, a version or another namespace",
       &diff_config);
   diff.add_option("--version", wanted.version,
-                  "From this version, not from the present one");
+                  "Compare from this version instead of the current one");
   auto* file = diff.add_option("-f,--file", wanted.file,
-                               "To this file; - is standard input");
+                               "Compare with this file; - is standard input");
   diff.add_option("--to-namespace", wanted.other_space,
-                  "To the config of the same name there")
+                  "Compare with the same config in this namespace")
       ->excludes(file);
   diff.parse_complete_callback([&wanted, &diff] {
     if (diff.count("--help") == 0 && wanted.version.empty()
         && wanted.file.empty() && wanted.other_space.empty())
       throw CLI::RequiredError("--version, --file or --to-namespace");
   });
-  to.add_for_many("export", "Writes configs into a ZIP, as Nacos does",
+  to.add_for_many("export", "Export configs to a ZIP file in Nacos' format",
                   &export_configs)
-      .add_option("file", wanted.file, "A new file; - is standard output")
+      .add_option("file", wanted.file, "File to create; - is standard output")
       ->required();
 }
 
 void add_writing(config_commands& to) {
   auto& wanted = *to.wanted;
   auto& put = to.add_for_one(
-      "put", "Publishes a content; metadata that is not given stays",
+      "put", "Create or update a config, keeping metadata that is not given",
       &put_config);
-  put.add_option("-f,--file", wanted.file, "The content (standard input)");
+  put.add_option("-f,--file", wanted.file,
+                 "File with the content (default: standard input)");
   put.add_option("--type", wanted.type,
-                 "For a new config its name's ending says it")
+                 "Format of the content (default for a new config: from its "
+                 "file extension)")
       ->check(CLI::IsMember(
           {"text", "json", "yaml", "xml", "toml", "properties", "html"}));
-  put.add_option("--description", wanted.description, "What it is for");
-  put.add_option("--app", wanted.app_name, "Its application");
-  put.add_option("--tags", wanted.tags, "TAG,TAG");
+  put.add_option("--description", wanted.description,
+                 "Description of the config");
+  put.add_option("--app", wanted.app_name,
+                 "Application that the config belongs to");
+  put.add_option("--tags", wanted.tags, "Comma-separated tags");
   put.add_option("--if-md5", wanted.cas_md5,
-                 "Only if the present content has this MD5");
-  to.add_for_one("remove", "Deletes it; its history stays", &remove_config);
-  to.add_for_one("rollback", "Publishes an earlier version again", &roll_back)
-      .add_option("--version", wanted.version, "As history shows it")
+                 "Publish only if the current content has this MD5");
+  to.add_for_one("remove", "Delete a config, keeping its history",
+                 &remove_config);
+  to.add_for_one("rollback", "Publish an earlier version again", &roll_back)
+      .add_option("--version", wanted.version, "Version from 'config history'")
       ->required();
   auto& load =
-      to.add("import", "Publishes the configs of a ZIP", &import_configs);
-  load.add_option("file", wanted.file, "The archive; - is standard input")
+      to.add("import", "Import configs from a ZIP file", &import_configs);
+  load.add_option("file", wanted.file, "ZIP file; - is standard input")
       ->required();
   load.add_option("--policy", wanted.policy,
-                  "At a config that is there already (abort)")
+                  "What to do if a config already exists (default: abort)")
       ->check(CLI::IsMember({"abort", "skip", "overwrite"}, CLI::ignore_case));
   add_output_option(load, wanted.format);
   for (auto* command : {&put, &load})
     command->add_flag("--validate", wanted.validates,
-                      "Refuses a content that is not what its type says");
+                      "Reject content with syntax errors");
 }
 
 } // namespace
 
 void add_config(CLI::App& app, action& chosen) {
-  auto* config = app.add_subcommand("config", "Configs and their versions");
+  auto* config = app.add_subcommand(
+      "config", "Read, publish, compare and roll back configs");
   config->require_subcommand(1);
   config_commands commands{*config, chosen};
   add_node_options(*config, commands.wanted->at);
   config->add_option("-n,--namespace", commands.wanted->space,
-                     "The id of the namespace (public)");
+                     "Namespace ID (default: public)");
   add_reading(commands);
   add_writing(commands);
 }

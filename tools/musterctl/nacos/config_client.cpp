@@ -55,7 +55,8 @@ result<json::object> ask_object(const node_client& node, node_request what) {
   if (!data)
     return std::unexpected(data.error());
   if (!data->is_object())
-    return fail(errc::data_loss, "the answer is not that of a node");
+    return fail(errc::data_loss,
+                "unexpected response; is this the main port of a Muster node?");
   return std::move(data->get_object());
 }
 
@@ -67,7 +68,12 @@ result<json::object> fetch(const node_client& node,
              .query = key_of(wanted)});
   // Nacos' words for an id that it does not know.
   if (!found && found.error().message.ends_with("Source must not be null"))
-    return fail(errc::not_found, "there is no version " + name_of(wanted));
+    return fail(errc::not_found,
+                "version " + name_of(wanted)
+                    + " does not exist; see 'musterctl config history'");
+  if (!found && found.error().message.ends_with("the config does not exist"))
+    return fail(errc::not_found,
+                "config " + name_of(wanted) + " does not exist");
   return found;
 }
 
@@ -131,9 +137,9 @@ result<std::string> import_report(const json::object& answer,
     std::fprintf(stderr, "not imported: %s\n", name.c_str());
   if (const auto failed = names_in(answer, "failData"); !failed.empty())
     return fail(errc::already_exists,
-                failed.front() + " is there already: " + written
-                    + " before it were imported, " + skipped
-                    + " behind it were not; see --policy");
+                failed.front() + " already exists, so the import stopped ("
+                    + written + " imported, " + skipped
+                    + " skipped); use --policy skip or --policy overwrite");
   text_table counts{{"imported", "skipped", "unrecognized"}, {}};
   counts.json_names.insert(counts.names.begin(), counts.names.end());
   counts.rows.push_back({written, skipped, std::to_string(unknown.size())});
@@ -151,7 +157,7 @@ result<std::string> list_configs(const node_client& node,
                     [&] { return list(node, configs, filter_of(wanted)); });
   if (!all)
     return std::unexpected(all.error());
-  return shown(*all, wanted.format);
+  return shown(sorted(*all), wanted.format);
 }
 
 result<std::string> get_config(const node_client& node,
@@ -175,6 +181,10 @@ result<std::string> put_config(const node_client& node,
   const auto content = read_file(wanted.file);
   if (!content)
     return std::unexpected(content.error());
+  if (content->find_first_not_of(" \t\r\n") == std::string::npos)
+    return fail(errc::invalid_argument,
+                "the content is empty or blank, which a config cannot be; to "
+                "delete a config, use 'musterctl config remove'");
   if (!is_utf8(*content))
     return fail(errc::invalid_argument,
                 "the content is not UTF-8; save it in that encoding");
@@ -216,7 +226,8 @@ result<std::string> remove_config(const node_client& node,
   if (!count && count.error().code != errc::permission_denied)
     return std::unexpected(count.error());
   if (count == 0)
-    return fail(errc::not_found, "there is no config " + name_of(wanted));
+    return fail(errc::not_found,
+                "config " + name_of(wanted) + " does not exist");
   if (const auto done = change(node, "DELETE", config_path, key_of(wanted));
       !done)
     return std::unexpected(done.error());
@@ -293,7 +304,7 @@ result<std::string> import_configs(const node_client& node,
   const auto state = [&] {
     std::string text = "importing";
     if (const auto count = count_configs(node, place))
-      text += ": " + std::to_string(*count) + " configs are there";
+      text += ": " + std::to_string(*count) + " configs in the namespace";
     return text;
   };
   const auto answer =
@@ -307,14 +318,16 @@ result<std::string> export_configs(const node_client& node,
                                    const config_request& wanted) {
   const auto is_output = wanted.file == "-";
   if (is_output && isatty(STDOUT_FILENO) != 0)
-    return fail(errc::invalid_argument, "an archive is nothing for a terminal");
+    return fail(errc::invalid_argument,
+                "cannot write a ZIP file to a terminal; redirect the output or "
+                "name a file");
   // A misspelt name would give an archive that only looks like a copy.
   const auto count = count_configs(node, filter_of(wanted));
   if (!count)
     return std::unexpected(count.error());
   if (*count == 0)
     return fail(errc::not_found,
-                "no such config in the namespace " + printable(wanted.space));
+                "no configs match in the namespace " + printable(wanted.space));
   const node_request sent{.path = std::string{config_path} + "/export",
                           .query = filter_of(wanted),
                           .at_most = long_work,
@@ -323,7 +336,7 @@ result<std::string> export_configs(const node_client& node,
       [&] { return "exporting " + std::to_string(*count) + " configs"; },
       [&] { return node.ask(sent); });
   if (bytes && !bytes->starts_with("PK"))
-    return fail(errc::data_loss, "the answer is no archive");
+    return fail(errc::data_loss, "unexpected response: not a ZIP file");
   if (!bytes || is_output)
     return bytes;
   if (const auto done = write_file(wanted.file, *bytes); !done)

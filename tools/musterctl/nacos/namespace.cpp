@@ -1,4 +1,5 @@
 // musterctl namespace …
+#include <algorithm>
 #include <memory>
 
 #include <CLI/CLI.hpp>
@@ -7,6 +8,7 @@
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/diagnostics.hpp"
 
 namespace muster::ctl {
 
@@ -40,14 +42,19 @@ result<std::string> list_spaces(const node_client& node,
   if (!all)
     return std::unexpected(all.error());
   all->names = {"id", "name", "configCount", "description"};
-  return shown(*all, wanted.format);
+  auto table = sorted(std::move(*all));
+  std::ranges::stable_partition(
+      table.rows, [](const auto& row) { return row[0] == "public"; });
+  return shown(table, wanted.format);
 }
 
 result<std::string> add_space(const node_client& node,
                               const space_request& wanted) {
   // The API would draw one, and not say which.
   if (!is_word(wanted.id))
-    return fail(errc::invalid_argument, "an id is one word");
+    return fail(errc::invalid_argument, "invalid namespace ID '"
+                                            + printable(wanted.id)
+                                            + "': it must be one word");
   const auto done = change(node, "POST", spaces_path,
                            {{"namespaceId", wanted.id},
                             {"namespaceName", wanted.name},
@@ -60,23 +67,31 @@ result<std::string> add_space(const node_client& node,
 result<std::string> remove_space(const node_client& node,
                                  const space_request& wanted) {
   if (!is_word(wanted.id))
-    return fail(errc::invalid_argument, "an id is one word");
+    return fail(errc::invalid_argument, "invalid namespace ID '"
+                                            + printable(wanted.id)
+                                            + "': it must be one word");
   // The API says "done" to this one, and to those that are not there.
   if (wanted.id == "public")
-    return fail(errc::invalid_argument, "the namespace public always stays");
+    return fail(errc::invalid_argument,
+                "the namespace public cannot be deleted");
   const parameters which{{"namespaceId", wanted.id}};
   const auto known = ask_data(node, {.path = spaces_path, .query = which});
   if (!known && known.error().code != errc::permission_denied)
     return std::unexpected(known.error());
   if (const auto done = change(node, "DELETE", spaces_path, which); !done)
     return std::unexpected(done.error());
+  if (known && known->is_object())
+    if (const auto count = number_in(known->get_object(), "configCount");
+        count > 0)
+      warn("the configs of this namespace (" + std::to_string(count)
+           + ") were not deleted, and clients can still read them");
   return printable(wanted.id) + ": done\n";
 }
 
 } // namespace
 
 void add_namespace(CLI::App& app, action& chosen) {
-  auto* group = app.add_subcommand("namespace", "Namespaces");
+  auto* group = app.add_subcommand("namespace", "Manage namespaces");
   group->require_subcommand(1);
   const auto wanted = std::make_shared<space_request>();
   add_node_options(*group, wanted->at);
@@ -92,13 +107,16 @@ void add_namespace(CLI::App& app, action& chosen) {
       chosen = work;
     });
   };
-  add_output_option(*add("list", "Shows them", &list_spaces), wanted->format);
-  auto* making = add("add", "Makes one", &add_space);
-  making->add_option("id", wanted->id, "What clients name")->required();
-  making->add_option("--name", wanted->name, "What people read")->required();
-  making->add_option("--description", wanted->description, "What it is for");
-  add("remove", "Deletes one; its configs and services stay", &remove_space)
-      ->add_option("id", wanted->id, "The namespace")
+  add_output_option(*add("list", "List namespaces", &list_spaces),
+                    wanted->format);
+  auto* making = add("add", "Create a namespace", &add_space);
+  making->add_option("id", wanted->id, "ID that clients use")->required();
+  making->add_option("--name", wanted->name, "Display name")->required();
+  making->add_option("--description", wanted->description,
+                     "Description of the namespace");
+  add("remove", "Delete a namespace, but not its configs and services",
+      &remove_space)
+      ->add_option("id", wanted->id, "Namespace ID")
       ->required();
 }
 

@@ -8,6 +8,7 @@
 #include "tools/musterctl/client/nacos_api.hpp"
 #include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/io/progress.hpp"
+#include "tools/musterctl/nacos/namespace_check.hpp"
 
 namespace muster::ctl {
 
@@ -66,18 +67,20 @@ CLI::App& add_list(CLI::App& parent,
   parent.require_subcommand(1);
   add_node_options(parent, wanted->at);
   parent.add_option("-n,--namespace", wanted->space,
-                    "The id of the namespace (public)");
-  auto* command = parent.add_subcommand("list", "Shows them");
+                    "Namespace ID (default: public)");
+  auto* command =
+      parent.add_subcommand("list", "List " + parent.get_name() + "s");
   add_output_option(*command, wanted->format);
   const action work = [wanted, rows_of]() -> result<std::string> {
     const auto node = node_client::of_user(wanted->at);
     if (!node)
       return std::unexpected(node.error());
+    warn_of_unknown_namespace(*node, wanted->space);
     const auto all = with_progress([] { return "listing"; },
                                    [&] { return rows_of(*node, *wanted); });
     if (!all)
       return std::unexpected(all.error());
-    return shown(*all, wanted->format);
+    return shown(sorted(*all), wanted->format);
   };
   return *command->callback([work, &chosen] { chosen = work; });
 }
@@ -94,6 +97,7 @@ result<std::string> set_instance(const naming_request& wanted) {
   const auto node = node_client::of_user(wanted.at);
   if (!node)
     return std::unexpected(node.error());
+  warn_of_unknown_namespace(*node, wanted.space);
   const auto done = change(*node, "PUT", "/v3/admin/ns/instance/partial",
                            {{"namespaceId", wanted.space},
                             {"groupName", wanted.group},
@@ -111,17 +115,23 @@ result<std::string> set_instance(const naming_request& wanted) {
 
 void add_set(CLI::App& parent, const std::shared_ptr<naming_request>& wanted,
              action& chosen) {
-  auto* command =
-      parent.add_subcommand("set", "Changes one; what is not given stays");
-  command->add_option("name", wanted->service, "The service")->required();
-  command->add_option("address", wanted->address, "IP:PORT")->required();
-  command->add_option("-g,--group", wanted->group, "Its group (DEFAULT_GROUP)");
-  command->add_option("--cluster", wanted->cluster, "Its cluster (DEFAULT)");
-  command->add_option("--weight", wanted->weight, "Its share of the requests");
-  command->add_option("--enabled", wanted->enabled, "Whether clients get it")
+  auto* command = parent.add_subcommand(
+      "set", "Change the weight, state or metadata of an instance");
+  command->add_option("name", wanted->service, "Service name")->required();
+  command->add_option("address", wanted->address, "IP:PORT of the instance")
+      ->required();
+  command->add_option("-g,--group", wanted->group,
+                      "Group of the service (default: DEFAULT_GROUP)");
+  command->add_option("--cluster", wanted->cluster,
+                      "Cluster of the instance (default: DEFAULT)");
+  command->add_option("--weight", wanted->weight,
+                      "Relative share of the traffic");
+  command
+      ->add_option("--enabled", wanted->enabled,
+                   "Whether clients can discover the instance")
       ->check(CLI::IsMember({"true", "false"}));
   command->add_option("--metadata", wanted->metadata,
-                      "A JSON object, in place of what was set before");
+                      "JSON object that replaces the metadata set earlier");
   command->callback([wanted, &chosen] {
     if ((wanted->weight + wanted->enabled + wanted->metadata).empty())
       throw CLI::RequiredError("--weight, --enabled or --metadata");
@@ -133,13 +143,15 @@ void add_set(CLI::App& parent, const std::shared_ptr<naming_request>& wanted,
 
 void add_naming(CLI::App& app, action& chosen) {
   const auto wanted = std::make_shared<naming_request>();
-  add_list(*app.add_subcommand("service", "The services of a namespace"),
-           wanted, &services, chosen)
-      .add_option("-g,--group", wanted->group, "Only of this group");
-  auto* instance = app.add_subcommand("instance", "The instances of a service");
+  add_list(*app.add_subcommand("service", "List services"), wanted, &services,
+           chosen)
+      .add_option("-g,--group", wanted->group, "Only services in this group");
+  auto* instance = app.add_subcommand(
+      "instance", "List and change the instances of a service");
   auto& of_one = add_list(*instance, wanted, &instances, chosen);
-  of_one.add_option("name", wanted->service, "The service")->required();
-  of_one.add_option("-g,--group", wanted->group, "Its group (DEFAULT_GROUP)");
+  of_one.add_option("name", wanted->service, "Service name")->required();
+  of_one.add_option("-g,--group", wanted->group,
+                    "Group of the service (default: DEFAULT_GROUP)");
   add_set(*instance, wanted, chosen);
 }
 

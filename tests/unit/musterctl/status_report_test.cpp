@@ -1,0 +1,38 @@
+// What `musterctl status` makes of a cluster in trouble.
+#include <doctest/doctest.h>
+
+#include <boost/json/parse.hpp>
+
+#include "tools/musterctl/cluster/status_report.hpp"
+
+using namespace muster::ctl;
+
+TEST_CASE("musterctl status: every problem is listed") {
+  status_sources from;
+  from.node = "n1:8848";
+  from.health = boost::json::parse(R"({"status":"DOWN","message":"why"})");
+  from.status = boost::json::parse(R"({"partitions":17,"members":[
+    {"address":"n10:8848","state":"DOWN","version":"0.1.0"},
+    {"address":"n2:8848","state":"UP","version":"0.2.0"},
+    {"address":"n1:8848","state":"UP","version":"0.2.0"}],
+    "figures":[{"address":"n1:8848","storageStopped":1,"leads":[4,5],
+                "leaderless":[0,1,3]}]})");
+  CHECK(status_text(status_report(from)) == R"(Node:           n1:8848
+Health:         not ready: why
+Security mode:  unknown
+Partitions:     17
+Data:           configs unknown, services unknown, instances unknown
+
+member    state  version  partitions led
+n1:8848   UP     0.2.0    2
+n2:8848   UP     0.2.0    -
+n10:8848  DOWN   0.1.0    -
+
+Warnings:
+  - member n1:8848 cannot write to its disk
+  - member n2:8848 did not respond
+  - member n10:8848 is DOWN
+  - members run different versions; finish the upgrade
+  - partitions without a leader: 0-1, 3
+)");
+}

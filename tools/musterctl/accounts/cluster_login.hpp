@@ -1,0 +1,22 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/musterctl/client/node_client.hpp"
+#include "tools/musterctl/cluster/cluster_client.hpp"
+
+/// One login for all members of a cluster.
+namespace muster::ctl {
+
+/// The other addresses that may receive a token from `node` (HOST:PORT).
+std::vector<std::string> trusted_members(const member_table& members,
+                                         const std::string& node);
+
+/// Logs in and saves the token. Returns the other members that it is saved for:
+/// none if the node is standalone or the user cannot list the members.
+result<std::vector<std::string>> log_in_and_save(const node_client& node,
+                                                 const std::string& user,
+                                                 const std::string& password);
+
+} // namespace muster::ctl

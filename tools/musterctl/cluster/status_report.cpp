@@ -1,0 +1,171 @@
+#include "tools/musterctl/cluster/status_report.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "actors/core/cluster/leaderless.hpp"
+#include "tools/musterctl/conflux/documents.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
+
+namespace muster::ctl {
+
+namespace {
+namespace status_parts {
+
+namespace json = boost::json;
+namespace doc = conflux;
+
+/// Null if that member did not respond.
+json::value metrics_of(const json::value& status, const std::string& address) {
+  for (const auto& each : doc::list_of(doc::member(status, "figures")))
+    if (doc::text_at(each, "address") == address)
+      return each;
+  return nullptr;
+}
+
+bool is_positive(const json::value& of, const char* name) {
+  const auto& value = doc::member(of, name);
+  return value.is_number() && value.to_number<double>() > 0;
+}
+
+json::array members_in(const json::value& status) {
+  auto all = doc::list_of(doc::member(status, "members"));
+  std::sort(all.begin(), all.end(),
+            [](const json::value& a, const json::value& b) {
+              return natural_less(doc::text_at(a, "address"),
+                                  doc::text_at(b, "address"));
+            });
+  json::array out;
+  for (const auto& each : all) {
+    const auto metrics = metrics_of(status, doc::text_at(each, "address"));
+    json::object row{{"address", doc::member(each, "address")},
+                     {"state", doc::member(each, "state")},
+                     {"version", doc::member(each, "version")},
+                     {"leaderCount", nullptr}};
+    if (!metrics.is_null())
+      row["leaderCount"] = doc::list_of(doc::member(metrics, "leads")).size();
+    out.push_back(std::move(row));
+  }
+  return out;
+}
+
+void add_member_warnings(const json::value& status, const json::array& members,
+                         json::array& out) {
+  std::set<std::string> versions;
+  for (const auto& each : members) {
+    const auto address = doc::text_at(each, "address");
+    const auto state = doc::text_at(each, "state");
+    const auto metrics = metrics_of(status, address);
+    const auto add = [&](const std::string& what) {
+      out.emplace_back(("member " + address + ' ').append(what));
+    };
+    if (state != "UP")
+      add(state == "ISOLATION" ? "is draining or leaving" : "is " + state);
+    else if (metrics.is_null())
+      add("did not respond");
+    if (is_positive(metrics, "storageStopped"))
+      add("cannot write to its disk");
+    if (is_positive(metrics, "rebuilding"))
+      add("is rebuilding a partition");
+    if (is_positive(metrics, "auditLost"))
+      add("has lost audit records");
+    if (const auto version = doc::text_at(each, "version"); !version.empty())
+      versions.insert(version);
+  }
+  if (versions.size() > 1)
+    out.emplace_back("members run different versions; finish the upgrade");
+  if (members.size() == 2)
+    out.emplace_back("with 2 members, writes stop if one fails; add a third");
+}
+
+json::array warnings_in(const status_sources& from,
+                        const json::array& members) {
+  json::array out;
+  add_member_warnings(from.status, members, out);
+  std::set<std::size_t> leaderless;
+  for (const auto& each : doc::list_of(doc::member(from.status, "figures")))
+    for (const auto& number : doc::list_of(doc::member(each, "leaderless")))
+      if (number.is_int64())
+        leaderless.insert(static_cast<std::size_t>(number.get_int64()));
+  if (!leaderless.empty())
+    out.emplace_back(
+        "partitions without a leader: "
+        + cluster::ranges_of({leaderless.begin(), leaderless.end()}));
+  if (is_positive(from.status, "servicesDown"))
+    out.emplace_back("services without a healthy instance: "
+                     + doc::text_at(from.status, "servicesDown"));
+  for (const auto& each : doc::list_of(doc::member(from.exposure, "warnings")))
+    out.push_back(each);
+  return out;
+}
+
+/// `columns`: the heading and the field of each.
+std::string
+table_of(const json::value& rows,
+         const std::vector<std::pair<const char*, const char*>>& columns) {
+  text_table table;
+  for (const auto& column : columns)
+    table.names.emplace_back(column.first);
+  for (const auto& each : doc::list_of(rows)) {
+    auto& row = table.rows.emplace_back();
+    for (const auto& column : columns) {
+      const auto text = doc::text_at(each, column.second);
+      row.push_back(text.empty() ? "-" : text);
+    }
+  }
+  return table.rows.empty() ? "" : '\n' + as_table(table);
+}
+
+} // namespace status_parts
+} // namespace
+
+boost::json::object status_report(const status_sources& from) {
+  const auto members = status_parts::members_in(from.status);
+  boost::json::object out{
+      {"node", from.node},
+      {"ready", conflux::text_at(from.health, "status") == "UP"},
+      {"notReadyReason", conflux::member(from.health, "message")},
+      {"securityMode", conflux::member(from.exposure, "mode")}};
+  for (const auto* name : {"partitions", "configs", "services", "instances"})
+    out[name] = conflux::member(from.status, name);
+  out["members"] = members;
+  out["apis"] = conflux::member(from.exposure, "apis");
+  out["warnings"] = status_parts::warnings_in(from, members);
+  return out;
+}
+
+std::string status_text(const boost::json::value& report) {
+  const auto field = [&](const char* name) {
+    const auto text = printable(conflux::text_at(report, name));
+    return text.empty() ? "unknown" : text;
+  };
+  auto out =
+      "Node:           " + field("node") + "\nHealth:         "
+      + (field("ready") == "true" ? "ready"
+                                  : "not ready: " + field("notReadyReason"))
+      + "\nSecurity mode:  " + field("securityMode")
+      + "\nPartitions:     " + field("partitions")
+      + "\nData:           configs " + field("configs") + ", services "
+      + field("services") + ", instances " + field("instances") + '\n'
+      + status_parts::table_of(conflux::member(report, "members"),
+                               {{"member", "address"},
+                                {"state", "state"},
+                                {"version", "version"},
+                                {"partitions led", "leaderCount"}})
+      + status_parts::table_of(conflux::member(report, "apis"),
+                               {{"API", "name"},
+                                {"address", "address"},
+                                {"TLS", "tls"},
+                                {"authentication", "authentication"}});
+  const auto& warnings = conflux::list_of(conflux::member(report, "warnings"));
+  if (!warnings.empty())
+    out += "\nWarnings:\n";
+  for (const auto& each : warnings)
+    out += "  - " + printable(conflux::text_of(each)) + '\n';
+  return out;
+}
+
+} // namespace muster::ctl

@@ -1,0 +1,13 @@
+#pragma once
+
+#include <string>
+
+#include "tools/musterctl/client/node_client.hpp"
+
+namespace muster::ctl {
+
+/// Nacos' API accepts any namespace ID, so a typo would go unnoticed. Says
+/// nothing if the namespaces cannot be listed.
+void warn_of_unknown_namespace(const node_client& node, const std::string& id);
+
+} // namespace muster::ctl
