@@ -3,6 +3,7 @@
 
 import contextlib
 import json
+import signal
 import sys
 import threading
 import time
@@ -204,6 +205,23 @@ class Contest:
             self._ask(worker, "DELETE", owner=me)
 
 
+def locks_outlive_a_pause() -> None:
+    ttl_s = 4
+    with CheckedServer() as node:
+        began = time.monotonic()
+        data(node, "POST", LOCK, key="a", ttlMs=ttl_s * 1000)
+        wait_until(lambda: metric(node, "muster_locks") or time.monotonic() > began + ttl_s,
+                   WAIT_S, "the lock's timer runs")
+        assert node.process
+        node.process.send_signal(signal.SIGSTOP)
+        time_left = began + ttl_s - time.monotonic()
+        time.sleep(ttl_s + 1)  # the length of the pause
+        resumed = time.monotonic()
+        node.process.send_signal(signal.SIGCONT)
+        data(node, "POST", LOCK, key="a", waitMs=60_000)
+        assert time.monotonic() - resumed > time_left - 1, "the pause counted toward the TTL"
+
+
 def locks_outlive_the_leader() -> None:
     with three_nodes() as cluster, ThreadPoolExecutor(4) as pool:
         contest = Contest(cluster.nodes)
@@ -247,5 +265,5 @@ def members_are_operated() -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(run_checks([operations, locks_have_one_holder, permissions,
+    sys.exit(run_checks([operations, locks_have_one_holder, permissions, locks_outlive_a_pause,
                          locks_outlive_the_leader, members_are_operated]))

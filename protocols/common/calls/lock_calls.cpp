@@ -17,6 +17,8 @@ using model::lock_domain;
 constexpr partition_id lock_partition{0};
 constexpr milliseconds look_every{100};
 constexpr milliseconds ask_timeout{5'000};
+/// After so long without a poll, the process was paused or could not commit.
+constexpr milliseconds lock_outage_min{3'000};
 
 struct lock_tallies {
   api::tally held, acquires, acquired, releases, released;
@@ -46,15 +48,13 @@ public:
     const auto group = node_.group(lock_partition);
     const bool leads =
         node_.facts().standalone || group.leader == node_.members()->self;
-    if (leads != std::exchange(leads_, leads)) {
-      timers_ = {};
-      read_at_.reset();
-    }
+    if (leads != std::exchange(leads_, leads))
+      restart_timers();
     const api::request_meta meta{{}, node_.time().steady() + ask_timeout};
     const asker by{node_, meta};
     if (read_at_ != group.applied)
       co_await read_news(by, group.applied);
-    while (auto sweep = timers_.due(node_.time().steady())) {
+    while (auto sweep = next_sweep()) {
       const auto done = co_await change_lock(by, std::move(*sweep));
       if (!done)
         break;
@@ -63,6 +63,19 @@ public:
   }
 
 private:
+  void restart_timers() {
+    timers_ = {};
+    read_at_.reset();
+  }
+
+  /// Holders cannot renew during an outage, so they get their full TTL again.
+  std::optional<pb::LockChange> next_sweep() {
+    const auto now = node_.time().steady();
+    if (now - std::exchange(polled_at_, now) >= lock_outage_min)
+      restart_timers();
+    return timers_.due(now);
+  }
+
   awaitable<void> read_news(asker by, std::uint64_t applied) {
     pb::LocksRead what;
     what.set_limit(lock_domain::rows_max);
@@ -81,6 +94,7 @@ private:
   model::lock_timers timers_;
   api::tally_share held_;
   bool leads_ = false;
+  steady_time polled_at_ = node_.time().steady();
   std::optional<std::uint64_t> read_at_;
 };
 
