@@ -69,6 +69,7 @@ def consul_checks_reach_only_health_endpoints(node: Node, consul: Api) -> None:
     shutdown = {"HTTP": f"{node.url}/api/v1/admin/shutdown", "Method": "POST"}
     refused: list[dict[str, Any]] = [
         shutdown, {**shutdown, "Header": {"X-Muster-Outbound": [""], "Connection": ["keep-alive"]}},
+        {**shutdown, "HTTP": shutdown["HTTP"].replace(node.server.host, "0.0.0.0")},
         {"HTTP": stored}, {"HTTP": stored, "Method": "DELETE"},
         {"HTTP": f"{main}/muster/v1/backup/positions"},
         {"HTTP": f"http://{consul.address}/v1/kv/health"}]

@@ -45,6 +45,12 @@ bool is_ip(const std::string& host) {
   return !ec;
 }
 
+/// Whether a connection there would stay on the machine of a Consul agent.
+bool is_local_target(const std::string& host) {
+  static const auto unspecified = *networks::parse("0.0.0.0, ::");
+  return is_loopback(host) || unspecified.contains(host);
+}
+
 /// As Go writes it.
 std::string text_of(error_code ec) {
   if (ec == asio::error::eof)
@@ -98,7 +104,7 @@ public:
   void begin() {
     deadline_.expires_after(timeout_);
     deadline_.async_wait(then(&probe::on_deadline));
-    if (is_loopback(name_))
+    if (is_local_target(name_))
       turn_to_host();
     else
       resolve();
@@ -142,7 +148,7 @@ private:
     }
     untried_ = std::move(found.addresses);
     if (!is_of_host_) {
-      std::erase_if(untried_, is_loopback);
+      std::erase_if(untried_, is_local_target);
       if (untried_.empty())
         return turn_to_host();
     }
