@@ -68,6 +68,14 @@ void lay(on_host<Pointer>& onto, const on_host<Pointer>& what) {
       onto.erase(id);
 }
 
+bool has_renamed_service(const host& on) {
+  return on.record && std::ranges::any_of(on.checks, [&](const auto& each) {
+           const auto about = on.services.find(each.second->service_id());
+           return about != on.services.end()
+                  && about->second->name() != each.second->service_name();
+         });
+}
+
 } // namespace
 
 std::vector<const pb::CheckRecord*> checks_of(const instance& one) {
@@ -176,6 +184,15 @@ void book::place(const changes& what) {
   }
   hosts_ = hosts_.with(changed);
 
+  named_set<host>::changes renamed;
+  for (const auto& [name, on] : changed)
+    if (on && has_renamed_service(*on))
+      renamed[name] = on;
+    else if (renamed_.find(name))
+      renamed[name] = nullptr;
+  if (!renamed.empty())
+    renamed_ = renamed_.with(renamed);
+
   std::map<std::string, std::vector<instance>> fresh;
   for (const auto& [name, on] : changed)
     if (on && on->record)
@@ -205,6 +222,7 @@ book book::with(const pb::Rows& rows) const {
     what.read(row);
   book out;
   out.hosts_ = hosts_;
+  out.renamed_ = renamed_;
   out.services_ = services_;
   out.documents_ = documents_.with(what.documents);
   out.keys_ = keys_.with(what.keys);
@@ -219,6 +237,7 @@ book book::with(const pb::Rows& rows) const {
 book book::hosts_alone() const {
   book out;
   out.hosts_ = hosts_;
+  out.renamed_ = renamed_;
   out.services_ = services_;
   out.newest_ = newest_;
   return out;

@@ -96,6 +96,10 @@ public:
   const named_set<host>& hosts() const noexcept { return hosts_; }
   const named_set<service>& services() const noexcept { return services_; }
   const named_set<document>& documents() const noexcept { return documents_; }
+  /// Those with a check that still has the former name of its service.
+  const named_set<host>& hosts_with_renamed_services() const noexcept {
+    return renamed_;
+  }
 
   /// These live as long as the book. Null: there is none.
   const document* find_document(std::string_view kind,
@@ -125,6 +129,7 @@ private:
   named_set<tombstone> tombstones_;
   named_set<session> sessions_;
   named_set<host> hosts_;
+  named_set<host> renamed_;
   named_set<service> services_;
   named_set<document> documents_;
   named_set<newest_change> newest_;

@@ -1,6 +1,8 @@
 // Instances with their checks.
 #include <algorithm>
 
+#include "actors/core/base/text.hpp"
+#include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/services/filters.hpp"
@@ -80,11 +82,43 @@ reply node(call& c) {
   return of_groups(c, show(c, all), {groups::all_checks});
 }
 
+/// Instances that were renamed, and still have a check from before. As in
+/// Consul, that check is listed under the former name until it is updated.
+std::vector<catalog::instance> formerly_named(call& c, std::string_view name) {
+  std::vector<catalog::instance> out;
+  const auto& hosts = c.merged->hosts_with_renamed_services();
+  hosts.visit({}, [&](const catalog::host& on) {
+    for (const auto& [id, check] : on.checks) {
+      if (!common::same_letters(check->service_name(), name))
+        continue;
+      const auto one = on.services.find(check->service_id());
+      if (one != on.services.end()
+          && !common::same_letters(one->second->name(), name)
+          && std::ranges::count(out, one->second, &catalog::instance::what) == 0
+          && is_wanted(c, *on.record) && c.shows(kind::node, on.record->name()))
+        out.push_back({hosts.find(on.name), one->second});
+    }
+    return true;
+  });
+  return out;
+}
+
 reply checks(call& c) {
+  auto listed = select_instances(c, false);
+  const auto name =
+      listed.empty() ? c.name : std::string_view(listed.front()->what->name());
+  const auto renamed = formerly_named(c, name);
+  if (!renamed.empty()) {
+    for (const auto& each : renamed)
+      listed.push_back(&each);
+    std::ranges::stable_sort(listed, {},
+                             [](const auto* one) { return one->on->name; });
+    sort_near(c, c.get("near"), listed);
+  }
   std::vector<const pb::CheckRecord*> all;
-  for (const auto* one : select_instances(c, false))
+  for (const auto* one : listed)
     for (const auto* each : checks_of(*one))
-      if (!each->service_id().empty())
+      if (common::same_letters(each->service_name(), name))
         all.push_back(each);
   // By their ids within each node; the nodes may be in the order of `near`.
   for (auto first = all.begin(); first != all.end();) {
@@ -93,7 +127,15 @@ reply checks(call& c) {
     });
     first = std::ranges::sort(first, last, {}, &pb::CheckRecord::id);
   }
-  return of_service(c, show(c, all)).when(news::other_body);
+  auto said = of_service(c, show(c, all));
+  // Checks of renamed instances do not move the index of their former name. The
+  // caller may have listed some if its index is greater or the name is gone.
+  const auto known = parse_number<std::uint64_t>(c.get("index")).value_or(0);
+  if (!renamed.empty() || known > said.index || (known != 0 && listed.empty()))
+    return std::move(said)
+        .of(*c.stored, groups::all_checks)
+        .when(renamed.empty() ? news::other_body : news::greater_index);
+  return std::move(said).when(news::other_body);
 }
 
 reply state(call& c) {
