@@ -588,6 +588,10 @@
 # Minimum DeregisterCriticalServiceAfter, in milliseconds.
 #consul.deregister-after-min: 60000
 
+# How often the output of TTL checks is copied to the catalog while their status
+# stays the same, in milliseconds. With 0, every new output wakes all watchers.
+#consul.check-update-interval: 300000
+
 # Enforce Consul ACLs.
 #consul.acl.enabled: false
 

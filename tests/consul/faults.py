@@ -1,17 +1,21 @@
 """Nodes die, restart and hand over. Each check leaves all three running."""
 
+import json
+import time
 from functools import partial
 from typing import Any
 
 from consul.data_set import Ends
 from consul.load import Load
 from consul.probes import shows
-from consul.trio import Trio, addresses, holder, locked, register
+from consul.trio import Trio, addresses, holder, locked, register, statuses
 
+from clients.harness.accounts import ask
 from support.consul_door import PATIENCE_S, Api, receive
 from support.consul_tally import becomes, same
 from support.consul_target import Target
 from support.consul_waiting import hold
+from support.server import wait_until
 
 
 def leader_killed_under_load(trio: Trio) -> None:
@@ -51,6 +55,41 @@ def timers_and_waiters_outlive_the_leader(trio: Trio) -> None:
         trio.everywhere(lambda api: holder(api, "lapsing"), None)
         other.put("/v1/kv/awaited", "new")
         same(receive(waiting).text, "new")
+
+
+def timers_restart_after_the_majority_was_paused(trio: Trio) -> None:
+    """The leader is among the paused nodes, so it wakes up with overdue timers of its own."""
+    ttl_s, leader = 8, trio.leader()
+    api, paused = trio.apis[leader - 1], [trio.nodes[leader], trio.nodes[leader - 2]]
+    lock = partial(ask, trio.nodes[leader - 1], path="/v3/client/lock", key="paused")
+
+    def has_expired() -> list[bool]:
+        return ["critical" in statuses(api, "paused"), holder(api, "paused") is None,
+                json.loads(lock("GET"))["data"]["state"] != "locked"]
+
+    began = time.monotonic()
+    register(api, "paused", Checks=[{"TTL": f"{ttl_s}s", "Status": "passing"}] * 12)
+    locked(api, "paused", TTL=f"{ttl_s // 2}s")  # a session lasts twice its TTL
+    lock("POST", ttlMs=str(ttl_s * 1000))
+    for node in paused:
+        trio.cluster.pause(node)
+    paused_at = time.monotonic()
+    try:
+        while time.monotonic() < paused_at + ttl_s:  # each request waits seconds for a leader
+            api.call("GET", "/v1/kv/paused?consistent")
+    finally:
+        resumed_at = time.monotonic()
+        for node in paused:
+            trio.cluster.resume(node)
+    trio.everywhere(lambda each: each.call("GET", "/v1/kv/none?consistent").status, 404)
+    time_left = ttl_s - (paused_at - began) - 1
+
+    def all_have_expired() -> bool:
+        expired = has_expired()
+        assert not any(expired) or time.monotonic() - resumed_at > time_left, expired
+        return all(expired)
+
+    wait_until(all_have_expired, PATIENCE_S, "checks, session and lock expire", 0.2)
 
 
 def checks_are_taken_over(trio: Trio) -> None:
@@ -153,6 +192,7 @@ def old_indexes_are_answered_after_a_restart(ends: Ends) -> None:
 
 
 OF_LEADERS = [leader_killed_under_load, leader_transferred_under_load,
-              timers_and_waiters_outlive_the_leader, a_node_alone_answers_only_stale_reads]
+              timers_and_waiters_outlive_the_leader, a_node_alone_answers_only_stale_reads,
+              timers_restart_after_the_majority_was_paused]
 OF_NODES = [checks_are_taken_over, restart_of_all_keeps_everything]
 WITH_SDKS = [lock_and_service_outlive_the_node_used, old_indexes_are_answered_after_a_restart]

@@ -5,7 +5,7 @@ import time
 
 from consul.trio import Trio, holder, locked, register, statuses
 
-from support.consul_tally import same
+from support.consul_tally import becomes, same
 from support.consul_target import Target
 
 
@@ -59,6 +59,25 @@ def ttl_check_is_renewed_at_any_node(trio: Trio) -> None:
         assert time.monotonic() - renewed > 5.9, "expired too early"
 
 
+def heartbeat_note_reaches_the_catalog_later(trio: Trio) -> None:
+    host, check = "127.0.20.3", "service:noted"
+    api = trio.apis[0].but(source=host)
+    register(api, "noted", Check={"TTL": "1h", "Status": "passing"})
+    api.put(f"/v1/agent/check/pass/{check}?note=first")
+    for each in trio.apis:
+        same(each.but(source=host).get("/v1/agent/checks")[check]["Output"], "first")
+    becomes(lambda: api.get("/v1/health/checks/noted")[0]["Output"], "first")
+
+
+def ttl_expiry_quotes_the_last_note(trio: Trio) -> None:
+    api = trio.apis[1].but(source="127.0.20.4")
+    register(api, "quoted", Check={"TTL": "1s"})
+    for note in ("first", "last"):
+        api.put(f"/v1/agent/check/pass/service:quoted?note={note}")
+    becomes(lambda: api.get("/v1/health/checks/quoted")[0]["Output"],
+            "TTL expired (last output before timeout follows): last")
+
+
 def critical_check_ends_session_and_service(trio: Trio) -> None:
     api = trio.apis[2].but(source="127.0.20.2")
     register(api, "reaped", Check={"TTL": "1h", "Status": "passing",
@@ -71,4 +90,5 @@ def critical_check_ends_session_and_service(trio: Trio) -> None:
 
 CHECKS = [http_check_follows_the_status, http_check_times_out,
           tcp_check_of_localhost_means_the_caller, ttl_check_is_renewed_at_any_node,
+          heartbeat_note_reaches_the_catalog_later, ttl_expiry_quotes_the_last_note,
           critical_check_ends_session_and_service]

@@ -15,7 +15,7 @@ from support.consul_tally import becomes, same
 from support.server import CLUSTER_OFFSET, Server, wait_until
 
 SETTINGS = {"consul.trusted-proxies": "127.0.0.1/32", "consul.session-ttl-min": 1000,
-            "consul.deregister-after-min": 1000,
+            "consul.deregister-after-min": 1000, "consul.check-update-interval": 3000,
             # Leaves the file descriptors to the queries that wait.
             "server.grpc.max-connections": 1000}
 

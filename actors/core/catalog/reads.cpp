@@ -1,5 +1,6 @@
 #include "actors/core/catalog/reads.hpp"
 
+#include "actors/core/catalog/check_notes.hpp"
 #include "actors/core/model/catalog/changes.hpp"
 #include "actors/core/model/catalog/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
@@ -63,7 +64,7 @@ pb::CatalogImage image_of(const book& from) {
     for (const auto& [id, each] : one.services)
       *out.add_services() = *each;
     for (const auto& [id, each] : one.checks)
-      *out.add_checks() = *each;
+      (*out.add_checks() = *each).set_output(latest_output(from, *each));
     return true;
   });
   from.sessions().visit({}, [&](const session& one) {
@@ -79,6 +80,9 @@ pb::CatalogImage image_of(const book& from) {
     return true;
   });
   from.documents().visit({}, [&](const document& one) {
+    // A restore resets the indexes that show whether a note is outdated.
+    if (one.name.starts_with(tables::document_key(check_notes)))
+      return true;
     auto& made = *out.add_documents();
     made.set_key(one.name);
     *made.mutable_record() = one.record;

@@ -2,6 +2,7 @@
 #include <memory>
 #include <stop_token>
 #include <string>
+#include <vector>
 
 #include <spdlog/spdlog.h>
 #include <unistd.h>
@@ -134,9 +135,11 @@ private:
              },
          .members = [&node] { return node.members(); },
          .propose =
-             [&node](const pb::CatalogChange& change) {
-               common::tell(node.replica(runtime::meta_partition),
-                            api::propose{{}, consul::command_of(node, change)});
+             [&node, &pool = parts_.pool](
+                 const std::vector<pb::CatalogChange>& changes) {
+               pool.spawn([&node, changes] {
+                 return consul::propose_check_results(node, changes);
+               });
              },
          .networks = parts_.chosen.consul.check_networks});
     if (!started)
@@ -165,6 +168,7 @@ std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
   out->node_name = s.consul.node_name;
   out->session_ttl_min = s.consul.session_ttl_min;
   out->deregister_after_min = s.consul.deregister_after_min;
+  out->check_update_interval = s.consul.check_update_interval;
   out->has_namespaces = !s.consul.namespaces.empty();
   out->has_accounts = switches_of(s).any() || switches_of(s).metrics;
   if (!s.consul.config_prefix.empty())

@@ -358,6 +358,7 @@ struct settings {
     std::string config_prefix = "nacos"; ///< empty = configs are no keys
     milliseconds session_ttl_min{10'000};
     milliseconds deregister_after_min{60'000};
+    milliseconds check_update_interval{300'000};
 
     bool acl_enabled = false;
     std::string default_policy = "allow";

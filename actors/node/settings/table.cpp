@@ -211,6 +211,8 @@ constexpr row rows[] = {
     "consul.session-ttl-min", 100, 86'400'000),
   number<&s::consul, &s::consul_group::deregister_after_min>(
     "consul.deregister-after-min", 100, 86'400'000),
+  number<&s::consul, &s::consul_group::check_update_interval>(
+    "consul.check-update-interval", 0, 86'400'000),
   flag<&s::consul, &s::consul_group::acl_enabled>(
     "consul.acl.enabled"),
   choice<&s::consul, &s::consul_group::default_policy>(

@@ -1,5 +1,7 @@
 #include "protocols/consul/checks/runner.hpp"
 
+#include <algorithm>
+#include <optional>
 #include <stop_token>
 #include <thread>
 #include <utility>
@@ -15,6 +17,12 @@ namespace {
 /// seen, one until its end is.
 constexpr milliseconds tick{50};
 constexpr milliseconds idle_tick{100};
+/// Any more time between two steps is a pause of the process, in which it could
+/// not receive heartbeats. Timers do not count it.
+constexpr milliseconds step_time_max{250};
+/// In a pause this long clients give up, and send their next heartbeat only one
+/// period later. All timers restart, as they do after a time without a leader.
+constexpr milliseconds long_pause{3'000};
 
 class threaded_runner final : public runner {
 public:
@@ -32,22 +40,46 @@ private:
     }
   }
 
+  /// The length of all pauses so far.
+  milliseconds paused(steady_time now) const {
+    return paused_
+           + std::max(now - stepped_at_ - step_time_max, milliseconds{0});
+  }
+
   void step() {
     // Before the time is read, so that no renewal is dated too early.
     auto book = parts_.book();
+    const auto now = parts_.time.steady();
+    if (now - stepped_at_ >= long_pause)
+      book = nullptr;
+    paused_ = paused(now);
+    stepped_at_ = now;
     const auto due = schedule_.step(std::move(book), parts_.members(),
-                                    parts_.time.steady(), parts_.time.wall());
-    for (const auto& change : due.changes)
-      parts_.propose(change);
+                                    now - paused_, parts_.time.wall());
+    if (!due.changes.empty())
+      parts_.propose(due.changes);
     for (const auto& order : due.probes)
-      prober_->begin(
-          *order.check, order.host_address,
-          [this, ticket = order.ticket](std::optional<finding> what) {
-            schedule_.found(ticket, std::move(what), parts_.time.steady());
-          });
+      begin(order);
+  }
+
+  void begin(const schedule::order& order) {
+    const auto timeout = span_of(order.check->probe().timeout_ms());
+    prober_->begin(*order.check, order.host_address,
+                   [this, ticket = order.ticket, timeout,
+                    before = paused_](std::optional<finding> what) {
+                     const auto now = parts_.time.steady();
+                     // A timeout may be due to the pause and not to the target.
+                     if (what && what->status == critical
+                         && paused(now) - before > timeout / 2)
+                       what.reset();
+                     schedule_.found(ticket, std::move(what),
+                                     now - paused(now));
+                   });
   }
 
   runner_parts parts_;
+  steady_time stepped_at_ = parts_.time.steady();
+  milliseconds paused_{0}; ///< until `stepped_at_`
   schedule schedule_;
   std::unique_ptr<prober> prober_;
   std::jthread thread_; ///< last: it ends before what it uses

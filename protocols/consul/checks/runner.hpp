@@ -3,6 +3,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
@@ -26,8 +27,8 @@ struct runner_parts {
   /// checked, and times to live begin anew afterwards.
   std::function<std::shared_ptr<const muster::catalog::book>()> book;
   std::function<cluster::member_list_ptr()> members;
-  /// Proposes a change, which may get lost: the book shows what came of it.
-  std::function<void(const pb::CatalogChange&)> propose;
+  /// Proposes changes, which may get lost: the book shows what came of them.
+  std::function<void(const std::vector<pb::CatalogChange>&)> propose;
   /// That may be checked, between commas; empty: all but link-local ones.
   std::string networks;
 };

@@ -5,6 +5,7 @@
 
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/catalog/check_notes.hpp"
 #include "protocols/common/text/words.hpp"
 
 namespace muster::consul::checks {
@@ -75,15 +76,15 @@ finding mirror(const muster::catalog::book& book,
                                + "\" failing: " + worst->output()};
 }
 
-finding expiry(const pb::CheckRecord& check) {
+finding expiry(const std::string& output) {
   const std::string expired = "TTL expired";
-  if (check.output().empty())
+  if (output.empty())
     return {critical, expired};
   // Another node has said so, or this one before it began anew.
-  if (check.output().starts_with(expired))
-    return {critical, check.output()};
+  if (output.starts_with(expired))
+    return {critical, output};
   return {critical,
-          expired + " (last output before timeout follows): " + check.output()};
+          expired + " (last output before timeout follows): " + output};
 }
 
 } // namespace
@@ -130,8 +131,9 @@ void schedule::found(std::uint64_t ticket, std::optional<finding> what,
   if (!what || !one.is_mine)
     return;
   const auto& probe = one.record->probe();
-  // As in Consul, the very first run has no threshold to reach.
-  const bool is_first = !one.wanted && one.record->output().empty();
+  // As in Consul, the first run after a registration has no threshold to reach.
+  const bool is_first = std::exchange(one.is_restarted, false)
+                        || (!one.wanted && one.record->output().empty());
   const bool failed = what->status == critical;
   one.successes = failed ? 0 : one.successes + 1;
   one.failures = failed ? one.failures + 1 : 0;
@@ -224,9 +226,12 @@ void schedule::note(const place& where, const check_ptr& record) {
   const auto known = tickets_.find(where);
   if (known == tickets_.end() || !record->has_probe()
       || !runs_alike(*entries_.at(known->second).record, *record)) {
+    const bool was_known = known != tickets_.end();
     remove(where);
-    if (record->has_probe())
-      add(where, record);
+    if (record->has_probe()) {
+      auto& added = add(where, record);
+      added.is_restarted = was_known && added.is_mine;
+    }
     return;
   }
   auto& one = entries_.at(known->second);
@@ -237,13 +242,16 @@ void schedule::note(const place& where, const check_ptr& record) {
     one.runs_at = now_ + span_of(record->probe().ttl_ms());
     one.wanted.reset();
   }
+  // Other checks than TTL checks are renewed only by a registration.
+  if (!is_ttl(*record) && was->renewals() != record->renewals())
+    one.is_restarted = one.is_mine;
   if (was->status() != record->status()
       || was->critical_since_ms() != record->critical_since_ms())
     plan_removal(one);
   wake(one, now_);
 }
 
-void schedule::add(const place& where, const check_ptr& record) {
+schedule::entry& schedule::add(const place& where, const check_ptr& record) {
   auto& one = entries_[++last_ticket_];
   one.ticket = tickets_[where] = last_ticket_;
   one.hash = stable_hash(where.second, stable_hash(where.first));
@@ -255,6 +263,7 @@ void schedule::add(const place& where, const check_ptr& record) {
     aliases_.emplace(mirrored_host(*record), one.ticket);
   plan_removal(one);
   assign(one);
+  return one;
 }
 
 void schedule::remove(const place& where) {
@@ -314,7 +323,7 @@ void schedule::wake(entry& one, steady_time at) {
 void schedule::run(entry& one) {
   one.runs_at = never;
   if (is_ttl(*one.record))
-    want(one, expiry(*one.record));
+    want(one, expiry(muster::catalog::latest_output(*book_, *one.record)));
   else if (is_alias(*one.record))
     want(one, mirror(*book_, *one.record));
   else if (!std::exchange(one.is_probing, true))

@@ -56,6 +56,7 @@ private:
     muster::catalog::check_ptr record;
     bool is_mine = false;
     bool is_probing = false;     ///< or waits for its turn
+    bool is_restarted = false;   ///< registered again since its last result
     std::uint64_t successes = 0; ///< in a row, as `failures`
     std::uint64_t failures = 0;
     std::optional<finding> wanted; ///< what the book should show
@@ -70,7 +71,7 @@ private:
   void follow(muster::catalog::book_ptr book);
   void compare(const host* was, const host* is);
   void note(const place& where, const muster::catalog::check_ptr& record);
-  void add(const place& where, const muster::catalog::check_ptr& record);
+  entry& add(const place& where, const muster::catalog::check_ptr& record);
   void remove(const place& where);
   void assign(entry& one);
   void plan_removal(entry& one) const;

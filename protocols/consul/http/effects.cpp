@@ -1,5 +1,8 @@
 #include "protocols/consul/http/effects.hpp"
 
+#include <algorithm>
+#include <string>
+
 #include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
@@ -9,6 +12,7 @@
 #include "protocols/consul/v1/acl/tokens.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
+#include "protocols/consul/v1/services/agent_state.hpp"
 
 namespace muster::consul {
 
@@ -18,6 +22,7 @@ constexpr partition_id catalog_partition{0};
 constexpr milliseconds leader_wait{7'000};
 constexpr milliseconds tend_every{1'000};
 constexpr unsigned reap_every = 60; ///< times that
+constexpr milliseconds majority_wait{1'000};
 
 /// Logs once each time plain keys start to hide the configs. Returns whether
 /// they do now.
@@ -30,6 +35,22 @@ bool warn_of_hidden_configs(const v1::call& c, bool were_hidden) {
                  "consul.config-prefix to another prefix",
                  c.at.config_prefix);
   return are_hidden;
+}
+
+awaitable<void> sync_agents(effects by) {
+  std::string cursor;
+  do {
+    const auto change = v1::sync_agent_state(*by.node.catalog(), cursor);
+    if (!change)
+      continue;
+    const auto done = co_await by.change(*change);
+    if (!done)
+      co_return;
+  } while (!cursor.empty() && !by.parts.stops);
+}
+
+bool is_expired_timer(const pb::CatalogChange& change) {
+  return change.has_deregistration() || change.check_update().has_renewals();
 }
 
 } // namespace
@@ -139,6 +160,11 @@ awaitable<void> tend_catalog(api::node& node,
   const common::params none;
   const auto pause = common::actor_bridge::here().open_inbox();
   bool are_configs_hidden = false;
+  // Also without deferred outputs, the state of deleted checks has to go.
+  const auto sync_every = parts->door->check_update_interval > milliseconds{0}
+                              ? parts->door->check_update_interval
+                              : reap_every * tend_every;
+  auto synced_at = node.time().steady();
   for (unsigned round = 1; !parts->stops; ++round) {
     if (node.state() == api::node_state::serving) {
       co_await by.announce();
@@ -148,11 +174,38 @@ awaitable<void> tend_catalog(api::node& node,
       if (round % reap_every == 0)
         if (const auto expired = v1::reap_tokens(c))
           co_await by.change(*expired);
+      if (node.time().steady() - synced_at >= sync_every) {
+        if (const auto now = c.cluster(); now.leader == now.members->self) {
+          synced_at = node.time().steady();
+          co_await sync_agents(by);
+        }
+      }
     }
     co_await pause->wait(
         node.time().steady()
         + (parts->is_announced ? tend_every : tend_every / 10));
   }
+}
+
+awaitable<void> propose_check_results(api::node& node,
+                                      std::vector<pb::CatalogChange> changes) {
+  const auto propose = [&node](const pb::CatalogChange& change) {
+    common::tell(node.replica(catalog_partition),
+                 api::propose{{}, command_of(node, change)});
+  };
+  for (const auto& each : changes)
+    if (!is_expired_timer(each))
+      propose(each);
+  if (std::ranges::none_of(changes, is_expired_timer))
+    co_return;
+  const api::read_barrier barrier{{{}, node.time().steady() + majority_wait}};
+  const auto replica = node.replica(catalog_partition);
+  const auto confirmed = co_await common::ask(replica, barrier);
+  if (!confirmed || node.time().steady() > barrier.meta.deadline)
+    co_return; // the schedule repeats what is still due
+  for (const auto& each : changes)
+    if (is_expired_timer(each))
+      propose(each);
 }
 
 v1::reply unanswered(const error& why) {

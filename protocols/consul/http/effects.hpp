@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <vector>
 
 #include <boost/asio/awaitable.hpp>
 
@@ -41,6 +42,11 @@ struct effects {
 /// Keeps doing that, and removes tokens whose time is over, until `parts` stop.
 awaitable<void> tend_catalog(api::node& node,
                              std::shared_ptr<const http_parts> parts);
+
+/// Proposes what the health checks found. Expired timers are proposed only if a
+/// majority responds now, because otherwise heartbeats may be waiting for it.
+awaitable<void> propose_check_results(api::node& node,
+                                      std::vector<pb::CatalogChange> changes);
 
 /// What a client is told when the cluster did not answer.
 v1::reply unanswered(const error& why);

@@ -3,12 +3,14 @@
 
 #include <atomic>
 #include <latch>
+#include <vector>
 
 #include "protocols/consul/checks/dialogue.hpp"
 #include "protocols/consul/checks/prober.hpp"
 #include "protocols/consul/checks/runner.hpp"
 #include "protocols/probing/name_cache.hpp"
 #include "tests/support/poll.hpp"
+#include "tests/support/stepped_clock.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/consul_checks/books.hpp"
 #include "tests/unit/consul_checks/target.hpp"
@@ -101,6 +103,26 @@ TEST_CASE("loopback and unknown names mean the check's host") {
     CHECK(run_on(*by, check, "no.test")
           == "CRITICAL lookup no.test: no such host");
   }
+}
+
+TEST_CASE("the unspecified address means the check's host in every type") {
+  const target tcp;
+  target udp(SOCK_DGRAM);
+  udp.refuse_datagrams();
+  const auto by = prober::make(
+      {.allowed = *networks::parse("127.0.0.1"), .names = own_names});
+  for (const auto* name : {"0.0.0.0", "[::]", "[::ffff:0.0.0.0]", ""})
+    for (const auto& check :
+         {check_of("http", "http://" + tcp.at(name)),
+          check_of("tcp", tcp.at(name)), check_of("grpc", tcp.at(name)),
+          check_of("h2ping", tcp.at(name)), check_of("udp", udp.at(name))}) {
+      CAPTURE(check.probe().target());
+      const auto found = run_on(*by, check);
+      CHECK(found.contains("127.0.0.1:"));
+      CHECK(found.ends_with("connection refused"));
+      CHECK(run_on(*by, check, "127.0.0.2")
+                .ends_with("not in a network that may be checked"));
+    }
 }
 
 TEST_CASE("a slow name holds up neither others nor the end") {
@@ -260,12 +282,38 @@ TEST_CASE("the runner proposes what its probes find") {
   std::atomic status = critical;
   runner_parts parts{system_clock(), [&] { return rows.book(); },
                      [] { return cluster::alone({.id = node_id{1}}); },
-                     [&](const pb::CatalogChange& what) {
-                       status = what.check_update().status();
+                     [&](const std::vector<pb::CatalogChange>& all) {
+                       status = all.back().check_update().status();
                      },
                      "nonsense"};
   CHECK_FALSE(runner::start(parts));
   parts.networks = "127.0.0.1";
   const auto running = runner::start(parts);
   CHECK(test::poll_until([&] { return status == passing; }, 10s));
+}
+
+TEST_CASE("a TTL does not count a pause, and restarts after a long one") {
+  auto check = check_of("ttl");
+  check.mutable_probe()->set_ttl_ms(1'000);
+  for (const auto pause : {2'000ms, 60'000ms}) {
+    test::books rows;
+    rows.put(check);
+    test::stepped_clock time;
+    // Time passes only between steps: 200 ms, but the pause before the third.
+    int steps = 0;
+    std::atomic expired_in = 0;
+    const auto next_book = [&] {
+      time.pass(++steps == 3 ? pause : 200ms);
+      return rows.book();
+    };
+    const auto running = runner::start(
+        {time, next_book, [] { return cluster::alone({.id = node_id{1}}); },
+         [&](const std::vector<pb::CatalogChange>&) {
+           if (expired_in == 0)
+             expired_in = steps;
+         },
+         ""});
+    REQUIRE(test::poll_until([&] { return expired_in != 0; }, 60s));
+    CHECK(expired_in == (pause == 2'000ms ? 6 : 9));
+  }
 }

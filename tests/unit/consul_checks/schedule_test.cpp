@@ -137,6 +137,23 @@ TEST_CASE_FIXTURE(node, "thresholds count runs in a row, but for the first") {
   CHECK(finds(passing, "a") == "PASSING a");
 }
 
+TEST_CASE_FIXTURE(node, "the first run after a registration has no threshold") {
+  auto check = check_of("tcp");
+  check.mutable_probe()->set_success_before_passing(3);
+  shows(check, critical, "down");
+  CHECK(finds(passing, "up") == "");
+  SUBCASE("the same definition") {
+    check.set_renewals(1);
+  }
+  SUBCASE("another definition") {
+    check.mutable_probe()->set_target("localhost:2");
+  }
+  put(check);
+  if (const auto due = after(0); !due.probes.empty())
+    core.found(due.probes[0].ticket, std::nullopt, steady_time{now});
+  CHECK(finds(passing, "up") == "PASSING up");
+}
+
 TEST_CASE_FIXTURE(node, "output alone is written rarely, and is bounded text") {
   auto check = check_of("http");
   shows(check, critical, "");
@@ -176,6 +193,14 @@ TEST_CASE_FIXTURE(node, "a service goes when it was critical for long enough") {
     CHECK(proposed_after(49'999) == "");
     CHECK(proposed_after(1) == "remove web if tcp");
     CHECK(proposed_after(1'000) == "remove web if tcp");
+  }
+  SUBCASE("counted from a registration") {
+    shows(check, critical, "a");
+    CHECK(proposed_after(40'000) == "");
+    check.set_critical_since_ms(1'040'000);
+    shows(check, critical, "a");
+    CHECK(proposed_after(59'999) == "");
+    CHECK(proposed_after(1) == "remove web if tcp");
   }
   SUBCASE("not if it got well while nobody looked") {
     now += milliseconds(600'000);

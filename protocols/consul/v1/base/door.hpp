@@ -21,6 +21,8 @@ struct door {
   std::string node_name; ///< empty: after this node's address
   milliseconds session_ttl_min{10'000};
   milliseconds deregister_after_min{60'000};
+  /// Between copies of heartbeat outputs to the catalog; 0: at each heartbeat.
+  milliseconds check_update_interval{300'000};
   /// Keys below it are configs; with its slash. Empty: none are.
   std::string config_prefix;
   /// `ns` selects a namespace of the other doors.

@@ -5,6 +5,7 @@
 #include "actors/core/catalog/names.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/consul/v1/services/agent_state.hpp"
 #include "protocols/consul/v1/services/definitions.hpp"
 #include "protocols/consul/v1/services/filters.hpp"
 #include "protocols/consul/v1/services/records.hpp"
@@ -86,24 +87,11 @@ pb::HostRecord host_of(const call& c, const pb::HostedServiceRecord& one) {
 
 // -- changes ------------------------------------------------------------------
 
-/// The same id, address and port again are the same instance, whoever calls.
-void move_to_known_host(const call& c, pb::Registration& what) {
-  const auto& sent = what.services(0);
-  const auto known = c.stored->find_service(sent.name());
-  if (!known || sent.address().empty() || means_own_host(sent.address()))
-    return;
-  for (const auto& each : known->instances)
-    if (each.what->by_agent() && each.what->id() == sent.id()
-        && each.what->address() == sent.address()
-        && each.what->port() == sent.port())
-      *what.mutable_host() = *each.on->record;
-}
-
 reply put_service(call& c) {
   auto what = on_agent(agent_host(c));
   const auto given_from = what.checks_size();
   read_service_definition(c, what);
-  move_to_known_host(c, what);
+  keep_on_known_host(c, what);
   const auto replaces = c.query.find("replace-existing-checks");
   what.set_replaces_checks(replaces
                            && (replaces->empty() || replaces == "true"));
@@ -115,7 +103,7 @@ reply put_service(call& c) {
     what.mutable_checks(at)->set_host(what.host().name());
     vet_check(c, what.checks(at));
   }
-  return register_all(c, std::move(what), text_reply());
+  return register_all(c, std::move(what), text_reply(), complete_registration);
 }
 
 reply erase_service(call& c) {
@@ -137,7 +125,7 @@ reply add_check(call& c, const pb::HostRecord& host, pb::CheckRecord check) {
   vet_check(c, check);
   auto what = on_agent(host);
   *what.add_checks() = std::move(check);
-  return register_all(c, std::move(what), text_reply());
+  return register_all(c, std::move(what), text_reply(), complete_registration);
 }
 
 reply remove_check(const std::string& host, const std::string& id) {
@@ -170,14 +158,7 @@ reply renew(call& c, status now, std::string output) {
     output = to_utf8(output.substr(0, most)) + " ... (captured "
              + std::to_string(most) + " of " + std::to_string(output.size())
              + " bytes)";
-  pb::CatalogChange change;
-  auto& update = *change.mutable_check_update();
-  update.set_host(one->host());
-  update.set_id(one->id());
-  update.set_status(now);
-  update.set_output(std::move(output));
-  update.set_renews(true);
-  return {.effect = std::move(change),
+  return {.effect = heartbeat_change(c, *one, now, std::move(output)),
           .then = [](call& next, const outcome& done) {
             if (done.code != errc::ok)
               refuse(500, done.message);
@@ -270,9 +251,13 @@ reply checks(call& c) {
   const auto on = callers_host(c);
   return json_reply(written([&](json_out& out) {
     out.object();
-    for (const auto& [id, each] : on->checks)
-      if (each->by_agent() && shows_check(c, *each) && fits(*each))
-        write_check(out.key(id), *each, false);
+    pb::CheckRecord buffer;
+    for (const auto& [id, each] : on->checks) {
+      if (!each->by_agent() || !shows_check(c, *each))
+        continue;
+      if (const auto& view = agent_view(*c.stored, *each, buffer); fits(view))
+        write_check(out.key(id), view, false);
+    }
     out.end();
   }));
 }
@@ -324,11 +309,13 @@ health write_own_health(const call& c, json_out& out,
   auto worst = health::passing;
   begin_agent_service(out.object().key("Service"), *one, c.at.datacenter);
   out.end().key("Checks").array();
+  pb::CheckRecord buffer;
   for (const auto* each :
        catalog::checks_of({c.stored->find_host(one->host()), one})) {
     if (!each->by_agent())
       continue;
-    out.raw(json::serialize(show_for_health(*each)));
+    out.raw(
+        json::serialize(show_for_health(agent_view(*c.stored, *each, buffer))));
     if (each->type() == catalog::maintenance)
       worst = health::maintenance;
     else if (each->status() != pb::CheckRecord::PASSING)

@@ -107,12 +107,18 @@ pb::CatalogChange give_virtual_ips(const call& c, pb::Registration& what) {
   return given.take();
 }
 
-reply propose(const call& c, pb::Registration what, reply said) {
+reply propose(const call& c, pb::Registration what, reply said,
+              registration_hook complete) {
+  pb::CatalogBatch afterwards;
+  if (complete)
+    complete(c, what, afterwards);
   pb::CatalogChange change;
-  auto* registers = &change;
-  if (auto first = give_virtual_ips(c, what); first.has_documents()) {
+  if (auto first = give_virtual_ips(c, what); first.has_documents())
     *change.mutable_batch()->add_changes() = std::move(first);
+  auto* registers = &change;
+  if (change.has_batch() || !afterwards.changes().empty()) {
     registers = change.mutable_batch()->add_changes();
+    change.mutable_batch()->MergeFrom(afterwards);
   }
   *registers->mutable_registration() = std::move(what);
   return after(std::move(change), std::move(said));
@@ -279,24 +285,26 @@ std::string mesh_name(const pb::HostedServiceRecord& one) {
   return one.connect().empty() ? std::string{} : one.name();
 }
 
-reply register_all(call& c, pb::Registration what, reply said) {
+reply register_all(call& c, pb::Registration what, reply said,
+                   registration_hook complete) {
   const auto name =
       what.services().empty() ? std::string{} : what.services(0).address();
   if (name.empty() || !c.at.resolve || dns::ip_address::parse(name))
-    return propose(c, std::move(what), std::move(said));
+    return propose(c, std::move(what), std::move(said), complete);
   if (const auto on = c.stored->find_host(what.host().name()))
     if (const auto was = on->services.find(what.services(0).id());
         was != on->services.end() && was->second->address() == name)
       what.mutable_services(0)->set_resolved_address(
           was->second->resolved_address());
-  return {.effect = slow_work(
-              [resolve = c.at.resolve, name] { return resolve(name); }),
-          .then = [what, said](call& next, const outcome& found) mutable {
-            // Without an answer it is what it was, or else its host's address.
-            if (found.code == errc::ok)
-              what.mutable_services(0)->set_resolved_address(found.data);
-            return propose(next, what, said);
-          }};
+  return {
+      .effect =
+          slow_work([resolve = c.at.resolve, name] { return resolve(name); }),
+      .then = [what, said, complete](call& next, const outcome& found) mutable {
+        // Without an answer it is what it was, or else its host's address.
+        if (found.code == errc::ok)
+          what.mutable_services(0)->set_resolved_address(found.data);
+        return propose(next, what, said, complete);
+      }};
 }
 
 } // namespace muster::consul::v1

@@ -144,7 +144,13 @@ std::string mesh_name(const pb::HostedServiceRecord& one);
 inline constexpr std::string_view virtual_ips = "virtual-ip";
 inline constexpr std::string_view virtual_tag = "consul-virtual";
 
+/// Completes a registration just before it is proposed, and adds changes that
+/// are applied atomically with it.
+using registration_hook = void (*)(const call& c, pb::Registration& what,
+                                   pb::CatalogBatch& afterwards);
+
 /// Makes the registration, once the services' host names are looked up.
-reply register_all(call& c, pb::Registration what, reply said);
+reply register_all(call& c, pb::Registration what, reply said,
+                   registration_hook complete = nullptr);
 
 } // namespace muster::consul::v1
