@@ -49,7 +49,6 @@ class Dice:
     def __init__(self, seed: str, version: Version) -> None:
         self._random = random.Random(seed)
         self._version = version
-        self._copied: dict[str, Json] = {}
 
     def one(self, *choices: Any) -> Any:
         return self._random.choice(choices)
@@ -182,7 +181,6 @@ class Dice:
             (f"health/state/{self.one('any', *STATES)}", self._filter(OF_CHECKS))))
 
     def read_checks(self) -> Request:
-        """Not for themes in which a check outlives its service's name: see `tolerated`."""
         return _request("GET", f"health/checks/{self.one(*SERVICES)}",
                         self._by_meta() | self._filter(OF_CHECKS))
 
@@ -191,14 +189,8 @@ class Dice:
 
     def add_service(self) -> Request:
         checks = self.one({}, {"Check": self._ttl()}, {"Checks": [self._ttl(), self._ttl()]})
-        service, replace = self._service("Name"), self.one({}, {"replace-existing-checks": "true"})
-        # Name and tags change only with all checks: an agent's checks keep copies of them, which
-        # Consul brings into line with its catalog at random times.
-        copied: Json = {name: service.pop(name) for name in ("Name", "Tags") if name in service}
-        if replace or service["ID"] not in self._copied:
-            self._copied[service["ID"]] = copied
-        return _request("PUT", "agent/service/register", replace,
-                        service | self._copied[service["ID"]] | checks)
+        replace = self.one({}, {"replace-existing-checks": "true"})
+        return _request("PUT", "agent/service/register", replace, self._service("Name") | checks)
 
     def add_check(self) -> Request:
         return _request("PUT", "agent/check/register", body={
@@ -227,7 +219,7 @@ THEMES: dict[str, list[Callable[[Dice], Request]]] = {
              *[Dice.write_key, Dice.write_key, Dice.read_key, Dice.list_keys,
                Dice.transact_keys] * 3],
     "catalog": [Dice.deregister, Dice.transact_catalog,
-                *[Dice.register, Dice.read_catalog, Dice.read_health] * 3],
+                *[Dice.register, Dice.read_catalog, Dice.read_health, Dice.read_checks] * 3],
     "locks": [Dice.register, Dice.deregister, Dice.bind_session, Dice.use_session,
               Dice.write_key, Dice.write_key, Dice.list_keys],
     "agent": [Dice.add_service, Dice.add_check, Dice.read_catalog, Dice.read_checks,

@@ -39,7 +39,7 @@ def find() -> Program | None:
 class _Reference(Consul):
     def __init__(self, version: Version) -> None:
         super().__init__("consul-reference")
-        # Else a check's new output takes minutes to reach the catalog.
+        # Else a check's new output reaches the catalog at a random time, minutes later.
         self._more = ['-hcl=check_update_interval="0s"']
         if version >= (1, 14):  # else it takes a fixed port
             self._more.append("-hcl=ports{grpc_tls=-1}")

@@ -1,10 +1,4 @@
-"""Where Muster may answer a random request otherwise than the real Consul, and why.
-
-Two differences have no row, which would cover too much; `dice` keeps clear of them. Both show
-when an instance gets another name or other tags, and keeps a check:
-* health/checks/NAME: Consul lists the check under the old name, Muster under the one it counts for.
-* agent/checks, agent/health: after an update of the check only Muster tells the new name and tags.
-"""
+"""Where Muster may answer a random request otherwise than the real Consul, and why."""
 
 import dataclasses
 import json
