@@ -1,19 +1,118 @@
 #include "protocols/common/calls/io_pool.hpp"
 
 #include <algorithm>
+#include <chrono>
+#include <deque>
+#include <exception>
 #include <future>
+#include <mutex>
 #include <optional>
 #include <utility>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
 
 #include "actors/core/base/invariant.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
+#include "protocols/common/limits/limits.hpp"
 
 namespace muster::common {
 
 namespace asio = boost::asio;
+
+namespace {
+
+/// The worker loops of a pool, which are a second pool. Any thread.
+class worker_loops {
+public:
+  worker_loops(io_pool::settings s, std::size_t io_threads,
+               caf::actor_system& system, const clock& time)
+      : settings_(s), system_(system), time_(time) {
+    // At least two, so that one slow request does not delay all others.
+    settings_.threads = std::clamp<std::size_t>(io_threads, 2, 16);
+    while (tasks_.size() < settings_.threads)
+      tasks_.emplace_back(worker_queue_max);
+  }
+
+  /// Null after `stop`, and while threads or file descriptors are used up.
+  io_pool* started() {
+    const std::lock_guard lock(mutex_);
+    if (is_stopped_ || pool_)
+      return is_stopped_ ? nullptr : pool_.get();
+    try {
+      auto made = std::make_unique<io_pool>(settings_, system_, time_);
+      made->start();
+      pool_ = std::move(made);
+    } catch (const std::exception&) {
+      return nullptr;
+    }
+    return pool_.get();
+  }
+
+  std::size_t least_busy() const {
+    const auto found = std::ranges::min_element(tasks_, {}, &permits::in_use);
+    return static_cast<std::size_t>(found - tasks_.begin());
+  }
+  permits& tasks(std::size_t loop) { return tasks_[loop]; }
+
+  void stop(milliseconds grace) {
+    std::unique_lock lock(mutex_);
+    is_stopped_ = true;
+    lock.unlock();
+    if (pool_)
+      pool_->stop(grace);
+  }
+  /// After `stop`. Unfinished tasks refer to their callers, so they go first.
+  void destroy_tasks() { pool_.reset(); }
+
+private:
+  io_pool::settings settings_;
+  caf::actor_system& system_;
+  const clock& time_;
+  std::deque<permits> tasks_;
+  std::mutex mutex_;
+  bool is_stopped_ = false;
+  std::unique_ptr<io_pool> pool_;
+};
+
+/// Null on a worker loop, and on a thread that belongs to no pool.
+thread_local worker_loops* worker_loops_here = nullptr;
+
+asio::awaitable<bool>
+run_task_unless_late(std::function<asio::awaitable<void>()> task,
+                     std::chrono::steady_clock::time_point latest) {
+  worker_loops_here = nullptr;
+  if (std::chrono::steady_clock::now() > latest)
+    co_return false;
+  co_await task();
+  co_return true;
+}
+
+} // namespace
+
+asio::awaitable<result<void>>
+run_in_worker_loop(std::function<asio::awaitable<void>()> task) {
+  auto* const loops = worker_loops_here;
+  auto* const pool = loops != nullptr ? loops->started() : nullptr;
+  if (pool == nullptr) {
+    co_await task();
+    co_return result<void>{};
+  }
+  const auto loop = loops->least_busy();
+  const held_permit place(loops->tasks(loop));
+  if (!place)
+    co_return std::unexpected(workers_overloaded());
+  auto work = run_task_unless_late(
+      std::move(task), std::chrono::steady_clock::now() + worker_wait_max);
+  auto spawned =
+      asio::co_spawn(pool->io(loop), std::move(work), asio::use_awaitable);
+  const bool has_run = co_await std::move(spawned);
+  if (!has_run)
+    co_return std::unexpected(workers_overloaded());
+  co_return result<void>{};
+}
 
 thread_local io_pool::worker* io_pool::here_ = nullptr;
 
@@ -21,8 +120,8 @@ struct io_pool::worker {
   using guard = asio::executor_work_guard<asio::io_context::executor_type>;
 
   worker(io_pool& p, const settings& s, caf::actor_system& system,
-         const clock& time)
-      : pool(p), bridge(io, system, time, s.bridge),
+         const clock& time, std::shared_ptr<worker_loops> shared)
+      : pool(p), loops(std::move(shared)), bridge(io, system, time, s.bridge),
         work(guard{io.get_executor()}) {
     // nop
   }
@@ -30,6 +129,7 @@ struct io_pool::worker {
   void run() {
     bridge.enter_thread();
     here_ = this;
+    worker_loops_here = loops.get();
     for (bool again = true; again;) {
       try {
         io.run();
@@ -48,6 +148,8 @@ struct io_pool::worker {
   }
 
   io_pool& pool;
+  /// The same for all workers. Outlives `io`, whose frames hold its permits.
+  const std::shared_ptr<worker_loops> loops;
   /// One thread runs it: asio keeps to its cheaper paths.
   asio::io_context io{1};
   actor_bridge bridge; ///< destroyed before `io`, whose frames may wait in it
@@ -60,12 +162,14 @@ io_pool::io_pool(settings s, caf::actor_system& system, const clock& time) {
   const auto threads = s.threads != 0
                            ? s.threads
                            : std::max(1u, std::thread::hardware_concurrency());
+  const auto loops = std::make_shared<worker_loops>(s, threads, system, time);
   for (std::size_t i = 0; i < threads; ++i)
-    workers_.push_back(std::make_unique<worker>(*this, s, system, time));
+    workers_.push_back(std::make_unique<worker>(*this, s, system, time, loops));
 }
 
 io_pool::~io_pool() {
   stop(milliseconds{0});
+  workers_.front()->loops->destroy_tasks();
 }
 
 void io_pool::start() {
@@ -83,11 +187,13 @@ void io_pool::stop(milliseconds grace) {
       w->work.reset();
     });
   }
+  workers_.front()->loops->stop(grace);
   const auto until = std::chrono::steady_clock::now() + grace;
   for (auto& w : workers_) {
     if (w->ended.get_future().wait_until(until) != std::future_status::ready)
       w->io.stop();
-    w->thread.join();
+    if (w->thread.joinable()) // `start` may have failed
+      w->thread.join();
   }
 }
 

@@ -13,10 +13,10 @@ namespace muster::common {
 /// Parsing more than this can take tens of milliseconds.
 inline constexpr std::size_t large_input_bytes = std::size_t{512} << 10U;
 
-/// Runs `job` in the worker pool. The job may use the caller's variables. If
-/// the queue is full this waits for room, so that a burst of requests is not
-/// refused; after 5 s it fails with `resource_exhausted` and the job has not
-/// run. An exception from the job becomes `internal`.
+/// Runs `job` in the worker pool. The job may use the caller's variables. Jobs
+/// queue within the limits of `worker_loop.hpp`; beyond them this fails with
+/// `resource_exhausted` and the job has not run. An exception from the job
+/// becomes `internal`.
 boost::asio::awaitable<result<void>> offload(std::function<void()> job);
 
 /// Offloads `job` if its input is large, and otherwise runs it at once.

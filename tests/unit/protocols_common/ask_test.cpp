@@ -1,11 +1,18 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <functional>
 #include <future>
+#include <memory>
+#include <stdexcept>
+#include <string>
+#include <thread>
 #include <vector>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/detached.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <boost/asio/use_future.hpp>
 
 #include <caf/send.hpp>
@@ -14,6 +21,8 @@
 #include "actors/api/burst.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 #include "tests/unit/http/fake_node.hpp"
 
 using namespace muster;
@@ -363,4 +372,88 @@ TEST_CASE("answers given in one burst arrive, and only after its end") {
     delete inbox;
     co_return count;
   }) == 3);
+}
+
+TEST_CASE("offloaded jobs queue in order, up to a limit") {
+  world w;
+  std::promise<void> refused;
+  std::promise<void> finished;
+  std::size_t last = 0;
+  std::size_t jobs_run = 0;
+  std::size_t out_of_order = 0;
+  std::size_t failures = 0;
+  std::size_t ended = 0;
+  const auto submit = [&](std::size_t number) -> awaitable<void> {
+    std::function<void()> job = [&, number] {
+      if (number == 0) // the queue fills behind the first job
+        refused.get_future().wait();
+      out_of_order += number < last ? 1 : 0;
+      last = number;
+      ++jobs_run;
+    };
+    const auto ran = co_await offload(std::move(job));
+    if (!ran && failures++ == 0)
+      refused.set_value();
+    if (++ended == worker_queue_max + 1)
+      finished.set_value();
+  };
+  for (std::size_t number = 0; number <= worker_queue_max; ++number)
+    w.pool.spawn(0, [&submit, number] { return submit(number); });
+  finished.get_future().wait();
+  w.pool.stop();
+  // A very slow machine may also reach the limit of the waiting time.
+  CHECK(jobs_run + failures == worker_queue_max + 1);
+  CHECK(failures >= 1);
+  CHECK(out_of_order == 0);
+}
+
+TEST_CASE("a task on a worker loop can ask, nest and throw") {
+  world w;
+  const auto to = w.a_service();
+  w.run([to]() -> awaitable<void> {
+    const auto caller = std::this_thread::get_id();
+    std::thread::id outer;
+    std::thread::id inner;
+    std::function<awaitable<void>()> nested = [&]() -> awaitable<void> {
+      inner = std::this_thread::get_id();
+      co_return;
+    };
+    std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
+      const auto counted = co_await ask(to, blank<api::count_watchers>());
+      CHECK(counted.has_value());
+      outer = std::this_thread::get_id();
+      const auto ran = co_await run_in_worker_loop(std::move(nested));
+      CHECK(ran.has_value());
+      throw std::runtime_error("from the task");
+    };
+    std::string caught;
+    try {
+      (void)co_await run_in_worker_loop(std::move(task));
+    } catch (const std::runtime_error& thrown) {
+      caught = thrown.what();
+    }
+    CHECK(caught == "from the task");
+    CHECK(outer != caller);
+    CHECK(inner == outer);
+    CHECK(std::this_thread::get_id() == caller);
+  });
+}
+
+TEST_CASE("a pool stops while a task waits on a worker loop") {
+  std::promise<void> waits;
+  const auto alive = std::make_shared<int>();
+  {
+    world w;
+    w.pool.spawn(0, [&waits, alive]() -> awaitable<void> {
+      std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
+        boost::asio::steady_timer timer(actor_bridge::here().io(), 1h);
+        waits.set_value();
+        co_await timer.async_wait(boost::asio::use_awaitable);
+      };
+      (void)co_await run_in_worker_loop(std::move(task));
+    });
+    waits.get_future().wait();
+    w.pool.stop(0ms);
+  }
+  CHECK(alive.use_count() == 1);
 }
