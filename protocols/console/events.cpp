@@ -13,6 +13,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "protocols/common/calls/actor_bridge.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/console/parts.hpp"
 #include "protocols/console/session.hpp"
@@ -86,21 +87,26 @@ awaitable<void> event_stream::look_at(std::size_t index) {
   const auto said =
       co_await parts_of(page_).to_apis->make(page_, one.wanted, why);
   const milliseconds pause = (now() - began) * pause_factor;
-  one.due = now() + std::clamp(pause, pause_min, pause_max);
-  // Refusals tell the time, which is no news.
-  const auto hash = said.status == 403
-                        ? said.status
-                        : std::hash<std::string>{}(said.body) + said.status;
-  if (std::exchange(one.told, hash) == hash)
-    co_return;
   std::string data;
-  common::json_out(data)
-      .object()
-      .member("call", index)
-      .member("status", said.status)
-      .member("body", said.body)
-      .end();
-  tell("answer", data);
+  std::function<void()> encode = [&] {
+    // Refusals tell the time, which is no news.
+    const auto hash = said.status == 403
+                          ? said.status
+                          : std::hash<std::string>{}(said.body) + said.status;
+    if (std::exchange(one.told, hash) == hash)
+      return;
+    common::json_out(data)
+        .object()
+        .member("call", index)
+        .member("status", said.status)
+        .member("body", said.body)
+        .end();
+  };
+  const auto ran =
+      co_await common::offload_if_large(said.body.size(), std::move(encode));
+  one.due = now() + std::clamp(pause, pause_min, pause_max);
+  if (ran && !data.empty())
+    tell("answer", data);
 }
 
 steady_time event_stream::begin_due_calls() {

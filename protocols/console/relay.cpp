@@ -10,6 +10,7 @@
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/http/request_audit.hpp"
 #include "protocols/http/request_call.hpp"
+#include "protocols/http/worker_call.hpp"
 
 namespace muster::console {
 
@@ -159,7 +160,15 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
                           page.metrics,
                           original.owner->parts.get(),
                           original.row};
-    made = co_await original.row->call(inner);
+    if (http::runs_on_io_thread(*original.row, request)) {
+      made = co_await original.row->call(inner);
+    } else {
+      http::worker_call in_worker(inner);
+      auto done = co_await in_worker.run();
+      if (!done)
+        co_return answer{503, done.error().message};
+      made = std::move(*done);
+    }
   }
   // Consul's handlers name their own token; the person says more.
   if (admission.who.by.who)

@@ -19,6 +19,7 @@
 #include "protocols/http/request_audit.hpp"
 #include "protocols/http/request_log.hpp"
 #include "protocols/http/request_trace.hpp"
+#include "protocols/http/worker_call.hpp"
 
 namespace muster::http {
 
@@ -206,10 +207,9 @@ asio::awaitable<response> request_call::answer(request& asked, requester& by) {
     co_await check_in_worker(asked);
   if (!refusal_)
     r = co_await call(asked, by);
-  const bool is_refused = refusal_.has_value();
-  if (is_refused)
+  if (refusal_)
     r = say_no(asked);
-  if (is_refused && has_large_body_ && home_.core().settings.audit)
+  if (has_large_body_ && home_.core().settings.audit)
     co_await audit_in_worker(asked, r);
   else
     audit(asked, r);
@@ -277,7 +277,17 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
                           core.registry.get(),
                           route_->owner->parts.get(),
                           &row};
-  auto made = co_await row.call(context);
+  std::optional<worker_call> in_worker;
+  response made;
+  if (runs_on_io_thread(row, asked)) {
+    made = co_await row.call(context);
+  } else {
+    auto done = co_await in_worker.emplace(context).run();
+    if (done)
+      made = std::move(*done);
+    else
+      refuse(refusal_kind::busy, std::move(done.error().message));
+  }
   if (made.live && !(held && held->refused())) {
     add_ids(asked, made);
     co_await by.send_live(made);
