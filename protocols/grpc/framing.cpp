@@ -17,8 +17,9 @@ namespace {
 /// connection.
 constexpr std::size_t status_text_max = 4 << 10;
 constexpr std::size_t inflate_step = 64 << 10;
-/// Inflating runs on the I/O thread, so a short message must not become a very
-/// long one.
+/// The messages of a stream are inflated on the I/O thread.
+constexpr std::size_t inflated_in_stream_max = std::size_t{4} << 20U;
+/// A short message must not become a very long one.
 constexpr std::size_t inflated_bytes_any_ratio = std::size_t{12} << 20U;
 constexpr std::size_t inflate_ratio_max = 16;
 
@@ -161,13 +162,24 @@ result<std::string_view> message_reader::decode(std::string_view whole) {
     return whole;
   if (head_[0] != 1 || coding_ != coding::gzip)
     return fail(errc::internal, "a message is compressed, but nobody said how");
+  if (leaves_compressed_)
+    return whole;
+  auto inflated = decompress(whole, inflated_in_stream_max);
+  if (!inflated)
+    forget();
+  return inflated;
+}
+
+result<std::string_view> message_reader::decompress(std::string_view whole,
+                                                    std::size_t limit) {
   const auto inflated_max =
       std::max(inflated_bytes_any_ratio, inflate_ratio_max * whole.size());
-  auto done = inflate_all(whole, std::min(bytes_max_, inflated_max), decoded_);
+  auto done =
+      inflate_all(whole, std::min({limit, bytes_max_, inflated_max}), decoded_);
   if (done)
     done = hold(decoded_.size());
   if (!done) {
-    forget();
+    std::string().swap(decoded_);
     return std::unexpected(std::move(done.error()));
   }
   given_ = true;

@@ -43,6 +43,14 @@ public:
   result<std::optional<std::string_view>> next(std::string_view& in);
   /// Makes a message that `next` just gave valid until `next` is called again.
   result<std::string_view> keep(std::string_view message);
+  /// From now on `next` gives messages as they were sent.
+  void leave_compressed() noexcept { leaves_compressed_ = true; }
+  /// Of the message that `next` gave last.
+  bool is_compressed() const noexcept { return head_[0] != 0; }
+  /// Inflates that message if the result has at most `limit` bytes. After a
+  /// failure it can be tried again.
+  result<std::string_view> decompress(std::string_view whole,
+                                      std::size_t limit);
   /// Frees the message that `next` gave last, so an idle stream holds nothing.
   void drop_message() {
     if (given_)
@@ -71,7 +79,8 @@ private:
   std::string kept_;     ///< its first pieces
   std::string decoded_;
   std::size_t permits_ = 0; ///< held for `kept_` and `decoded_`
-  bool given_ = false;      ///< a message in here was given out
+  bool leaves_compressed_ = false;
+  bool given_ = false; ///< a message in here was given out
 };
 
 /// Appends a message with its head.

@@ -1,9 +1,14 @@
 #include "protocols/grpc/unary_exchange.hpp"
 
 #include <array>
+#include <functional>
 #include <utility>
 
 #include <boost/asio/post.hpp>
+
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 
 namespace muster::rpc {
 
@@ -20,7 +25,9 @@ unary_exchange::unary_exchange(std::shared_ptr<server_core> core,
       peer_(to.client()), head_(to.take_head()),
       reader_(of, core_->settings.message_bytes_max, core_->bytes,
               core_->shares, *peer_),
-      has_deadline_(has_deadline) {}
+      has_deadline_(has_deadline) {
+  reader_.leave_compressed();
+}
 
 void unary_exchange::on_data(std::string_view bytes) {
   if (!to_)
@@ -53,8 +60,46 @@ void unary_exchange::on_end() {
     return stop_with({errc::unimplemented, "a unary call without a message"});
   if (!core_->calls.take())
     return stop_with({errc::resource_exhausted, "too many calls at a time"});
+  if (is_small())
+    return handle({});
+  common::io_pool::spawn_here(
+      [me = shared_from_this()] { return me->handle_large(); });
+}
+
+/// Inflates the request if it is small.
+bool unary_exchange::is_small() {
+  if (request_.size() > common::large_input_bytes)
+    return false;
+  if (!reader_.is_compressed())
+    return true;
+  const auto inflated = reader_.decompress(request_, common::large_input_bytes);
+  if (inflated)
+    request_ = *inflated;
+  return inflated.has_value();
+}
+
+void unary_exchange::handle(const result<void>& is_ready) {
   self_ = shared_from_this();
-  handle_(*this);
+  if (is_ready)
+    handle_(*this);
+  else
+    fail(is_ready.error());
+}
+
+boost::asio::awaitable<void> unary_exchange::handle_large() {
+  std::function<boost::asio::awaitable<void>()> task =
+      [this]() -> boost::asio::awaitable<void> {
+    result<std::string_view> whole = request_;
+    if (reader_.is_compressed())
+      whole = reader_.decompress(request_, core_->settings.message_bytes_max);
+    if (!whole)
+      co_return handle(std::unexpected(whole.error()));
+    request_ = *whole;
+    handle({});
+  };
+  const auto ran = co_await common::run_in_worker_loop(std::move(task));
+  if (!ran)
+    handle(ran);
 }
 
 void unary_exchange::on_expired() {

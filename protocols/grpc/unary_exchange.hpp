@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include <boost/asio/awaitable.hpp>
+
 #include "protocols/grpc/core.hpp"
 #include "protocols/grpc/framing.hpp"
 #include "protocols/http2/stream.hpp"
@@ -13,7 +15,8 @@ namespace muster::rpc {
 
 /// One unary call: reads its message, gives it to the product once the client
 /// has ended the request, and answers. The HTTP/2 stream holds it while that
-/// lives, and it holds itself while the product has it.
+/// lives, and it holds itself while the product has it. The product gets a
+/// large message on a worker loop.
 class unary_exchange final
     : public unary_call,
       public http2::exchange,
@@ -58,6 +61,9 @@ private:
       metadata_ = std::make_unique<answer_metadata>();
     return *metadata_;
   }
+  bool is_small();
+  void handle(const result<void>& is_ready);
+  boost::asio::awaitable<void> handle_large();
   void stop_with(const error& status);
   /// Runs `f(*to_)` on the connection's thread, if the stream is still there.
   template <class F>

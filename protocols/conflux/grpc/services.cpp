@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -12,6 +13,7 @@
 #include "actors/trace/propagation.hpp"
 #include "doors/conflux_v1.pb.h"
 #include "protocols/common/access/audit_record.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/given.hpp"
@@ -335,15 +337,27 @@ private:
   }
 
   awaitable<result<void>> subscribe() {
-    const auto wanted = parse<v1::WatchRequest>(std::exchange(request_, {}));
-    if (!wanted)
-      co_return std::unexpected(wanted.error());
+    const auto bytes = std::exchange(request_, {});
+    result<void> parsed;
     std::vector<std::string> keys;
-    for (const auto& one : wanted->configs_to_watch())
-      keys.push_back(one.tenant() + '/' + one.app() + '/' + one.env() + '/'
-                     + one.config_name());
+    bool confirms = false;
+    std::function<void()> read_keys = [&] {
+      const auto wanted = parse<v1::WatchRequest>(bytes);
+      if (!wanted) {
+        parsed = std::unexpected(wanted.error());
+        return;
+      }
+      confirms = wanted->confirm();
+      for (const auto& one : wanted->configs_to_watch())
+        keys.push_back(one.tenant() + '/' + one.app() + '/' + one.env() + '/'
+                       + one.config_name());
+    };
+    const auto ran =
+        co_await common::offload_if_large(bytes.size(), std::move(read_keys));
+    if (!ran || !parsed)
+      co_return ran ? parsed : ran;
     auto added = co_await watches_->add(std::move(keys));
-    if (added && wanted->confirm()) {
+    if (added && confirms) {
       v1::ChangeEvent first;
       first.set_event_type(v1::ChangeEvent::SUBSCRIBED);
       to_->write({.text = first.SerializeAsString()});

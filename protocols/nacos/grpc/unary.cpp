@@ -16,7 +16,7 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/offload.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
@@ -87,8 +87,6 @@ public:
     call_.fail(std::move(status));
   }
   bool decode();
-  /// Parses the body ahead of `open`. May run on another thread.
-  void parse_body() { parsed_ = common::parse_json(wire_.body, unary_json); }
   bool is_server_check_while_draining() const {
     return wire_.type == server_check
            && parts_.streams.node.state() == api::node_state::draining;
@@ -119,7 +117,6 @@ private:
   envelope wire_;
   const message_type* type_ = nullptr;
   std::shared_ptr<client> from_;
-  std::optional<result<common::json_document>> parsed_;
   common::json_document body_;
   access::caller caller_;
   api::request_meta meta_;
@@ -203,9 +200,7 @@ job::refusal_of(std::optional<common::overload> over) const {
 }
 
 std::optional<reply> job::read_body() {
-  if (!parsed_)
-    parse_body();
-  auto& body = *parsed_;
+  auto body = common::parse_json(wire_.body, unary_json);
   if (!body)
     return refusal(code::malformed, body.error().message);
   body_ = std::move(*body);
@@ -359,6 +354,21 @@ boost::asio::awaitable<void> run(std::shared_ptr<job> work) {
   work->answer(made);
 }
 
+/// Whether a small request can read much: lists of services, and AI resources.
+bool reads_much(const message_type& type) {
+  return type.name == "ServiceListRequest" || type.name.starts_with("Query")
+         || type.name.starts_with("Release");
+}
+
+boost::asio::awaitable<void> run_in_worker(std::shared_ptr<job> work) {
+  std::function<boost::asio::awaitable<void>()> task = [work] {
+    return run(work);
+  };
+  const auto ran = co_await common::run_in_worker_loop(std::move(task));
+  if (!ran)
+    work->fail(ran.error());
+}
+
 /// Answers at once, or lets a coroutine do it.
 void go_on(const std::shared_ptr<job>& work) {
   if (const auto quick = work->type().quick) {
@@ -368,7 +378,9 @@ void go_on(const std::shared_ptr<job>& work) {
       return;
     }
   }
-  common::io_pool::spawn_here([work] { return run(work); });
+  common::io_pool::spawn_here([work] {
+    return reads_much(work->type()) ? run_in_worker(work) : run(work);
+  });
 }
 
 boost::asio::awaitable<void> log_in(std::shared_ptr<job> work) {
@@ -385,7 +397,6 @@ bool too_long(const unary_parts& parts, const job& work) {
          && unescaped_size(work.bytes()) > parts.message_bytes_max;
 }
 
-/// Any thread.
 result<void> check_and_decode(const unary_parts& parts, job& work) {
   if (too_long(parts, work))
     return fail(errc::resource_exhausted,
@@ -420,19 +431,6 @@ void serve_decoded(const std::shared_ptr<job>& work, result<void> decoded) {
     go_on(work);
 }
 
-/// Parses in the worker pool.
-boost::asio::awaitable<void> serve_large(const unary_parts& parts,
-                                         std::shared_ptr<job> work) {
-  result<void> decoded;
-  std::function<void()> parse = [&] {
-    decoded = check_and_decode(parts, *work);
-    if (decoded)
-      work->parse_body();
-  };
-  const auto ran = co_await common::offload(std::move(parse));
-  serve_decoded(work, ran ? decoded : ran);
-}
-
 } // namespace
 
 std::size_t unescaped_size(std::string_view message) noexcept {
@@ -449,11 +447,7 @@ std::size_t unescaped_size(std::string_view message) noexcept {
 
 void serve_unary(const unary_parts& parts, rpc::unary_call& call) {
   const auto work = std::make_shared<job>(parts, call);
-  if (work->bytes().size() > common::large_input_bytes)
-    common::io_pool::spawn_here(
-        [&parts, work] { return serve_large(parts, work); });
-  else
-    serve_decoded(work, check_and_decode(parts, *work));
+  serve_decoded(work, check_and_decode(parts, *work));
 }
 
 } // namespace muster::nacos::remote

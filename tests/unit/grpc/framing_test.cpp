@@ -111,6 +111,26 @@ TEST_CASE("compressed messages: whole, damaged, too large, undeclared") {
   CHECK(read_all(framed("x", 2), 100, coding::gzip).size() == 1);
 }
 
+TEST_CASE("a message that is inflated later counts once it is inflated") {
+  const std::string text(50'000, 'a');
+  const auto packed = gzipped(text);
+  const auto body = framed(packed, 1);
+  common::permits memory(60'000);
+  message_reader reader(coding::gzip, 100'000, memory);
+  reader.leave_compressed();
+  std::string_view in = body;
+  const auto found = reader.next(in);
+  REQUIRE((found && *found));
+  CHECK(**found == packed);
+  CHECK(reader.is_compressed());
+  CHECK_FALSE(reader.decompress(packed, 40'000).has_value());
+  REQUIRE(memory.take(20'000));
+  CHECK_FALSE(reader.decompress(packed, 100'000).has_value());
+  memory.give(20'000);
+  CHECK(reader.decompress(packed, 100'000).value_or("") == text);
+  CHECK(memory.in_use() == text.size());
+}
+
 TEST_CASE("a message above the bound is refused by its head") {
   CHECK(
       read_all("\0\xFF\xFF\xFF\xFF"s, 5)
