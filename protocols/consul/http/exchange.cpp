@@ -8,6 +8,7 @@
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/offload.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/consul/http/config_keys.hpp"
 #include "protocols/consul/http/effects.hpp"
 #include "protocols/consul/http/monitoring.hpp"
@@ -63,6 +64,41 @@ bool is_expensive(const v1::endpoint& to, const v1::call& c,
          || (to.pattern.starts_with("/v1/query") && to.method != "GET");
 }
 
+bool has_many_keys(const catalog::book& in, std::string_view prefix) {
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+  const auto are_many = [&] {
+    return rows > common::large_list_rows
+           || bytes > 4 * common::large_input_bytes;
+  };
+  in.keys().visit(prefix, [&](const catalog::key& one) {
+    if (!one.name.starts_with(prefix))
+      return false;
+    ++rows;
+    bytes += one.name.size() + one.record.value().size();
+    return !are_many();
+  });
+  return are_many();
+}
+
+/// Whether a route that can block may have much to read. The listener leaves
+/// these routes on the I/O thread, and chooses the thread of all others.
+bool reads_many_rows(const v1::endpoint& to, const v1::call& c) {
+  if (!to.is(v1::blocks) || to.pattern.starts_with("/v1/session/info/"))
+    return false;
+  if (to.pattern.starts_with("/v1/kv/"))
+    return (c.has("recurse") || c.has("keys"))
+           && has_many_keys(*c.stored, c.name);
+  if (!to.pattern.starts_with("/v1/health/service/")
+      && !to.pattern.starts_with("/v1/catalog/service/"))
+    return true;
+  const auto& services = c.of_namespace ? c.of_namespace : c.merged;
+  const auto found = services->find_service(c.name);
+  // A name with a Nacos group is resolved by the handler.
+  return found ? found->instances.size() > common::large_list_rows
+               : c.name.contains("@@");
+}
+
 /// Calls a function again and again for as long as it lives.
 class ticker {
 public:
@@ -99,9 +135,11 @@ public:
   std::optional<reply> read();
   /// Whether the node has to do something before the handler may run.
   bool must_prepare() const {
-    return !by_.parts.is_announced || is_expensive_ || needs_leader();
+    return !by_.parts.is_announced || needs_leader();
   }
   reply decide();
+  /// False if the handler has to run in a worker.
+  bool decide_if_cheap(reply& into);
   awaitable<reply> prepare_and_decide();
   /// Does what the reply wants done, until there is an answer.
   awaitable<void> settle(reply& said);
@@ -132,6 +170,7 @@ private:
   bool has_unknown_token() const;
   void load_state();
   awaitable<reply> decide_in_worker();
+  awaitable<reply> list_configs_in_worker();
   reply go_on(const reply& after, const v1::outcome& done);
   awaitable<reply> take_over(handed_over what);
   awaitable<bool> watch(inbox& with, std::vector<std::string> names);
@@ -145,7 +184,6 @@ private:
   v1::query_options options_;
   bool is_of_configs_ = false;
   bool is_expensive_ = false;
-  bool is_in_worker_ = false; ///< another thread is using `call_`
   std::shared_ptr<const http::live_answer> live_;
 };
 
@@ -221,16 +259,45 @@ reply exchange::decide() {
   return v1::dispatch(to_, call_);
 }
 
-/// Handlers only read immutable snapshots, so any thread can run them.
-awaitable<reply> exchange::decide_in_worker() {
-  if (has_unknown_token())
-    co_return decide();
+bool exchange::decide_if_cheap(reply& into) {
+  if (has_unknown_token()) {
+    into = decide();
+    return true;
+  }
   load_state();
+  if (is_expensive_ || reads_many_rows(to_, call_))
+    return false;
+  into = v1::dispatch(to_, call_);
+  return true;
+}
+
+/// Handlers only read immutable snapshots, so any thread can run them. Work
+/// that any caller can cause has its own queue, so that lists do not wait for
+/// it.
+awaitable<reply> exchange::decide_in_worker() {
   reply said;
-  std::function<void()> job = [&] { said = v1::dispatch(to_, call_); };
-  is_in_worker_ = true;
-  const auto ran = co_await common::offload(std::move(job));
-  is_in_worker_ = false;
+  result<void> ran;
+  if (is_expensive_) {
+    std::function<void()> job = [&] { said = decide(); };
+    ran = co_await common::offload(std::move(job));
+  } else {
+    std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
+      said = decide();
+      co_return;
+    };
+    ran = co_await common::run_in_worker_loop(std::move(task));
+  }
+  if (!ran)
+    co_return unanswered(ran.error());
+  co_return said;
+}
+
+awaitable<reply> exchange::list_configs_in_worker() {
+  reply said;
+  std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
+    said = co_await serve_config(by_, call_, from_.request.verb);
+  };
+  const auto ran = co_await common::run_in_worker_loop(std::move(task));
   if (!ran)
     co_return unanswered(ran.error());
   co_return said;
@@ -246,9 +313,10 @@ awaitable<reply> exchange::prepare_and_decide() {
     if (!done)
       co_return v1::text_reply("No cluster leader", 500);
   }
-  if (is_expensive_)
-    co_return co_await decide_in_worker();
-  co_return decide();
+  reply said;
+  if (!decide_if_cheap(said))
+    said = co_await decide_in_worker();
+  co_return said;
 }
 
 reply exchange::go_on(const reply& after, const v1::outcome& done) {
@@ -283,6 +351,8 @@ awaitable<void> exchange::settle(reply& said) {
 awaitable<reply> exchange::take_over(handed_over what) {
   try {
     is_of_configs_ = what == handed_over::config;
+    if (is_of_configs_ && (call_.has("keys") || call_.has("recurse")))
+      co_return co_await list_configs_in_worker();
     if (is_of_configs_)
       co_return co_await serve_config(by_, call_, from_.request.verb);
     if (what == handed_over::machine)
@@ -328,14 +398,14 @@ awaitable<void> exchange::hold(reply& said) {
   const auto until = now() + options_.wait
                      + milliseconds(1 + v1::draw_number() % (spread + 1));
   const auto news = common::actor_bridge::here().open_inbox();
+  // Each thread resolves a token to its own object; this is the I/O thread's.
+  auto token = call_.who;
   std::unique_ptr<ticker> guard;
   if (call_.at.acl_enabled || needs_leader())
-    guard = std::make_unique<ticker>([this, &news] {
-      if (is_in_worker_)
-        return;
+    guard = std::make_unique<ticker>([this, &news, &token] {
       if ((!has_leader() && needs_leader())
           || (call_.at.acl_enabled
-              && call_.who != token_now(from_.node, call_.at, call_.secret)))
+              && token != token_now(from_.node, call_.at, call_.secret)))
         news->wake();
     });
   bool is_watching = false;
@@ -352,12 +422,17 @@ awaitable<void> exchange::hold(reply& said) {
     is_watching &= !news->take_lost();
     news->take_configs();
     news->take_overflow();
-    if (!has_leader() && !from_.client_gone())
-      said = co_await prepare_and_decide();
-    else if (is_expensive_)
-      said = co_await decide_in_worker();
-    else
-      said = decide();
+    const bool needs_preparing = !has_leader() && !from_.client_gone();
+    if (!needs_preparing && decide_if_cheap(said)) {
+      token = call_.who;
+    } else {
+      if (call_.at.acl_enabled)
+        token = token_now(from_.node, call_.at, call_.secret);
+      if (needs_preparing)
+        said = co_await prepare_and_decide();
+      else
+        said = co_await decide_in_worker();
+    }
     if (said.effect.index() != 0)
       co_await settle(said);
   } while (!query.is_news(said, now()) && now() < until
@@ -425,10 +500,8 @@ awaitable<http::response> exchange_with(common::context& from,
   auto said = one.read();
   if (said)
     co_return one.respond(std::move(*said));
-  if (one.must_prepare())
+  if (one.must_prepare() || !one.decide_if_cheap(said.emplace()))
     said = co_await one.prepare_and_decide();
-  else
-    said = one.decide();
   if (said->effect.index() != 0)
     co_await one.settle(*said);
   if (one.may_wait(*said))

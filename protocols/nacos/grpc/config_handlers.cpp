@@ -1,3 +1,6 @@
+#include <functional>
+
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/render_slots.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
@@ -126,6 +129,16 @@ reply answer_query(const request& r, const config_snapshot* s,
   return found;
 }
 
+bool has_large_content(const request& r, const config_snapshot* s,
+                       std::string_view tag) {
+  const auto is_large = [](const auto& version) {
+    return version && version->content.size() > common::large_input_bytes;
+  };
+  if (s == nullptr || s->grays.empty())
+    return s != nullptr && is_large(s->formal);
+  return is_large(choose_version(s, labels_of(r.from.info(), tag, {})).body);
+}
+
 } // namespace
 
 std::optional<reply> query_config_quickly(request& r) {
@@ -133,7 +146,7 @@ std::optional<reply> query_config_quickly(request& r) {
   if (auto refused = query.refused(r))
     return refused;
   const auto known = r.node.configs().find(query.names.key());
-  if (!known)
+  if (!known || has_large_content(r, known->get(), query.tag))
     return std::nullopt;
   return answer_query(r, known->get(), query.tag);
 }
@@ -142,8 +155,18 @@ awaitable<reply> query_config(request& r) {
   const config_query query(r);
   const auto loaded =
       co_await common::load_config(asker_of(r), query.names.key());
-  co_return loaded ? answer_query(r, loaded->get(), query.tag)
-                   : bad(r, loaded.error());
+  if (!loaded)
+    co_return bad(r, loaded.error());
+  if (!has_large_content(r, loaded->get(), query.tag))
+    co_return answer_query(r, loaded->get(), query.tag);
+  reply out;
+  std::function<void()> encode_content = [&] {
+    out = answer_query(r, loaded->get(), query.tag);
+  };
+  const auto ran = co_await common::offload(std::move(encode_content));
+  if (!ran)
+    co_return bad(r, ran.error());
+  co_return out;
 }
 
 // -- publish, remove ------------------------------------------------------------

@@ -24,6 +24,7 @@ awaitable<reply> change_instance(request& r);
 awaitable<reply> register_batch(request& r);
 awaitable<reply> change_persistent_instance(request& r);
 std::optional<reply> query_service(request& r);
+awaitable<reply> query_large_service(request& r);
 awaitable<reply> subscribe_service(request& r);
 awaitable<reply> list_service_names(request& r);
 

@@ -107,7 +107,7 @@ constexpr std::array table{
                read_group, nullptr, list_service_names, no_services,
                points::remote_list},
   message_type{"ServiceQueryRequest", "QueryServiceResponse", source::any,
-               read_naming, query_service, nullptr, no_info,
+               read_naming, query_service, query_large_service, no_info,
                points::remote_query},
   message_type{"SubscribeServiceRequest", "SubscribeServiceResponse",
                source::any, read_naming, nullptr, subscribe_service, no_info,

@@ -1,6 +1,7 @@
 #include <algorithm>
 
 #include <expected>
+#include <functional>
 #include <string_view>
 #include <tuple>
 
@@ -8,6 +9,9 @@
 #include "actors/core/naming/publication.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/calls/naming_command.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/common/calls/render_slots.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
@@ -232,6 +236,28 @@ reply with_info(const request& r, std::string_view before,
   return out;
 }
 
+/// Whether `with_info` would have to render a long list.
+bool renders_many_hosts(const naming::service_view* view,
+                        std::string_view clusters, bool healthy_only) {
+  return view != nullptr && view->hosts.size() > common::large_list_rows
+         && (!clusters.empty() || healthy_only
+             || !view->rendered.find(common::service_slot::grpc_list));
+}
+
+awaitable<reply> with_large_info(const request& r, std::string_view before,
+                                 const naming::service_view* view,
+                                 const service_key& key,
+                                 std::string_view clusters, bool healthy_only) {
+  reply out;
+  std::function<void()> render_info = [&] {
+    out = with_info(r, before, view, key, clusters, healthy_only);
+  };
+  const auto ran = co_await common::offload(std::move(render_info));
+  if (!ran)
+    co_return bad(r, ran.error());
+  co_return out;
+}
+
 naming::service_view_ptr view_of(const request& r, const service_key& key) {
   const auto slot = r.node.services().find(key.view());
   return slot ? slot->view() : nullptr;
@@ -247,7 +273,22 @@ std::optional<reply> query_service(request& r) {
   if (!names)
     return names.error();
   const auto view = view_of(r, *names);
+  if (renders_many_hosts(view.get(), clusters, healthy_only))
+    return std::nullopt;
   return with_info(r, {}, view.get(), *names, clusters, healthy_only);
+}
+
+awaitable<reply> query_large_service(request& r) {
+  json_fields in(r.body);
+  const auto clusters = in.text_or("cluster");
+  const auto healthy_only = in.flag("healthyOnly", false);
+  const auto names = read_service(r, in, needs_service::no, clusters);
+  if (!names)
+    co_return names.error();
+  const auto view = view_of(r, *names);
+  const std::string_view before;
+  co_return co_await with_large_info(r, before, view.get(), *names, clusters,
+                                     healthy_only);
 }
 
 awaitable<reply> subscribe_service(request& r) {
@@ -266,12 +307,18 @@ awaitable<reply> subscribe_service(request& r) {
     if (!done)
       co_return bad(r, done.error());
     const auto view = view_of(r, *names);
+    if (renders_many_hosts(view.get(), clusters, false))
+      co_return co_await with_large_info(r, before, view.get(), *names,
+                                         clusters, false);
     co_return with_info(r, before, view.get(), *names, clusters, false);
   }
   api::client_subscribe message{r.meta, *names, std::string{clusters}};
   const auto view = co_await ask_client(r, std::move(message));
   if (!view)
     co_return bad(r, view.error());
+  if (renders_many_hosts(view->get(), clusters, false))
+    co_return co_await with_large_info(r, before, view->get(), *names, clusters,
+                                       false);
   co_return with_info(r, before, view->get(), *names, clusters, false);
 }
 

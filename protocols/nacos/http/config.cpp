@@ -1,4 +1,5 @@
 #include "actors/core/model/config/managed.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/render_slots.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/common/text/json_out.hpp"
@@ -8,6 +9,7 @@
 #include "protocols/nacos/http/configs/handlers.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
+#include "protocols/nacos/http/render_in_worker.hpp"
 #include "protocols/nacos/http/transfer/routes.hpp"
 
 /// Configs: publish, get, delete.
@@ -262,12 +264,17 @@ awaitable<response> config_get_v2(context& c) {
     co_return error_reply(
         family::envelope, request,
         {404, wire_code::resource_not_found, std::string{absent_text}});
-  std::string content;
-  common::append_json_string(content, chosen.body->content);
-  auto answer = envelope(content);
-  answer.content_type = json_utf8_type;
-  add_config_headers(answer, **snapshot, chosen);
-  co_return answer;
+  const auto to_json = [&] {
+    std::string content;
+    common::append_json_string(content, chosen.body->content);
+    auto answer = envelope(content);
+    answer.content_type = json_utf8_type;
+    add_config_headers(answer, **snapshot, chosen);
+    return answer;
+  };
+  if (chosen.body->content.size() > common::large_input_bytes)
+    co_return co_await render_in_worker(request, family::envelope, to_json);
+  co_return to_json();
 }
 
 awaitable<response> config_publish_v2(context& c) {
@@ -298,7 +305,12 @@ awaitable<response> config_get_v3_client(context& c) {
   const auto chosen = choose_version(snapshot->get(), labels_of(request));
   if (!chosen.body)
     co_return soft_error(wire_code::resource_not_found);
-  co_return envelope(snapshot_json(**snapshot, chosen));
+  const auto to_json = [&] {
+    return envelope(snapshot_json(**snapshot, chosen));
+  };
+  if (chosen.body->content.size() > common::large_input_bytes)
+    co_return co_await render_in_worker(request, family::envelope, to_json);
+  co_return to_json();
 }
 
 } // namespace muster::nacos

@@ -1,5 +1,6 @@
 #include "protocols/common/access/authenticator.hpp"
 #include "protocols/common/calls/render_slots.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
@@ -10,6 +11,7 @@
 #include "protocols/nacos/http/naming_forms.hpp"
 #include "protocols/nacos/http/naming_switches.hpp"
 #include "protocols/nacos/http/read.hpp"
+#include "protocols/nacos/http/render_in_worker.hpp"
 #include "protocols/nacos/udp/agent.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
 
@@ -180,6 +182,10 @@ response cached_list(const naming::service_view& view) {
   write_service_info(out, view, {}, list_form_v1);
   return http::reply(view.rendered.keep(
       slot::http_list, http::render(json_reply(std::move(body)))));
+}
+
+bool has_many_hosts(const naming::service_view* view) {
+  return view != nullptr && view->hosts.size() > common::large_list_rows;
 }
 
 /// Tells later whether whoever polls may still read that service.
@@ -379,9 +385,17 @@ awaitable<response> instance_list_v1(context& c) {
   const auto wanted = selection_of(c.request.params(), "clusters");
   const auto view = view_of(c, *key);
   push_from_now_on(c, *key, wanted.clusters, view.get());
-  if (view && wanted.clusters.empty() && !wanted.healthy_only)
-    co_return cached_list(*view);
-  co_return json_reply(list_json(c, *key, view.get(), wanted, list_form_v1));
+  const bool is_usual = view && wanted.clusters.empty() && !wanted.healthy_only;
+  const auto render_list = [&] {
+    if (is_usual)
+      return cached_list(*view);
+    return json_reply(list_json(c, *key, view.get(), wanted, list_form_v1));
+  };
+  if (has_many_hosts(view.get())
+      && !(is_usual && view->rendered.find(slot::http_list)))
+    co_return co_await render_in_worker(c.request, family::naming_v1,
+                                        render_list);
+  co_return render_list();
 }
 
 awaitable<response> instance_list_v2(context& c) {
@@ -391,7 +405,13 @@ awaitable<response> instance_list_v2(context& c) {
   const auto wanted = selection_of(c.request.params(), "clusterName");
   const auto view = view_of(c, *key);
   push_from_now_on(c, *key, wanted.clusters, view.get());
-  co_return envelope(list_json(c, *key, view.get(), wanted, v2_list));
+  const auto render_list = [&] {
+    return envelope(list_json(c, *key, view.get(), wanted, v2_list));
+  };
+  if (has_many_hosts(view.get()))
+    co_return co_await render_in_worker(c.request, family::envelope,
+                                        render_list);
+  co_return render_list();
 }
 
 awaitable<response> instance_list_v3(context& c) {
@@ -399,18 +419,24 @@ awaitable<response> instance_list_v3(context& c) {
   if (!key)
     co_return error_reply(family::envelope, c.request, key.error());
   const auto view = view_of(c, *key);
-  std::string body;
-  json_out out(body);
-  out.array();
-  if (view) {
-    const auto wanted = selection_of(c.request.params(), "clusterName");
-    const auto chosen = naming::select(*view, wanted);
-    for (const auto& host : chosen.hosts)
-      write_instance(out, *host->shown, grouped_name(key->group, key->name),
-                     chosen.protect);
-  }
-  out.end();
-  co_return envelope(body);
+  const auto render_list = [&] {
+    std::string body;
+    json_out out(body);
+    out.array();
+    if (view) {
+      const auto wanted = selection_of(c.request.params(), "clusterName");
+      const auto chosen = naming::select(*view, wanted);
+      for (const auto& host : chosen.hosts)
+        write_instance(out, *host->shown, grouped_name(key->group, key->name),
+                       chosen.protect);
+    }
+    out.end();
+    return envelope(body);
+  };
+  if (has_many_hosts(view.get()))
+    co_return co_await render_in_worker(c.request, family::envelope,
+                                        render_list);
+  co_return render_list();
 }
 
 awaitable<response> instance_beat_v1(context& c) {

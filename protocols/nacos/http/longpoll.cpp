@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <functional>
 #include <span>
 #include <vector>
 
@@ -6,6 +7,7 @@
 
 #include "actors/api/tallies.hpp"
 #include "protocols/common/calls/config_wait.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/listening.hpp"
 #include "protocols/nacos/codec/names.hpp"
@@ -90,13 +92,23 @@ response poll_error(const http::request& request, const error& e) {
 
 awaitable<response> config_listen_v1(context& c) {
   const auto& request = c.request;
-  // Clients encode each word or the whole value once more.
-  const auto text =
-      common::url_decode(request.params().get("Listening-Configs"));
-  auto items = parse_listening(text);
+  std::string text;
+  result<std::vector<listened>> items;
+  std::optional<std::string> fault;
+  std::function<void()> read_items = [&] {
+    // Clients encode each word or the whole value once more.
+    text = common::url_decode(request.params().get("Listening-Configs"));
+    items = parse_listening(text);
+    if (items)
+      fault = check_items(*items, parts_of(c).rules);
+  };
+  const auto ran = co_await common::offload_if_large(request.body.size(),
+                                                     std::move(read_items));
+  if (!ran)
+    co_return poll_error(request, ran.error());
   if (!items)
     co_return poll_error(request, items.error());
-  if (auto fault = check_items(*items, parts_of(c).rules))
+  if (fault)
     co_return error_reply(family::config_v1, request,
                           illegal_name(std::move(*fault)));
   const auto labels = labels_of(request);
