@@ -1,10 +1,14 @@
 #include "actors/core/catalog/book.hpp"
 
 #include <algorithm>
+#include <cstddef>
+#include <memory>
 #include <optional>
 #include <set>
+#include <string_view>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include "actors/core/model/catalog/tables.hpp"
 #include "muster/query.pb.h"
@@ -76,25 +80,67 @@ bool has_renamed_service(const host& on) {
          });
 }
 
+/// The checks of a host by service ID, if this thread keeps asking about that
+/// host; null otherwise. Lists visit instances host by host, and a scan of all
+/// checks for each instance would take quadratic time. Valid until the next
+/// call.
+const std::vector<const pb::CheckRecord*>*
+checks_by_service(const std::shared_ptr<const host>& on) {
+  constexpr std::size_t few_checks = 32;
+  constexpr unsigned scans_max = 16;
+  if (on->checks.size() <= few_checks)
+    return nullptr;
+  thread_local std::weak_ptr<const host> last;
+  thread_local unsigned scans = 0;
+  thread_local std::vector<const pb::CheckRecord*> sorted;
+  if (last.owner_before(on) || on.owner_before(last)) {
+    last = on;
+    scans = 0;
+    sorted.clear();
+  }
+  if (sorted.empty() && ++scans > scans_max) {
+    for (const auto& [id, check] : on->checks)
+      sorted.push_back(check.get());
+    std::ranges::stable_sort(sorted, {}, &pb::CheckRecord::service_id);
+  }
+  return sorted.empty() ? nullptr : &sorted;
+}
+
+/// The checks of the instance's host, then its own, each in the order of IDs.
+template <class Visit>
+void visit_checks(const instance& one, const Visit& visit) {
+  const auto* sorted = checks_by_service(one.on);
+  const auto service_of = [](const pb::CheckRecord* check) {
+    return std::string_view(check->service_id());
+  };
+  for (const auto about :
+       {std::string_view{}, std::string_view(one.what->id())}) {
+    if (sorted != nullptr) {
+      for (const auto* check :
+           std::ranges::equal_range(*sorted, about, {}, service_of))
+        visit(*check);
+      continue;
+    }
+    for (const auto& [id, check] : one.on->checks)
+      if (check->service_id() == about)
+        visit(*check);
+  }
+}
+
 } // namespace
 
 std::vector<const pb::CheckRecord*> checks_of(const instance& one) {
   std::vector<const pb::CheckRecord*> out;
-  for (const auto about :
-       {std::string_view{}, std::string_view(one.what->id())})
-    for (const auto& [id, check] : one.on->checks)
-      if (check->service_id() == about)
-        out.push_back(check.get());
+  visit_checks(one,
+               [&out](const pb::CheckRecord& check) { out.push_back(&check); });
   return out;
 }
 
 pb::CheckRecord::Status status_of(const instance& one) {
   auto worst = pb::CheckRecord::PASSING;
-  for (const auto& [id, check] : one.on->checks)
-    if (check->status() < worst
-        && (check->service_id().empty()
-            || check->service_id() == one.what->id()))
-      worst = check->status();
+  visit_checks(one, [&worst](const pb::CheckRecord& check) {
+    worst = std::min(worst, check.status());
+  });
   return worst;
 }
 
