@@ -4,9 +4,9 @@
 #include <array>
 #include <limits>
 
+#include "actors/core/base/field_lengths.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
-#include "protocols/nacos/codec/field_lengths.hpp"
 #include "protocols/nacos/codec/names.hpp"
 
 namespace muster::nacos {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "actors/core/base/field_lengths.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/nacos/codec/field_lengths.hpp"
 #include "protocols/nacos/codec/heartbeat.hpp"
 
 namespace muster::nacos {
@@ -145,9 +145,12 @@ std::optional<std::string> check_names(const checked_names& n,
 
 std::optional<std::string> check_metadata(const naming::metadata_map& metadata,
                                           const request_rules& rules) {
-  if (!rules.check_parameters)
-    return std::nullopt;
   std::size_t length = 0;
+  if (!rules.check_parameters) {
+    for (const auto& [key, value] : metadata)
+      length += key.size() + value.size();
+    return check_count("metadata", length, std::size_t{1} << 20U, "bytes");
+  }
   for (const auto& [key, value] : metadata)
     length += java_length(key) + java_length(value);
   if (length <= rules.metadata_length_max)

@@ -2,10 +2,10 @@
 
 #include <openssl/rand.h>
 
+#include "actors/core/base/field_lengths.hpp"
 #include "protocols/common/calls/census.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/json_out.hpp"
-#include "protocols/nacos/codec/field_lengths.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/calls.hpp"
 #include "protocols/nacos/http/core_handlers.hpp"

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <set>
 
+#include "actors/core/base/field_lengths.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/health_checker.hpp"
@@ -23,6 +24,8 @@ using common::json_out;
 constexpr std::string_view no_selector =
     R"({"type":"none","contextType":"NONE"})";
 constexpr std::size_t v2_page_size_max = 500;
+constexpr std::size_t service_metadata_bytes_max = std::size_t{256} << 10U;
+constexpr std::size_t selector_bytes_max = std::size_t{64} << 10U;
 
 /// `serviceName` as v1's service calls miss it.
 or_error<service_key> v1_key(context& c) {
@@ -62,6 +65,10 @@ or_error<std::string> read_selector(std::string_view text) {
 /// `record`.
 or_error<pb::ServiceRecord> read_definition(const common::params& params,
                                             pb::ServiceRecord record) {
+  if (auto fault = check_lengths(
+          {{"metadata", params.get("metadata"), service_metadata_bytes_max},
+           {"selector", params.get("selector"), selector_bytes_max}}))
+    return refuse(invalid(std::move(*fault)));
   record.set_by_hand(true);
   if (const auto text = trim(params.get("protectThreshold")); !text.empty()) {
     const auto threshold = read_number(text);

@@ -1,3 +1,4 @@
+#include "actors/core/base/field_lengths.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/nacos/codec/health_checker.hpp"
 #include "protocols/nacos/codec/names.hpp"
@@ -14,6 +15,8 @@ using command_ptr = std::shared_ptr<const pb::Command>;
 
 constexpr std::size_t checker_bytes_max = 4'096;
 constexpr std::size_t clusters_max = 1'000;
+/// All clusters of a service are stored in one record.
+constexpr std::size_t cluster_metadata_bytes_max = 16'384;
 
 or_error<pb::ClusterRecord> read_settings(const context& c) {
   if (const auto given = need_all(c,
@@ -38,6 +41,9 @@ or_error<pb::ClusterRecord> read_settings(const context& c) {
     return refuse(to_api_error(checker.error()));
   if (*port == 0 && !*at_own_port && checker->kind != naming::check_kind::none)
     return refuse(invalid("checkPort 0 cannot be probed"));
+  if (auto fault = check_lengths(
+          {{"metadata", params.get("metadata"), cluster_metadata_bytes_max}}))
+    return refuse(invalid(std::move(*fault)));
   const auto metadata =
       read_metadata(params.get("metadata"), wire_code::service_metadata_error);
   if (!metadata)

@@ -1,5 +1,7 @@
 #include "protocols/consul/v1/base/documents.hpp"
 
+#include "protocols/consul/v1/base/lengths.hpp"
+
 namespace muster::consul::v1 {
 
 json::object shown(const catalog::document& one) {
@@ -37,6 +39,12 @@ edit& edit::put(std::string_view sort, std::string_view name, json::object body,
   body.stable_erase("ModifyIndex");
   auto& one = write(sort, name);
   one.set_body(json::serialize(body));
+  // An entry that an older version stored can always be made smaller.
+  const auto* stored = seen_.find_document(sort, name);
+  if (stored == nullptr)
+    limit_length("The entry's name", name);
+  if (stored == nullptr || one.body().size() > stored->record.body().size())
+    limit_length("The entry", one.body(), record_bytes_max);
   one.set_session(std::string(session));
   return *this;
 }

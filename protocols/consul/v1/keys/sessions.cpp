@@ -88,6 +88,7 @@ pb::SessionRecord read_session(const call& c, const json::object& given) {
       out.add_host_checks(std::move(id));
   for (const auto& each : objects_of(given, "ServiceChecks"))
     out.add_service_checks(text_of(each, "ID"));
+  limit_record("The session", out);
   return out;
 }
 

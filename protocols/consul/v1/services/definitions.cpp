@@ -206,6 +206,8 @@ pb::CheckRecord read_agent_check(const call& c, const json::object& given,
   out.set_service_id(text_of(given, "ServiceID"));
   out.set_type(groups::lower(sort));
   *out.mutable_probe() = read_probe(c, given, sort);
+  limit_length("Check Notes", out.notes(), notes_length_max);
+  limit_record("The check", out);
   require_mirrored(c, out.probe());
   const auto text = [&](std::string_view name) {
     const auto span = span_of(given, name);

@@ -148,6 +148,7 @@ pb::HostRecord read_host(const json::object& given) {
       out.meta().empty()
       && (given.contains("Meta") || given.contains("NodeMeta")));
   out.set_locality(text_if_any(object_of(given, "Locality")));
+  limit_record("The node", out);
   return out;
 }
 
@@ -187,6 +188,7 @@ pb::HostedServiceRecord read_service(const json::object& given,
   if (flag_of(object_of(given, "Connect"), "Native"))
     out.set_connect(R"({"Native":true})");
   out.set_locality(text_if_any(object_of(given, "Locality")));
+  limit_record("The service", out);
   if (out.kind() == proxy_kind)
     check_proxy(out, status);
   return out;
@@ -206,6 +208,8 @@ pb::CheckRecord read_check(const json::object& given) {
     refuse(400, "Invalid check status: '" + word + "'");
   out.set_notes(text_of(given, "Notes"));
   out.set_output(text_of(given, "Output"));
+  limit_length("Check Notes", out.notes(), notes_length_max);
+  limit_length("Check Output", out.output(), notes_length_max);
   out.set_service_id(text_of(given, "ServiceID"));
   out.set_type(text_of(given, "Type"));
   out.set_interval(text_of(given, "Interval"));
@@ -219,6 +223,7 @@ pb::CheckRecord read_check(const json::object& given) {
     if (out.type().empty() && definition.contains(type))
       out.set_type(groups::lower(type));
   out.set_definition(text_if_any(definition));
+  limit_record("The check", out);
   return out;
 }
 

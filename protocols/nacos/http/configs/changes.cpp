@@ -1,4 +1,4 @@
-#include "protocols/nacos/codec/field_lengths.hpp"
+#include "actors/core/base/field_lengths.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/configs/capacity.hpp"
