@@ -30,6 +30,7 @@ LOGIN = "/nacos/v3/auth/user/login"
 PASSWORD = "Right-pass-1"
 SECRET = "7d1c2f0e-5b7a-4c1d-9e3f-2a6b8c0d4e51"
 MANAGER = {"X-Consul-Token": SECRET}
+CPU_NS, WAKES = 0, 2  # columns of a thread's schedstat
 
 
 def send(port: int, method: str, target: str, body: str | bytes = b"",
@@ -49,6 +50,11 @@ class Node:
     def __init__(self, server: Server, ports: list[int]) -> None:
         self.server = server
         self.consul, self.shared, _, self.console = ports
+        # Worker threads are started on first use, after all of these.
+        self.first_threads = set(self.cpu_by_thread())
+
+    def sdk(self) -> "Sdk":
+        return Sdk(self.server.host, self.server.sdk_port, TIMEOUT_S, "naming")
 
     def form(self, method: str, target: str, **fields: str) -> tuple[int, bytes]:
         return send(self.server.port, method, target, urllib.parse.urlencode(fields), FORM)
@@ -61,12 +67,27 @@ class Node:
         return sum(int(float(line.split()[-1])) for line in text.splitlines()
                    if line.startswith("muster_http_body_bytes"))
 
-    def cpu_by_thread(self) -> dict[str, int]:
+    def thread_stat(self, column: int) -> dict[str, int]:
         out = {}
         for task in Path(f"/proc/{self.server.pid}/task").iterdir():
             with contextlib.suppress(OSError):  # the thread has ended
-                out[task.name] = int((task / "schedstat").read_text().split()[0])
+                out[task.name] = int((task / "schedstat").read_text().split()[column])
         return out
+
+    def cpu_by_thread(self) -> dict[str, int]:
+        return self.thread_stat(CPU_NS)
+
+    def cpu_since(self, before: dict[str, int]) -> dict[str, int]:
+        return {thread: ns - before.get(thread, 0) for thread, ns in self.cpu_by_thread().items()}
+
+    @contextlib.contextmanager
+    def working_in_workers(self, what: str) -> Iterator[None]:
+        """Idle workers use next to no CPU time; the work of these tests takes milliseconds."""
+        before = self.cpu_by_thread()
+        yield
+        wait_until(lambda: sum(ns for thread, ns in self.cpu_since(before).items()
+                               if thread not in self.first_threads) > 300_000,
+                   10, f"a worker has run {what}")
 
 
 @contextlib.contextmanager
@@ -84,7 +105,7 @@ def running(*args: str) -> Iterator[Node]:
                 socket.create_connection(("127.0.0.1", port), 1).close()
         except OSError:
             return False
-        return send(ports[0], "GET", "/v1/acl/token/self", headers=MANAGER)[0] == 200
+        return send(ports[0], "GET", "/v1/kv/missing", headers=MANAGER)[0] == 404
 
     with Server(args=args, settings=settings, ready_s=TIMEOUT_S) as server:
         wait_until(are_open, TIMEOUT_S, "all ports are open")
@@ -107,21 +128,14 @@ class Sdk(h2.GrpcConnection):
             self._socket.sendall(self._frame(h2.DATA, 0, self._stream, piece))
         return int(self._stream)
 
+    def finish(self, stream: int) -> bytes:
+        self._socket.sendall(self._frame(h2.DATA, h2.END_STREAM, stream))
+        return bytes(self._answer(stream))
+
     def call_with(self, kind: str, body: bytes) -> Any:
         payload = encode(kind, {}, "127.0.0.1", body)
         stream = self.begin(b"\0" + struct.pack("!I", len(payload)) + payload)
-        self._socket.sendall(self._frame(h2.DATA, h2.END_STREAM, stream))
-        return decode(self._answer(stream)[5:])[1]
-
-    def refused_streams(self) -> set[int]:
-        """The open calls that have a response by the time a later call has one."""
-        last = self.begin(self._payload("HealthCheckRequest", {}))
-        self._socket.sendall(self._frame(h2.DATA, h2.END_STREAM, last))
-        refused = set()
-        while (frame := self._read_frame())[2] != last:
-            if frame[0] == h2.HEADERS:
-                refused.add(frame[2])
-        return refused
+        return decode(self.finish(stream)[5:])[1]
 
 
 def announce(port: int, stack: contextlib.ExitStack) -> socket.socket:
@@ -180,19 +194,22 @@ def unfinished_bodies_leave_room() -> None:
         assert send(port, "POST", CONFIGS, form, FORM) == (200, b"true")
 
 
-def inflated_messages_count() -> None:
+def large_messages_are_inflated_in_workers() -> None:
     def compressed(size: int) -> bytes:
-        packed = gzip.compress(bytes(size))
+        body = b'{"a":"%b"}' % (b"x" * size)
+        packed = gzip.compress(encode("HealthCheckRequest", {}, "127.0.0.1", body))
         return b"\1" + struct.pack("!I", len(packed)) + packed
 
     encoding = h2.literal("grpc-encoding", "gzip")
-    with (Server(ready_s=TIMEOUT_S) as node,
-          contextlib.closing(Sdk(node.host, node.sdk_port, TIMEOUT_S)) as sdk):
-        too_large = sdk.begin(compressed(13 * MIB), encoding)
-        message = compressed(12 * MIB)
-        streams = [sdk.begin(message, encoding) for _ in range(22)]
-        # 21 of them fit into the 256 MiB of one address.
-        assert sdk.refused_streams() == {too_large, streams[-1]}
+    with running() as node, contextlib.closing(node.sdk()) as sdk:
+        def call(size: int) -> bytes:
+            return sdk.finish(sdk.begin(compressed(size), encoding))
+
+        assert decode(call(1000)[5:])[1]["resultCode"] == 200
+        with node.working_in_workers("inflating"):
+            assert decode(call(9 * MIB)[5:])[1]["resultCode"] == 200
+        # More than 12 MiB from a few kilobytes: a status without a message.
+        assert call(13 * MIB) == b""
 
 
 def expensive_steps_run_in_workers() -> None:
@@ -204,7 +221,7 @@ def expensive_steps_run_in_workers() -> None:
         main = node.server.port
 
         def by_grpc() -> int:
-            with contextlib.closing(Sdk(node.server.host, node.server.sdk_port, TIMEOUT_S)) as sdk:
+            with contextlib.closing(node.sdk()) as sdk:
                 return int(sdk.call_with("HealthCheckRequest", b'{"a":%b}' % zeros)["resultCode"])
 
         requests: dict[str, tuple[Callable[[], int], int]] = {
@@ -220,14 +237,95 @@ def expensive_steps_run_in_workers() -> None:
                                      b'{"a":%b}' % zeros, JSON)[0], 400),
             "GraphQL": (lambda: send(node.shared, "POST", "/api/v1/graphql", schema, JSON)[0], 200),
         }
-        # Worker threads are started on first use, after all I/O threads.
-        older = set(node.cpu_by_thread())
         for name, (request, expected) in requests.items():
             before = node.cpu_by_thread()
             assert request() == expected, name
-            used = {thread: ns - before.get(thread, 0)
-                    for thread, ns in node.cpu_by_thread().items()}
-            assert max(used, key=used.__getitem__) not in older, (name, used)
+            used = node.cpu_since(before)
+            assert max(used, key=used.__getitem__) not in node.first_threads, (name, used)
+
+
+def only_frequent_requests_run_on_io_threads() -> None:
+    with running() as node:
+        main = node.server.port
+        assert node.form("POST", CONFIGS, dataId="a", group="g", content="x")[0] == 200
+        frequent = [
+            (main, f"{CONFIGS}?dataId=a&group=g"), (main, "/health/ready"),
+            (main, "/nacos/v1/ns/instance/list?serviceName=s"), (node.consul, "/v1/kv/k?recurse"),
+            (node.consul, "/v1/health/service/s"), (node.shared, "/configs/a/default/application"),
+            (node.shared, "/api/v1/fetch/config/t/a/e/n"),
+            (node.shared, "/api/v1/memory/users/u/keys/k")]
+        others = [
+            (main, f"{CONFIGS}?search=blur&dataId=&group=&pageNo=1&pageSize=9"),
+            (main, "/nacos/v1/ns/service/list?pageNo=1&pageSize=9"),
+            (main, "/nacos/v2/ns/client/list"), (node.consul, "/v1/catalog/nodes"),
+            (node.consul, "/v1/agent/services"), (node.shared, "/openapi/v1/apps"),
+            (node.shared, "/api/v1/mgt/configs"), (node.console, "/ui/api/session")]
+
+        def wakes_of_workers(port: int, target: str) -> int:
+            before = node.thread_stat(WAKES)
+            for _ in range(20):
+                assert send(port, "GET", target)[0] < 500, target
+            return sum(count - before.get(thread, 0)
+                       for thread, count in node.thread_stat(WAKES).items()
+                       if thread not in node.first_threads)
+
+        assert [target for port, target in frequent if wakes_of_workers(port, target) >= 10] == []
+        assert [target for port, target in others if wakes_of_workers(port, target) < 10] == []
+
+
+def long_lists_are_rendered_in_workers() -> None:
+    count = 2100
+    instances = [{"ip": "127.0.0.1", "port": n + 1, "metadata": {"k": "v" * 500}}
+                 for n in range(count)]
+    service = {"serviceName": "big", "groupName": "DEFAULT_GROUP", "namespace": "public"}
+    value = base64.b64encode(bytes(300_000)).decode()
+    with running() as node, contextlib.ExitStack() as stack:
+        main = node.server.port
+
+        def listed(port: int, target: str, word: bytes) -> int:
+            return send(port, "GET", target, headers=MANAGER)[1].count(word)
+
+        for first in range(0, count, 700):  # a connection can register 1000
+            sdk = stack.enter_context(contextlib.closing(node.sdk()))
+            batch = {"type": "batchRegisterInstance", "instances": instances[first:first + 700]}
+            answer = sdk.call_with("BatchInstanceRequest", json.dumps(service | batch).encode())
+            assert answer["resultCode"] == 200, answer
+        wait_until(lambda: listed(node.consul, "/v1/catalog/service/big", b"ServicePort") == count,
+                   TIMEOUT_S, "Consul shows the instances")
+        for n in range(10):
+            write = {"KV": {"Verb": "set", "Key": f"k/{n}", "Value": value}}
+            assert node.manage("/v1/txn", [write])[0] == 200
+        for port, target, word, rows in [
+                (main, "/nacos/v1/ns/instance/list?serviceName=big", b'"port"', count),
+                (main, "/nacos/v2/ns/instance/list?serviceName=big", b'"port"', count),
+                (main, "/nacos/v3/client/ns/instance/list?serviceName=big", b'"port"', count),
+                (node.consul, "/v1/health/service/big", b'"Service":{', count),
+                (node.consul, "/v1/health/service/big?passing&index=1", b'"Service":{', count),
+                (node.consul, "/v1/kv/k?recurse", b'"Key"', 10)]:
+            with node.working_in_workers(target):
+                assert listed(port, target, word) == rows, target
+        # All instances are on one node, whose checks are then found through an index.
+        health = json.loads(send(node.consul, "GET", "/v1/health/service/big", headers=MANAGER)[1])
+        assert [[check["ServiceID"] for check in row["Checks"] if check["ServiceID"]]
+                for row in health] == [[row["Service"]["ID"]] for row in health]
+        for kind, more in (("ServiceQueryRequest", {"cluster": "DEFAULT"}),
+                           ("SubscribeServiceRequest", {"clusters": "DEFAULT", "subscribe": True})):
+            with node.working_in_workers(kind):
+                assert len(sdk.call(kind, service | more)[1]["serviceInfo"]["hosts"]) == count
+
+
+def searches_match_long_patterns() -> None:
+    def found(**fields: str) -> Any:
+        query = urllib.parse.urlencode({"pageNo": 1, "pageSize": 9, "search": "blur"} | fields)
+        status, body = send(node.server.port, "GET", f"/nacos/v3/admin/cs/config/list?{query}")
+        return json.loads(body)["data"]["totalCount"] if status == 200 else body
+
+    with running() as node:
+        content = "a" * MIB + "b"
+        assert node.form("POST", CONFIGS, dataId="ab", group="g", content=content)[0] == 200
+        counts = [found(configDetail=f"*{'a' * 2000}{last}*") for last in "bc"]
+        assert counts == [1, 0], counts
+        assert [found(dataId=name) for name in ("**a***b**", "**b**a", "a**")] == [1, 0, 1]
 
 
 def transactions_stop_at_the_read_limit() -> None:
@@ -254,6 +352,9 @@ def consul_fields_have_limits() -> None:
     ttl = {"TTL": "1h"}
     probe = {"HTTP": "http://127.0.0.1:1/", "Interval": "1h"}
     service, catalog = "/v1/agent/service/register", "/v1/catalog/register"
+    host = {"Node": "h", "Address": "127.0.0.1"}
+    defaults = {"Kind": "service-defaults"}
+    kib = "x" * 1024
     # The target, the body for a size, and the largest size that is accepted.
     limits: list[tuple[str, Callable[[int], Any], int]] = [
         (service, lambda n: {"Name": "n" * n, "Check": ttl}, 4096),
@@ -265,7 +366,18 @@ def consul_fields_have_limits() -> None:
         (catalog, lambda n: {"Node": "n" * n, "Address": "127.0.0.1"}, 4096),
         (catalog, lambda n: {"Node": "n", "Address": "127.0.0.1",
                              "Checks": [{"Name": f"c{at}"} for at in range(n)]}, 256),
+        (service, lambda n: {"Name": "f", "Check": ttl | {"Notes": "n" * n}}, 131_072),
+        (catalog, lambda n: host | {"Check": {"Name": "c", "Notes": "n" * n}}, 131_072),
+        (catalog, lambda n: host | {"Check": {"Name": "c", "Output": "o" * n}}, 131_072),
+        ("/v1/config", lambda n: defaults | {"Name": "n" * n}, 4096),
         ("/v1/session/create", lambda n: {"Name": "s" * n}, 4096),
+        # Whole records, in KiB.
+        (service, lambda n: {"Name": "g", "SocketPath": kib * n}, 511),
+        (service, lambda n: {"Name": "h", "Check": probe | {"Body": kib * n}}, 511),
+        (catalog, lambda n: host | {"NodeMeta": {"k": kib * n}}, 511),
+        (catalog, lambda n: host | {"Check": {"Name": "c", "Type": kib * n}}, 511),
+        ("/v1/config", lambda n: defaults | {"Name": "a", "Meta": {"k": kib * n}}, 511),
+        ("/v1/acl/token", lambda n: {"Description": kib * n}, 511),
         ("/v1/txn", lambda n: [{"KV": {"Verb": "set", "Key": "k" * n}}], 16_384)]
     with running() as node:
         for target, body_of, most in limits:
@@ -273,6 +385,11 @@ def consul_fields_have_limits() -> None:
             assert accepted[0] == 200, (target, most, accepted[1][:200])
             assert refused[0] in (400, 409) and b"at most" in refused[1], (target, most, refused)
         assert node.manage("/v1/kv/" + "k" * 16_385, "")[0] == 400
+        assert b"at most" in node.manage("/v1/session/create", {"NodeChecks": [kib] * 512})[1]
+        # All intentions of a destination are one entry.
+        intention = "/v1/connect/intentions/exact?destination=d&source="
+        assert [node.manage(intention + source, {"Action": "allow", "Description": kib * 300})[0]
+                for source in "aab"] == [200, 200, 400]
         slow = r"\pL{20}"
         query = {"Name": "q", "Service": {"Service": "s"},
                  "Template": {"Type": "name_prefix_match", "Regexp": slow}}
@@ -296,6 +413,22 @@ def nacos_fields_have_limits() -> None:
             refused = node.form("POST", target, **fields | {name: "x" * (most + 1)})
             assert refused[0] == 400 and b"at most %d" % most in refused[1], (name, refused)
             assert node.form("POST", target, **fields | {name: "x" * most})[0] == 200, name
+        cluster = {"clusterName": "c", "checkPort": "1", "useInstancePort4Check": "true",
+                   "healthChecker": '{"type":"NONE"}'}
+        for method, route, fields, most in (
+                ("PUT", "service", {"protectThreshold": "0"}, 262_144),
+                ("PUT", "cluster", cluster, 16_384)):
+            assert [node.form(method, f"/nacos/v1/ns/{route}", serviceName="s", **fields,
+                              metadata="k=" + "x" * (size - 2))[0]
+                    for size in (most, most + 1)] == [200, 400], route
+        selector = json.dumps({"type": "label", "expression": "x" * 65_536})
+        assert b"at most 65536" in node.form("POST", "/nacos/v1/ns/service", serviceName="t",
+                                             selector=selector)[1]
+        with contextlib.closing(node.sdk()) as sdk:
+            large = {"serviceName": "u", "groupName": "g", "type": "registerInstance",
+                     "instance": {"ip": "127.0.0.1", "port": 1, "metadata": {"k": "x" * MIB}}}
+            answer = sdk.call_with("InstanceRequest", json.dumps(large).encode())
+            assert "at most 1048576" in answer["message"], answer
         removal = {"dataId": "a", "group": "g", "src_user": "x" * 8193}
         assert node.form("DELETE", CONFIGS, **removal)[0] == 400
         assert send(node.server.port, "GET", f"{CONFIGS}?dataId=a&group=g") == (200, b"x")
@@ -307,6 +440,8 @@ def nacos_fields_have_limits() -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(run_checks([unfinished_bodies_leave_room, inflated_messages_count,
-                         expensive_steps_run_in_workers, transactions_stop_at_the_read_limit,
+    sys.exit(run_checks([unfinished_bodies_leave_room, large_messages_are_inflated_in_workers,
+                         expensive_steps_run_in_workers, only_frequent_requests_run_on_io_threads,
+                         long_lists_are_rendered_in_workers, searches_match_long_patterns,
+                         transactions_stop_at_the_read_limit,
                          consul_fields_have_limits, nacos_fields_have_limits]))

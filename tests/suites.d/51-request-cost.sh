@@ -2,7 +2,7 @@
 # about: one client cannot use up the memory for bodies or hold an I/O thread; stored fields have limits
 # needs: release
 # cpu: 0.8
-# seconds: 10
+# seconds: 15
 # asan: long
 # tsan: yes
 # covers: tests/robustness/request_cost.py protocols/
