@@ -73,7 +73,21 @@ awaitable<result<model::outcome>>
 change_service(asker by, const service_key& key,
                std::shared_ptr<const pb::Command> command) {
   const auto make = [&] { return api::change_service{by.meta, command}; };
-  auto answer = co_await ask_service(by, key, make);
+  // As `ask_service`, but a write that has waited for a leader in vain is not
+  // repeated: the deadline would turn "not done" into an unknown outcome.
+  constexpr milliseconds retry_within{500};
+  if (const auto slot = by.node.services().find(key.view())) {
+    const auto began = by.node.time().steady();
+    auto first = co_await ask(slot->actor(), make());
+    if (first || first.error().code != errc::unavailable
+        || by.node.time().steady() - began >= retry_within)
+      co_return checked(std::move(first));
+  }
+  api::open_service open{by.meta, key};
+  const auto opened = co_await ask(by.node.namespaces(), std::move(open));
+  if (!opened)
+    co_return std::unexpected(opened.error());
+  auto answer = co_await ask(opened->slot->actor(), make());
   co_return checked(std::move(answer));
 }
 
