@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <memory>
+#include <string>
 #include <string_view>
 #include <utility>
 
@@ -37,7 +38,7 @@ const health_parts& parts_of(const context& c) {
 
 /// A probe leaves a question with every loop, and later ones see whether it was
 /// answered: none waits, and nothing piles up at a loop that hangs.
-std::string_view loop_trouble(const context& c) {
+std::string loop_trouble(const context& c) {
   const auto& parts = parts_of(c);
   const auto now = c.node.time().steady();
   bool hangs = false;
@@ -52,35 +53,37 @@ std::string_view loop_trouble(const context& c) {
   return hangs ? "an event loop does not answer" : "";
 }
 
-std::string_view node_trouble(const context& c) {
-  const auto now = c.node.state();
-  return now == node_state::starting   ? "the node is starting"
-         : now == node_state::draining ? "the node is stopping"
-                                       : "";
+std::string node_trouble(const context& c) {
+  return c.node.state() != node_state::impaired
+             ? parts_of(c).from.not_ready_reason()
+             : "";
 }
 
-std::string_view storage_trouble(const context& c) {
-  return c.node.state() == node_state::impaired ? "nothing can be stored" : "";
+std::string storage_trouble(const context& c) {
+  return c.node.state() == node_state::impaired
+             ? parts_of(c).from.not_ready_reason()
+             : "";
 }
 
-std::string_view cluster_trouble(const context& c) {
+std::string cluster_trouble(const context& c) {
   return parts_of(c).from.leaderless_for(leaderless_max) != 0
-             ? "a partition has no leader"
+             ? "a partition has no leader; check that a majority of the "
+               "members is running and connected"
              : "";
 }
 
 struct component {
   std::string_view name;
-  std::string_view (*trouble)(const context&);
+  std::string (*trouble)(const context&);
 };
 constexpr component components[] = {{"node", &node_trouble},
                                     {"storage", &storage_trouble},
                                     {"cluster", &cluster_trouble},
                                     {"loops", &loop_trouble}};
 
-std::string_view first_trouble(const context& c) {
+std::string first_trouble(const context& c) {
   for (const auto& each : components)
-    if (const auto found = each.trouble(c); !found.empty())
+    if (auto found = each.trouble(c); !found.empty())
       return found;
   return {};
 }

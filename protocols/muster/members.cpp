@@ -63,10 +63,15 @@ awaitable<response> change(context& c, change_kind kind) {
     co_return answer_of({errc::failed_precondition,
                             "this node stands alone: start it with "
                             "--members to make it a cluster"});
+  const auto address = cluster::address_text(who->host, who->http_port);
   api::change_member message{c.request.meta, kind, std::move(*who)};
   const auto done = co_await common::ask(placement, std::move(message));
   if (!done)
     co_return answer_of(done.error());
+  // The text of a refusal is stored with the command, so it cannot change.
+  if (done->code == errc::not_found)
+    co_return answer_of(
+        {done->code, address + " is not a member of this cluster"});
   if (done->code != errc::ok)
     co_return answer_of({done->code, done->message});
   std::string body;

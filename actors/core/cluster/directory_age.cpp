@@ -74,8 +74,13 @@ bool note_age(pb::KnownDirectories& known, const pb::PeerHello& theirs) {
     last = std::prev(all.end());
   } else if (last->incarnation() == theirs.incarnation()
              && last->last().age() >= now.age()) {
-    return false;
+    // Earlier releases stored the age without the command set.
+    if (last->command_set() != 0 || theirs.command_set() == 0)
+      return false;
+    last->set_command_set(theirs.command_set());
+    return true;
   }
+  last->set_command_set(theirs.command_set());
   last->set_incarnation(theirs.incarnation());
   *last->mutable_last() = now;
   return true;

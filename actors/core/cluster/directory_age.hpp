@@ -26,8 +26,8 @@ void grow_older(pb::DirectoryAge& directory, std::uint64_t process);
 result<void> check_age(const pb::KnownDirectories& known,
                        const pb::PeerHello& theirs);
 
-/// Takes note of an age that check_age() let through. Returns whether there was
-/// anything new.
+/// Takes note of an age that check_age() let through, and of the sender's
+/// command set. Returns whether there was anything new.
 bool note_age(pb::KnownDirectories& known, const pb::PeerHello& theirs);
 
 } // namespace muster::cluster

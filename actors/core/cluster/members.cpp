@@ -25,17 +25,22 @@ const member& member_list::own() const {
 
 result<void> check_all_apply(const member_list& members,
                              std::uint32_t command_set) {
+  const member* unknown = nullptr;
   for (const auto& m : members.all) {
-    if (m.id == members.self || m.state == member_state::down)
+    // The first release reports no set, and applies the first one.
+    if (m.id == members.self || m.state == member_state::down
+        || std::max(m.command_set, 1U) >= command_set)
       continue;
-    if (m.boot == 0)
-      return fail(errc::unavailable, m.address() + " was not heard of yet");
-    // None is told by the first release, which knows the first set.
-    if (std::max(m.command_set, 1U) < command_set)
+    if (m.boot != 0)
       return fail(errc::failed_precondition,
-                  m.address() + " runs version " + m.version
-                      + ", which cannot keep this: update it first");
+                  "member " + m.address() + " runs version " + m.version
+                      + ", which does not support this write: update it first");
+    unknown = &m;
   }
+  if (unknown != nullptr)
+    return fail(errc::unavailable,
+                "member " + unknown->address()
+                    + " has not reported its version yet; try again");
   return {};
 }
 

@@ -34,7 +34,8 @@ void membership_core::set_members(std::vector<member> all, wall_time now) {
   std::ranges::sort(all, {}, &member::address);
   const auto is_same = [](const member& a, const member& b) {
     return a.id == b.id && a.host == b.host && a.http_port == b.http_port
-           && a.cluster_port == b.cluster_port;
+           && a.cluster_port == b.cluster_port
+           && (b.boot != 0 || a.command_set == b.command_set);
   };
   if (std::ranges::equal(all, list_.all, is_same))
     return;
@@ -45,6 +46,8 @@ void membership_core::set_members(std::vector<member> all, wall_time now) {
       each.host = at.host;
       each.http_port = at.http_port;
       each.cluster_port = at.cluster_port;
+      if (each.boot == 0)
+        each.command_set = at.command_set;
     } else {
       each.changed = now;
     }

@@ -40,7 +40,7 @@ public:
                   std::uint32_t failures_max, wall_time now);
 
   /// Who they are now; of those that stay it is kept what is known. With the
-  /// node itself.
+  /// node itself. The given `command_set` applies until a member reports one.
   void set_members(std::vector<member> all, wall_time now);
 
   /// A member answered. Unknown ones are ignored, here and below.

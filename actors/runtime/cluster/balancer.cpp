@@ -152,7 +152,9 @@ balancer_state::ask_others(const std::string& question) {
   what.set_question(question);
   const auto members = parts_.context.members.load();
   for (const auto& each : members->all) {
-    if (each.id == members->self || each.state == cluster::member_state::down)
+    // A member that has never responded may not even be running.
+    if (each.id == members->self || each.state == cluster::member_state::down
+        || each.boot == 0)
       continue;
     ++job->missing;
     const auto take = [job,

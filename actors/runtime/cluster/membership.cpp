@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <string>
 #include <utility>
 
 #include <caf/stateful_actor.hpp>
@@ -11,6 +12,7 @@
 
 #include "actors/core/cluster/directory_age.hpp"
 #include "actors/core/cluster/record.hpp"
+#include "actors/core/model/check.hpp"
 #include "actors/core/model/table.hpp"
 #include "actors/core/raft/members.hpp"
 #include "muster/peer.pb.h"
@@ -53,6 +55,29 @@ std::vector<cluster::member> configured_members(const cluster_options& o) {
   auto all = o.peers;
   all.push_back(o.self);
   return all;
+}
+
+void log_changes(const pb::MembershipRecord& before,
+                 const pb::MembershipRecord& after) {
+  const auto address_of = [](const pb::MemberRecord& m) {
+    return cluster::address_text(m.address().host(), m.address().http_port());
+  };
+  for (const auto& each : before.members())
+    if (cluster::find(after, node_id{each.node()}) == nullptr)
+      spdlog::info("member {} has left the cluster", address_of(each));
+  for (const auto& each : after.members()) {
+    const auto* was = cluster::find(before, node_id{each.node()});
+    if (was == nullptr)
+      spdlog::info("member {} was added to the cluster", address_of(each));
+    else if (was->state() == each.state())
+      continue;
+    else if (each.state() == pb::MemberRecord::DRAINING)
+      spdlog::info("member {} is being drained", address_of(each));
+    else if (each.state() == pb::MemberRecord::LEAVING)
+      spdlog::info("member {} is being removed", address_of(each));
+    else
+      spdlog::info("member {} is active again", address_of(each));
+  }
 }
 
 class membership_state {
@@ -119,6 +144,8 @@ public:
 private:
   void stay_out(const pb::MembershipRecord& record);
   void follow(const pb::MembershipRecord& record);
+  std::uint32_t presumed_command_set(const pb::MemberRecord& member) const;
+  void check_versions();
   bool write_founders(const raft::configuration& members);
   void locate(const pb::PeerHello& hello);
   void note_applied(node_id by, log_index applied);
@@ -127,27 +154,75 @@ private:
   void enter();
   wall_time now() const { return parts_->context.time.wall(); }
 
-  void tell() {
-    auto list = core_->take_change();
-    if (!list)
-      return;
-    const auto before = parts_->context.members.exchange(list);
-    for (const auto& each : list->all) {
-      const auto* was = before ? before->find(each.id) : nullptr;
-      if (!was || was->state != each.state)
-        spdlog::info("member {} is {}", each.address(), name_of(each.state));
-    }
+  void tell();
+  void log_state(const cluster::member& m) const;
+  void notify_peer_sender() {
+    if (const auto peer_sender = parts_->peer_sender())
+      self_->send(peer_sender, members_changed{});
   }
 
   membership_impl::pointer self_;
   bool entering_ = false;
   bool cannot_write_ = false;
+  bool versions_known_ = false;
+  /// The newest record that does not have this node as a member.
+  pb::MembershipRecord excluded_by_;
   /// Where members said that they are, which the record does not know yet.
   std::map<node_id, cluster::member> located_;
   std::optional<cluster::beginning> beginning_;
   std::optional<membership_parts> parts_;
   std::optional<cluster::membership_core> core_;
 };
+
+/// Publishes the member list if it has changed.
+void membership_state::tell() {
+  if (const auto list = core_->take_change()) {
+    const auto before = parts_->context.members.exchange(list);
+    for (const auto& each : list->all) {
+      const auto* was = before ? before->find(each.id) : nullptr;
+      if (was != nullptr && was->state == each.state)
+        continue;
+      log_state(each);
+      if (each.id == list->self)
+        notify_peer_sender();
+    }
+  }
+  check_versions();
+}
+
+void membership_state::log_state(const cluster::member& m) const {
+  // Members refuse the probes of a non-member, which says nothing about them.
+  if (parts_->context.outsider)
+    return;
+  const auto record = parts_->context.cluster.load();
+  const auto* entry = record ? cluster::find(*record, m.id) : nullptr;
+  const auto address = m.address();
+  switch (m.state) {
+  case cluster::member_state::starting:
+    if (m.boot != 0)
+      spdlog::info("member {} is STARTING: running, but not ready", address);
+    return;
+  case cluster::member_state::up:
+    spdlog::info("member {} is UP", address);
+    return;
+  case cluster::member_state::suspicious:
+    spdlog::info("member {} is SUSPICIOUS: a probe failed", address);
+    return;
+  case cluster::member_state::draining:
+    spdlog::info("member {} is draining or stopping (state ISOLATION)",
+                 address);
+    return;
+  case cluster::member_state::down:
+    if (entry != nullptr && entry->incarnation().empty())
+      spdlog::warn("member {0} is DOWN and has never joined; start it, or run "
+                   "'musterctl member remove {0}'",
+                   address);
+    else
+      spdlog::warn("member {} is DOWN: {} probes in a row failed", address,
+                   m.failures);
+    return;
+  }
+}
 
 /// Partition 0 says who the members are, and which data directories they
 /// entered with.
@@ -233,10 +308,47 @@ void membership_state::follow(const pb::MembershipRecord& record) {
     else
       each = found->second;
   }
+  for (auto& each : all)
+    each.command_set = presumed_command_set(*cluster::find(record, each.id));
   core_->set_members(std::move(all), now());
   tell();
-  if (const auto peer_sender = parts_->peer_sender())
-    self_->send(peer_sender, members_changed{});
+  notify_peer_sender();
+}
+
+/// The command set that applies to a member until it reports its own, so that
+/// an absent member does not block writes. 0: not known.
+std::uint32_t
+membership_state::presumed_command_set(const pb::MemberRecord& member) const {
+  const auto list = parts_->context.members.load();
+  if (const auto* listed = list->find(node_id{member.node()});
+      listed != nullptr && (listed->boot != 0 || listed->command_set != 0))
+    return std::max(listed->command_set, 1U);
+  // A new member receives the whole log, so a write that is accepted now is no
+  // different from one that was accepted before the member was added.
+  if (versions_known_ || member.incarnation().empty())
+    return model::newest_commands;
+  if (const auto known = parts_->context.directories.load())
+    for (const auto& each : known->members())
+      if (each.node() == member.node()
+          && each.incarnation() == member.incarnation())
+        return each.command_set();
+  return 0;
+}
+
+/// The node is not ready while it would refuse writes because of a member that
+/// may run an older version.
+void membership_state::check_versions() {
+  const auto& context = parts_->context;
+  if (versions_known_ || !context.cluster.load())
+    return;
+  const auto list = context.members.load();
+  versions_known_ = std::ranges::all_of(list->all, [&](const auto& m) {
+    return m.id == list->self || m.boot != 0
+           || m.state == cluster::member_state::down
+           || m.command_set >= model::newest_commands;
+  });
+  if (versions_known_ && context.members_ready)
+    context.members_ready();
 }
 
 /// A member that has moved can enter its new address into the record only once
@@ -261,6 +373,14 @@ void membership_state::locate(const pb::PeerHello& hello) {
 void membership_state::greeted(const pb::PeerHello& hello) {
   locate(hello);
   auto& context = parts_->context;
+  // Members announce a new state at once. Only this node's own probes decide
+  // whether a member is reachable.
+  const auto list = context.members.load();
+  if (const auto* m = list->find(node_id{hello.from()});
+      m != nullptr && m->boot == hello.boot() && m->failures == 0) {
+    core_->heard(m->id, facts_of(hello), now());
+    tell();
+  }
   const auto known = context.directories.load();
   auto now = known ? std::make_shared<pb::KnownDirectories>(*known)
                    : std::make_shared<pb::KnownDirectories>();
@@ -306,6 +426,10 @@ void membership_state::learn(const pb::MembershipRecord& record) {
     }
   parts_->context.cluster =
       std::make_shared<const pb::MembershipRecord>(record);
+  if (known)
+    log_changes(*known, record);
+  else
+    spdlog::info("this node is a member of cluster {}", record.id());
   parts_->context.outsider = false;
   beginning_->learned(record);
   let_groups_begin();
@@ -315,22 +439,36 @@ void membership_state::learn(const pb::MembershipRecord& record) {
 /// A node that is to join waits for that; one that was removed serves no more.
 void membership_state::stay_out(const pb::MembershipRecord& record) {
   beginning_->kept_out();
-  if (parts_->context.outsider.exchange(true))
+  // Members that are behind send older records.
+  if (record.id() == excluded_by_.id()
+      && record.version() < excluded_by_.version())
     return;
-  const auto address = parts_->options.self.address();
-  const auto* own = cluster::find(record, parts_->options.self.id);
-  if (const auto named = cluster::member_named(record, parts_->options.self);
-      !named)
-    spdlog::critical("{}", named.error().message);
-  else if (own != nullptr)
-    spdlog::critical("cluster {} knows {} with another data directory: remove "
-                     "it there and add it again (musterctl member remove {}, "
-                     "musterctl member add {})",
-                     record.id(), address, address, address);
-  else
-    spdlog::warn("{} is no member of cluster {}; to make it one: musterctl "
-                 "member add {}",
-                 address, record.id(), address);
+  excluded_by_ = record;
+  auto& context = parts_->context;
+  const auto& self = parts_->options.self;
+  const auto address = self.address();
+  const auto add = "'musterctl member add " + address + "'";
+  auto level = spdlog::level::critical;
+  std::string reason;
+  if (!cluster::member_named(record, self)) {
+    reason = "the node cannot join: a member that has moved used its address "
+             + address + " before; give this node another address";
+  } else if (cluster::find(record, self.id) != nullptr) {
+    reason = "the node joined the cluster with another data directory; if that "
+             "was lost, run 'musterctl member remove "
+             + address + "' and then " + add;
+  } else {
+    level = spdlog::level::warn;
+    reason = context.cluster.load()
+                 ? "the node was removed from the cluster; stop it, or add it "
+                   "again with "
+                       + add
+                 : "the node is waiting to be added to the cluster; run " + add;
+  }
+  const auto before = context.outsider_reason.exchange(
+      std::make_shared<const std::string>(reason));
+  if (!context.outsider.exchange(true) || !before || *before != reason)
+    spdlog::log(level, "{} (cluster ID {})", reason, record.id());
 }
 
 /// Who founds the cluster may be the first; others enter if they were added.

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <string>
 
 #include "actors/api/accounts.hpp"
 #include "actors/api/actors.hpp"
@@ -79,6 +80,11 @@ struct node_context {
   /// There is a cluster, and this node is none of its members. Written by the
   /// membership actor.
   std::atomic<bool> outsider{false};
+  /// Why, and what to do about it. Set before `outsider`.
+  std::atomic<std::shared_ptr<const std::string>> outsider_reason{};
+  /// Called, if set, once the cluster record is known and no write has to wait
+  /// for a member to report its version.
+  std::function<void()> members_ready{};
 
   /// What services share with other nodes; null on a node that stands alone.
   distro_share* distro = nullptr;

@@ -111,6 +111,9 @@ void housekeeper_state::look_around() {
 }
 
 void housekeeper_state::watch_leaders() {
+  // Leaders do not contact a node that is not a member.
+  if (parts_->context.outsider)
+    return;
   std::vector<std::optional<steady_time>> since;
   for (const auto& each : parts_->handles.figures.partitions) {
     const auto ms = each.leaderless_since.get();

@@ -5,6 +5,7 @@
 #include <condition_variable>
 #include <mutex>
 #include <random>
+#include <string>
 #include <thread>
 #include <utility>
 
@@ -71,6 +72,7 @@ struct node::impl {
     context.naming_ready = [this] { ready(naming_up); };
     context.accounts_ready = [this] { ready(accounts_up); };
     context.catalog_ready = [this] { ready(catalog_up); };
+    context.members_ready = [this] { ready(members_up); };
     context.catalog_keeper = [this] { return handles.catalog_keeper.load(); };
     if (options.cluster) {
       context.directory_age = options.cluster->directory_age;
@@ -84,7 +86,7 @@ struct node::impl {
     if (options.cluster)
       context.distro = &share;
     else
-      parts_up = distro_up; // there is nobody to learn from
+      parts_up = distro_up | members_up; // there is nobody to learn from
   }
 
   /// What is known of the members before anybody was heard.
@@ -141,6 +143,34 @@ struct node::impl {
              : api::node_state::impaired;
   }
 
+  /// What a starting node is waiting for.
+  std::string startup_step() const {
+    const auto up = parts_up.load();
+    const auto list = context.members.load();
+    const auto reachable = static_cast<std::size_t>(
+        std::ranges::count_if(list->all, [&](const api::member& m) {
+          return m.id == list->self || (m.boot != 0 && m.failures == 0);
+        }));
+    const auto count = " (" + std::to_string(reachable) + " of "
+                       + std::to_string(list->all.size())
+                       + " members reachable)";
+    if (options.cluster && !context.first_members.load())
+      return "waiting to form or join a cluster" + count;
+    if (options.cluster && (up & partitions_up) == 0)
+      return (2 * reachable <= list->all.size()
+                  ? "waiting for a majority of the members"
+                  : "waiting for its partitions to have leaders and catch up")
+             + count;
+    if ((up & members_up) == 0)
+      return context.cluster.load()
+                 ? "waiting for members to respond or to be marked DOWN" + count
+                 : "waiting for the cluster to store its member list";
+    if ((up & distro_up) == 0)
+      return "waiting for the ephemeral instances of the other members";
+    return is_kept_closed ? "importing the SQL database"
+                          : "loading stored data";
+  }
+
   /// At once: nobody is to take this node for a ready one meanwhile.
   void stores_stopped() {
     api::tallies().store_stops.add();
@@ -152,9 +182,14 @@ struct node::impl {
   void ready(unsigned part) {
     auto expected = api::node_state::starting;
     if ((parts_up.fetch_or(part) | part)
-        == (partitions_up | naming_up | distro_up | accounts_up | catalog_up))
+        == (partitions_up | naming_up | distro_up | accounts_up | catalog_up
+            | members_up))
       if (state.compare_exchange_strong(expected, api::node_state::serving)) {
         shown.begin();
+        // Member lists should show the node as UP as soon as it is ready.
+        if (const auto to = handles.membership.load())
+          caf::anon_send(
+              to, peer_heard{options.cluster->self.id, own_facts(), true});
         const std::lock_guard lock(serving_mutex);
         serving.notify_all();
       }
@@ -175,6 +210,7 @@ struct node::impl {
   static constexpr unsigned distro_up = 4;
   static constexpr unsigned accounts_up = 8;
   static constexpr unsigned catalog_up = 16;
+  static constexpr unsigned members_up = 1U << 8U;
 
   /// Tells this start of the process from others. Never 0.
   const std::uint64_t boot
@@ -325,6 +361,30 @@ api::node_state node::state() const {
              ? api::node_state::starting
              : now;
 }
+
+std::string node::not_ready_reason() const {
+  const auto& i = *impl_;
+  const auto now = state();
+  if (now == api::node_state::draining)
+    return "the node is stopping";
+  if (i.context.outsider.load())
+    return *i.context.outsider_reason.load();
+  if (now == api::node_state::impaired)
+    return i.handles.stores_work
+               ? "the node is catching up after a storage failure"
+               : "the node cannot write to its data directory; check the disk";
+  if (now == api::node_state::starting)
+    return i.state == api::node_state::serving && !i.is_kept_closed
+               ? "the node is rebuilding its replica of partition 0"
+               : "the node is starting: " + i.startup_step();
+  const auto record = i.context.cluster.load();
+  const auto* own =
+      record ? cluster::find(*record, i.options.cluster->self.id) : nullptr;
+  if (own != nullptr && own->state() == pb::MemberRecord::LEAVING)
+    return "the node is being removed from the cluster";
+  return {};
+}
+
 api::member_list_ptr node::members() const {
   return impl_->context.members.load();
 }

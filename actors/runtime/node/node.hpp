@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
 
 #include "actors/api/node.hpp"
 #include "actors/core/raft/ports.hpp"
@@ -116,6 +117,10 @@ public:
       std::function<void(partition_id, const model::row_changed&)> tell);
 
   const node_figures& figures() const;
+
+  /// Why new clients should not be sent to this node, for operators; empty if
+  /// its own state is no obstacle. Names no other member. Any thread.
+  std::string not_ready_reason() const;
 
   /// The actors by name, for tests that kill them.
   std::vector<std::pair<std::string, caf::actor>> actors() const;

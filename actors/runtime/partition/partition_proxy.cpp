@@ -413,6 +413,11 @@ partition_proxy_state::propose(const api::propose& m) {
   }
   if (const auto fine = model::check_command(*m.command); !fine)
     return api::to_caf(fine.error());
+  if (const auto set = model::command_set(*m.command); set > 1)
+    if (const auto fine =
+            cluster::check_all_apply(*parts_.context.members.load(), set);
+        !fine)
+      return api::to_caf(fine.error());
   if (spdlog::should_log(spdlog::level::debug))
     spdlog::debug("asked of this node: {}", model::describe(*m.command));
   return forwarder_.pass(trace::with_context(m.command, m.meta.trace));

@@ -119,9 +119,11 @@ private:
   void lost(link& l, const std::string& why);
   void silent(link& l, const caf::actor_addr& asked, const std::string& why);
   void leave(link& l);
+  void announce(link& l);
   result<void> read_hello(link& l, const peer_hello& m);
   peer_hello own_hello(const link& l) const;
   void on_down(const caf::down_msg& m);
+  error no_way(node_id to) const;
   pb::PeerCall& begin_call(link& l, peer_calls::kind what);
   template <class Message>
   void tell_membership(Message m) {
@@ -141,9 +143,12 @@ private:
   bool flush_due_ = false;
 };
 
-error no_way(node_id to) {
+error peer_sender_state::no_way(node_id to) const {
+  const auto found = links_.find(to);
   return {errc::unavailable,
-          "node " + std::to_string(to.value) + " cannot be reached"};
+          found != links_.end()
+              ? "member " + found->second.peer.address() + " is unreachable"
+              : "the target node is not a known member"};
 }
 
 // -- connections --------------------------------------------------------------
@@ -157,10 +162,20 @@ void peer_sender_state::follow_members() {
     l.peer = peer;
     l.wanted = true;
     connect(peer.id);
+    announce(l);
   }
   for (auto& [_, l] : links_)
     if (!l.wanted)
       leave(l);
+}
+
+/// Sends this node's state and record without waiting for the next probe. A
+/// failure is left for the probes to count.
+void peer_sender_state::announce(link& l) {
+  if (!l.peer_receiver)
+    return;
+  self_->request(l.peer_receiver, peer_hello_timeout, own_hello(l))
+      .then([](const peer_hello&) {}, [](const caf::error&) {});
 }
 
 void peer_sender_state::leave(link& l) {
@@ -272,12 +287,13 @@ void peer_sender_state::failed(link& l, const std::string& why) {
   const auto wait = l.delay.died(parts_->time.steady());
   // Once each, for it is tried again and again.
   if (std::exchange(l.trouble, why) != why)
-    spdlog::warn("member {} is not reached: {}", l.peer.address(), why);
+    spdlog::warn("cannot connect to member {}: {}", l.peer.address(), why);
   self_->delayed_send(self_, wait, connect_peer{l.peer.id});
 }
 
 void peer_sender_state::lost(link& l, const std::string& why) {
-  spdlog::warn("the connection to member {} is lost", l.peer.address());
+  spdlog::warn("lost connection to member {}: {}", l.peer.address(), why);
+  l.trouble = why;
   l.peer_receiver = nullptr;
   l.due.Clear();
   calls_.lost(l.peer.id);
@@ -287,7 +303,9 @@ void peer_sender_state::lost(link& l, const std::string& why) {
 void peer_sender_state::on_down(const caf::down_msg& m) {
   for (auto& [_, l] : links_)
     if (l.peer_receiver && l.peer_receiver.address() == m.source)
-      lost(l, caf::to_string(m.reason));
+      lost(l, m.reason == caf::exit_reason::user_shutdown
+                  ? "the member shut down"
+                  : "the connection was closed or timed out");
 }
 
 /// Asks every peer whether it lives. One that cannot be asked does not.

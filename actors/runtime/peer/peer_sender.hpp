@@ -53,7 +53,8 @@ struct placement_at {
   node_id to;
   std::string call;
 };
-/// To the peer sender: other members are in `node_context::members`.
+/// To the peer sender: the members in `node_context::members`, or this node's
+/// own state, have changed.
 struct members_changed {};
 /// To the peer sender, from the peer receiver: that node can be reached, it
 /// reached us.

@@ -186,7 +186,10 @@ caf::result<model::outcome> replica_state::propose(const api::propose& m) {
 /// Another member looked at the command already; this one looks again, since it
 /// came over the wire.
 caf::result<model::outcome> replica_state::propose(const propose_here& m) {
-  if (const auto fine = check(*m.command); !fine)
+  // A leader that has just started may not know every member's version yet.
+  // The node that forwarded the write has checked them.
+  if (const auto fine = check(*m.command);
+      !fine && fine.error().code != errc::unavailable)
     return api::to_caf(fine.error());
   return take(m.command, true);
 }

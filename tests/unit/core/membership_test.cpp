@@ -114,8 +114,8 @@ TEST_CASE("membership: what a member would skip has to wait for it") {
   m.heard({.boot = 7, .version = "0.1", .serving = true, .command_set = 1});
   CHECK(may(2) == errc::failed_precondition);
   CHECK(check_all_apply(*m.last, 2).error().message
-        == "127.0.0.1:1 runs version 0.1, which cannot keep this: update it "
-           "first");
+        == "member 127.0.0.1:1 runs version 0.1, which does not support this "
+           "write: update it first");
   m.heard({.boot = 8, .serving = true}); // says nothing of it
   CHECK(may(1) == errc::ok);
   CHECK(may(2) == errc::failed_precondition);
@@ -123,4 +123,29 @@ TEST_CASE("membership: what a member would skip has to wait for it") {
   CHECK(may(2) == errc::ok);
   CHECK(may(3) == errc::failed_precondition);
   CHECK(check_all_apply(*alone(at(3)), 9));
+}
+
+TEST_CASE("membership: a presumed command set applies until one is reported") {
+  three m;
+  const auto presume = [&](std::uint32_t first, std::uint32_t second) {
+    std::vector all{at(1), at(2), at(3)};
+    all[0].command_set = first;
+    all[1].command_set = second;
+    m.core.set_members(all, start);
+    if (auto changed = m.core.take_change())
+      m.last = changed;
+  };
+  const auto code = [&](std::uint32_t set) {
+    const auto done = check_all_apply(*m.last, set);
+    return done ? errc::ok : done.error().code;
+  };
+  presume(6, 6);
+  CHECK(code(6) == errc::ok);
+  CHECK(code(7) == errc::unavailable);
+  m.core.heard(at(2).id, {.boot = 7, .command_set = 1}, start);
+  presume(6, 6);
+  CHECK(code(6) == errc::failed_precondition);
+  // A leader ignores `unavailable`, so that must not hide an old member.
+  presume(0, 6);
+  CHECK(code(6) == errc::failed_precondition);
 }
