@@ -1,5 +1,7 @@
 #include "actors/api/errors.hpp"
 
+#include <string>
+
 #include <caf/error.hpp>
 #include <caf/exit_reason.hpp>
 #include <caf/message.hpp>
@@ -31,10 +33,22 @@ error from_caf(const caf::error& e) {
     return {errc::deadline_exceeded, "no answer in time"};
   if (e == caf::sec::request_receiver_down
       || e.category() == caf::atom("exit"))
-    return {errc::unavailable, "the actor that was asked is restarting"};
+    return {errc::unavailable,
+            "the node or one of its components is restarting; try again"};
   if (e == caf::sec::cannot_connect_to_node)
-    return {errc::unavailable, "nobody takes connections there"};
-  return {errc::internal, "unexpected actor error " + caf::to_string(e)};
+    return {errc::unavailable,
+            "the connection to its cluster port was refused or timed out"};
+  if (e == caf::sec::disconnect_during_handshake)
+    return {errc::unavailable,
+            "the connection was closed during the handshake; the node may be "
+            "stopping, or have different cluster.tls settings"};
+  if (e == caf::sec::cannot_open_port)
+    return {errc::unavailable,
+            "the port is in use, or the address is not one of this host"};
+  if (e == caf::sec::unexpected_message)
+    return {errc::internal, "the receiver does not support this request"};
+  return {errc::internal,
+          "unexpected internal error (code " + std::to_string(e.code()) + ")"};
 }
 
 error write_error(const caf::error& e) {

@@ -32,15 +32,16 @@ result<std::vector<member_address>> ask_once(const settings& s) {
     return std::unexpected(got.error());
   if (got->status != http_ok)
     return fail(errc::unavailable,
-                "it answered with status " + std::to_string(got->status));
+                "it responded with status " + std::to_string(got->status));
   const auto text = source::decode_text(std::move(got->body));
   if (!text)
     return fail(errc::invalid_argument, "its list " + text.error().message);
   auto list = parse_member_list(*text);
   if (!list)
-    return fail(errc::invalid_argument, "in its list " + list.error().message);
+    return fail(errc::invalid_argument,
+                "invalid list: " + list.error().message);
   if (list->empty())
-    return fail(errc::failed_precondition, "its list names nobody");
+    return fail(errc::failed_precondition, "its list is empty");
   return list;
 }
 
@@ -64,10 +65,10 @@ address_server_members(const settings& s) {
     const auto& why = list.error().message;
     if (number >= s.cluster.address_server_tries)
       return fail(errc::unavailable,
-                  "the list of members cannot be had of the address server "
-                      + whom + " (core.member.lookup.type=address-server, "
+                  "cannot get the member list from the address server " + whom
+                      + " (core.member.lookup.type=address-server, "
                       + "address.server.domain, .port, .url): " + why);
-    spdlog::warn("address server {}: {}; try {} of {}", whom, why, number,
+    spdlog::warn("address server {}: {}; attempt {} of {}", whom, why, number,
                  s.cluster.address_server_tries);
     pause();
   }

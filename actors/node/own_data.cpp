@@ -29,7 +29,7 @@ parsed(const result<std::optional<std::string>>& text, const char* name) {
   std::optional<Message> out;
   if (*text && !out.emplace().ParseFromString(**text))
     return fail(errc::data_loss,
-                std::string(name) + " in the data directory does not parse");
+                std::string(name) + " in the data directory is corrupt");
   return out;
 }
 
@@ -118,11 +118,11 @@ result<cluster::start_plan> plan_own_start(const settings& s) {
   // The settings were judged without knowing that.
   if (plan && plan->self && exposes_cluster_port(s))
     return fail(errc::failed_precondition,
-                "the data directory is a cluster member's, and other hosts "
-                "could reach port "
+                "the data directory belongs to a cluster member, and other "
+                "hosts could reach port "
                     + std::to_string(s.cluster_port())
-                    + " without TLS: set cluster.tls.*, or cluster.plaintext "
-                      "in a network that is trusted");
+                    + " without TLS: set cluster.tls.*, or "
+                      "cluster.plaintext=true on a trusted network");
   return plan;
 }
 

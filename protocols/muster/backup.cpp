@@ -45,7 +45,7 @@ result<std::vector<partition_id>> partitions_in(const context& c) {
     if (!number || *number > last || out.size() > last)
       return fail(errc::invalid_argument,
                   "partitions must be numbers from 0 to " + std::to_string(last)
-                      + " between commas");
+                      + ", separated by commas");
     out.emplace_back(*number);
     from = end + 1;
   }
@@ -198,7 +198,8 @@ using step = answer (*)(context&, const backup_parts&);
 awaitable<response> serve(context& c, step what, std::string_view type) {
   const auto* parts = static_cast<const backup_parts*>(c.parts);
   if (parts == nullptr)
-    co_return error_answer(501, "unimplemented", "this node has no back-ups");
+    co_return error_answer(501, "unimplemented",
+                           "this node does not support backups");
   if (const auto let_in = parts->admit(c.request); !let_in)
     co_return answer_of(let_in.error());
   auto body = co_await what(c, *parts);
@@ -263,7 +264,7 @@ backup_api::answer backup_worker::run(job what) {
   if (++waiting_ > backup_api::jobs_max) {
     --waiting_;
     co_return fail(errc::resource_exhausted,
-                   "too many requests of back-ups at once");
+                   "too many concurrent backup requests; try again");
   }
   const auto start = [this, &what](const auto& done) {
     boost::asio::post(thread_, [this, work = std::move(what), done] {

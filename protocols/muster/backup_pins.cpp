@@ -15,12 +15,13 @@ backup_pins::pin(std::uint64_t backup,
                  std::span<const partition_id> partitions) {
   if (!backups_.contains(backup) && backups_.size() >= backups_max)
     return fail(errc::resource_exhausted,
-                std::to_string(backups_max) + " other back-ups are under way");
+                std::to_string(backups_max)
+                    + " other backups are in progress; try again later");
   pinned made{{}, time_.steady()};
   std::vector<raft::log_position> positions;
   for (const auto each : partitions) {
     if (made.sources.contains(each))
-      return fail(errc::invalid_argument, "a partition is named twice");
+      return fail(errc::invalid_argument, "a partition is listed twice");
     auto rows = tables_.export_group(each);
     if (!rows)
       return std::unexpected(rows.error());
@@ -34,9 +35,8 @@ backup_pins::pin(std::uint64_t backup,
 result<void> backup_pins::renew(std::uint64_t backup) {
   const auto found = backups_.find(backup);
   if (found == backups_.end())
-    return fail(errc::not_found,
-                "this back-up has no pins here: they have expired, or the node "
-                "was restarted");
+    return fail(errc::not_found, "the backup's snapshot has expired, or the "
+                                 "node was restarted; start the backup again");
   found->second.used = time_.steady();
   return {};
 }
@@ -49,8 +49,9 @@ result<std::string> backup_pins::part(std::uint64_t backup,
   auto& sources = backups_.at(backup).sources;
   const auto found = sources.find(partition);
   if (found == sources.end())
-    return fail(errc::not_found, "partition " + std::to_string(partition.value)
-                                     + " is not pinned here");
+    return fail(errc::not_found,
+                "partition " + std::to_string(partition.value)
+                    + " is not part of the backup's snapshot on this node");
   return found->second.part(number);
 }
 

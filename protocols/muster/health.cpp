@@ -50,7 +50,7 @@ std::string loop_trouble(const context& c) {
     else if (now - since > loop_silence_max)
       hangs = true;
   }
-  return hangs ? "an event loop does not answer" : "";
+  return hangs ? "an HTTP event loop is not responding" : "";
 }
 
 std::string node_trouble(const context& c) {

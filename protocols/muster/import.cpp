@@ -19,7 +19,8 @@ struct parcel {
 };
 using parcels = std::vector<parcel>;
 
-constexpr const char* unreadable = "a partition gave no verdict";
+constexpr const char* unreadable =
+    "a partition returned no result for the import";
 
 awaitable<result<void>> propose_all(common::asker by, const parcels& all) {
   std::vector<api::replica_actor> replicas;
@@ -76,7 +77,7 @@ awaitable<response> import_posted(context& c) {
       || !batch.ParseFromArray(body.data(), static_cast<int>(body.size()))
       || batch.records_size() > imports::batch_records_max)
     co_return failure({errc::invalid_argument,
-                       "the body is no batch of at most "
+                       "the request body must be a batch of at most "
                            + std::to_string(imports::batch_records_max)
                            + " records: use musterctl migrate"});
   auto answer = co_await import_batch(c.node, c.request.meta, batch);

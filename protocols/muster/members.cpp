@@ -60,9 +60,9 @@ awaitable<response> change(context& c, change_kind kind) {
     co_return answer_of(who.error());
   const auto placement = c.node.placement();
   if (!placement && c.node.facts().standalone)
-    co_return answer_of({errc::failed_precondition,
-                            "this node stands alone: start it with "
-                            "--members to make it a cluster"});
+    co_return answer_of(
+        {errc::failed_precondition, "this node is standalone; start it with "
+                                    "--members to make it a cluster"});
   const auto address = cluster::address_text(who->host, who->http_port);
   api::change_member message{c.request.meta, kind, std::move(*who)};
   const auto done = co_await common::ask(placement, std::move(message));
@@ -102,8 +102,8 @@ response answer_of(const error& why) {
 awaitable<response> members_list(context& c) {
   const auto placement = c.node.placement();
   if (!placement && c.node.facts().standalone)
-    co_return answer_of(
-        {errc::failed_precondition, "this node stands alone"});
+    co_return answer_of({errc::failed_precondition,
+                         "this node is standalone and has no cluster members"});
   api::survey_members message{c.request.meta};
   const auto seen = co_await common::ask(placement, std::move(message));
   if (!seen)

@@ -146,7 +146,7 @@ def a_lost_cluster_comes_back() -> None:
         # At addresses of the old members, where the survivor looks for its majority.
         new = restore_to_three(shell, "one-down", [node.port for node in old[:3]])
         survivor.start(wait=False)
-        wait_until(lambda: "this is cluster" in new[1].log_text(), PATIENCE_S,
+        wait_until(lambda: "are in different clusters" in new[1].log_text(), PATIENCE_S,
                    "the survivor is refused")
         for node in new:
             shows(node, wanted)

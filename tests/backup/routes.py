@@ -22,10 +22,10 @@ def steps_are_bounded() -> None:
                 ("POST", "pins?backup=1", 400, "0 to 16"),
                 ("POST", "pins?backup=1&partitions=17", 400, "0 to 16"),
                 ("POST", "pins?backup=1&partitions=1,1", 400, "twice"),
-                ("PUT", "pins?backup=1", 404, "no pins"),
+                ("PUT", "pins?backup=1", 404, "snapshot has expired"),
                 ("POST", "pins?backup=1&partitions=1", 200, "index"),
                 ("PUT", "pins?backup=1", 200, "{}"),
-                ("GET", "rows?backup=1&partition=2&part=0", 404, "not pinned"),
+                ("GET", "rows?backup=1&partition=2&part=0", 404, "is not part of"),
                 ("GET", "rows?backup=1&partition=1&part=5", 400, "part 5"),
                 ("GET", "rows?backup=1&partition=1", 400, "part must")):
             answer = api.call(method, f"{BASE}/{target}")

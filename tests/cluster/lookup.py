@@ -153,7 +153,7 @@ def starts_without_list():
     asked, said = refusal("another path", "", {"address.server.url": "/other"}, tries=1)
     assert asked == 1 and "/other" in said, (asked, said)
     asked, said = refusal("nobody", "# none\n", {}, tries=1)
-    assert asked == 1 and "names nobody" in said, (asked, said)
+    assert asked == 1 and "list is empty" in said, (asked, said)
     asked, said = refusal("nonsense", "a/b\n", {}, tries=1)
     assert asked == 1 and "'a/b'" in said, (asked, said)
     asked, said = refusal("too long", "127.0.0.1:1\n" * 100_000, {}, tries=1)

@@ -65,7 +65,7 @@ def wrong_lists(stage: Stage, scratch: Path) -> None:
     refuses(second, lambda: started_with(second, f"--cluster.conf={scratch}"),
             str(scratch), "cannot be read")
     refuses(second, lambda: started_with(second, "--mode", "standalone"),
-            second.address, "stands alone")
+            second.address, "standalone node")
     second.start()
 
 

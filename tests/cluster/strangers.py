@@ -60,7 +60,7 @@ def wait_for_memory(nodes):
 
 
 def found_another_cluster(node, since):
-    return "this is cluster" in node.log_text()[since:]
+    return "different clusters" in node.log_text()[since:]
 
 
 def take_address(stage):
@@ -112,7 +112,7 @@ def play_beside(stage, members, absent, intruder, is_first):
             f"{node.name} connected with the stranger")
     assert intruder.running(), "the stranger ended"
     assert not intruder.ready(), "the stranger serves with members of another cluster"
-    refusals = sum(each.log_text()[seen[each]:].count("this is cluster") for each in seen)
+    refusals = sum(each.log_text()[seen[each]:].count("different clusters") for each in seen)
     stage.figures["refusals"] = stage.figures.get("refusals", 0) + refusals
     intruder.kill9()
     stage.cluster.start([absent])

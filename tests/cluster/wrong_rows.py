@@ -11,7 +11,7 @@ from support.server import Server, wait_until
 
 GROUP, DATA_ID = "compared", "row"
 FOUND_S_MAX = 60
-FOUND = "are not what the majority's are"
+FOUND = "differs from the majority's; its replica"
 
 
 def content(node: Server) -> str | None:

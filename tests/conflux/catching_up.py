@@ -60,7 +60,7 @@ def a_member_catches_up_by_snapshots() -> None:
         config.through(late).await_content("n = 2\n")
         wait_until(lambda: late.ask("GET", VALUE).status == 200, PATIENCE_S, "it reads values")
         assert ok(late.ask("GET", VALUE))["value"] == "new"
-        wait_until(lambda: "partition 0: the snapshot of" in late.server.log_text(), PATIENCE_S,
+        wait_until(lambda: "partition 0: the snapshot from" in late.server.log_text(), PATIENCE_S,
                    "it was a snapshot that brought the release")
 
 

@@ -103,7 +103,7 @@ def operations() -> None:
         data(node, "GET", f"{CORE}/plugin/detail", 404, pluginType="auth", pluginName="other")
         data(node, "PUT", "/v1/core/ops/log", logName="core-raft", logLevel="DEBUG")
         data(node, "POST", LOCK, key="logged")
-        wait_until(lambda: "asked of this node" in node.log_text(), WAIT_S, "a line of debug")
+        wait_until(lambda: "write requested on" in node.log_text(), WAIT_S, "a line of debug")
 
 
 def locks_have_one_holder() -> None:

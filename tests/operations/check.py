@@ -74,15 +74,16 @@ def wrong_settings() -> None:
         tls = make_papers(at / "tls")
         mine = ("--members", own)
         rows: list[tuple[str, tuple[str, ...]]] = [
-            ("list of members", ("--members", "127.0.0.1:1,127.0.0.1:2")),
+            ("not in the member list", ("--members", "127.0.0.1:1,127.0.0.1:2")),
             ("remote.grpc.listen.ip", ("--remote.grpc.listen.ip=203.0.113.7",)),
             ("would be used twice", (*mine, "--server.grpc.port.offset=1001")),
             ("data.dir", (f"--data.dir={MUSTERD}/data",)),
             ("log.file", (f"--log.file={MUSTERD}/muster.log",)),
             ("cluster.tls.ca", (*mine, *tls, f"--cluster.tls.ca={at}/none.crt")),
             ("cluster.tls.key", (*mine, *tls, f"--cluster.tls.key={at}/tls/other.key")),
-            ("is not for 127.0.0.1", (*mine, *tls, f"--cluster.tls.key={at}/tls/other.key",
-                                      f"--cluster.tls.certificate={at}/tls/other.crt")),
+            ("not valid for 127.0.0.1",
+             (*mine, *tls, f"--cluster.tls.key={at}/tls/other.key",
+              f"--cluster.tls.certificate={at}/tls/other.crt")),
         ]
         for word, arguments in rows:
             usual = ("--bind", "127.0.0.1", "--port", str(family.port), "--data", at / "data")

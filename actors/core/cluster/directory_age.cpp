@@ -53,14 +53,15 @@ result<void> check_age(const pb::KnownDirectories& known,
     return {};
   const auto& at = theirs.address();
   const auto address = address_text(at.host(), at.http_port());
-  return fail(errc::failed_precondition,
-              address
-                  + " has an older copy of its data directory, which has "
-                    "forgotten what it promised since: musterctl member remove "
-                  + address
-                  + ", start it with an empty data directory, musterctl member "
-                    "add "
-                  + address);
+  return fail(
+      errc::failed_precondition,
+      address
+          + " was started with an older copy of its data directory, which may "
+            "lack acknowledged writes. Run 'musterctl member remove "
+          + address
+          + "', restart the node with an empty data directory, and run "
+            "'musterctl member add "
+          + address + "'");
 }
 
 bool note_age(pb::KnownDirectories& known, const pb::PeerHello& theirs) {

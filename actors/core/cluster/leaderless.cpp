@@ -54,8 +54,8 @@ leader_watch::look(const std::vector<std::optional<steady_time>>& since,
   report out;
   if (!lost.empty())
     out.lost = subject(lost) + " had no leader for " + seconds(patience_)
-               + ": writes there wait or are refused until a majority of the "
-                 "members is connected";
+               + "; writes to these partitions fail until a majority of their "
+                 "replicas is connected";
   if (!back.empty())
     out.back = subject(back) + " a leader again, after " + seconds(longest);
   return out;

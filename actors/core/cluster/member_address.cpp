@@ -9,7 +9,8 @@ namespace muster::cluster {
 result<member> member_like(std::string_view address, const member& like) {
   const auto none = [&] {
     return fail(errc::invalid_argument,
-                "'" + std::string(address) + "' is no address (host:port)");
+                "'" + std::string(address)
+                    + "' is not a valid address; expected host:port");
   };
   const auto at = parse_host_port(address);
   if (!at)

@@ -64,9 +64,10 @@ result<node_id> member_named(const pb::MembershipRecord& record,
     return wanted.id;
   return fail(
       errc::failed_precondition,
-      wanted.address() + " is where a member was that is at "
+      wanted.address() + " is the former address of the member at "
           + address_text(moved->address().host(), moved->address().http_port())
-          + " now: name that address, or give a new node another one");
+          + "; use that address for the member, or choose another address for "
+            "a new node");
 }
 
 bool is_member(const pb::MembershipRecord& record, node_id node,

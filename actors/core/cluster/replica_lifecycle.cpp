@@ -249,7 +249,8 @@ void replica_lifecycle::caught_up(partition_id p, steady_time now) {
 
 void replica_lifecycle::rebuilt(partition_id p, group& g) {
   if (std::exchange(g.rebuild, rebuilding::no) != rebuilding::no)
-    remark(weight::news, group_name(p) + " is rebuilt");
+    remark(weight::news,
+           group_name(p) + ": the replica on this node has been rebuilt");
 }
 
 void replica_lifecycle::stands_in(partition_id p) {
@@ -267,7 +268,7 @@ void replica_lifecycle::called(partition_id p,
            return raft::fsm::calls_back(each, g->floor);
          }))
     return;
-  remark(weight::news, group_name(p) + " gets a replica here");
+  remark(weight::news, group_name(p) + ": creating a replica on this node");
   g->at = stage::coming;
   go_on(p, now);
 }
@@ -305,13 +306,18 @@ void replica_lifecycle::differs(partition_id p, const std::string& reason,
     return;
   if (!settings_.in_cluster) {
     remark(weight::fault,
-           group_name(p) + " cannot be rebuilt, nobody else has it: " + reason);
+           group_name(p)
+               + " cannot be rebuilt because no other node has a replica: "
+               + reason);
     return;
   }
   if (g->at != stage::held || g->rebuild == rebuilding::wanted)
     return;
-  remark(weight::fault,
-         group_name(p) + " is not read here until it is rebuilt: " + reason);
+  remark(
+      weight::fault,
+      group_name(p)
+          + ": this node stops reading from its replica until it is rebuilt: "
+          + reason);
   g->rebuild = rebuilding::wanted;
   g->offered = g->caught_up = false;
   g->trouble.clear();
@@ -329,8 +335,8 @@ void replica_lifecycle::ended(partition_id p, const std::string& reason,
     g->start_at = now + wait;
     // What ends with the stores is no news.
     if (stores_work_)
-      remark(weight::fault, "the replica of " + group_name(p) + " ended ("
-                                + reason + "), starting it anew in "
+      remark(weight::fault, "the replica of " + group_name(p) + " stopped ("
+                                + reason + "); restarting it in "
                                 + std::to_string(wait.count()) + " ms");
   }
   go_on(p, now);
@@ -357,8 +363,10 @@ void replica_lifecycle::made_way(partition_id p,
   if (!g || g->asked != what::ask_to_learn)
     return;
   g->asked.reset();
-  remark(weight::warning,
-         group_name(p) + " is forgotten here, to be learned anew");
+  remark(
+      weight::warning,
+      group_name(p)
+          + ": deleted the replica on this node to rebuild it from the leader");
   g->rebuild = rebuilding::begun;
   leave(*g, floor);
   go_on(p, now);
@@ -405,7 +413,8 @@ void replica_lifecycle::done(const replica_order& order, steady_time now) {
     rebuilt(p, *g);
     break;
   case what::ask_to_leave:
-    remark(weight::news, "the replica of " + group_name(p) + " is given up");
+    remark(weight::news,
+           "the replica of " + group_name(p) + " was removed from this node");
     leave(*g, order.floor);
     break;
   case what::forget_log:
@@ -436,21 +445,23 @@ void replica_lifecycle::failed(const replica_order& order, const error& why,
   case what::ask_to_leave:
     // Said again, if it still holds.
     g->removal.reset();
-    remark(weight::news, "the replica of " + group_name(p)
-                             + " is not given up now: " + why.message);
+    remark(weight::news,
+           "the replica of " + group_name(p)
+               + " cannot be removed from this node yet: " + why.message);
     break;
   case what::ask_to_learn:
     complain(*g, group_name(p) + " cannot be rebuilt yet", why);
     break;
   case what::forget_log:
-    complain(*g, "the log of " + group_name(p) + " cannot be given up yet",
-             why);
+    complain(*g, "the log of " + group_name(p) + " cannot be deleted yet", why);
     break;
   case what::forget_tables:
-    complain(*g, "the tables of " + group_name(p) + " are still here", why);
+    complain(*g, "the data of " + group_name(p) + " cannot be deleted yet",
+             why);
     break;
   case what::begin_log:
-    complain(*g, "a replica of " + group_name(p) + " cannot be begun yet", why);
+    complain(*g, "a replica of " + group_name(p) + " cannot be created yet",
+             why);
     break;
   default:
     break;

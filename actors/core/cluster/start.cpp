@@ -79,18 +79,18 @@ result<start_plan> as_member(const pb::MembershipRecord& members,
                      + " of " + cluster;
   if (wish.how == start_wish::mode::alone)
     return refuse(whose
-                  + " and cannot be used by a node that stands alone, which "
-                    "would undo what the others acknowledge: start it without "
-                    "standalone, or with an empty data directory. To make the "
-                    "cluster smaller: musterctl member remove HOST:PORT");
+                  + " and cannot be used by a standalone node, because "
+                    "acknowledged writes could be lost. Remove the standalone "
+                    "setting, or use an empty data directory. To shrink the "
+                    "cluster, run 'musterctl member remove HOST:PORT'");
   const auto found = here.find({self});
   // No name server answers: it may be this node.
   if (!found && found.error().code == errc::unavailable)
     return std::unexpected(found.error());
   if (!found)
-    return refuse(whose + ", and this node is " + here.name
-                  + ": has it got the directory of another member? If the "
-                    "member has moved here, start it with --moved "
+    return refuse(whose + ", but this node is " + here.name
+                  + ". Check that this is the right data directory. If the "
+                    "member has moved to this address, start it with --moved "
                   + text_of(self) + "=NEW-HOST:PORT");
   start_plan out;
   out.self = placed_member{node_id{own.node()}, self};
@@ -102,14 +102,14 @@ result<start_plan> as_member(const pb::MembershipRecord& members,
       out.others.push_back({node_id{each.node()}, all.back()});
   }
   if (wish.list.empty())
-    out.remark = "nothing names members: ";
+    out.remark = "no member list is configured: ";
   else if (!std::ranges::is_permutation(all, wish.list))
-    out.remark = "the list of members (" + text_of(wish.list)
-                 + ") is another one than the cluster's: ";
+    out.remark = "the configured member list (" + text_of(wish.list)
+                 + ") differs from the cluster's: ";
   if (!out.remark.empty())
     out.remark += "this node starts as the member " + text_of(self) + " of "
                   + cluster + " (" + text_of(all)
-                  + "), as its data directory says";
+                  + "), as recorded in its data directory";
   return out;
 }
 
@@ -120,10 +120,9 @@ result<start_plan> with_empty_directory(const start_wish& wish,
   if (!wish.list.empty())
     return with_list(wish, here);
   if (wish.how == start_wish::mode::cluster)
-    return refuse("the node is to be in a cluster (standalone=false, "
-                  "MODE=cluster), but nothing names its members: no "
-                  "--members, no member.list, and the file cluster.conf is "
-                  "absent or names nobody");
+    return refuse("cluster mode is set (standalone=false or MODE=cluster), but "
+                  "there is no member list; set --members or member.list, or "
+                  "list the members in cluster.conf");
   return start_plan{};
 }
 
@@ -131,21 +130,20 @@ result<start_plan> with_empty_directory(const start_wish& wish,
 result<start_plan> as_nameless_member(const host_port& was,
                                       const start_wish& wish,
                                       const own_place& here) {
-  const auto whose = "the data directory was begun by the member "
+  const auto whose = "the data directory was created by the member "
                      + text_of(was) + " of a cluster";
   if (wish.how == start_wish::mode::alone)
     return refuse(whose
-                  + " and cannot be used by a node that stands alone: start it "
-                    "with the cluster's --members, or with an empty data "
-                    "directory");
+                  + " and cannot be used by a standalone node; start it with "
+                    "the cluster's --members, or with an empty data directory");
   if (wish.list.empty())
     return refuse(whose
-                  + " and does not know the others yet: start it with the "
+                  + " but contains no member list yet; start it with the "
                     "cluster's --members");
   auto plan = with_list(wish, here);
   if (plan && plan->self->at != was)
-    return refuse(whose + ", and this node is " + text_of(plan->self->at)
-                  + ": has it got the directory of another member?");
+    return refuse(whose + ", but this node is " + text_of(plan->self->at)
+                  + ". Check that this is the right data directory");
   return plan;
 }
 
@@ -155,8 +153,8 @@ result<start_plan> with_own_data(node_id node, const start_wish& wish,
   if (wish.how == start_wish::mode::alone || wish.list.empty()) {
     start_plan alone;
     if (wish.how == start_wish::mode::cluster)
-      alone.remark = "standalone=false, but nothing names members: the node "
-                     "stands alone, as it did before";
+      alone.remark = "standalone=false, but there is no member list: the node "
+                     "remains standalone";
     return alone;
   }
   const auto self = here.find(wish.list);
@@ -165,20 +163,19 @@ result<start_plan> with_own_data(node_id node, const start_wish& wish,
   const auto own = text_of(*self);
   // Two that are empty could outvote the one that has the data.
   if (wish.list.size() > 1)
-    return refuse("the data directory is that of a node that stood alone, and "
-                  "no cluster is founded together with others on it. To keep "
-                  "its data, start it with --members "
-                  + own + ", each other node with --members " + own
-                  + ",HOST:PORT (its own address) and an empty data directory, "
-                    "and take them in: musterctl member add HOST:PORT --node "
-                  + own
-                  + ". To join a cluster, start it with an empty data "
-                    "directory");
+    return refuse(
+        "the data directory belongs to a standalone node, so it cannot form a "
+        "new cluster together with other nodes. To keep its data, start it "
+        "with --members "
+        + own + ", start each other node with --members " + own
+        + ",HOST:PORT (its own address) and an empty data directory, and add "
+          "them with musterctl member add HOST:PORT --node "
+        + own
+        + ". To join an existing cluster instead, use an empty data directory");
   start_plan out;
   out.self = placed_member{node, *self};
-  out.remark = "the data of this node, which stood alone, are a cluster's from "
-               "now on, whose only member is "
-               + own + "; others come by musterctl member add";
+  out.remark = "this standalone node is now a cluster whose only member is "
+               + own + "; add other nodes with 'musterctl member add'";
   return out;
 }
 
@@ -197,9 +194,9 @@ result<start_plan> plan_start(const directory_knowledge& directory,
   if (directory.members) {
     const auto* own = find(*directory.members, node);
     if (own == nullptr)
-      return refuse("the data directory is that of node "
+      return refuse("the data directory is inconsistent: its node ID "
                     + std::to_string(node.value)
-                    + ", which its own list of members does not name");
+                    + " is not in its stored member list");
     return as_member(*directory.members, *own, wish, here);
   }
   for (const auto& each : wish.list)

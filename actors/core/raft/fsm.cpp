@@ -122,7 +122,7 @@ result<void> fsm::may_give_up(const log_position& removal_permit) const {
     return fail(errc::failed_precondition, "this node leads the group");
   if (!astray_ && removal_permit < log_.last())
     return fail(errc::failed_precondition,
-                "the log goes on behind the dismissal");
+                "the log has entries after the removal");
   return {};
 }
 

@@ -199,10 +199,10 @@ void fsm::hear_spare(const message& m) {
 /// Null if others can do without what is here.
 const char* fsm::why_needed() const {
   if (!spare_ || now_ - spare_->heard >= settings_.election_after)
-    return "no leader says that others have all that is committed";
+    return "no leader has confirmed that others have all committed entries";
   // A sole voter is no majority of those that are known here.
   if (2 * spare_->holders <= members_at(commit_).voters.size())
-    return "too few others have what is committed";
+    return "too few other replicas have all committed entries";
   return nullptr;
 }
 
@@ -212,7 +212,7 @@ result<log_position> fsm::may_begin_anew() const {
   if (const auto* why = why_needed())
     return fail(errc::unavailable, why);
   if (!astray_ && spare_->upto < log_.last())
-    return fail(errc::unavailable, "others do not have all entries yet");
+    return fail(errc::unavailable, "other replicas are still catching up");
   return spare_->upto;
 }
 

@@ -158,10 +158,10 @@ result<void> fsm::transfer(node_id to) {
     return fail(errc::unavailable, "not the leader");
   const auto* p = peer(to);
   if (!p || !is_voter(members(), to))
-    return fail(errc::invalid_argument, "no other voter");
+    return fail(errc::invalid_argument, "the target is not another voter");
   if (!may_take_over(*p))
     return fail(errc::failed_precondition,
-                "it is not heard of, or did not take over before");
+                "the target is unreachable or failed a recent transfer");
   // Asked again, it has no more time: nothing is proposed meanwhile.
   if (l->transfer_to != to)
     l->transfer_until = now_ + settings_.election_after;
@@ -385,10 +385,10 @@ result<log_position> fsm::change_members(const configuration& target) {
   // Without a commit of its own term a leader may not know of an older change
   // that is in force (Ongaro, raft-dev, 10 July 2015).
   if (!l || !commit_in_own_term() || l->transfer_to.value != 0)
-    return fail(errc::unavailable, "not the leader, or not yet or no longer");
+    return fail(errc::unavailable, "not the leader, or not ready to lead");
   if (configurations_.back().index > commit_)
     return fail(errc::failed_precondition,
-                "a change of the members is under way");
+                "a membership change is in progress");
   const auto next = enter_change(members(), target);
   if (!next)
     return std::unexpected(next.error());
@@ -401,12 +401,12 @@ result<log_position> fsm::change_members(const configuration& target) {
 result<log_position> fsm::removal_permit(node_id node) const {
   // A commit of the own term: then no log of an older term goes beyond it.
   if (!commit_in_own_term())
-    return fail(errc::unavailable, "not the leader, or not yet");
+    return fail(errc::unavailable, "not the leader, or newly elected");
   if (configurations_.back().index > commit_)
     return fail(errc::failed_precondition,
-                "a change of the members is under way");
+                "a membership change is in progress");
   if (everybody(members()).contains(node))
-    return fail(errc::failed_precondition, "a member is not dismissed");
+    return fail(errc::failed_precondition, "it is still a replica");
   return log_position{state_.term, commit_};
 }
 

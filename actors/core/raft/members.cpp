@@ -74,7 +74,7 @@ result<configuration> enter_change(const configuration& now,
                                    const configuration& target) {
   if (is_joint(now))
     return fail(errc::failed_precondition,
-                "a change of the members is under way");
+                "a membership change is in progress");
   if (target.voters.empty())
     return fail(errc::invalid_argument, "a group needs a voter");
   auto next = target;

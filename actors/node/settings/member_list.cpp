@@ -68,11 +68,11 @@ result<std::string> read_members_file(const std::string& path) {
     return std::string{};
   const auto type = fs::status(path, failed).type();
   if (type == fs::file_type::not_found)
-    return unreadable("it is a link to nowhere");
+    return unreadable("it is a broken symbolic link");
   if (failed)
     return unreadable(failed.message());
   if (type != fs::file_type::regular && type != fs::file_type::character)
-    return unreadable("it is no file");
+    return unreadable("it is not a regular file");
   errno = 0;
   std::ifstream in(path);
   std::string text(members_file_bytes_max + 1, '\0');
@@ -82,7 +82,7 @@ result<std::string> read_members_file(const std::string& path) {
     return unreadable(std::generic_category().message(errno));
   text.resize(static_cast<std::size_t>(in.gcount()));
   if (text.size() > members_file_bytes_max)
-    return unreadable("it is too long");
+    return unreadable("the file is too large");
   auto decoded = source::decode_text(std::move(text));
   if (!decoded)
     return unreadable("it " + decoded.error().message);
@@ -130,7 +130,7 @@ result<std::vector<member_address>> parse_member_list(std::string_view text) {
                     "'" + std::string(each) + "' is not host or host:port");
       if (std::ranges::find(out, *parsed) != out.end())
         return fail(errc::invalid_argument,
-                    "'" + std::string(each) + "' is there twice");
+                    "'" + std::string(each) + "' is listed twice");
       out.push_back(std::move(*parsed));
     }
   }
@@ -159,8 +159,8 @@ result<std::vector<member_move>> parse_moves(std::string_view text) {
       if (std::ranges::find(seen, end) != seen.end())
         return fail(errc::invalid_argument,
                     "'" + end.host + ":" + std::to_string(end.port)
-                        + "' is there twice; an address that goes from one "
-                          "member to another takes two steps");
+                        + "' is listed twice; to pass an address from one "
+                          "member to another, move them in two steps");
       seen.push_back(end);
     }
     out.push_back({*from, *to});
@@ -218,16 +218,15 @@ result<member_address> own_member(const std::vector<member_address>& list,
   // It may be one of those, once a name server can be reached.
   if (fitting.empty() && !unknown.empty())
     return fail(errc::unavailable,
-                "which of the members this node is cannot be said" + unknown);
+                "cannot find this node in the member list" + unknown);
   const auto wanted = (s.server.ip.empty() ? s.server.address : s.server.ip)
                       + ":" + std::to_string(s.server.port);
   return fail(errc::failed_precondition,
               fitting.empty()
                   ? "this node (" + wanted
-                        + ") is not in the list of members; set server.ip to "
-                          "the address by which the list names it"
-                  : "more than one entry of the list of members names this "
-                    "node ("
+                        + ") is not in the member list; add it, or set "
+                          "server.ip to its address in the list"
+                  : "more than one entry in the member list matches this node ("
                         + wanted + "); set server.ip");
 }
 

@@ -32,10 +32,12 @@ inline auto fail_with(owed_reply to) {
 template <class Self>
 void drop_unexpected(Self* self) {
   self->set_default_handler(
-    [](caf::scheduled_actor* who, caf::message_view&) -> caf::result<caf::message> {
-      spdlog::warn("actor {}: unexpected message dropped", who->name());
-      return caf::make_error(caf::sec::unexpected_message);
-    });
+      [](caf::scheduled_actor* who,
+         caf::message_view&) -> caf::result<caf::message> {
+        spdlog::warn("component {} ignored a message of an unknown type",
+                     who->name());
+        return caf::make_error(caf::sec::unexpected_message);
+      });
 }
 
 /// An actor's state: made by the behaviour function, destroyed when the actor

@@ -64,7 +64,7 @@ public:
 private:
   void abandon() {
     if (source_)
-      fail({errc::unknown, "the outcome is not known: a part of the node was "
+      fail({errc::unknown, "the outcome is unknown: a component of the node "
                            "restarted while the request was in progress"});
   }
 

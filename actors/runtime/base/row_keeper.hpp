@@ -143,7 +143,8 @@ template <class Kept, class Self>
 void row_keeper<Kept, Self>::read_page(const pb::RowKey& from) {
   const auto tables = node_.tables(meta_partition);
   if (!tables) {
-    again({errc::unavailable, "the tables are not here now"});
+    again({errc::unavailable,
+           "the partition is not available on this node; try again"});
     return;
   }
   if (worker_ != tables.address()) {
@@ -241,7 +242,7 @@ void row_keeper<Kept, Self>::on_down(const caf::down_msg& m) {
   if (m.source != worker_)
     return;
   worker_ = {};
-  again({errc::unavailable, "who reads the tables ended"});
+  again({errc::unavailable, "the storage worker is restarting; try again"});
 }
 
 template <class Kept, class Self>

@@ -44,8 +44,8 @@ std::string kind_text(api::name_kind kind) {
 }
 
 caf::error too_many_services() {
-  return api::to_caf(
-    {errc::resource_exhausted, "too many services used by one connection"});
+  return api::to_caf({errc::resource_exhausted,
+                      "this connection has reached its limit of services"});
 }
 
 config_key group_of(const config_key& key) { return {key.space, key.group, {}}; }
@@ -85,8 +85,8 @@ connection::connection(connection_impl::pointer self, node_context& node,
 }
 
 connection::~connection() {
-  spdlog::debug("client {} has gone: {}", id_,
-                client_ended_ ? "by itself" : end_reason_.c_str());
+  spdlog::debug("client {} disconnected: {}", id_,
+                client_ended_ ? "closed by the client" : end_reason_.c_str());
   if (!client_ended_)
     sink_->close(end_reason_);
 }
@@ -284,7 +284,8 @@ caf::result<api::done> connection::listen(const api::client_listen& m) {
   alive();
   if (listens_ + m.add.size() > rules_.listens_per_connection_max)
     return api::to_caf(
-      {errc::resource_exhausted, "too many listens of one connection"});
+        {errc::resource_exhausted,
+         "this connection has reached its limit of config listeners"});
   listened_at_ = now();
   for (const auto& key : m.add)
     spdlog::debug("client {} listens to {}", id_, key);
@@ -560,7 +561,7 @@ bool connection::send(const std::string& key, std::uint64_t request_id) {
       api::tallies().empty_pushes.add();
   }
   item.meter.sent();
-  spdlog::debug("client {} is told of {}", id_, key);
+  spdlog::debug("client {} is notified of {}", id_, key);
   return sink_->push(item, request_id);
 }
 
@@ -619,7 +620,7 @@ void connection::tick(const connection_tick& m) {
       break;
     }
     case watch::liveness::verdict::dead:
-      close("the client does not answer");
+      close("the client did not respond to a probe");
       return;
   }
   carry_out(pushes_.tick(now()));

@@ -239,7 +239,7 @@ private:
   steady_time moving_until_{};
   bool outlived_ = false; ///< the stream ended, this waits
   bool client_ended_ = false;
-  std::string end_reason_{"the server ends this stream"};
+  std::string end_reason_{"the server closed this stream"};
 };
 
 } // namespace muster::runtime

@@ -13,7 +13,8 @@ namespace muster::runtime {
 
 namespace {
 
-const error root_gone{errc::unavailable, "the namespaces actor is restarting"};
+const error root_gone{errc::unavailable,
+                      "the service registry is restarting; try again"};
 
 /// Of no watch.
 constexpr std::uint64_t unused_token = 1;
@@ -65,8 +66,9 @@ void connection::redo_service(const service_key& key,
   const auto& use = services_[key];
   const auto again = [this, key](const caf::error& e) {
     const auto why = api::from_caf(e);
-    spdlog::warn("connection {}: {}@@{} does not take over: {}", id_, key.group,
-                 key.service, why.message);
+    spdlog::warn(
+        "connection {}: cannot restore its state in service {}@@{}: {}", id_,
+        key.group, key.service, why.message);
     service_links_.redo_failed(key);
   };
   // What it refuses comes back as `publish_refused`.

@@ -57,7 +57,8 @@ public:
 
   void opened(const Key& key, const Handle& actor) {
     if (!actor) {
-      failed(key, {errc::unavailable, "the actor that was asked is restarting"});
+      failed(key, {errc::unavailable,
+                   "a component of the node is restarting; try again"});
       return;
     }
     const auto found = links_.find(key);

@@ -10,6 +10,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/cluster/member_name.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/node/handles.hpp"
 
@@ -89,7 +90,8 @@ void balancer_state::call(node_id to, const pb::ClientsCall& what,
   }
   const auto peer_sender = parts_.handles.peer_sender.load();
   if (!peer_sender) {
-    otherwise({errc::unavailable, "the way to other nodes is restarting"});
+    otherwise(
+        {errc::unavailable, "the cluster transport is restarting; try again"});
     return;
   }
   self_->request(peer_sender, at_most, clients_at{to, what.SerializeAsString()})
@@ -99,7 +101,7 @@ void balancer_state::call(node_id to, const pb::ClientsCall& what,
             if (report.ParseFromString(bytes))
               done(report);
             else
-              otherwise({errc::data_loss, "a report does not parse"});
+              otherwise({errc::data_loss, "cannot parse a member's response"});
           },
           [otherwise](const caf::error& e) { otherwise(api::from_caf(e)); });
 }
@@ -207,11 +209,13 @@ void balancer_state::move(const std::vector<cluster::client_move>& moves,
     what.set_shed(true);
     what.set_keep(each.keep);
     what.set_target(each.target);
+    const auto from =
+        cluster::member_name(parts_.context.members.load(), each.from);
     call(
         each.from, what, move_timeout,
-        [job, each](const pb::ClientsReport& report) {
-          spdlog::info("node {} asked {} clients to move to {}",
-                       each.from.value, report.asked(), each.target);
+        [job, each, from](const pb::ClientsReport& report) {
+          spdlog::info("member {} asked {} clients to move to {}", from,
+                       report.asked(), each.target);
           job->done.asked += report.asked();
           job->one_less();
         },

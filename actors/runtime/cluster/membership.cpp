@@ -59,24 +59,24 @@ std::vector<cluster::member> configured_members(const cluster_options& o) {
 
 void log_changes(const pb::MembershipRecord& before,
                  const pb::MembershipRecord& after) {
-  const auto address_of = [](const pb::MemberRecord& m) {
+  const auto name = [](const pb::MemberRecord& m) {
     return cluster::address_text(m.address().host(), m.address().http_port());
   };
   for (const auto& each : before.members())
     if (cluster::find(after, node_id{each.node()}) == nullptr)
-      spdlog::info("member {} has left the cluster", address_of(each));
+      spdlog::info("member {} has left the cluster", name(each));
   for (const auto& each : after.members()) {
     const auto* was = cluster::find(before, node_id{each.node()});
     if (was == nullptr)
-      spdlog::info("member {} was added to the cluster", address_of(each));
+      spdlog::info("member {} was added to the cluster", name(each));
     else if (was->state() == each.state())
       continue;
     else if (each.state() == pb::MemberRecord::DRAINING)
-      spdlog::info("member {} is being drained", address_of(each));
+      spdlog::info("member {} is being drained", name(each));
     else if (each.state() == pb::MemberRecord::LEAVING)
-      spdlog::info("member {} is being removed", address_of(each));
+      spdlog::info("member {} is being removed", name(each));
     else
-      spdlog::info("member {} is active again", address_of(each));
+      spdlog::info("member {} is active again", name(each));
   }
 }
 
@@ -288,8 +288,8 @@ bool membership_state::write_founders(const raft::configuration& members) {
     }
   const auto done = options.remember_founders(record);
   if (!done && !std::exchange(cannot_write_, true))
-    spdlog::error("the cluster's founders cannot be remembered, so nothing "
-                  "begins: {}",
+    spdlog::error("cannot form the cluster: cannot write the initial member "
+                  "list to the data directory: {}",
                   done.error().message);
   return done.has_value();
 }
@@ -365,7 +365,7 @@ void membership_state::locate(const pb::PeerHello& hello) {
   auto now = cluster::member_at(from, at);
   if (now.address() == known->address())
     return;
-  spdlog::info("member {} is at {} now", known->address(), now.address());
+  spdlog::info("member {} has moved to {}", known->address(), now.address());
   located_.insert_or_assign(from, std::move(now));
   follow(*record);
 }
@@ -390,8 +390,7 @@ void membership_state::greeted(const pb::PeerHello& hello) {
     return;
   if (const auto& remember = parts_->options.remember_directories; remember)
     if (const auto done = remember(*now); !done)
-      spdlog::error("the age of a member's data directory cannot be "
-                    "remembered: {}",
+      spdlog::error("cannot write the file KNOWN in the data directory: {}",
                     done.error().message);
   context.directories = std::move(now);
 }
@@ -403,7 +402,7 @@ void membership_state::age() {
     parts_->context.directory_age =
         std::make_shared<const pb::DirectoryAge>(std::move(*now));
   else
-    spdlog::error("the data directory's age cannot be written: {}",
+    spdlog::error("cannot write the file AGE in the data directory: {}",
                   now.error().message);
 }
 
@@ -420,7 +419,7 @@ void membership_state::learn(const pb::MembershipRecord& record) {
   }
   if (const auto& remember = options.remember; remember)
     if (const auto done = remember(record); !done) {
-      spdlog::error("the cluster's members cannot be remembered: {}",
+      spdlog::error("cannot write the member list to the data directory: {}",
                     done.error().message);
       return;
     }
@@ -507,7 +506,7 @@ void membership_state::enter() {
             // What is refused once stays so: it is not asked for again.
             entering_ = o.code != errc::ok;
             if (entering_)
-              spdlog::critical("this node is not taken into the cluster: {}",
+              spdlog::critical("the cluster refused to let this node join: {}",
                                o.message);
           },
           [this](const caf::error&) { entering_ = false; });

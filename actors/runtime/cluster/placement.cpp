@@ -12,6 +12,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/cluster/member_name.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/raft/members.hpp"
 #include "actors/runtime/base/accept.hpp"
@@ -51,24 +52,26 @@ struct reported {
   std::map<node_id, std::set<partition_id>> alone;
 };
 
-/// An order as a line of the log.
-std::string told(const pb::GroupOrder& what) {
-  const auto of = "partition " + std::to_string(what.group());
-  const auto nodes = [](const std::string& members) {
+/// An order as a phrase for the log.
+std::string told(const pb::GroupOrder& what,
+                 const cluster::member_list_ptr& members) {
+  const auto nodes = [&](const std::string& configuration) {
     std::string out;
-    if (const auto all = raft::decode_configuration(members))
+    if (const auto all = raft::decode_configuration(configuration))
       for (const auto each : raft::everybody(*all))
-        out += " " + std::to_string(each.value);
-    return out;
+        out += (out.empty() ? "" : ", ") + cluster::member_name(members, each);
+    return "[" + out + "]";
   };
   if (what.has_dismissal())
-    return of + ": give up the replica";
+    return "delete its replica";
   if (what.dismiss() != 0)
-    return of + ": dismiss node " + std::to_string(what.dismiss());
+    return "reset the replica on "
+           + cluster::member_name(members, node_id{what.dismiss()});
   if (what.transfer_to() != 0)
-    return of + ": node " + std::to_string(what.transfer_to()) + " is to lead";
-  return of + ": members are to be" + nodes(what.to()) + " instead of"
-         + nodes(what.from());
+    return "transfer leadership to "
+           + cluster::member_name(members, node_id{what.transfer_to()});
+  return "change the replicas from " + nodes(what.from()) + " to "
+         + nodes(what.to());
 }
 
 bool is_alive(const api::member& m) {
@@ -199,7 +202,8 @@ void placement_state::report(
 caf::result<std::string> placement_state::serve(const placement_here& m) {
   pb::PlacementCall call;
   if (!call.ParseFromString(m.call))
-    return api::to_caf({errc::invalid_argument, "the call does not parse"});
+    return api::to_caf(
+        {errc::invalid_argument, "cannot parse a placement request"});
   auto to = share(reply{self_});
   if (!call.has_order()) {
     report([to](const pb::PlacementReport& r) {
@@ -224,11 +228,12 @@ void placement_state::obey(const pb::GroupOrder& what, const owed_reply& to) {
         {term_id{what.dismissal().term()}, log_index{what.dismissal().index()}},
         to);
   else if (!member)
-    to->fail({errc::unavailable, "the partition is not here now"});
+    to->fail({errc::unavailable,
+              "the partition is not available on this node; try again"});
   else if (what.dismiss() != 0)
     part_with(node_id{what.dismiss()}, member, partition, to);
   else if (!from || !target)
-    to->fail({errc::invalid_argument, "the order does not parse"});
+    to->fail({errc::invalid_argument, "cannot parse a placement request"});
   else if (what.transfer_to() != 0)
     self_
         ->request(member, replica_timeout,
@@ -260,7 +265,7 @@ void placement_state::dismissed(partition_id partition,
                                 const owed_reply& to) {
   const auto supervisor = parts_->handles.supervisor.load();
   if (!supervisor) {
-    to->fail({errc::unavailable, "the node stops"});
+    to->fail({errc::unavailable, "the node is stopping"});
     return;
   }
   caf::anon_send(supervisor, give_up_group{partition, removal_permit});
@@ -348,7 +353,7 @@ void placement_state::load_record(
     failed(api::from_caf(e));
   };
   if (!member || !tables) {
-    failed({errc::unavailable, "partition 0 is being started"});
+    failed({errc::unavailable, "partition 0 is starting; try again"});
     return;
   }
   self_->request(member, at_most, api::read_barrier{})
@@ -364,7 +369,8 @@ void placement_state::load_record(
                         // The answer holds the record.
                         done({a.what, &found.record()});
                       else
-                        failed({errc::unavailable, "nobody has entered yet"});
+                        failed({errc::unavailable,
+                                "the cluster is still forming; try again"});
                     },
                     gave_up);
           },
@@ -466,12 +472,20 @@ void placement_state::order(node_id leader, const pb::GroupOrder& what) {
   pb::PlacementCall call;
   *call.mutable_order() = what;
   auto bytes = call.SerializeAsString();
-  if (spdlog::should_log(spdlog::level::debug))
-    spdlog::debug("placement asks of node {}: {}", leader.value, told(what));
+  const auto members = parts_->context.members.load();
+  const auto who = cluster::member_name(members, leader);
+  const auto task = told(what, members);
+  spdlog::debug("partition {}: asking member {} to {}", what.group(), who,
+                task);
   const auto done = [](const std::string&) {};
-  const auto failed = [partition = what.group()](const caf::error& e) {
-    spdlog::info("partition {} is not changed now: {}", partition,
-                 api::from_caf(e).message);
+  const auto failed = [partition = what.group(), who,
+                       task](const caf::error& e) {
+    const auto why = api::from_caf(e);
+    // An order that another change has made obsolete is routine.
+    spdlog::log(why.code == errc::failed_precondition ? spdlog::level::debug
+                                                      : spdlog::level::info,
+                "partition {}: member {} cannot {} yet: {}", partition, who,
+                task, why.message);
   };
   if (leader == parts_->self)
     self_
@@ -493,12 +507,7 @@ void placement_state::forget(node_id who) {
   command->mutable_member_change()->set_node(who.value);
   command->mutable_member_change()->set_kind(pb::MemberChange::FORGET);
   self_->request(member, propose_timeout, api::propose{{}, std::move(command)})
-      .then(
-          [who](const model::outcome& o) {
-            if (o.code == errc::ok)
-              spdlog::info("node {} has left the cluster", who.value);
-          },
-          [](const caf::error&) {});
+      .then([](const model::outcome&) {}, [](const caf::error&) {});
 }
 
 // -- what operators ask -------------------------------------------------------
@@ -516,17 +525,17 @@ result<void> placement_state::may_go(const pb::MembershipRecord& record,
   }
   if (living > others / 2)
     return {};
-  return fail(errc::failed_precondition, "of the " + std::to_string(others)
-                                             + " members that would stay, only "
-                                             + std::to_string(living)
-                                             + " can be reached: no majority");
+  return fail(errc::failed_precondition,
+              "the cluster would have no majority: only "
+                  + std::to_string(living) + " of the " + std::to_string(others)
+                  + " remaining members can be reached");
 }
 
 void placement_state::propose(const pb::Command& command,
                               const owed_reply& to) {
   const auto member = replica(meta_partition);
   if (!member) {
-    to->fail({errc::unavailable, "partition 0 is being started"});
+    to->fail({errc::unavailable, "partition 0 is starting; try again"});
     return;
   }
   self_

@@ -13,6 +13,7 @@
 
 #include "actors/core/base/backoff.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/base/fan_out.hpp"
 #include "actors/runtime/base/monitors.hpp"
 #include "actors/runtime/config/config_group.hpp"
@@ -272,7 +273,7 @@ void name_space::on_down(const caf::down_msg& m) {
   const auto wait = child.delay.died(node_.serving.now());
   spdlog::error("the actor of service {}@@{} in namespace {} failed: {}; "
                 "restarting it in {} ms",
-                key.group, key.service, space_, caf::to_string(m.reason),
+                key.group, key.service, space_, exit_text(m.reason),
                 wait.count());
   if (wait == milliseconds{0})
     start(child);

@@ -10,6 +10,7 @@
 
 #include "actors/core/base/backoff.hpp"
 #include "actors/runtime/base/accept.hpp"
+#include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/naming/namespace.hpp"
 #include "actors/runtime/naming/namespaces.hpp"
 #include "actors/runtime/node/context.hpp"
@@ -211,7 +212,7 @@ void namespaces::on_down(const caf::down_msg& m) {
     c.actor = nullptr;
     const auto wait = c.delay.died(node_.serving.now());
     spdlog::error("the actor of namespace {} failed: {}; restarting it in {} ms",
-                  space, caf::to_string(m.reason), wait.count());
+                  space, exit_text(m.reason), wait.count());
     if (wait == milliseconds{0})
       start(space, c);
     else

@@ -148,7 +148,8 @@ void housekeeper_state::compact_if_due() {
   compacted_at_ = now;
   // What the tables had before the flush is in files after it.
   if (const auto done = parts_->tables.flush(); !done) {
-    spdlog::error("tables could not be flushed: {}", done.error().message);
+    spdlog::error("cannot flush the database to disk: {}",
+                  done.error().message);
     return;
   }
   for (std::uint64_t p = 0; p <= parts_->partitions; ++p)
@@ -170,14 +171,15 @@ void housekeeper_state::compact(partition_id partition) {
             if (upto.last.index == log_index{})
               return;
             if (const auto done = parts_->logs.compact(partition, upto); !done)
-              spdlog::error("log of partition {} could not be compacted: {}",
+              spdlog::error("cannot compact the Raft log of partition {}: {}",
                             partition.value, done.error().message);
             else
               self_->send(replica, log_cut{upto.last.index});
           },
           [partition](const caf::error& e) {
-            spdlog::debug("log of partition {} is not compacted now: {}",
-                          partition.value, api::from_caf(e).message);
+            spdlog::debug(
+                "postponed compacting the Raft log of partition {}: {}",
+                partition.value, api::from_caf(e).message);
           });
 }
 
@@ -205,7 +207,8 @@ void housekeeper_state::trim_history(partition_id partition) {
           [this, again](const caf::error& e) {
             const auto why = api::from_caf(e);
             if (why.code != errc::unavailable)
-              spdlog::warn("old history was not removed: {}", why.message);
+              spdlog::warn("cannot remove expired config history: {}",
+                           why.message);
             again(parts_->settings.trim_every);
           });
 }
@@ -263,7 +266,7 @@ void housekeeper_state::remove_excess(partition_id partition,
       .then([this, partition](
                 const model::outcome&) { prune_later(partition, false); },
             [this, partition](const caf::error& e) {
-              spdlog::debug("history is not cut to its length now: {}",
+              spdlog::debug("postponed trimming the config history: {}",
                             api::from_caf(e).message);
               prune_later(partition, true);
             });
@@ -292,7 +295,8 @@ caf::actor spawn_housekeeper(caf::actor_system& system,
 void compact_all(raft::log_store& logs, raft::state_store& tables, node_id self,
                  std::uint64_t partitions) {
   if (const auto done = tables.flush(); !done) {
-    spdlog::error("tables could not be flushed: {}", done.error().message);
+    spdlog::error("cannot flush the database to disk: {}",
+                  done.error().message);
     return;
   }
   for (std::uint64_t p = 0; p <= partitions; ++p) {
@@ -302,7 +306,7 @@ void compact_all(raft::log_store& logs, raft::state_store& tables, node_id self,
     const raft::snapshot_meta meta{
         *at, {.voters = {self}, .outgoing = {}, .learners = {}}};
     if (const auto done = logs.compact(partition_id{p}, meta); !done)
-      spdlog::error("log of partition {} could not be compacted: {}", p,
+      spdlog::error("cannot compact the Raft log of partition {}: {}", p,
                     done.error().message);
   }
 }

@@ -348,7 +348,8 @@ void node::stop() {
   }
   // The logs stay as they are: other members may need them.
   if (const auto done = i.tables.flush(); !done)
-    spdlog::error("tables could not be flushed: {}", done.error().message);
+    spdlog::error("cannot flush the database to disk: {}",
+                  done.error().message);
 }
 
 caf::actor_system& node::system() { return impl_->system; }
@@ -401,7 +402,8 @@ api::state_actor node::tables(partition_id partition) const {
 
 result<void> node::set_log_level(std::string_view name) {
   if (!impl_->options.set_log_level)
-    return fail(errc::failed_precondition, "the log's level is fixed");
+    return fail(errc::failed_precondition,
+                "the log level cannot be changed on this node");
   return impl_->options.set_log_level(name);
 }
 
@@ -487,7 +489,7 @@ result<api::connection_actor>
 node::connect(api::client_info info, std::shared_ptr<api::push_sink> sink) {
   auto& i = *impl_;
   if (state() == api::node_state::draining || api::is_closed(*this))
-    return fail(errc::unavailable, "the node does not serve yet");
+    return fail(errc::unavailable, "the node is not ready; try another node");
   if (i.connections->fetch_add(1) >= i.options.connections_max) {
     i.connections->fetch_sub(1);
     return fail(errc::resource_exhausted, "too many client streams");

@@ -39,8 +39,8 @@ constexpr milliseconds longest_wait{2'000};
 error refusal_for(const error& why) {
   return {errc::unavailable,
           why.code == errc::resource_exhausted
-              ? "nothing can be stored on this server now: its disk is full"
-              : "nothing can be stored on this server now: its disk fails"};
+              ? "this node cannot accept writes: its disk is full"
+              : "this node cannot accept writes: its disk reports errors"};
 }
 
 api::replica_actor::behavior_type refuser(const error& why) {
@@ -98,8 +98,8 @@ void store_keeper_state::on_stopped() {
   trying_ = true;
   stopped_at_ = now();
   last_reason_ = why->message;
-  spdlog::critical("storage has stopped, nothing is written until it works "
-                   "again: {}",
+  spdlog::critical("storage has stopped; this node refuses writes until the "
+                   "disk is writable again: {}",
                    why->message);
   parts_->handles.figures.stores_stopped.set(1);
   refuse(why);
@@ -123,7 +123,7 @@ void store_keeper_state::try_now() {
   }
   const auto& why = done.error();
   if (std::exchange(last_reason_, why.message) != why.message)
-    spdlog::error("storage cannot go on yet: {}", why.message);
+    spdlog::error("cannot resume storage yet: {}", why.message);
   if (why.code == errc::data_loss || why.code == errc::failed_precondition) {
     if (parts_->lost)
       parts_->lost(why);

@@ -8,7 +8,9 @@
 #include <caf/stateful_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/cluster/member_name.hpp"
 #include "actors/runtime/accounts/account_keeper.hpp"
+#include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/cluster/balancer.hpp"
 #include "actors/runtime/cluster/membership.hpp"
@@ -55,8 +57,15 @@ void supervisor_state::add_cluster() {
   add("peer_sender", h.peer_sender,
       [this, &system] { return spawn_peer_sender(system, peers_of(*parts_)); });
   const auto snapshots = [this] {
-    return snapshot_parts{parts_->tables, parts_->handles, parts_->self,
-                          parts_->context.time, parts_->cluster->snapshots};
+    const auto address = [&context = parts_->context](node_id id) {
+      return cluster::member_name(context.members.load(), id);
+    };
+    return snapshot_parts{parts_->tables,
+                          parts_->handles,
+                          parts_->self,
+                          parts_->context.time,
+                          parts_->cluster->snapshots,
+                          address};
   };
   add("snapshot_sender", h.snapshot_sender, [&system, snapshots] {
     return spawn_snapshot_sender(system, snapshots());
@@ -187,8 +196,8 @@ void supervisor_state::on_down(const caf::down_msg& m) {
     const auto wait = c.delay.died(parts_->context.time.steady());
     // What ends with the stores is no news.
     if (parts_->handles.stores_work)
-      spdlog::error("actor {} ended ({}), starting it anew in {} ms", c.what,
-                    caf::to_string(m.reason), wait.count());
+      spdlog::error("component {} stopped ({}); restarting it in {} ms", c.what,
+                    exit_text(m.reason), wait.count());
     self_->delayed_send(self_, wait, start_child{i});
     return;
   }

@@ -7,6 +7,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/raft/members.hpp"
+#include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/node/supervisor_state.hpp"
 
 namespace muster::runtime {
@@ -70,7 +71,7 @@ bool supervisor_state::replica_ended(const caf::down_msg& m) {
   *found = nullptr;
   parts_->handles.replicas[p.value].store({});
   tell([&](replica_lifecycle& life, steady_time at) {
-    life.ended(p, caf::to_string(m.reason), at);
+    life.ended(p, exit_text(m.reason), at);
   });
   return true;
 }
@@ -120,9 +121,9 @@ template <class Answer, class Handle, class Message, class Take>
 void supervisor_state::ask(const replica_order& o, const Handle& to, Message m,
                            Take take) {
   if (!to) {
-    lifecycle_->failed(o,
-                       {errc::unavailable, "a part of the node is restarting"},
-                       parts_->context.time.steady());
+    lifecycle_->failed(
+        o, {errc::unavailable, "a component of the node is restarting"},
+        parts_->context.time.steady());
     return;
   }
   self_->request(to, store_timeout, std::move(m))

@@ -214,7 +214,8 @@ void partition_proxy_state::ask(node_id to, const pb::Query& what,
                                 Failed failed) {
   const auto peer_sender = parts_.handles.peer_sender.load();
   if (!peer_sender) {
-    failed(error{errc::unavailable, "the way to other nodes is restarting"});
+    failed(error{errc::unavailable,
+                 "the cluster transport is restarting; try again"});
     return;
   }
   self_
@@ -227,7 +228,8 @@ void partition_proxy_state::ask(node_id to, const pb::Query& what,
             if (answer.ParseFromString(bytes))
               done(std::move(answer));
             else
-              failed(error{errc::data_loss, "an answer does not parse"});
+              failed(
+                  error{errc::data_loss, "cannot parse a member's response"});
           },
           [failed](const caf::error& e) { failed(api::from_caf(e)); });
 }
@@ -259,7 +261,8 @@ partition_proxy_state::read(const M& m, pb::Query what,
   r->here = [this, m, to = r->to] {
     const auto own = worker();
     if (!own) {
-      to->fail({errc::unavailable, "the tables' worker is restarting"});
+      to->fail(
+          {errc::unavailable, "the storage worker is restarting; try again"});
       return;
     }
     self_->request(own, worker_timeout, m)
@@ -346,8 +349,8 @@ void partition_proxy_state::begin_watches_anew() {
     caf::anon_send_exit(group, caf::exit_reason::user_shutdown);
   tell_keepers(parts_.context, parts_.partition);
   if (!groups.empty())
-    spdlog::info("partition {}: what changed meanwhile is not known, {} groups "
-                 "begin anew",
+    spdlog::info("partition {}: missed changes from the remote replica; "
+                 "resynchronizing the listeners of {} config groups",
                  parts_.partition.value, groups.size());
 }
 
@@ -419,7 +422,8 @@ partition_proxy_state::propose(const api::propose& m) {
         !fine)
       return api::to_caf(fine.error());
   if (spdlog::should_log(spdlog::level::debug))
-    spdlog::debug("asked of this node: {}", model::describe(*m.command));
+    spdlog::debug("write requested on this node: {}",
+                  model::describe(*m.command));
   return forwarder_.pass(trace::with_context(m.command, m.meta.trace));
 }
 
@@ -510,9 +514,10 @@ void partition_proxy_state::correct_floor(log_index wrong,
                                           log_index committed) {
   if (committed >= wrong || !view().correct(wrong, committed))
     return;
-  spdlog::warn("partition {}: what was read here before is not what a majority "
-               "has committed; a server was started alone on its data",
-               parts_.partition.value);
+  spdlog::warn(
+      "partition {}: earlier reads on this node returned data that no majority "
+      "has committed, because a member was once run on its own",
+      parts_.partition.value);
   follower_ = watch::feed_follower{told_wait};
   applied_here_ = {};
   begin_watches_anew();
@@ -524,7 +529,8 @@ caf::result<api::done> partition_proxy_state::stand_in(bool disowned) {
   wants_show_ = false;
   const auto to = worker();
   if (!to)
-    return api::to_caf({errc::unavailable, "the tables' worker is restarting"});
+    return api::to_caf(
+        {errc::unavailable, "the storage worker is restarting; try again"});
   auto owed = share(reply{self_});
   self_->request(to, worker_timeout, stop_serving{parts_.partition, disowned})
       .then(
@@ -605,8 +611,8 @@ void partition_proxy_state::retry_parked() {
       start_read(r);
     } else {
       --reads_;
-      r->to->fail(
-          {errc::unavailable, "no node that has the partition can be reached"});
+      r->to->fail({errc::unavailable,
+                   "no member with a replica of the partition is reachable"});
     }
 }
 
@@ -646,7 +652,8 @@ proxy_impl::behavior_type partition_proxy(
       },
       [](const api::load_service&) -> caf::result<api::service_state> {
         return api::to_caf(
-            {errc::internal, "asked of a partition that holds configs only"});
+            {errc::internal,
+             "this query is not supported by a config partition"});
       },
       [&s](const api::query& m) {
         return s.read<api::answer>(m, m.what, [](pb::Answer a) {

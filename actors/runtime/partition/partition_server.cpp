@@ -146,7 +146,8 @@ void partition_server_state::advanced(const tables_advanced& m) {
 
 caf::result<std::string> partition_server_state::read(const read_partition& m) {
   if (!shows(m.partition))
-    return api::to_caf({errc::unavailable, "the partition is not here"});
+    return api::to_caf(
+        {errc::unavailable, "this node has no replica of the partition"});
   auto& s = served_
                 .try_emplace(m.partition,
                              served{watch::change_feed{parts_.feed_changes_max},
@@ -202,7 +203,8 @@ void partition_server_state::overdue() {
         return false;
       if (!shows(partition) || !r.what->has_feed()
           || !serve(partition, s, r, true))
-        r.to->fail({errc::unavailable, "the tables are not that far here"});
+        r.to->fail(
+            {errc::unavailable, "this node's replica has not caught up yet"});
       return true;
     });
 }

@@ -36,7 +36,8 @@ void peer_calls::not_sent(const pb::RaftTraffic& traffic) {
     if (found == calls_.end())
       continue;
     found->second.owed.fail(
-        {errc::unavailable, "too much is on its way there"});
+        {errc::unavailable,
+         "too much data is queued for the other member; try again"});
     calls_.erase(found);
   }
 }
@@ -47,14 +48,15 @@ void peer_calls::lost(node_id to) {
       ++each;
       continue;
     }
-    give_up(each->second, "the connection was lost before the answer came");
+    give_up(each->second,
+            "the connection to the other member was lost before it responded");
     each = calls_.erase(each);
   }
 }
 
 void peer_calls::expire(steady_time now) {
   while (!calls_.empty() && calls_.begin()->second.until <= now) {
-    give_up(calls_.begin()->second, "no answer of the other node in time");
+    give_up(calls_.begin()->second, "the other member did not respond in time");
     calls_.erase(calls_.begin());
   }
 }

@@ -29,6 +29,13 @@ namespace {
 /// So often a sender hears what was received before it would have to stop.
 constexpr std::uint64_t told_shares = 64;
 
+/// The first release does not send its address.
+std::string sender_name(const pb::PeerHello& hello) {
+  const auto& at = hello.address();
+  return at.host().empty() ? "the node with ID " + std::to_string(hello.from())
+                           : cluster::address_text(at.host(), at.http_port());
+}
+
 class peer_receiver_state {
 public:
   static inline const char* name = "peer_receiver";
@@ -49,7 +56,7 @@ private:
     return std::ranges::any_of(parts_->peers(),
                                [&](const auto& p) { return p.id == node; });
   }
-  void warn(node_id from, const std::string& why);
+  void warn(const pb::PeerHello& hello, const std::string& why);
   member_actor replica(std::uint64_t partition) const {
     const auto& all = parts_->handles.replicas;
     return partition < all.size() ? all[partition].load() : member_actor{};
@@ -79,16 +86,18 @@ caf::error refused(std::string why) {
 }
 
 caf::error no_replica() {
-  return api::to_caf({errc::unavailable, "the partition is not here now"});
+  return api::to_caf(
+      {errc::unavailable,
+       "the partition is not available on this node; try again"});
 }
 
-void peer_receiver_state::warn(node_id from, const std::string& why) {
+void peer_receiver_state::warn(const pb::PeerHello& hello,
+                               const std::string& why) {
   constexpr std::size_t remembered_max = 64;
   if (refused_.size() >= remembered_max)
     refused_.clear();
-  if (std::exchange(refused_[from], why) != why)
-    spdlog::warn("a node that calls itself {} was refused: {}", from.value,
-                 why);
+  if (std::exchange(refused_[node_id{hello.from()}], why) != why)
+    spdlog::warn("refused a connection from {}: {}", sender_name(hello), why);
 }
 
 /// Who is refused is told why, and who the members are.
@@ -96,7 +105,7 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
   const auto said = std::make_shared<pb::PeerHello>();
   auto& in = *said;
   if (!in.ParseFromString(m.bytes))
-    return refused("the hello does not parse");
+    return refused("cannot parse the handshake message");
   const node_id from{in.from()};
   auto own = parts_->hello();
   own.set_to(from.value);
@@ -110,9 +119,10 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
       check_hello(in, own, from, known.get(), parts_->directories().get());
   if (fine && !is_peer(from))
     fine = fail(errc::failed_precondition,
-                "node " + std::to_string(from.value) + " is not a member here");
+                sender_name(in) + " is not in the member list of "
+                    + sender_name(own));
   if (!fine) {
-    warn(from, fine.error().message);
+    warn(in, fine.error().message);
     own.set_refused(fine.error().message);
   } else {
     if (membership)
@@ -126,7 +136,7 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
 void peer_receiver_state::take(const peer_traffic& m) {
   pb::RaftTraffic in;
   if (!in.ParseFromString(m.bytes)) {
-    spdlog::warn("traffic of another node does not parse");
+    spdlog::warn("dropped a message from another node: cannot parse it");
     return;
   }
   parts_->handles.figures.peer_messages_received.add();
@@ -199,12 +209,14 @@ void peer_receiver_state::serve_read(node_id from, pb::PeerCall& call) {
   auto what = std::make_shared<pb::Query>();
   if (!what->ParseFromString(call.read())
       || what->what_case() == pb::Query::WHAT_NOT_SET) {
-    fail_call(from, id, {errc::invalid_argument, "the read does not parse"});
+    fail_call(from, id,
+              {errc::invalid_argument, "cannot parse the forwarded read"});
     return;
   }
   const auto to = parts_->handles.partition_server.load();
   if (!to) {
-    fail_call(from, id, {errc::unavailable, "nothing can be read here now"});
+    fail_call(from, id,
+              {errc::unavailable, "this node cannot serve reads; try again"});
     return;
   }
   self_
@@ -230,7 +242,9 @@ void peer_receiver_state::serve(node_id from, pb::PeerCall& call) {
   const auto id = call.id();
   const auto to = replica(call.group());
   if (!to) {
-    fail_call(from, id, {errc::unavailable, "the partition is not here now"});
+    fail_call(from, id,
+              {errc::unavailable,
+               "the partition is not available on this node; try again"});
     return;
   }
   if (!call.has_command()) {
@@ -248,7 +262,8 @@ void peer_receiver_state::serve(node_id from, pb::PeerCall& call) {
   }
   auto command = std::make_shared<pb::Command>();
   if (!command->ParseFromString(call.command())) {
-    fail_call(from, id, {errc::invalid_argument, "a command does not parse"});
+    fail_call(from, id,
+              {errc::invalid_argument, "cannot parse the forwarded write"});
     return;
   }
   self_->request(to, peer_answer_timeout, propose_here{std::move(command)})
@@ -309,7 +324,7 @@ peer_receiver_state::ask_clients(const peer_clients& m) {
   pb::ClientsCall call;
   if (!call.ParseFromString(m.call))
     return api::to_caf(
-        {errc::invalid_argument, "a call about clients does not parse"});
+        {errc::invalid_argument, "cannot parse a request about clients"});
   if (const auto handler = parts_->handles.questions.load();
       handler && call.has_question()) {
     (*handler)(call.question(),
@@ -331,6 +346,8 @@ using receiver_ptr = caf::stateful_actor<peer_receiver_state>*;
 caf::behavior peer_receiver(receiver_ptr self, const peer_parts& parts) {
   auto& s = self->state;
   s.start(parts);
+  // A newer node may send such a message, and CAF would print it to stdout.
+  drop_unexpected(self);
   return {
       [&s](const peer_hello& m) { return s.greet(m); },
       [&s](const peer_traffic& m) { s.take(m); },
@@ -364,25 +381,35 @@ result<void> check_hello(const pb::PeerHello& theirs, const pb::PeerHello& own,
   const auto refuse = [](std::string why) {
     return fail(errc::failed_precondition, std::move(why));
   };
+  // Both nodes log the text, so it names both.
+  const auto other = sender_name(theirs);
+  const auto self = sender_name(own);
   if (theirs.protocol() != peer_protocol)
-    return refuse("another version of the cluster protocol");
+    return refuse(other + " and " + self
+                  + " use different versions of the cluster protocol; upgrade "
+                    "the older node");
   if (theirs.to() != own.from())
-    return refuse("this is node " + std::to_string(own.from()));
+    return refuse(other + " expected another member at the address of " + self
+                  + "; check the member lists and data directories");
   if (node_id{theirs.from()} != from)
-    return refuse("it is node " + std::to_string(theirs.from()));
+    return refuse("another node (" + other
+                  + ") responds at this address; check the member lists and "
+                    "data directories");
   if (theirs.partitions() != own.partitions())
-    return refuse("this cluster has " + std::to_string(own.partitions())
-                  + " partitions");
+    return refuse("storage.partitions is " + std::to_string(own.partitions())
+                  + " on " + self + " but "
+                  + std::to_string(theirs.partitions()) + " on " + other
+                  + "; it must be the same on all members");
   if (!theirs.cluster().empty() && !own.cluster().empty()
       && theirs.cluster() != own.cluster())
-    return refuse("this is cluster " + own.cluster() + ", not "
-                  + theirs.cluster());
-  if (known != nullptr)
-    for (const auto& member : known->members())
-      if (member.node() == from.value && !member.incarnation().empty()
-          && member.incarnation() != theirs.incarnation())
-        return refuse("node " + std::to_string(from.value)
-                      + " entered with another data directory");
+    return refuse(self + " and " + other + " are in different clusters ("
+                  + own.cluster() + " and " + theirs.cluster() + ")");
+  const auto* member = known != nullptr ? cluster::find(*known, from) : nullptr;
+  if (member != nullptr && !member->incarnation().empty()
+      && member->incarnation() != theirs.incarnation())
+    return refuse(other
+                  + " joined the cluster with another data directory; if that "
+                    "was lost, remove the member and add it again");
   return directories != nullptr ? cluster::check_age(*directories, theirs)
                                 : result<void>{};
 }
@@ -392,9 +419,10 @@ result<void> check_own_place(const pb::MembershipRecord* record,
   if (record == nullptr
       || cluster::is_member(*record, node_id{own.from()}, own.incarnation()))
     return {};
-  return fail(errc::failed_precondition,
-              "this node, with this data directory, is no member of cluster "
-                  + record->id());
+  return fail(
+      errc::failed_precondition,
+      "this node, with its current data directory, is not a member of cluster "
+          + record->id());
 }
 
 void allow_peers(caf::actor_system_config& config) {
@@ -481,9 +509,9 @@ result<void> publish_peer_receiver(caf::actor_system& system,
       .receive([](std::uint16_t) {},
                [&](const caf::error& e) {
                  done = fail(errc::unavailable,
-                             "the cluster port " + address + ":"
-                                 + std::to_string(port)
-                                 + " cannot be had: " + caf::to_string(e));
+                             "cannot listen on the cluster port " + address
+                                 + ":" + std::to_string(port) + ": "
+                                 + api::from_caf(e).message);
                });
   self->send_exit(sockets, caf::exit_reason::user_shutdown);
   return done;

@@ -204,7 +204,7 @@ void peer_sender_state::connect(node_id to) {
             if (peer_receiver)
               greet(l, peer_receiver);
             else
-              failed(l, "it takes no peers");
+              failed(l, "the port is not a Muster cluster port");
           },
           [this, &l, sockets](const caf::error& e) {
             // After an answer the socket is closed, and its number perhaps
@@ -228,7 +228,7 @@ result<void> peer_sender_state::read_hello(link& l, const peer_hello& m) {
   const auto said = std::make_shared<pb::PeerHello>();
   auto& in = *said;
   if (!in.ParseFromString(m.bytes))
-    return fail(errc::data_loss, "its hello does not parse");
+    return fail(errc::data_loss, "cannot parse its handshake message");
   l.replaced = in.from() != l.peer.id.value;
   if (in.has_record())
     tell_membership(record_heard{

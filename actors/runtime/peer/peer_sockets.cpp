@@ -101,7 +101,7 @@ std::string shake_until(tls_session& session, int fd, moment until) {
     if (step == tls_step::failed)
       return session.trouble();
     if (!await(fd, step == tls_step::wants_read ? POLLIN : POLLOUT, until))
-      return "no TLS handshake in time";
+      return "the TLS handshake timed out";
   }
 }
 
@@ -190,8 +190,9 @@ private:
   caf::expected<caf::io::scribe_ptr>
   secure(owned_socket s, const std::string& host, moment until) {
     auto session = tls_session::to(*tls_, s.get(), host);
-    const auto why = session ? shake_until(*session, s.get(), until)
-                             : std::string("there is no memory for TLS");
+    const auto why = session
+                         ? shake_until(*session, s.get(), until)
+                         : std::string("not enough memory for a TLS session");
     if (!why.empty())
       return api::to_caf({errc::unavailable, why});
     return make_tls_scribe(multiplexer(), std::move(s), std::move(session));

@@ -64,12 +64,13 @@ result<void> check_chain(SSL_CTX* with, const tls_files& files,
                              SSL_CTX_get0_certificate(with), between)
              != 1
       || X509_STORE_CTX_set_default(chain.get(), side) != 1)
-    return wrong_certificate(files.certificate + " cannot be checked");
+    return wrong_certificate(files.certificate + " cannot be verified");
   X509_VERIFY_PARAM_set_auth_level(X509_STORE_CTX_get0_param(chain.get()),
                                    cluster::tls_security_level);
   if (X509_verify_cert(chain.get()) != 1)
     return wrong_certificate(
-        files.certificate + " is not good with the CA of " + files.ca + ": "
+        files.certificate + " cannot be verified with the CA in " + files.ca
+        + ": "
         + X509_verify_cert_error_string(X509_STORE_CTX_get_error(chain.get())));
   return {};
 }
@@ -81,13 +82,13 @@ result<void> check_own(SSL_CTX* with, const tls_files& files,
       return fine;
   auto* own = SSL_CTX_get0_certificate(with);
   if (!bears_role(*own))
-    return wrong_certificate(files.certificate + " is not a node's: the URI "
-                             + cluster::node_role
-                             + " is not among its alternative names");
+    return wrong_certificate(
+        files.certificate + " is not a node certificate: the URI "
+        + cluster::node_role + " is not among its subject alternative names");
   if (!host.empty() && X509_check_ip_asc(own, host.c_str(), 0) != 1
       && X509_check_host(own, host.c_str(), host.size(), 0, nullptr) != 1)
-    return wrong_certificate(files.certificate + " is not for " + host
-                             + ", by which the other members know this node");
+    return wrong_certificate(files.certificate + " is not valid for " + host
+                             + ", this node's address in the member list");
   return {};
 }
 
@@ -112,7 +113,8 @@ result<void> check_handshake(SSL_CTX* with, const tls_files& files,
   if (!one || !other
       || (!host.empty() && SSL_set1_host(one.get(), host.c_str()) != 1)
       || BIO_new_bio_pair(&near, 0, &far, 0) != 1)
-    return wrong_certificate(files.certificate + " cannot be tried");
+    return wrong_certificate(files.certificate
+                             + " cannot be tested in a TLS handshake");
   SSL_set_bio(one.get(), near, near);
   SSL_set_bio(other.get(), far, far);
   SSL_set_connect_state(one.get());
@@ -124,10 +126,10 @@ result<void> check_handshake(SSL_CTX* with, const tls_files& files,
         const auto verified = SSL_get_verify_result(side);
         const auto* reason = ERR_reason_error_string(ERR_peek_error());
         return wrong_certificate(
-            files.certificate + " does not do for a connection: "
+            files.certificate + " failed a test handshake: "
             + (verified != X509_V_OK ? X509_verify_cert_error_string(verified)
                : reason != nullptr   ? reason
-                                     : "no handshake"));
+                                     : "the handshake did not complete"));
       }
   return {};
 }
@@ -155,7 +157,7 @@ result<std::shared_ptr<tls_credentials>>
 tls_credentials::load(const tls_files& files, const std::string& host) {
   auto context = make_context();
   if (!context)
-    return fail(errc::internal, "OpenSSL has no TLS 1.3");
+    return fail(errc::internal, "this OpenSSL build does not support TLS 1.3");
   if (auto fine = tls::read_files(
           context.get(), {files.ca, files.certificate, files.key, {}}, names);
       !fine)

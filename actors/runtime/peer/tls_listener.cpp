@@ -41,7 +41,7 @@ std::string name_of(int fd) {
       || getnameinfo(reinterpret_cast<const sockaddr*>(&at), size, host.data(),
                      host.size(), nullptr, 0, NI_NUMERICHOST)
              != 0)
-    return "somebody who has left";
+    return "a disconnected peer";
   return host.data();
 }
 
@@ -94,7 +94,7 @@ void tls_listener::run(const std::stop_token& stop) {
       if ((seen++)->revents != 0)
         go_on(each, now);
       if (!each.gone && now >= each.until)
-        refuse(each, "no handshake in time", now);
+        refuse(each, "the TLS handshake timed out", now);
     }
     std::erase_if(guests_, [](const guest& each) { return each.gone; });
     if (all[acceptor_slot].revents != 0)
@@ -136,7 +136,7 @@ void tls_listener::accept_one(moment now) {
   if (!session)
     return;
   if (guests_.size() >= guests_max) {
-    refuse(guests_.front(), "too many others come", now);
+    refuse(guests_.front(), "too many handshakes are in progress", now);
     guests_.pop_front();
   }
   guests_.push_back(
@@ -169,7 +169,8 @@ void tls_listener::let_in(guest& whom) {
   const char one = 1;
   // Never full: no more bytes are in it than there may be arrivals.
   if (::send(bell_.get(), &one, sizeof one, MSG_NOSIGNAL) <= 0)
-    spdlog::error("a connection to the cluster port cannot be passed on");
+    spdlog::error("dropped a connection to the cluster port: cannot hand it to "
+                  "the cluster transport");
 }
 
 void tls_listener::refuse(guest& whom, const std::string& why, moment now) {
@@ -180,11 +181,11 @@ void tls_listener::refuse(guest& whom, const std::string& why, moment now) {
   }
   told_ = now;
   const auto others = std::exchange(untold_, 0U);
-  spdlog::warn("a connection of {} to the cluster port was refused: {}{}",
+  spdlog::warn("a connection from {} to the cluster port was refused: {}{}",
                name_of(whom.who.socket.get()), why,
-               others == 0
-                   ? ""
-                   : " (and " + std::to_string(others) + " others before it)");
+               others == 0 ? ""
+                           : " (and " + std::to_string(others)
+                                 + " more since the last message)");
 }
 
 } // namespace muster::runtime

@@ -15,9 +15,9 @@ constexpr char welcome = 1;
 std::string why_failed(const SSL* ssl, int ssl_error) {
   const auto verified = SSL_get_verify_result(ssl);
   if (verified == X509_V_ERR_APPLICATION_VERIFICATION)
-    return "its certificate is not a node's";
+    return "its certificate is not a node certificate";
   if (verified != X509_V_OK)
-    return std::string("its certificate is not good: ")
+    return std::string("its certificate is not valid: ")
            + X509_verify_cert_error_string(verified);
   const auto first = ERR_peek_error();
   const auto* reason = ERR_reason_error_string(first);
@@ -80,7 +80,7 @@ tls_step tls_session::shake() {
   const auto step = read(&said, sizeof said, size);
   if (step != tls_step::done || said == welcome)
     return step;
-  trouble_ = "it speaks another version of the cluster protocol";
+  trouble_ = "it uses a different version of the cluster protocol";
   return tls_step::failed;
 }
 

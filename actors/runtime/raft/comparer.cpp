@@ -12,6 +12,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/cluster/member_name.hpp"
 #include "actors/core/compare/comparison.hpp"
 #include "actors/core/raft/members.hpp"
 #include "actors/runtime/base/accept.hpp"
@@ -275,8 +276,9 @@ void comparer_state::add_up() {
   figures.tables_compared_bytes.add(j.adder.sum().bytes - bytes);
   figures.tables_compared_ms.add(static_cast<std::uint64_t>(took.count()));
   if (!is_all)
-    spdlog::error("partition {}: the tables cannot be compared: {}",
-                  j.partition.value, is_all.error().message);
+    spdlog::error(
+        "partition {}: cannot compute the checksum of this node's replica: {}",
+        j.partition.value, is_all.error().message);
   if (!is_all || *is_all) {
     auto done = std::move(j);
     jobs_.pop_front();
@@ -328,9 +330,10 @@ void comparer_state::report(partition_id p,
     if (leads(p))
       parts_->handles.figures.tables_differing.add();
     if (leads(p) || node == parts_->self)
-      spdlog::error("partition {}: at index {} the tables of node {} are not "
-                    "what the majority's are; its replica is rebuilt",
-                    p.value, n.at.value, node.value);
+      spdlog::error("partition {}: at index {}, the data of member {} differs "
+                    "from the majority's; its replica will be rebuilt",
+                    p.value, n.at.value,
+                    cluster::member_name(parts_->context.members.load(), node));
     if (node == parts_->self)
       rebuild(p);
   }
@@ -340,7 +343,7 @@ void comparer_state::rebuild(partition_id p) {
   forget(p);
   if (const auto supervisor = parts_->handles.supervisor.load())
     caf::anon_send(supervisor,
-                   rebuild_group{p, "its tables are not the majority's"});
+                   rebuild_group{p, "its data differs from the majority's"});
 }
 
 /// What was compared is of tables that go.
@@ -361,9 +364,9 @@ void comparer_state::report_end(partition_id p,
   if (!n.now.undecided)
     return;
   figures.tables_undecided.add();
-  spdlog::error("partition {}: at index {} the members' tables differ, and no "
-                "majority has the same: nobody can tell whose are right, and "
-                "nothing is rebuilt",
+  spdlog::error("partition {}: at index {}, the replicas differ and no "
+                "majority agrees, so none is rebuilt; compare the data on each "
+                "member and replace the one that is wrong",
                 p.value, n.at.value);
 }
 

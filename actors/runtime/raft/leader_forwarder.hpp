@@ -270,7 +270,8 @@ private:
     std::erase_if(all.parked, [this](const auto& p) {
       if (now() < p->until)
         return false;
-      give_up(*p, {errc::unavailable, "the partition has no leader now"});
+      give_up(*p, {errc::unavailable, "the partition has no leader; check that "
+                                      "a majority of the members is running"});
       return true;
     });
   }
@@ -278,7 +279,8 @@ private:
   static void give_up(passed_write& w, const error& why) {
     w.traced.fail(why.code);
     if (w.perhaps_done)
-      w.to.fail({errc::unknown, "the partition's leader did not answer"});
+      w.to.fail({errc::unknown, "the partition's leader did not respond; the "
+                                "write may or may not have been applied"});
     else
       w.to.fail(why);
   }

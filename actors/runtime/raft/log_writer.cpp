@@ -66,8 +66,9 @@ void flush(log_writer_ptr self, raft::log_store& logs, node_figures& figures) {
   if (const auto done = logs.append(batches); !done) {
     for (auto& each : traced)
       each.fail(done.error().code);
-    spdlog::critical("log write failed, the replicas stop: {}",
-                     done.error().message);
+    spdlog::critical(
+        "cannot write the Raft log; stopping this node's replicas: {}",
+        done.error().message);
     self->quit(caf::exit_reason::unhandled_exception);
     return;
   }
@@ -90,8 +91,9 @@ caf::result<api::done> change(log_writer_ptr self, F&& f, raft::log_store& logs,
   if (done)
     return api::done{};
   if (done.error().code != errc::invalid_argument) {
-    spdlog::critical("log write failed, the replicas stop: {}",
-                     done.error().message);
+    spdlog::critical(
+        "cannot write the Raft log; stopping this node's replicas: {}",
+        done.error().message);
     self->quit(caf::exit_reason::unhandled_exception);
   }
   return api::to_caf(done.error());

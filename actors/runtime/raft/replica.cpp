@@ -10,6 +10,7 @@
 #include <caf/send.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/cluster/member_name.hpp"
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/describe.hpp"
 #include "actors/runtime/node/messages.hpp"
@@ -76,7 +77,7 @@ node_id replica_state::other_leader() const {
 }
 
 void replica_state::cannot_start(const caf::error& e) {
-  spdlog::error("partition {}: what is stored cannot be read: {}",
+  spdlog::error("partition {}: cannot read the stored data: {}",
                 parts_->partition.value, api::from_caf(e).message);
   self_->quit(caf::exit_reason::unhandled_exception);
 }
@@ -92,9 +93,9 @@ void replica_state::settled(log_index applied) {
 void replica_state::loaded(const raft::stored_group& stored,
                            log_index applied) {
   if (applied > stored.last) {
-    cannot_start(api::to_caf(
-        {errc::data_loss, "the tables are ahead of the log, which must have "
-                          "lost its end"}));
+    cannot_start(
+        api::to_caf({errc::data_loss, "the database is ahead of the Raft log, "
+                                      "so the end of the log was lost"}));
     return;
   }
   raft::fsm::settings s;
@@ -177,7 +178,8 @@ caf::result<model::outcome> replica_state::propose(const api::propose& m) {
   if (const auto fine = check(*m.command); !fine)
     return api::to_caf(fine.error());
   if (spdlog::should_log(spdlog::level::debug))
-    spdlog::debug("asked of this node: {}", model::describe(*m.command));
+    spdlog::debug("write requested on this node: {}",
+                  model::describe(*m.command));
   auto command = trace::with_context(m.command, m.meta.trace);
   return leads() || !has_others() ? take(std::move(command), false)
                                   : forwarder_->pass(command);
@@ -280,7 +282,8 @@ caf::result<log_index> replica_state::read(const api::read_barrier&) {
 
 caf::result<log_index> replica_state::read(const read_here& m) {
   if (m.by_several && (!core_ || core_->members().voters.size() < 2))
-    return api::to_caf({errc::unavailable, "nobody else votes here"});
+    return api::to_caf(
+        {errc::unavailable, "this node is the partition's only voter"});
   return begin_read(true);
 }
 
@@ -334,10 +337,10 @@ void replica_state::carry_out(raft::output out) {
   if (out.became)
     lead_or_follow();
   if (out.astray.value_or(false))
-    caf::anon_send(parts_->starter,
-                   rebuild_group{parts_->partition,
-                                 "its log went another way than "
-                                 "that of a majority"});
+    caf::anon_send(
+        parts_->starter,
+        rebuild_group{parts_->partition,
+                      "its Raft log has diverged from the majority's"});
   if (out.commit)
     send_apply(out);
   for (const auto& ready : out.reads)
@@ -356,7 +359,7 @@ void replica_state::lead_or_follow() {
                   leads() ? "this node leads"
                   : any_leader().value == 0
                       ? "no leader yet"
-                      : "node " + std::to_string(any_leader().value)
+                      : cluster::member_name(parts_->cluster(), any_leader())
                             + " leads");
   if (!leads()) {
     for (auto& w : waiting_)

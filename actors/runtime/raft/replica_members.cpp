@@ -86,8 +86,9 @@ caf::result<api::done> replica_state::change(const change_group& m) {
   if (!leads())
     return api::to_caf(not_leading());
   if (core_->members() != m.from)
-    return api::to_caf({errc::failed_precondition,
-                        "the members of the partition are others now"});
+    return api::to_caf(
+        {errc::failed_precondition,
+         "the partition's replicas have changed in the meantime"});
   const auto begun = core_->change_members(m.to);
   if (!begun)
     return api::to_caf(begun.error());

@@ -7,6 +7,7 @@
 #include <caf/exit_reason.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/core/cluster/member_name.hpp"
 #include "actors/runtime/raft/replica.hpp"
 
 namespace muster::runtime {
@@ -17,7 +18,7 @@ namespace {
 constexpr auto install_timeout = std::chrono::minutes(5);
 
 error not_now() {
-  return {errc::unavailable, "the partition is not ready for this"};
+  return {errc::unavailable, "the replica is not ready for a snapshot"};
 }
 
 } // namespace
@@ -95,19 +96,20 @@ caf::result<bool> replica_state::weigh(const weigh_snapshot& m) {
 /// It is offered again and again, and logged once. Who votes alone made the
 /// cluster smaller, or was started without the others: only people know.
 error replica_state::refuse(const raft::snapshot_meta& meta, node_id from) {
+  const auto sender = cluster::member_name(parts_->cluster(), from);
   error why{errc::failed_precondition,
             core_->contradicts(meta.last)
-                ? "they contradict what is committed here"
-                : "it is the only one that votes there, and this node knows of "
-                  "others. If those were removed from the cluster, remove this "
-                  "node too, start it with an empty data directory and add it; "
-                  "if node "
-                      + std::to_string(from.value)
-                      + " was started without them, start them, for they have "
-                        "what it lacks"};
+                ? "it conflicts with entries that are committed on this node"
+                : "the sender is the partition's only voter, but this node "
+                  "knows of other voters. If they were removed from the "
+                  "cluster, remove this node too, start it with an empty data "
+                  "directory and add it again. If "
+                      + sender
+                      + " was started without them, start them, because they "
+                        "have data that it lacks"};
   if (std::exchange(refused_, from) != from)
-    spdlog::error("partition {}: the tables of node {} are not taken: {}",
-                  parts_->partition.value, from.value, why.message);
+    spdlog::error("partition {}: rejected a snapshot from member {}: {}",
+                  parts_->partition.value, sender, why.message);
   return why;
 }
 
@@ -150,8 +152,7 @@ void replica_state::install() {
             [this](const caf::error& e) {
               // Whether the tables are the old or the new ones, the next
               // replica finds out.
-              spdlog::error("partition {}: a snapshot could not be installed: "
-                            "{}",
+              spdlog::error("partition {}: cannot install a snapshot: {}",
                             parts_->partition.value, api::from_caf(e).message);
               self_->quit(caf::exit_reason::unhandled_exception);
             });
@@ -173,7 +174,8 @@ void replica_state::installed() {
 /// What was proposed here and stands in the part of the log that was skipped
 /// was done there, or not: nobody knows any more.
 void replica_state::skip_waiting(log_index upto) {
-  const error why{errc::unknown, "the partition's leader changed meanwhile"};
+  const error why{errc::unknown, "the partition's leader changed; the write "
+                                 "may or may not have been applied"};
   while (!waiting_.empty() && waiting_.front().at.index <= upto) {
     bytes_in_progress_ -= waiting_.front().bytes;
     waiting_.front().to.fail(why);

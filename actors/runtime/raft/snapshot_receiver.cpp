@@ -103,7 +103,7 @@ snapshot_receiver_state::read(const std::string& bytes) const {
   pb::SnapshotOffer in;
   if (!in.ParseFromString(bytes)
       || in.group() >= parts_->handles.replicas.size())
-    return fail(errc::invalid_argument, "an offer does not parse");
+    return fail(errc::invalid_argument, "cannot parse a snapshot offer");
   auto members = raft::decode_configuration(in.members());
   if (!members)
     return std::unexpected(members.error());
@@ -152,7 +152,7 @@ offer_answer snapshot_receiver_state::begin(const offered& o) {
   // Others may have come while the replica thought.
   if (!has_room(o))
     return offer_answer::later;
-  end(o.partition, "gave way to another");
+  end(o.partition, "was replaced by a newer one");
   transfers_.emplace(
       o.partition,
       transfer{o, {}, parts_->tables.import_group(o.partition), now(), now()});
@@ -168,7 +168,8 @@ void snapshot_receiver_state::pull(const pull_again& m) {
     return;
   const auto peer_sender = parts_->handles.peer_sender.load();
   if (!peer_sender) {
-    failed(m, {errc::unavailable, "the way to other nodes is restarting"});
+    failed(m, {errc::unavailable,
+               "the cluster transport is restarting; try again"});
     return;
   }
   pb::SnapshotPull out;
@@ -211,7 +212,7 @@ void snapshot_receiver_state::failed(const pull_again& which,
     return;
   if (why.code == errc::not_found || why.code == errc::out_of_range
       || now() - t->got >= parts_->settings.quiet_max)
-    end(which.partition, "ends: " + why.message);
+    end(which.partition, "was aborted: " + why.message);
   else
     self_->delayed_send(self_, parts_->settings.retry_every, which);
 }
@@ -220,16 +221,16 @@ void snapshot_receiver_state::hand_over(transfer& t) {
   const auto partition = t.what.partition;
   const auto replica = parts_->handles.replicas[partition.value].load();
   if (!replica) {
-    end(partition, "finds no replica");
+    end(partition, "was discarded because the replica is not running");
     return;
   }
   self_
       ->request(replica, receive_install_timeout,
                 take_snapshot{t.what.meta, t.what.from, t.rows})
       .then([this,
-             partition](const api::done&) { end(partition, "is installed"); },
+             partition](const api::done&) { end(partition, "was installed"); },
             [this, partition](const caf::error& e) {
-              end(partition, "is not installed: " + api::from_caf(e).message);
+              end(partition, "was not installed: " + api::from_caf(e).message);
             });
 }
 
@@ -240,10 +241,10 @@ void snapshot_receiver_state::end(partition_id partition,
     return;
   const auto& t = found->second;
   spdlog::info(
-      "partition {}: the snapshot of node {} up to {} {}: {} bytes in "
-      "{} ms",
-      partition.value, t.what.from.value, t.what.meta.last.index.value, how,
-      t.bytes,
+      "partition {}: the snapshot from member {} at index {} {} ({} bytes in "
+      "{} ms)",
+      partition.value, parts_->member_name(t.what.from),
+      t.what.meta.last.index.value, how, t.bytes,
       std::chrono::duration_cast<milliseconds>(now() - t.began).count());
   if (const auto peer_sender = parts_->handles.peer_sender.load()) {
     pb::SnapshotPull out;

@@ -83,12 +83,12 @@ caf::result<api::done> snapshot_sender_state::send(const send_snapshot& m) {
   // Only a replica that was started anew asks twice.
   for (const auto& [id, s] : sessions_)
     if (s.partition == m.partition && s.to == m.to) {
-      end(id, "was asked for anew");
+      end(id, "was replaced by a newer one");
       break;
     }
   if (sessions_.size() >= parts_->settings.sent_max)
-    return api::to_caf(
-        {errc::resource_exhausted, "too many snapshots are on their way"});
+    return api::to_caf({errc::resource_exhausted,
+                        "too many snapshot transfers are in progress"});
   auto tables = parts_->tables.export_group(m.partition);
   if (!tables)
     return api::to_caf(tables.error());
@@ -121,7 +121,7 @@ void snapshot_sender_state::describe(std::uint64_t id, session& s) {
       ->request(replica, reply_timeout,
                 describe_snapshot{s.to, s.tables.position()})
       .then([this, id](const snapshot_terms& t) { offer(id, t); },
-            [this, id](const caf::error&) { end(id, "is of no use"); });
+            [this, id](const caf::error&) { end(id, "is outdated"); });
 }
 
 void snapshot_sender_state::offer(std::uint64_t id,
@@ -154,13 +154,15 @@ void snapshot_sender_state::offer(std::uint64_t id,
 caf::result<std::string> snapshot_sender_state::give(const give_part& m) {
   pb::SnapshotPull asked;
   if (!asked.ParseFromString(m.pull))
-    return api::to_caf({errc::invalid_argument, "a pull does not parse"});
+    return api::to_caf(
+        {errc::invalid_argument, "cannot parse a snapshot request"});
   const auto found = sessions_.find(asked.id());
   if (found == sessions_.end())
-    return api::to_caf({errc::not_found, "this snapshot is not open"});
+    return api::to_caf(
+        {errc::not_found, "the snapshot is no longer available"});
   auto& s = found->second;
   if (asked.over()) {
-    end(asked.id(), "is over");
+    end(asked.id(), "was closed by the receiver");
     return std::string{};
   }
   s.heard = now();
@@ -178,9 +180,9 @@ void snapshot_sender_state::look() {
   for (auto at = sessions_.begin(); at != sessions_.end();) {
     auto& [id, s] = *at++;
     if (now() - s.heard >= limits.quiet_max)
-      end(id, "was not pulled");
+      end(id, "was aborted because the receiver stopped fetching it");
     else if (now() - s.began >= limits.age_max)
-      end(id, "took too long");
+      end(id, "timed out");
     else if (now() - std::max(s.heard, s.offered) >= limits.offer_every)
       describe(id, s);
   }
@@ -196,8 +198,8 @@ void snapshot_sender_state::end(std::uint64_t id, const char* how) {
     return;
   auto& s = found->second;
   spdlog::info(
-      "partition {}: the snapshot for node {} {}: {} bytes in {} ms",
-      s.partition.value, s.to.value, how, s.bytes,
+      "partition {}: the snapshot for member {} {} ({} bytes in {} ms)",
+      s.partition.value, parts_->member_name(s.to), how, s.bytes,
       std::chrono::duration_cast<milliseconds>(now() - s.began).count());
   s.owed.deliver(api::done{});
   sessions_.erase(found);

@@ -2,6 +2,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 
@@ -149,6 +150,8 @@ struct snapshot_parts {
   node_id self;
   const clock& time;
   snapshot_settings settings;
+  /// A member's address, for the log.
+  std::function<std::string(node_id)> member_name;
 };
 
 /// Detached: they read tables and write files. They keep nothing that may not

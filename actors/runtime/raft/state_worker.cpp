@@ -144,12 +144,12 @@ private:
 
 /// Nothing was done: the entry's place was taken by another leader's.
 error overtaken() {
-  return {errc::unavailable,
-          "the partition's leader changed before this was stored"};
+  return {errc::unavailable, "the partition's leader changed and the write was "
+                             "not applied; try again"};
 }
 
 void state_worker_state::stop(const error& reason) {
-  spdlog::critical("tables cannot be used, the worker stops: {}",
+  spdlog::critical("database error; stopping the storage worker: {}",
                    reason.message);
   self_->quit(caf::exit_reason::unhandled_exception);
 }
@@ -213,7 +213,8 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
   std::erase_if(work.waiting, [first](waiting_proposal& w) {
     if (w.at.index >= first)
       return false;
-    w.to.fail({errc::unknown, "the partition's leader changed meanwhile"});
+    w.to.fail({errc::unknown, "the partition's leader changed; the write may "
+                              "or may not have been applied"});
     return true;
   });
   if (first > from->index.next())
@@ -233,7 +234,8 @@ result<void> state_worker_state::catch_up(pending& to, partition_id partition,
     if (!entries)
       return std::unexpected(entries.error());
     if (entries->empty())
-      return fail(errc::data_loss, "committed entries are not in the log");
+      return fail(errc::data_loss,
+                  "committed entries are missing from the Raft log");
     if (auto done = apply_entries(to, partition, *entries, nobody); !done)
       return done;
     // A long log is not held in memory as a whole.
@@ -262,7 +264,7 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
     const bool awaited = next != waiting.end() && next->at.index == e.index;
     pb::Command parsed;
     if (!awaited && !parsed.ParseFromString(*e.payload))
-      return fail(errc::data_loss, "a committed command does not parse");
+      return fail(errc::data_loss, "cannot parse a committed Raft log entry");
     const auto& command = awaited ? *next->command : parsed;
     trace::span traced(trace::context_of(command), "apply");
     auto done = finder.apply(command, partition, e.index, rows);
@@ -345,7 +347,8 @@ caf::result<log_index> state_worker_state::show(const start_serving& m) {
     return api::to_caf(at.error());
   const bool was_here = shows(m.partition);
   if (!parts_->view(m.partition)->show(at->index))
-    return api::to_caf({errc::unavailable, "the tables are not that far"});
+    return api::to_caf(
+        {errc::unavailable, "this node's replica has not caught up yet"});
   if (!was_here)
     parts_->shown(m.partition, at->index);
   return at->index;
@@ -354,7 +357,7 @@ caf::result<log_index> state_worker_state::show(const start_serving& m) {
 caf::result<log_index> state_worker_state::hide(const stop_serving& m) {
   // What was committed before is told here.
   if (!apply_all())
-    return api::to_caf({errc::unavailable, "the worker stops"});
+    return api::to_caf({errc::unavailable, "the storage worker is stopping"});
   const auto at = applied(m.partition);
   if (!at)
     return api::to_caf(at.error());
@@ -370,7 +373,8 @@ caf::result<log_index> state_worker_state::hide(const stop_serving& m) {
 caf::result<api::done> state_worker_state::drop(const drop_group& m) {
   // Partition 0 is shown before it is here.
   if (m.partition != meta_partition && shows(m.partition))
-    return api::to_caf({errc::failed_precondition, "readers get these tables"});
+    return api::to_caf(
+        {errc::failed_precondition, "the replica is still serving reads"});
   // What waits for its turn came from the replica that has gone. Who waits for
   // that hears that the outcome is not known.
   dropped_.insert(m.partition);
@@ -391,7 +395,9 @@ caf::result<Answer> state_worker_state::read_elsewhere(partition_id partition,
                                                        const M& m) {
   const auto to = parts_->elsewhere(partition);
   if (!to)
-    return api::to_caf({errc::unavailable, "the partition is not here now"});
+    return api::to_caf(
+        {errc::unavailable,
+         "the partition is not available on this node; try again"});
   reply{self_}.pass_on(to, m);
   return caf::delegated<Answer>{};
 }
@@ -419,12 +425,13 @@ state_worker_state::settle(partition_id partition) {
 /// entries would be missing.
 result<void> state_worker_state::replace(const install_tables& m) {
   if (dropped_.contains(m.partition))
-    return fail(errc::failed_precondition, "the tables were dropped");
+    return fail(errc::failed_precondition, "the replica's data was deleted");
   const auto at = applied(m.partition);
   if (!at)
     return std::unexpected(at.error());
   if (at->index >= m.meta.last.index)
-    return fail(errc::failed_precondition, "the tables are newer");
+    return fail(errc::failed_precondition,
+                "the replica's data is newer than the snapshot");
   // Nobody else puts anything there until this is done.
   applied_.erase(m.partition);
   finders_.erase(m.partition);
@@ -438,7 +445,7 @@ caf::result<raft::log_position>
 state_worker_state::install(const install_tables& m) {
   // What was committed before comes first.
   if (!apply_all())
-    return api::to_caf({errc::unavailable, "the worker stops"});
+    return api::to_caf({errc::unavailable, "the storage worker is stopping"});
   try {
     const auto before = parts_->tables.reader(m.partition);
     if (const auto done = replace(m); !done)
@@ -488,7 +495,8 @@ state_worker_state::answer(partition_id partition, const pb::Query& what) {
               *out->mutable_config());
     else if (!finders_[partition].answer(*parts_->tables.reader(partition),
                                          what, *out))
-      return fail(errc::unimplemented, "a query of an unknown kind");
+      return fail(errc::unimplemented,
+                  "this version does not support the query");
   } catch (const state_error& e) {
     stop(e.reason);
     return std::unexpected(e.reason);
@@ -510,7 +518,8 @@ caf::result<api::answer> state_worker_state::query(const api::query& m) {
 
 caf::result<std::string> state_worker_state::query(const read_partition& m) {
   if (!shows(m.partition))
-    return api::to_caf({errc::unavailable, "the partition is not here"});
+    return api::to_caf(
+        {errc::unavailable, "this node has no replica of the partition"});
   const trace::span traced(
       trace::parse_traceparent(m.what->traceparent()).value_or(trace_context{}),
       "read tables", trace::kind::server);

@@ -274,7 +274,7 @@ TEST_CASE("tls: a node talks to nobody but nodes, and to the right one") {
   CHECK(outcome(nullptr).find("closed") != std::string::npos);
   // Mute: the kernel takes the connection, nobody else does.
   const auto mute = listening();
-  CHECK(reached(o.system, port_of(mute.get()), own, 300ms).find("in time")
+  CHECK(reached(o.system, port_of(mute.get()), own, 300ms).find("timed out")
         != std::string::npos);
 }
 
@@ -367,14 +367,14 @@ TEST_CASE("tls: wrong files are named with their setting") {
             .find("is not the key of")
         != std::string::npos);
   CHECK(with(&files::ca, others.files_of(others.signs(node)).ca)
-            .find("is not good with the CA")
+            .find("cannot be verified with the CA")
         != std::string::npos);
   for (const auto& [name, who] : bad_papers(papers, others)) {
     CAPTURE(name);
     CHECK(why(papers.files_of(who)).starts_with("cluster.tls.certificate: "));
   }
   CHECK(why(papers.files_of(papers.signs(tls_papers::node_at("n1.example"))))
-            .find("is not for 127.0.0.1")
+            .find("is not valid for 127.0.0.1")
         != std::string::npos);
 }
 
@@ -412,7 +412,7 @@ TEST_CASE("tls: files are judged as connections judge them") {
   CHECK(why(short_key, ca).find("ee key too small") != std::string::npos);
   const auto odd_curve = with_key(test::made(ctl::issue(node, now, &ca)),
                                   EVP_EC_gen("secp256k1"), ca.key.get());
-  CHECK(why(odd_curve, ca).find("does not do for a connection")
+  CHECK(why(odd_curve, ca).find("failed a test handshake")
         != std::string::npos);
 }
 

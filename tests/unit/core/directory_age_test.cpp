@@ -71,8 +71,8 @@ TEST_CASE(
   }
   const auto refused = check_age(known, started.hello());
   REQUIRE_FALSE(refused);
-  for (const auto* word :
-       {"10.0.0.7:8848 has an older copy", "member remove", "member add"})
+  for (const auto* word : {"10.0.0.7:8848 was started with an older copy",
+                           "member remove", "member add"})
     CHECK_MESSAGE(refused.error().message.find(word) != std::string::npos,
                   refused.error().message);
 }
@@ -112,4 +112,20 @@ TEST_CASE(
   REQUIRE(known.members_size() == 1);
   CHECK(known.members(0).last().age() == 1);
   CHECK_FALSE(check_age(known, directory{"two"}.used_by(5).hello()));
+}
+
+TEST_CASE("directory age: a member's command set is stored with its age") {
+  directory member;
+  pb::KnownDirectories known;
+  auto hello = member.used_by(1).hello();
+  REQUIRE(note_age(known, hello));
+  // As after an upgrade from a release that stored only the age.
+  hello.set_command_set(6);
+  CHECK(note_age(known, hello));
+  CHECK_FALSE(note_age(known, hello));
+  CHECK(known.members(0).command_set() == 6);
+  hello = member.used_by(2).hello();
+  hello.set_command_set(5);
+  CHECK(note_age(known, hello));
+  CHECK(known.members(0).command_set() == 5);
 }

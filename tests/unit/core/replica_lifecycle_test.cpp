@@ -140,7 +140,7 @@ TEST_CASE("replica life: a node that stands alone has all, without asking") {
   CHECK(n.usable);
   n.core.differs(one, "for a test", n.now);
   CHECK(n.told().empty());
-  CHECK(n.remarks.back().find("nobody else has it") != std::string::npos);
+  CHECK(n.remarks.back().find("no other node has") != std::string::npos);
 }
 
 TEST_CASE("replica life: one that ends is started anew, later each time") {

@@ -38,7 +38,7 @@ TEST_CASE("member list: what is none is named") {
   }
   const auto twice = parse_member_list("a:8848,b,a");
   REQUIRE_FALSE(twice);
-  CHECK(twice.error().message == "'a' is there twice");
+  CHECK(twice.error().message == "'a' is listed twice");
 }
 
 TEST_CASE("members: a flag, else the file, else none") {
