@@ -8,6 +8,7 @@ from urllib.request import urlopen
 
 from clients.harness.cluster_probe import hosts
 from cluster.history import OK
+from cluster.states import expect_not_ready
 from support.server import wait_until
 
 # Hand-overs are planned: nobody waits for an election.
@@ -78,6 +79,7 @@ def members_change(stage):
         second.start(wait=False)
         stage.play(3)
         assert not second.ready(), "a node that forgot its votes serves"
+        expect_not_ready(second, "joined the cluster with another data directory")
         # One after the other, as one types them: `add` waits for the removal.
         stage.cluster.musterctl(first, "remove", second.address)
         join_with_instances(stage, second, fourth)

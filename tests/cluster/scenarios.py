@@ -17,6 +17,7 @@ from cluster.network import Loopback, Namespaces, Relayed
 from cluster.pushes import told_by_push
 from cluster.reads import stale_reads
 from cluster.retries import retries
+from cluster.states import node_states
 from cluster.strangers import take_address
 from cluster.upgrades import UPGRADES
 from cluster.wrong_rows import wrong_rows
@@ -280,6 +281,8 @@ OF_MEMBERS = [
              Loopback, take_address, load={"workers": 6, "listeners": 0, "only": 2}),
     Scenario("mistakes", "members started with wrong lists and wrong data directories",
              Loopback, mistakes, load=FEW),
+    Scenario("node-states", "absent members block no writes; readiness and logs name each state",
+             Loopback, node_states, spares=1, load=FEW),
 ]
 OF_DISKS = [
     Scenario("power-loss-at-disk-calls",
