@@ -41,7 +41,7 @@ struct member {
   std::vector<std::uint64_t> shows{};
   /// It takes part in comparisons of tables.
   bool compares = false;
-  /// The newest set of commands that it applies (model::command_set).
+  /// The newest model::command_set that it applies; presumed while boot is 0.
   std::uint32_t command_set = 0;
   /// Tries to reach it that failed since the last one that did not.
   std::uint32_t failures = 0;
@@ -64,8 +64,8 @@ struct member_list {
 using member_list_ptr = std::shared_ptr<const member_list>;
 
 /// Whether all other members apply the commands of that set.
-/// `failed_precondition`: one is too old. `unavailable`: one was not heard of
-/// yet. Who is down does not count: most members commit without it, and it
+/// `failed_precondition`: one is too old. Else `unavailable`: one may be too
+/// old. Who is down does not count: most members commit without it, and it
 /// learns from them what it lacks.
 result<void> check_all_apply(const member_list& members,
                              std::uint32_t command_set);
