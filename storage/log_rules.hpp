@@ -22,8 +22,8 @@ struct log_tail {
 
 /// The refusal of what comes for a group that is given up.
 inline std::unexpected<error> is_given_up(partition_id group) {
-  return fail(errc::invalid_argument, "group " + std::to_string(group.value)
-                                          + " is given up here");
+  return fail(errc::invalid_argument, "partition " + std::to_string(group.value)
+                                          + " has no replica on this node");
 }
 
 /// Whether a group may be given up at `floor`: its log goes no further.
@@ -31,9 +31,9 @@ inline result<void> check_give_up(const log_tail& tail, partition_id group,
                                   const raft::log_position& floor) {
   if (tail.last <= floor)
     return {};
-  return fail(errc::invalid_argument, "the log of group "
+  return fail(errc::invalid_argument, "the log of partition "
                                           + std::to_string(group.value)
-                                          + " goes beyond the floor");
+                                          + " has entries after its removal");
 }
 
 /// What stays of `old` when its group is given up at `floor`.
@@ -61,14 +61,14 @@ inline result<log_tail> check_append(const log_tail& tail,
     return tail;
   const auto refuse = [&](const char* why) {
     return fail(errc::invalid_argument,
-                "append to group " + std::to_string(batch.group.value)
+                "append to partition " + std::to_string(batch.group.value)
                   + " at index "
                   + std::to_string(batch.entries.front().index.value) + ": "
                   + why);
   };
   const auto first = batch.entries.front().index;
   if (first <= tail.snapshot.index)
-    return refuse("the index is compacted away");
+    return refuse("the index is already compacted");
   if (first > tail.last.index.next())
     return refuse("the index leaves a gap");
   auto previous = raft::log_position{
@@ -78,7 +78,7 @@ inline result<log_tail> check_append(const log_tail& tail,
     if (e.index != previous.index.next())
       return refuse("the entries are not consecutive");
     if (e.term < previous.term)
-      return refuse("the terms fall");
+      return refuse("the terms decrease");
     previous = {e.term, e.index};
   }
   return log_tail{tail.snapshot, previous};
@@ -101,15 +101,15 @@ inline void count_entry(raft::stored_group& found, const raft::entry& e,
 /// The refusal after a failed append (ports.hpp: never retried).
 inline std::unexpected<error> append_refused() {
   return fail(errc::failed_precondition,
-              "the log takes no more appends: an earlier one failed");
+              "the Raft log rejects writes because an earlier write failed");
 }
 
 /// The answer to a read of a compacted entry.
 inline std::unexpected<error> compacted_away(partition_id group,
                                              log_index from) {
   return fail(errc::out_of_range,
-              "entry " + std::to_string(from.value) + " of group "
-                + std::to_string(group.value) + " is compacted away");
+              "entry " + std::to_string(from.value) + " of partition "
+                + std::to_string(group.value) + " is already compacted");
 }
 
 } // namespace muster::storage

@@ -47,9 +47,9 @@ result<named_key> parse_key(std::string line, const key_ring& before) {
     key.pop_back();
   auto bytes = decode(base64::plain, key);
   if (!bytes || bytes->size() != key_bytes)
-    return fail(
-        errc::invalid_argument,
-        "a key is 32 bytes in base64, as from `openssl rand -base64 32`");
+    return fail(errc::invalid_argument,
+                "a key must be 32 bytes in base64; generate one with "
+                "`openssl rand -base64 32`");
   for (const auto& other : before)
     if (other.name == name || other.bytes == *bytes)
       return fail(errc::invalid_argument,
@@ -155,7 +155,7 @@ result<key_ring> parse_key_ring(std::string_view text) {
     out.push_back(std::move(*key));
   }
   if (out.empty())
-    return fail(errc::invalid_argument, "has no key");
+    return fail(errc::invalid_argument, "has no key; add a line NAME: KEY");
   return out;
 }
 

@@ -44,9 +44,9 @@ result<void> read_key_store(SSL_CTX* into, const std::string& path,
   if (first_bytes(path) == java_store)
     return wrong(names.certificate,
                  path
-                     + " is a Java key store of the old kind (JKS); `keytool "
-                       "-importkeystore -deststoretype pkcs12` makes one that "
-                       "can be read");
+                     + " is a JKS key store, which is not supported; convert "
+                       "it with `keytool -importkeystore -deststoretype "
+                       "pkcs12`");
   const std::unique_ptr<BIO, freed_by<BIO_free>> in{
       BIO_new_file(path.c_str(), "rb")};
   const std::unique_ptr<PKCS12, freed_by<PKCS12_free>> store{
@@ -54,7 +54,7 @@ result<void> read_key_store(SSL_CTX* into, const std::string& path,
   if (!store)
     return wrong(names.certificate, path + " is neither PEM nor PKCS #12");
   if (PKCS12_verify_mac(store.get(), password.c_str(), -1) != 1)
-    return wrong(names.certificate, path + " has another pass phrase");
+    return wrong(names.certificate, "wrong password for " + path);
   EVP_PKEY* key = nullptr;
   X509* certificate = nullptr;
   STACK_OF(X509)* rest = nullptr;
@@ -70,10 +70,11 @@ result<void> read_key_store(SSL_CTX* into, const std::string& path,
                                                                   free_all};
   if (!parsed || !own_key || !own)
     return wrong(names.certificate,
-                 path + " has no key with its certificate that OpenSSL reads");
+                 path + " has no readable private key and certificate");
   if (SSL_CTX_use_cert_and_key(into, own.get(), own_key.get(), chain.get(), 1)
       != 1)
-    return wrong(names.certificate, path + " cannot be used");
+    return wrong(names.certificate,
+                 path + " has a key or certificate that OpenSSL rejects");
   return {};
 }
 

@@ -45,7 +45,7 @@ result<void> check_readable(std::string_view setting, const std::string& path) {
     return wrong(setting,
                  path
                      + (in.is_open()
-                            ? " is empty or no file"
+                            ? " is empty or not a file"
                             : " cannot be read: "
                                   + std::system_category().message(errno)));
   return {};
@@ -58,15 +58,14 @@ result<void> read_key(SSL_CTX* into, const pem_files& files,
   if (read == 1)
     return {};
   if (ERR_GET_LIB(ERR_peek_last_error()) == ERR_LIB_X509)
-    return wrong(names.key,
-                 files.key + " is not the key of " + files.certificate);
+    return wrong(names.key, files.key + " does not match the certificate "
+                                + files.certificate);
   return wrong(names.key,
                files.key
                    + why_not(files.password.empty()
-                                 ? " is not a key in PEM form without pass "
-                                   "phrase"
-                                 : " is not a key in PEM form, or has another "
-                                   "pass phrase"));
+                                 ? " is not an unencrypted PEM private key"
+                                 : " is not a PEM private key, or the password "
+                                   "is wrong"));
 }
 
 } // namespace
@@ -90,7 +89,7 @@ result<void> read_files(SSL_CTX* into, const pem_files& files,
       return fine;
   if (!files.ca.empty()
       && SSL_CTX_load_verify_locations(into, files.ca.c_str(), nullptr) != 1)
-    return wrong(names.ca, files.ca + " has no certificate in PEM form");
+    return wrong(names.ca, files.ca + " contains no PEM certificate");
   ERR_clear_error();
   if (is_store)
     return read_key_store(into, files.certificate, files.password, names);
@@ -102,7 +101,7 @@ result<void> read_files(SSL_CTX* into, const pem_files& files,
         != 1)
       return wrong(names.certificate,
                    files.certificate
-                       + why_not(" is not a good certificate in PEM form"));
+                       + why_not(" is not a valid PEM certificate"));
     return read_key(into, files, names);
   }();
   SSL_CTX_set_default_passwd_cb_userdata(into, nullptr);

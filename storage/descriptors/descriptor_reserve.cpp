@@ -37,7 +37,7 @@ result<void> descriptor_reserve::keep(std::size_t count) {
   auto& shared = the_limit();
   const std::lock_guard lock{shared.mutex};
   if (const int code = leave_out(count); code != 0)
-    return fail(errc::internal, "cannot set how many files may be open: "
+    return fail(errc::internal, "cannot set the limit on open files: "
                                     + std::generic_category().message(code));
   shared.kept = count;
   return {};

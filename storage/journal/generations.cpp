@@ -134,7 +134,8 @@ generations::open(const fs::path& directory) {
   std::error_code ec;
   fs::create_directories(directory, ec);
   if (!fs::is_directory(directory, ec))
-    return fail(errc::internal, directory.string() + ": cannot be made");
+    return fail(errc::internal,
+                directory.string() + ": cannot create the directory");
   std::unique_ptr<generations> out{new generations{directory}};
   out->find_newest();
   return out;

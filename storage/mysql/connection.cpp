@@ -92,7 +92,9 @@ public:
       failed();
     if (mode >= tls_mode::required
         && mysql_get_ssl_cipher(link_.get()) == nullptr)
-      throw state_error{{errc::unavailable, "MySQL: the server has no TLS"}};
+      throw state_error{
+          {errc::unavailable,
+           "MySQL: sslMode requires TLS, but the server has no TLS"}};
     // The server waits with the next rows while a batch is imported.
     run("SET net_write_timeout = 600, group_concat_max_len = 1048576");
     run("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");

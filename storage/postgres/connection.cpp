@@ -142,7 +142,7 @@ std::unique_ptr<pqxx::connection> connect(const std::string& options,
   while (made.wait_for(look_every) != std::future_status::ready)
     if (stop.stop_requested()) {
       worker.detach();
-      failed(errc::cancelled, "the node stops");
+      failed(errc::cancelled, "the node is shutting down");
     }
   auto out = made.get();
   // Deprecated because libpqxx 7 never reconnects; 6 does unless told.
@@ -162,7 +162,7 @@ struct connection::link {
     // Our own descriptor: libpq may close its one at any time.
     const int socket = ::fcntl(server->sock(), F_DUPFD_CLOEXEC, 0);
     if (socket < 0)
-      failed(errc::unavailable, "no file descriptor is left");
+      failed(errc::unavailable, "too many open files");
     watchdog = std::jthread([this, socket, stop](const std::stop_token& end) {
       std::mutex mutex;
       std::condition_variable_any pause;
@@ -211,7 +211,7 @@ std::vector<sql::row> connection::run(const std::string& statements) {
 
 std::string connection::quote(const std::string& text) {
   if (text.contains('\0') || !is_utf8(text))
-    failed(errc::out_of_range, "a text has a NUL or is not UTF-8");
+    failed(errc::out_of_range, "a value has a NUL byte or is not UTF-8");
   return translated([&] { return link_->server->quote(text); });
 }
 

@@ -67,8 +67,8 @@ mirror_database::read_cursors(const std::string& cluster) {
   tables_ = read_schema(*link_);
   if (!tables_.empty() && !tables_.contains("config_info"))
     foreign("it has a table " + tables_.begin()->first
-            + " but no config_info, so it is not one of Nacos. Name an empty "
-              "database in db.url");
+            + " but no config_info, so it is not a Nacos database. Set db.url "
+              "to an empty database");
   cursors out;
   if (!tables_.contains("muster_mirror"))
     return out;
@@ -76,14 +76,14 @@ mirror_database::read_cursors(const std::string& cluster) {
        link_->run("SELECT * FROM muster_mirror ORDER BY partition_id")) {
     if (each.at("cluster_id") != cluster)
       foreign("it is the mirror of another cluster, or of this one before a "
-              "restore. Name an empty database in db.url; or, for an empty "
-              "cluster to take it over, DROP TABLE muster_mirror");
+              "restore or recovery. Set db.url to an empty database. To import "
+              "this one into an empty cluster, run DROP TABLE muster_mirror");
     public_tenant_ = each.at("public_tenant");
     out.push_back(cursor_in(each));
   }
   if (!out.empty() && out.size() != partitions_ + 1)
-    foreign("rows of muster_mirror were added or removed. Name an empty "
-            "database in db.url");
+    foreign("rows of muster_mirror were added or removed. Set db.url to an "
+            "empty database");
   return out;
 }
 
@@ -156,8 +156,8 @@ mirror_database::attach(const std::string& cluster) {
     found = read_cursors(cluster);
     if (found.empty()) {
       if (has_rows())
-        foreign("it has rows that are not this cluster's. Bring them in with "
-                "musterctl migrate, and name an empty database in db.url");
+        foreign("it has rows that are not this cluster's. Import them with "
+                "musterctl migrate, and set db.url to an empty database");
       found.resize(partitions_ + 1);
       claim(cluster, found);
     }

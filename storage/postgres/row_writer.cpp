@@ -51,7 +51,7 @@ row_writer::row_writer(connection& to, const schema& tables,
 const column_types& row_writer::columns_of(const std::string& table) const {
   const auto found = tables_.find(table);
   if (found == tables_.end())
-    throw state_error{{errc::unavailable, "the table " + table + " is gone"}};
+    throw state_error{{errc::unavailable, "table " + table + " is missing"}};
   return found->second;
 }
 

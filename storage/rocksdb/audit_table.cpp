@@ -130,7 +130,7 @@ result<void> audit_table::open() {
     std::filesystem::create_directories(directory_, ec);
     if (ec)
       return fail(errc::internal,
-                  "cannot make " + directory_.string() + ": " + ec.message());
+                  "cannot create " + directory_.string() + ": " + ec.message());
   }
   rocksdb::DB* db = nullptr;
   const auto status = rocksdb::DB::Open(options_of(environment_.get()),
@@ -154,9 +154,10 @@ result<void> audit_table::check_format() {
   if (!status.ok())
     return checked(status, "read");
   if (found != format_version)
-    return fail(errc::failed_precondition, directory_.string() + " has format "
-                                               + found + ", this version knows "
-                                               + std::string(format_version));
+    return fail(errc::failed_precondition,
+                directory_.string() + " has format " + found
+                    + ", but this version supports only "
+                    + std::string(format_version));
   return {};
 }
 

@@ -10,7 +10,7 @@ namespace {
 using key_codec::take;
 
 std::unexpected<error> broken(const char* what) {
-  return fail(errc::data_loss, std::string(what) + " does not parse");
+  return fail(errc::data_loss, std::string(what) + " is corrupt");
 }
 
 /// Takes the format byte off; false if it is another one.
@@ -165,12 +165,12 @@ result<raft::log_position> decode_position(std::string_view value) {
 
 result<stored_floor> decode_floor(std::string_view value) {
   if (value.empty() || (value.back() != 0 && value.back() != 1))
-    return broken("a stored floor");
+    return broken("a stored replica removal position");
   const bool given_up = value.back() == 1;
   value.remove_suffix(1);
   const auto position = decode_position(value);
   if (!position)
-    return broken("a stored floor");
+    return broken("a stored replica removal position");
   return stored_floor{*position, given_up};
 }
 

@@ -84,16 +84,16 @@ result<void> make_directory(const fs::path& directory) {
   if (fs::is_directory(directory, ec))
     return {};
   if (directory.empty())
-    return fail(errc::invalid_argument, "data directory: no path given");
+    return fail(errc::invalid_argument, "no data directory given: set --data");
   const auto parent = fs::absolute(directory, ec).parent_path();
   if (!ec)
     fs::create_directories(parent, ec);
   if (ec)
     return refuse(errc::invalid_argument, parent,
-                  "cannot make the directory: " + ec.message());
+                  "cannot create the directory: " + ec.message());
   if (::mkdir(directory.c_str(), S_IRWXU) != 0 && errno != EEXIST)
     return refuse(errc::invalid_argument, directory,
-                  "cannot make the directory: "
+                  "cannot create the directory: "
                     + std::generic_category().message(errno));
   if (!fs::is_directory(directory, ec))
     return refuse(errc::invalid_argument, directory, "is not a directory");
@@ -142,7 +142,7 @@ result<void> write_small(const fs::path& directory, const std::string& name,
       return system_failure(temporary, "cannot sync", errno);
   }
   if (::rename(temporary.c_str(), final_path.c_str()) != 0)
-    return system_failure(final_path, "cannot rename to it", errno);
+    return system_failure(final_path, "cannot replace the file", errno);
   return sync_directory(directory);
 }
 
@@ -209,14 +209,16 @@ result<identity> read_identity(const fs::path& path) {
   const auto text = read_small(path, identity_bytes_max);
   if (!text)
     return std::unexpected(text.error());
-  const auto broken
-    = [&](const char* why) { return refuse(errc::data_loss, path, why); };
+  const auto broken = [&](const char* why) {
+    return refuse(errc::data_loss, path,
+                  std::string("the file is corrupt: it ") + why);
+  };
   std::string_view rest = *text;
   if (rest.size() > identity_bytes_max)
     return broken("is too long");
   if (!rest.starts_with(first_line)
       || !rest.substr(first_line.size()).starts_with('\n'))
-    return broken("does not begin as an identity file does");
+    return broken("does not start with the expected header");
   rest.remove_prefix(first_line.size() + 1);
   std::string_view value;
   std::uint64_t format = 0;
@@ -225,10 +227,11 @@ result<identity> read_identity(const fs::path& path) {
   if (format > data_dir::sealed_format)
     return refuse(errc::failed_precondition, path,
                   "format " + std::to_string(format)
-                    + " is newer than this program, which knows up to "
-                    + std::to_string(data_dir::sealed_format));
+                    + " is newer than this program, which reads up to "
+                    + std::to_string(data_dir::sealed_format)
+                    + "; run a newer version");
   if (format == 0)
-    return broken("format 0 does not exist");
+    return broken("has the invalid format 0");
   identity id;
   std::string_view number;
   if (!take_line(rest, "node", value) || !read_number(value, id.node.value)
@@ -273,8 +276,9 @@ result<void> refuse_foreign(const fs::path& directory, const fs::path& path) {
     return std::unexpected(data.error());
   if (*data)
     return refuse(errc::failed_precondition, path,
-                  "is missing beside existing data; this is not a data "
-                  "directory, or it is damaged");
+                  "is missing, but the directory is not empty: it is damaged "
+                  "or not Muster's. Set --data to a Muster data directory or "
+                  "an empty one");
   return {};
 }
 
@@ -304,7 +308,7 @@ result<void> check_owner(const data_dir_options& options, const fs::path& path,
   if (options.expected_partitions
       && *options.expected_partitions != id.partitions)
     return refuse(errc::failed_precondition, path,
-                  "was made with " + std::to_string(id.partitions)
+                  "was created with " + std::to_string(id.partitions)
                     + " partitions, not with "
                     + std::to_string(*options.expected_partitions)
                     + "; storage.partitions cannot be changed");
@@ -327,7 +331,7 @@ result<data_dir> data_dir::open(const data_dir_options& options) {
   std::error_code ec;
   const bool known = fs::exists(path, ec);
   if (ec)
-    return system_failure(path, "cannot look it up", ec.value());
+    return system_failure(path, "cannot access the file", ec.value());
   auto id = known ? read_identity(path) : make_identity(options, path);
   if (!id)
     return std::unexpected(id.error());
@@ -342,7 +346,7 @@ data_dir::owner_of(const std::filesystem::path& directory) {
   std::error_code ec;
   const bool known = fs::exists(path, ec);
   if (ec)
-    return system_failure(path, "cannot look it up", ec.value());
+    return system_failure(path, "cannot access the file", ec.value());
   if (!known)
     return std::nullopt;
   auto id = read_identity(path);
@@ -370,7 +374,8 @@ data_dir::note_in(const std::filesystem::path& directory,
   if (text->size() > note_bytes_max || end == std::string::npos
       || check_line(std::string_view(*text).substr(end + 1))
            != text->substr(0, end + 1))
-    return refuse(errc::data_loss, path, "is not what was written");
+    return refuse(errc::data_loss, path,
+                  "the file is corrupt: checksum mismatch");
   return text->substr(end + 1);
 }
 

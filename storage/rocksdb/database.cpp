@@ -204,7 +204,7 @@ database::open(const engine_options& options, const database_place& place) {
   std::filesystem::remove_all(made->import_directory_, ec);
   std::filesystem::create_directory(made->import_directory_, ec);
   if (ec)
-    return fail(errc::internal, "cannot make "
+    return fail(errc::internal, "cannot create "
                                   + made->import_directory_.string() + ": "
                                   + ec.message());
   return made;

@@ -106,7 +106,7 @@ result<void> engine::recover() {
     if (p.notes->needs_opening(tables))
       return fail(errc::failed_precondition,
                   p.notes->of(tables)->message
-                      + "; the tables have to be opened anew");
+                      + "; restart the node to reopen the tables");
     p.notes->works(tables);
     if (const auto done = p.tables.recover(); !done) {
       p.notes->stopped(tables, done.error());

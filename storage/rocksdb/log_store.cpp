@@ -20,7 +20,7 @@ rocksdb::WriteOptions synced() {
 
 std::unexpected<error> damaged(partition_id group, log_index index,
                                const std::string& why) {
-  return fail(errc::data_loss, "log of group " + std::to_string(group.value)
+  return fail(errc::data_loss, "log of partition " + std::to_string(group.value)
                                  + " at index " + std::to_string(index.value)
                                  + ": " + why);
 }
@@ -89,7 +89,7 @@ result<std::optional<std::string>> get_meta(const database& db,
 }
 
 std::unexpected<error> closed() {
-  return fail(errc::unavailable, "the log is closed: its disk fails");
+  return fail(errc::unavailable, "the Raft log is closed: the disk failed");
 }
 
 } // namespace
@@ -497,7 +497,7 @@ result<void> log_store::forget_locked(partition_id group,
           codec::encode(left.state));
   out.Put(db_->raft_meta(), key(codec::meta_part::floor),
           codec::encode(codec::stored_floor{left.floor, true}));
-  if (auto done = write_locked(out, group, "give a log up"); !done)
+  if (auto done = write_locked(out, group, "delete a replica's log"); !done)
     return done;
   tails_[group] = {{}, {}, true};
   return {};
@@ -519,7 +519,7 @@ result<void> log_store::begin_anew(partition_id group) {
   rocksdb::WriteBatch out;
   out.Put(db_->raft_meta(), codec::meta_key(group, codec::meta_part::floor),
           codec::encode(codec::stored_floor{old->floor, false}));
-  if (auto done = write_locked(out, group, "begin a log anew"); !done)
+  if (auto done = write_locked(out, group, "create a replica's log"); !done)
     return done;
   tails_[group] = {};
   return {};

@@ -348,7 +348,7 @@ result<void> state_store::recover() {
     status = db_.db().Flush({}, db_.state());
   if (status.ok())
     return {};
-  auto why = failed(status, "go on with the tables").error();
+  auto why = failed(status, "resume writing to the tables").error();
   if (for_good && why.code != errc::data_loss)
     why.code = errc::failed_precondition;
   return std::unexpected(std::move(why));
@@ -375,7 +375,7 @@ result<void> state_store::drop_group(partition_id group) {
       db_.db().DeleteRange(options, db_.state(), codec::group_begin(group),
                            codec::group_end(group));
   if (!status.ok())
-    return failed(status, "drop a group's tables");
+    return failed(status, "delete a partition's tables");
   last_.clear(group);
   return {};
 }

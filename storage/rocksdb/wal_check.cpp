@@ -97,7 +97,8 @@ result<std::string> read_all(rocksdb::FileSystem& files,
 std::unexpected<error> damaged_wal(const std::string& path, std::size_t at) {
   return fail(errc::data_loss, path + ": damaged at offset "
                                  + std::to_string(at)
-                                 + ", acknowledged records stand behind it");
+                                 + ", before acknowledged records; replace "
+                                   "this member's disk or restore a backup");
 }
 
 /// Cuts the torn end off, so that RocksDB and later checks find a clean file.
@@ -121,9 +122,9 @@ result<void> cut(rocksdb::FileSystem& files, const std::string& path,
   if (status.ok())
     status = files.GetFileSize(path, {}, &left, nullptr);
   if (!status.ok())
-    return failed(status, "cut " + path);
+    return failed(status, "truncate " + path);
   if (left != size)
-    return fail(errc::internal, "cannot cut " + path + " to "
+    return fail(errc::internal, "cannot truncate " + path + " to "
                                   + std::to_string(size) + " bytes: it has "
                                   + std::to_string(left));
   return {};

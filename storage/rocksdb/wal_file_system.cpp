@@ -167,7 +167,7 @@ rocksdb::IOStatus wal_file_system::NewWritableFile(
   const std::string& path, const rocksdb::FileOptions& options,
   std::unique_ptr<rocksdb::FSWritableFile>* file, IODebugContext* context) {
   if (compaction_room::is_missing())
-    return of_this_file(IOStatus::NoSpace(path, "a compaction does not fit"));
+    return of_this_file(IOStatus::NoSpace(path, "not enough space to compact"));
   auto status = reserved([&] {
     return target_->NewWritableFile(path, options, file, context);
   });

@@ -68,8 +68,8 @@ result<void> read_all(session& from, const imports::record_sink& take) {
   return guarded([&] {
     if (!from.has_table("config_info"))
       throw state_error{{errc::failed_precondition,
-                         "the database has no table config_info: it is not "
-                         "one of Nacos"}};
+                         "the database has no table config_info, so it is not "
+                         "a Nacos database"}};
     read(record::kSpace, namespace_time(from),
          "WHERE kp = '1' AND tenant_id NOT IN ('', 'public')");
     for (const auto kind : {record::kUser, record::kRole, record::kPermission})

@@ -158,7 +158,7 @@ def no_start_without_the_key() -> None:
         node = shell.node(keys.argument).start()
         publish_all(node, ["kept"])
         node.kill9()
-        for text, says in ((f"one: {key('two')}", "another key of that name"),
+        for text, says in ((f"one: {key('two')}", "a different key with that name"),
                            (f"two: {key('two')}", "needs the key one"),
                            (f"\n{key('one')}", "line 2: expected NAME: KEY"), ("", "has no key")):
             keys.path.write_text(text)

@@ -96,7 +96,7 @@ result<database_url> parse_database_url(std::string_view text) {
     usual_port = 3306;
   } else if (scheme != "postgres" && scheme != "postgresql") {
     return fail(errc::invalid_argument,
-                "the URL begins with neither postgresql:// nor mysql://");
+                "the URL must start with postgresql:// or mysql://");
   }
   auto path = take_until(text, "?");
   if (const auto at = path.rfind('@'); at != path.npos) {
@@ -114,7 +114,7 @@ result<database_url> parse_database_url(std::string_view text) {
   } while (!hosts.empty());
   url.name = decoded(path);
   if (url.name.empty())
-    return fail(errc::invalid_argument, "the URL names no database");
+    return fail(errc::invalid_argument, "the URL has no database name");
   url_parameters given;
   while (!text.empty()) {
     auto value = take_until(text, "&");

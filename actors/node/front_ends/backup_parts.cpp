@@ -39,11 +39,11 @@ backup_parts_of(const front_end_parts& from) {
                    const http::request& asked) -> result<void> {
     if (on.metrics && !on.any())
       return fail(errc::permission_denied,
-                  "accounts guard only the metrics, so no administrator can "
-                  "log in for a back-up: set core.auth.admin.enabled");
+                  "only the metrics require a login, so no administrator can "
+                  "log in for a backup: set core.auth.admin.enabled");
     if (acls && !manages_acls(node, *acls, asked.header("X-Consul-Token")))
       return fail(errc::permission_denied,
-                  "Consul's ACLs are on: a back-up needs a token with "
+                  "Consul ACLs are enabled: a backup needs a token with "
                   "acl:write, which musterctl takes from CONSUL_HTTP_TOKEN");
     // With accounts on the caller is an administrator, and so one of Apollo.
     if (!on.any() && !apollo_token.empty()

@@ -135,7 +135,7 @@ public:
     if (status.ok())
       status = sealed ? look_for_leftovers(in.db()) : compact(in.db(), family);
     if (!status.ok())
-      return failed(status, "write " + in.db().GetName() + " anew");
+      return failed(status, "re-encrypt " + in.db().GetName());
     return {};
   }
 

@@ -19,10 +19,11 @@ result<sealing_key> key_of(const key_ring& ring, std::string_view salt,
       return key;
   const bool is_named =
       std::ranges::find(ring, name, &named_key::name) != ring.end();
-  return fail(errc::failed_precondition,
-              "the data directory needs the key " + name
-                  + ", and config.encryption.key-file has "
-                  + (is_named ? "another key of that name" : "no such key"));
+  return fail(
+      errc::failed_precondition,
+      "the data directory needs the key " + name
+          + ", and config.encryption.key-file has "
+          + (is_named ? "a different key with that name" : "no such key"));
 }
 
 /// Lines: the salt; "plain" or "sealed"; name and id of each key; and a seal
@@ -63,7 +64,8 @@ result<note> parse_note(const std::string& text, const key_ring& ring) {
   if (keys.empty()
       || !keys.front().open(nothing, note_name + body,
                             bytes(text.substr(body.size()))))
-    return fail(errc::data_loss, "SEALS in the data directory was changed");
+    return fail(errc::data_loss,
+                "SEALS in the data directory is corrupt or was tampered with");
   return out;
 }
 

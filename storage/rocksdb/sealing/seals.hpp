@@ -108,6 +108,6 @@ private:
 
 /// What is said of a value that does not open.
 inline constexpr const char* broken_seal =
-    "an encrypted value was changed, moved or replaced";
+    "an encrypted value is corrupt or was tampered with";
 
 } // namespace muster::storage

@@ -364,7 +364,7 @@ TEST_CASE("tls: wrong files are named with their setting") {
       CHECK(with(which, path).starts_with(name));
     }
   CHECK(with(&files::key, papers.files_of(papers.signs(node)).key)
-            .find("is not the key of")
+            .find("does not match the certificate")
         != std::string::npos);
   CHECK(with(&files::ca, others.files_of(others.signs(node)).ca)
             .find("cannot be verified with the CA")

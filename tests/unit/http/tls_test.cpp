@@ -204,7 +204,7 @@ TEST_CASE("a key store has certificate and key in one") {
   s.files.certificate = ca.file(
       {reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(size)});
   OPENSSL_free(bytes);
-  CHECK(why_not(s).find("another pass phrase") != std::string::npos);
+  CHECK(why_not(s).find("wrong password for") != std::string::npos);
   s.files.password = "word";
   running_server node(secure(made(net::tls_context::load(s))));
   auto c = node.client();

@@ -278,7 +278,7 @@ TEST_CASE_FIXTURE(sealed_disk, "the note cannot let plain values in again") {
   auto text = on->directory().load_note("SEALS").value().value();
   text.replace(text.find("\nsealed\n"), 8, "\nplain\n");
   must(on->directory().store_note("SEALS", text));
-  refused(open({one}), errc::data_loss, "was changed");
+  refused(open({one}), errc::data_loss, "was tampered with");
   fs::remove(folder.path() / "SEALS");
   refused(open({one}), errc::data_loss, "is missing");
   refused(open({}), errc::data_loss, "is missing");

@@ -84,7 +84,7 @@ TEST_CASE("a data directory of another node, cluster or division is refused") {
   options.expected_partitions = 5;
   refused = refusal(options, file);
   CHECK(refused.code == errc::failed_precondition);
-  CHECK(refused.message.ends_with("was made with 4 partitions, not with 5; "
+  CHECK(refused.message.ends_with("was created with 4 partitions, not with 5; "
                                   "storage.partitions cannot be changed"));
 }
 
