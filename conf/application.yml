@@ -176,6 +176,12 @@
 # cluster node can listen only on a loopback address.
 #cluster.plaintext: false
 
+# What a node with an empty data directory does. new: it founds a cluster if a
+# majority of its member list is empty too and the rest is unreachable.
+# existing: it only joins a cluster. Set existing on all nodes once the cluster
+# runs, so that members that lose their disks cannot found a second one.
+#cluster.initial-state: new
+
 # Number of writes to a partition after which its replicas compare their tables.
 # A replica that differs from the majority is rebuilt from the others. 0
 # disables the comparison.

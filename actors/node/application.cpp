@@ -82,6 +82,10 @@ runtime::cluster_options cluster_of(const settings& s,
   for (const auto& each : plan.others)
     o.peers.push_back(member_of(each, s));
   o.moved = plan.moved;
+  // An empty directory gets the ID of its address. Restored or standalone data
+  // has a random one, and may always become a cluster.
+  o.may_found = s.cluster.initial_state != "existing"
+                || o.self.id != cluster::id_of(o.self.host, o.self.http_port);
   o.failures_max = s.cluster.failures_max;
   o.placement.replace_after = s.cluster.replace_after;
   o.comparisons.rules.every = s.cluster.compare_every;

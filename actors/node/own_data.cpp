@@ -115,6 +115,13 @@ result<cluster::start_plan> plan_own_start(const settings& s) {
   if (*list)
     wish.list = std::move(**list);
   auto plan = cluster::plan_start(*known, wish, place_of(s));
+  if (plan && !plan->self && !known->node
+      && s.cluster.initial_state == "existing")
+    return fail(errc::failed_precondition,
+                "cluster.initial-state is existing, but the data directory "
+                    + s.storage.data_dir
+                    + " is empty and the node would start standalone. Check "
+                      "--data, or set --members to join a cluster");
   // The settings were judged without knowing that.
   if (plan && plan->self && exposes_cluster_port(s))
     return fail(errc::failed_precondition,

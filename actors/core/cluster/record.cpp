@@ -5,6 +5,33 @@
 
 namespace muster::cluster {
 
+namespace {
+
+void list_address(std::string& list, const std::string& host,
+                  std::uint32_t port) {
+  list += (list.empty() ? "" : ", ") + address_text(host, port);
+}
+
+/// The members of `earlier` that founded `later` on other data directories,
+/// while another of its members was listed there but never took part.
+std::string refounders(const pb::MembershipRecord& earlier,
+                       const pb::MembershipRecord& later) {
+  std::string out;
+  bool is_one_absent = false;
+  for (const auto& each : later.members()) {
+    const auto* was = find(earlier, node_id{each.node()});
+    if (!each.founder() || was == nullptr || was->incarnation().empty())
+      continue;
+    if (each.incarnation().empty())
+      is_one_absent = true;
+    else if (each.incarnation() != was->incarnation())
+      list_address(out, each.address().host(), each.address().http_port());
+  }
+  return is_one_absent ? out : std::string();
+}
+
+} // namespace
+
 const pb::MemberRecord* find(const pb::MembershipRecord& record, node_id node) {
   const auto found =
       std::ranges::find(record.members(), node.value, &pb::MemberRecord::node);
@@ -76,6 +103,31 @@ bool is_member(const pb::MembershipRecord& record, node_id node,
   return m && (m->incarnation().empty() || m->incarnation() == incarnation);
 }
 
+std::string explain_other_cluster(const pb::MembershipRecord& own,
+                                  const pb::MembershipRecord& other) {
+  const std::string remedy =
+      " The two clusters are never merged. To continue with the earlier data, "
+      "stop all nodes and run musterd --recovery-report on a node that has it";
+  if (const auto lost = refounders(own, other); !lost.empty())
+    return lost + " started with empty data directories while this node was "
+           + "unreachable, and founded the new cluster " + other.id()
+           + ". This node keeps the data of the earlier cluster " + own.id()
+           + "." + remedy;
+  if (const auto lost = refounders(other, own); !lost.empty())
+    return "this cluster, " + own.id() + ", was founded by " + lost
+           + " with empty data directories. A member that was unreachable then "
+             "is back, and has the data of the earlier cluster "
+           + other.id() + "." + remedy;
+  std::string members;
+  for (const auto& each : other.members())
+    list_address(members, each.address().host(), each.address().http_port());
+  return "refusing a node of cluster " + other.id() + " (members: " + members
+         + "): this node belongs to cluster " + own.id()
+         + " and keeps its data. If one of the two replaced the other in a "
+           "restore or recovery, stop the former members, move their data "
+           "directories aside, and add them with musterctl member add";
+}
+
 beginning::beginning(node_id self, std::vector<node_id> configured)
     : self_(self), configured_(std::move(configured)) {
   std::ranges::sort(configured_);
@@ -108,6 +160,26 @@ void beginning::found_if_alone() {
   if (static_cast<std::size_t>(without) > configured_.size() / 2
       && std::ranges::all_of(configured_, is_clear))
     members_ = raft::configuration{configured_, {}, {}};
+}
+
+std::string
+beginning::explain_founding(const std::vector<member>& founders) const {
+  std::string all;
+  std::string unreached;
+  for (const auto& each : founders) {
+    list_address(all, each.host, each.http_port);
+    if (!without_.contains(each.id))
+      list_address(unreached, each.host, each.http_port);
+  }
+  auto out = "founding a new cluster with the members " + all + ". ";
+  if (!unreached.empty())
+    out += "Not reached: " + unreached
+           + ". If a cluster existed before, its data may still be there, and "
+             "the new cluster starts empty: stop this node and see \"Recover "
+             "from a lost majority\" in the manual. ";
+  return out
+         + "Once the cluster runs, set cluster.initial-state=existing so that "
+           "empty data directories cannot found another one";
 }
 
 void beginning::learned(const pb::MembershipRecord& record) {

@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <set>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -37,6 +38,12 @@ result<node_id> member_named(const pb::MembershipRecord& record,
 bool is_member(const pb::MembershipRecord& record, node_id node,
                std::string_view incarnation);
 
+/// For the log of a member of `own` that has heard from a member of `other`:
+/// how there came to be two clusters, as far as the records show, and what to
+/// do.
+std::string explain_other_cluster(const pb::MembershipRecord& own,
+                                  const pb::MembershipRecord& other);
+
 /// With which members a node begins its groups: those it founds the cluster
 /// with, or none, if it joins one that is there and learns from its leaders. A
 /// node whose data directory is empty must find that out first: it founds only
@@ -60,6 +67,9 @@ public:
   void learned(const pb::MembershipRecord& record);
   /// There is a cluster, and this node is none of its members (yet).
   void kept_out() { kept_out_ = true; }
+
+  /// The warning for the log when this node founds a cluster with `founders`.
+  std::string explain_founding(const std::vector<member>& founders) const;
 
   /// None: not known yet.
   const std::optional<raft::configuration>& members() const noexcept {

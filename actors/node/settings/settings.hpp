@@ -48,6 +48,8 @@ struct settings {
     std::string member_list; ///< see parse_member_list
     std::string members_file = "conf/cluster.conf";
     std::string moved; ///< see parse_moves
+    /// `existing`: an empty data directory never founds a cluster.
+    std::string initial_state = "new";
     /// Where the list comes from: `file` (the two above), `address-server` or
     /// `standalone` (nowhere).
     std::string lookup = "file";

@@ -36,6 +36,8 @@ constexpr row rows[] = {
   text<&s::cluster, &s::cluster_group::member_list>("member.list"),
   text<&s::cluster, &s::cluster_group::members_file>("cluster.conf"),
   text<&s::cluster, &s::cluster_group::moved>("cluster.moved"),
+  choice<&s::cluster, &s::cluster_group::initial_state>(
+    "cluster.initial-state", "new|existing"),
   choice<&s::cluster, &s::cluster_group::lookup>(
     "core.member.lookup.type|cluster.member.lookup.type",
     "file|address-server|standalone"),

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -50,6 +51,7 @@ constexpr milliseconds read_every{1'000};
 constexpr milliseconds read_first_every{200};
 constexpr milliseconds read_timeout{1'000};
 constexpr milliseconds enter_timeout{15'000};
+constexpr std::size_t other_clusters_max = 16;
 
 std::vector<cluster::member> configured_members(const cluster_options& o) {
   auto all = o.peers;
@@ -100,6 +102,12 @@ public:
     if (const auto known = parts_->context.cluster.load()) {
       beginning_.emplace(parts_->options.self.id, *known);
       follow(*known);
+    } else if (!parts_->options.may_found) {
+      // Without founders there is never a majority of them.
+      beginning_.emplace(parts_->options.self.id, std::vector<node_id>{});
+      spdlog::warn("this node belongs to no cluster yet and waits to join "
+                   "one, because cluster.initial-state is existing. To found "
+                   "a new cluster, set it to new");
     } else {
       beginning_.emplace(parts_->options.self.id, std::move(configured));
     }
@@ -167,6 +175,8 @@ private:
   bool versions_known_ = false;
   /// The newest record that does not have this node as a member.
   pb::MembershipRecord excluded_by_;
+  /// The IDs of other clusters that the log has reported.
+  std::set<std::string> other_clusters_;
   /// Where members said that they are, which the record does not know yet.
   std::map<node_id, cluster::member> located_;
   std::optional<cluster::beginning> beginning_;
@@ -267,6 +277,9 @@ void membership_state::let_groups_begin() {
   if (!members || parts_->context.first_members.load()
       || !write_founders(*members))
     return;
+  if (!parts_->context.cluster.load())
+    spdlog::warn(
+        "{}", beginning_->explain_founding(configured_members(parts_->options)));
   parts_->context.first_members =
       std::make_shared<const raft::configuration>(*members);
   parts_->groups_may_begin();
@@ -409,6 +422,10 @@ void membership_state::age() {
 /// First durable, then believed: else a restart could forget whom it refused.
 void membership_state::learn(const pb::MembershipRecord& record) {
   const auto known = parts_->context.cluster.load();
+  if (known && known->id() != record.id()
+      && other_clusters_.size() < other_clusters_max
+      && other_clusters_.insert(record.id()).second)
+    spdlog::error("{}", cluster::explain_other_cluster(*known, record));
   if (known
       && (known->id() != record.id() || known->version() >= record.version()))
     return;

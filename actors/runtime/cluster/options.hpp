@@ -41,6 +41,8 @@ struct cluster_options {
   std::string incarnation;
   /// Members that are not where the cluster's record says.
   std::vector<cluster::address_change> moved;
+  /// False: a node that knows no cluster waits until it hears of one.
+  bool may_found = true;
   /// What this node remembered of the cluster when it last ran.
   std::optional<pb::MembershipRecord> remembered;
   /// Makes it durable. Blocks, as those below; called by the membership actor's
