@@ -15,7 +15,8 @@ muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp
-  own_data.cpp reload.cpp run.cpp tracing.cpp)
+  own_data.cpp reload.cpp run.cpp tracing.cpp
+  recovery/commands.cpp recovery/partitions.cpp)
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
   PRIVATE muster_audit muster_ldap muster_otlp muster_runtime muster_http_client

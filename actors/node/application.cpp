@@ -246,7 +246,7 @@ struct application::parts {
       spdlog::warn("{}", each);
     if (switches_of(chosen).any()
         || !chosen.security.initial_admin_password.text.empty())
-      monitor = std::make_shared<account_monitor>(*node, chosen);
+      monitor = std::make_shared<account_monitor>(*node, chosen, audit);
     return [fixed = std::move(report), source = monitor] {
       return exposure_json(fixed, source ? source->warnings()
                                          : std::vector<std::string>{});

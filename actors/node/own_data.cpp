@@ -15,7 +15,6 @@ namespace muster {
 
 namespace {
 
-constexpr const char* record_note = "CLUSTER";
 constexpr const char* founders_note = "FOUNDERS";
 constexpr const char* age_note = "AGE";
 constexpr const char* known_note = "KNOWN";
@@ -42,6 +41,15 @@ knowledge_in(const std::filesystem::path& directory) {
   if (!*owner)
     return out;
   out.node = (*owner)->node;
+  const auto begun = storage::data_dir::note_in(directory, recovery_note);
+  if (!begun)
+    return std::unexpected(begun.error());
+  if (*begun)
+    return fail(errc::failed_precondition,
+                "the recovery of " + directory.string()
+                    + " is unfinished. To finish it, run musterd with "
+                      "--force-new-cluster "
+                    + (*begun)->substr(0, (*begun)->find('\n')));
   for (const auto* name : {record_note, founders_note}) {
     auto members = parsed<pb::MembershipRecord>(
         storage::data_dir::note_in(directory, name), name);

@@ -14,6 +14,11 @@
 /// were heard.
 namespace muster {
 
+inline constexpr const char* record_note = "CLUSTER";
+/// Exists only while `--force-new-cluster` is unfinished. It has the former
+/// cluster's ID on its first line, and then the report.
+inline constexpr const char* recovery_note = "RECOVERY";
+
 /// Whether the address server has to say who the members are: the settings name
 /// one, and the data directory does not know. Changes nothing.
 result<bool> needs_address_server(const settings& s);

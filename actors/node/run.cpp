@@ -23,6 +23,7 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/oidc.hpp"
+#include "actors/node/recovery/commands.hpp"
 #include "actors/node/reload.hpp"
 #include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/logging.hpp"
@@ -179,6 +180,15 @@ int check(const loaded_settings& loaded) {
   return EXIT_SUCCESS;
 }
 
+int print_outcome(const result<std::string>& outcome) {
+  if (!outcome) {
+    std::fprintf(stderr, "%s\n", outcome.error().message.c_str());
+    return exit_code(outcome.error());
+  }
+  std::printf("%s", outcome->c_str());
+  return std::fflush(stdout) == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
 } // namespace
 
 int run(int argc, char** argv, storage::environment_factory environment) {
@@ -199,6 +209,14 @@ int run(int argc, char** argv, storage::environment_factory environment) {
       return EXIT_SUCCESS;
     case start_mode::check_config:
       return check(*loaded);
+    case start_mode::recovery_report:
+      return print_outcome(recovery::report(loaded->values));
+    case start_mode::force_new_cluster:
+      return print_outcome(
+          recovery::force_new_cluster(loaded->values, loaded->text));
+    case start_mode::reset_password:
+      return print_outcome(
+          recovery::reset_password(loaded->values, loaded->text));
     case start_mode::serve:
       return serve(std::move(*loaded), read, std::move(environment));
   }

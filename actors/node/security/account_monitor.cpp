@@ -8,6 +8,8 @@
 #include "actors/accounts/passwords.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/accounts/adoption.hpp"
+#include "actors/core/audit/ports.hpp"
+#include "actors/core/audit/text.hpp"
 #include "protocols/common/calls/ask.hpp"
 
 namespace muster {
@@ -21,18 +23,39 @@ constexpr const char* seeded_account = "nacos";
 constexpr milliseconds account_poll_interval{1'000};
 constexpr milliseconds pending_poll_interval{50};
 constexpr milliseconds proposal_timeout{5'000};
+constexpr milliseconds reset_commit_timeout{20'000};
+
+void propose_password(api::node& node, const std::string& user,
+                      const std::string& hash, pb::UserPut::Mode mode) {
+  auto command = std::make_shared<pb::Command>();
+  command->set_time_ms(to_unix_ms(node.time().wall()));
+  auto& put = *command->mutable_user_put();
+  put.set_name(user);
+  put.set_mode(mode);
+  put.set_password_hash(hash);
+  common::tell(node.account_keeper(),
+               api::change_accounts{{}, std::move(command)});
+}
 
 } // namespace
 
-account_monitor::account_monitor(api::node& node, const settings& s)
+account_monitor::account_monitor(api::node& node, const settings& s,
+                                 std::shared_ptr<audit::recorder> audit_log)
     : node_(node), initial_password_(s.security.initial_admin_password),
-      is_strict_(s.security.is_strict()) {
+      is_strict_(s.security.is_strict()), directory_(s.storage.data_dir),
+      audit_log_(std::move(audit_log)) {
   const auto deadline = node_.time().steady() + proposal_timeout;
   while (!check() && !api::is_closed(node_) && node_.time().steady() < deadline)
     pause({}, pending_poll_interval);
   thread_ = std::jthread([this](const std::stop_token& stop) {
-    while (!stop.stop_requested())
+    while (!stop.stop_requested()) {
+      serve_password_reset(directory_, [&](const password_reset& request) {
+        auto outcome = reset_password(request, stop);
+        report_reset(request.user, outcome);
+        return outcome;
+      });
       pause(stop, check() ? account_poll_interval : pending_poll_interval);
+    }
   });
 }
 
@@ -104,14 +127,64 @@ void account_monitor::set_admin_password(bool is_first_admin) {
                is_first_admin
                    ? "creating the administrator nacos with"
                    : "replacing the default password of the user nacos with");
-  auto command = std::make_shared<pb::Command>();
-  command->set_time_ms(to_unix_ms(node_.time().wall()));
-  auto& put = *command->mutable_user_put();
-  put.set_name(seeded_account);
-  put.set_mode(is_first_admin ? pb::UserPut::FIRST_ADMIN : pb::UserPut::UPDATE);
-  put.set_password_hash(*hash);
-  common::tell(node_.account_keeper(),
-               api::change_accounts{{}, std::move(command)});
+  propose_password(node_, seeded_account, *hash,
+                   is_first_admin ? pb::UserPut::FIRST_ADMIN
+                                  : pb::UserPut::UPDATE);
+}
+
+result<void> account_monitor::reset_password(const password_reset& request,
+                                             const std::stop_token& stop) {
+  const auto book = node_.account_book();
+  if (api::is_closed(node_) || !book)
+    return fail(errc::unavailable,
+                "the node is not ready. Try again when it is");
+  const auto user = book->users().find(request.user);
+  if (!user)
+    return fail(errc::not_found,
+                "user \"" + request.user
+                    + "\" does not exist. The first administrator is named "
+                    + seeded_account);
+  if (!user->source.empty())
+    return fail(errc::failed_precondition,
+                "user \"" + request.user + "\" logs in through " + user->source
+                    + " and has no password in Muster");
+  propose_password(node_, request.user, request.password_hash,
+                   pb::UserPut::UPDATE);
+  const auto deadline = node_.time().steady() + reset_commit_timeout;
+  while (!stop.stop_requested() && node_.time().steady() < deadline) {
+    pause(stop, pending_poll_interval);
+    const auto accounts_now = node_.account_book();
+    const auto changed =
+        accounts_now ? accounts_now->users().find(request.user) : nullptr;
+    if (changed && changed->password_hash == request.password_hash)
+      return {};
+  }
+  return fail(errc::unknown,
+              "the cluster did not confirm the change, so the password may or "
+              "may not have changed. Check that a majority of the members is "
+              "running, and run the command again");
+}
+
+void account_monitor::report_reset(const std::string& user,
+                                   const result<void>& outcome) {
+  if (outcome)
+    spdlog::warn("the password of user {} was reset with musterd "
+                 "--reset-password",
+                 user);
+  else
+    spdlog::warn("musterd --reset-password failed: {}",
+                 outcome.error().message);
+  if (!audit_log_)
+    return;
+  pb::AuditRecord record;
+  record.set_door("local");
+  record.set_request("musterd --reset-password");
+  record.set_operation(pb::AuditRecord::UPDATE);
+  record.set_subject(pb::AuditRecord::ACCOUNTS);
+  record.set_resource("console/users");
+  record.set_detail(audit::clip("username=" + user));
+  record.set_outcome(outcome ? pb::AuditRecord::DONE : pb::AuditRecord::FAILED);
+  audit_log_->add(std::move(record));
 }
 
 /// Logs each warning once, when it begins to apply.

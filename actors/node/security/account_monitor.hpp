@@ -1,6 +1,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <filesystem>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -10,6 +11,7 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/node/security/password_reset.hpp"
 #include "actors/node/settings/settings.hpp"
 
 namespace muster::accounts {
@@ -20,19 +22,25 @@ namespace muster::api {
 class node;
 } // namespace muster::api
 
+namespace muster::audit {
+class recorder;
+} // namespace muster::audit
+
 namespace muster {
 
 /// Watches for two ways in which anyone can become an administrator: no
 /// administrator exists yet, or a migration has brought Nacos' seeded
 /// `nacos`/`nacos`. It fixes both with `security.initial-admin-password`, and
-/// warns if that is not set.
+/// warns if that is not set. It also carries out `musterd --reset-password`.
 ///
 /// It has a thread of its own because hashing a password blocks.
 class account_monitor {
 public:
   /// On a node that already serves, the first check and its change are done
-  /// when this returns. The node outlives the call to `stop`.
-  account_monitor(api::node& node, const settings& s);
+  /// when this returns. The node outlives the call to `stop`. `audit_log`
+  /// may be null.
+  account_monitor(api::node& node, const settings& s,
+                  std::shared_ptr<audit::recorder> audit_log);
 
   /// The warnings that apply now. Any thread.
   std::vector<std::string> warnings() const;
@@ -43,12 +51,17 @@ private:
   bool check();
   bool has_seeded_password(const accounts::book& book);
   void set_admin_password(bool is_first_admin);
+  result<void> reset_password(const password_reset& request,
+                              const std::stop_token& stop);
+  void report_reset(const std::string& user, const result<void>& outcome);
   void publish(std::vector<std::string> found);
   void pause(const std::stop_token& stop, milliseconds duration);
 
   api::node& node_;
   const secret initial_password_;
   const bool is_strict_;
+  const std::filesystem::path directory_;
+  const std::shared_ptr<audit::recorder> audit_log_;
   std::shared_ptr<const accounts::book> checked_;
   std::string verified_hash_;
   bool is_seeded_hash_ = false;

@@ -134,6 +134,46 @@ void declare(CLI::App& app, flags& into) {
   improve_help(app, into);
 }
 
+/// The options that work on a data directory instead of starting a node.
+class recovery_options {
+public:
+  explicit recovery_options(CLI::App& app)
+      : report_(app.add_flag("--recovery-report", wants_report_,
+                             "Show which partitions a stopped member's data "
+                             "directory holds, then exit")),
+        force_(app.add_option("--force-new-cluster", value_,
+                              "After the loss of a majority, make this stopped "
+                              "member a new cluster, then exit")),
+        reset_(app.add_option("--reset-password", value_,
+                              "Have the node that runs on --data generate a "
+                              "new password for a user, print it, then exit")) {
+    force_->type_name("CLUSTER-ID")->excludes(report_);
+    reset_->type_name("USER")->excludes(report_)->excludes(force_);
+    for (auto* each : {report_, force_, reset_})
+      each->group("Recovery");
+  }
+
+  /// `--check-config` wins, because it promises to change nothing.
+  void collect(command_line& out) const {
+    if (out.mode != start_mode::serve)
+      return;
+    out.text = value_;
+    if (wants_report_)
+      out.mode = start_mode::recovery_report;
+    else if (force_->count() > 0)
+      out.mode = start_mode::force_new_cluster;
+    else if (reset_->count() > 0)
+      out.mode = start_mode::reset_password;
+  }
+
+private:
+  bool wants_report_ = false;
+  std::string value_;
+  CLI::Option* report_;
+  CLI::Option* force_;
+  CLI::Option* reset_;
+};
+
 /// A hint for the first unknown flag that resembles a flag or a setting.
 std::string flag_hint(const CLI::App& app) {
   for (const auto& argument : app.remaining()) {
@@ -185,6 +225,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
                "musterd");
   flags given;
   declare(app, given);
+  recovery_options recovery(app);
   try {
     app.parse(rest);
   } catch (const CLI::CallForHelp&) {
@@ -206,6 +247,7 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
     return out;
   }
   collect(given, out);
+  recovery.collect(out);
   return out;
 }
 

@@ -452,6 +452,10 @@ enum class start_mode : std::uint8_t {
   print,        ///< `--help`, `--version`: print `text`, then end
   /// `--list-interfaces`: print `text` and what the server answers, then end
   list_interfaces,
+  /// See actors/node/recovery/commands.hpp. `text` is the option's value.
+  recovery_report,
+  force_new_cluster,
+  reset_password,
 };
 
 /// Settings and what there is to say about them.

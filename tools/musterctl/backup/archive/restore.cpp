@@ -6,8 +6,7 @@
 
 #include <sys/stat.h>
 
-#include "actors/core/model/apollo/clients/numbers.hpp"
-#include "actors/core/model/table.hpp"
+#include "actors/core/model/cluster/former_cluster.hpp"
 #include "storage/rocksdb/engine.hpp"
 
 namespace muster::archive {
@@ -18,14 +17,6 @@ namespace fs = std::filesystem;
 
 /// Within the data directory, which may be a file system of its own.
 constexpr const char* unfinished = "unfinished-restore";
-
-/// Who the members were, and what tied them to their SQL mirror.
-bool is_of_old_cluster(table_id table, std::string_view key) {
-  std::string name;
-  return table == table_id::cluster || table == model::apollo::door_table
-         || (table == table_id::secret && key_codec::decode(key, name)
-             && name.starts_with("sql."));
-}
 
 /// Leaves a group as if its only voter had written the rows and compacted its
 /// log. The log goes on behind the archive's position, since ids and indexes
@@ -38,8 +29,9 @@ public:
 
   result<void> add(table_id table, std::string_view key,
                    std::string_view value) override {
-    return is_of_old_cluster(table, key) ? result<void>{}
-                                         : rows_->add(table, key, value);
+    return model::is_of_former_cluster(table, key)
+               ? result<void>{}
+               : rows_->add(table, key, value);
   }
 
   result<void> finish(const raft::snapshot_meta& meta) override {

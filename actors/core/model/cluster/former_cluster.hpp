@@ -1,0 +1,26 @@
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "actors/core/model/apollo/clients/numbers.hpp"
+#include "actors/core/model/table.hpp"
+
+/// The rows that data leaves behind when it becomes a new cluster, through a
+/// restore or a recovery.
+namespace muster::model {
+
+/// The tables of partition 0 that can have such rows.
+inline constexpr std::array former_cluster_tables{
+    table_id::cluster, apollo::door_table, table_id::secret};
+
+/// The members, and the claim on their SQL mirror, which may hold newer data.
+inline bool is_of_former_cluster(table_id in, std::string_view key) {
+  std::string name;
+  return in == table_id::cluster || in == apollo::door_table
+         || (in == table_id::secret && key_codec::decode(key, name)
+             && name.starts_with("sql."));
+}
+
+} // namespace muster::model

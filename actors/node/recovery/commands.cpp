@@ -1,0 +1,280 @@
+#include "actors/node/recovery/commands.hpp"
+
+#include <algorithm>
+#include <cerrno>
+#include <cstddef>
+#include <cstdint>
+#include <filesystem>
+#include <memory>
+#include <optional>
+#include <random>
+#include <system_error>
+#include <utility>
+#include <vector>
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "actors/accounts/passwords.hpp"
+#include "actors/core/cluster/record.hpp"
+#include "actors/node/encryption.hpp"
+#include "actors/node/own_data.hpp"
+#include "actors/node/recovery/partitions.hpp"
+#include "actors/node/security/password_reset.hpp"
+#include "storage/rocksdb/engine.hpp"
+
+namespace muster::recovery {
+
+namespace {
+
+constexpr std::size_t generated_password_length = 16;
+
+/// A stopped member's data directory, opened and locked.
+struct survivor {
+  std::unique_ptr<storage::engine> stores;
+  pb::MembershipRecord record;
+  std::vector<replica_survey> replicas;
+  /// Of the directory as it was before any attempt to recover it.
+  std::string cluster_id, report;
+  bool is_interrupted = false;
+};
+
+/// Also refuses another user, whose new files the node could not read.
+result<void> check_directory(const std::filesystem::path& directory) {
+  const auto name = directory.string();
+  struct stat identity {};
+  if (::stat((directory / "IDENTITY").c_str(), &identity) != 0)
+    return fail(errc::invalid_argument,
+                "cannot use " + name + " as a data directory: IDENTITY: "
+                    + std::generic_category().message(errno)
+                    + ". Pass the node's directory with --data, and run the "
+                      "command as the node's user");
+  if (identity.st_uid != ::geteuid())
+    return fail(errc::invalid_argument,
+                name + " belongs to user ID " + std::to_string(identity.st_uid)
+                    + ". Run the command as that user, for example with sudo "
+                      "-u muster");
+  return {};
+}
+
+const char* describe_state(replica_survey::state found) {
+  switch (found) {
+  case replica_survey::state::complete:
+    return "complete";
+  case replica_survey::state::voter:
+    return "may be behind";
+  case replica_survey::state::outdated:
+    return "outdated";
+  case replica_survey::state::missing:
+    break;
+  }
+  return "missing";
+}
+
+std::string table_row(const std::vector<std::string>& cells) {
+  constexpr std::size_t width = 15;
+  std::string out;
+  for (std::size_t at = 0; at < cells.size(); ++at) {
+    out.resize(std::max(at * width, out.empty() ? 0 : out.size() + 1), ' ');
+    out += cells[at];
+  }
+  return out + "\n";
+}
+
+std::string describe_losses(const std::vector<replica_survey>& replicas) {
+  using enum replica_survey::state;
+  std::string out;
+  const auto explain = [&](replica_survey::state found, const char* meaning) {
+    const auto count =
+        std::ranges::count(replicas, found, &replica_survey::found);
+    if (count > 0)
+      out += std::to_string(count) + " of " + std::to_string(replicas.size())
+             + " partitions " + meaning + "\n";
+  };
+  explain(voter, "may be behind: the other members may have acknowledged "
+                 "writes that this one never received.");
+  explain(outdated, "are outdated: this member was receiving or giving up its "
+                    "replica, which may lack many writes.");
+  explain(missing, "are missing: this member has no replica of them, and they "
+                   "are EMPTY in the new cluster.");
+  if (replicas.front().found == missing)
+    out += "Partition 0 is missing: the new cluster has no accounts, "
+           "namespaces, or Consul and Apollo data.\n";
+  return out;
+}
+
+std::string describe_survivor(const survivor& found) {
+  const auto self = found.stores->owner().node;
+  std::string out = "Cluster: " + found.record.id() + "\n";
+  for (const auto& each : found.record.members())
+    out += "Member:  "
+           + cluster::address_text(each.address().host(),
+                                   each.address().http_port())
+           + (each.node() == self.value ? " (this data directory)\n" : "\n");
+  out += "\n" + table_row({"PARTITION", "STATE", "TERM", "INDEX", "UNAPPLIED"});
+  for (const auto& each : found.replicas)
+    out += table_row(
+        {std::to_string(each.partition.value), describe_state(each.found),
+         std::to_string(each.last.term.value),
+         std::to_string(each.last.index.value),
+         std::to_string(each.last.index.value - each.applied.value)});
+  return out + "\n" + describe_losses(found.replicas);
+}
+
+result<std::unique_ptr<storage::engine>> open_stopped(const settings& s) {
+  if (const auto fine = check_directory(s.storage.data_dir); !fine)
+    return std::unexpected(fine.error());
+  storage::engine_options options;
+  options.data.directory = s.storage.data_dir;
+  auto sealing = sealing_of(s);
+  if (!sealing)
+    return std::unexpected(sealing.error());
+  options.sealing = std::move(*sealing);
+  auto opened = storage::engine::open(options);
+  if (!opened && opened.error().code == errc::unavailable)
+    opened.error().message += ". Stop the node first";
+  return opened;
+}
+
+result<survivor> open_survivor(const settings& s) {
+  auto stores = open_stopped(s);
+  if (!stores)
+    return std::unexpected(stores.error());
+  survivor out;
+  out.stores = std::move(*stores);
+  const auto& directory = out.stores->directory();
+  const auto& owner = directory.owner();
+  const auto record = directory.load_note(record_note);
+  if (!record)
+    return std::unexpected(record.error());
+  if (!*record)
+    return fail(errc::invalid_argument,
+                s.storage.data_dir
+                    + " belongs to a standalone node, or to a node that never "
+                      "joined a cluster. There is nothing to recover");
+  if (!out.record.ParseFromString(**record)
+      || cluster::find(out.record, owner.node) == nullptr)
+    return fail(errc::data_loss,
+                s.storage.data_dir + "/" + record_note
+                    + " is corrupt or belongs to another node");
+  auto replicas = survey_replicas(out.stores->logs(), out.stores->tables(),
+                                  owner.partitions, out.record, owner.node);
+  if (!replicas)
+    return std::unexpected(replicas.error());
+  out.replicas = std::move(*replicas);
+  const auto begun = directory.load_note(recovery_note);
+  if (!begun)
+    return std::unexpected(begun.error());
+  out.is_interrupted = begun->has_value();
+  const auto text =
+      *begun ? **begun : out.record.id() + "\n" + describe_survivor(out);
+  out.cluster_id = text.substr(0, text.find('\n'));
+  out.report = text.substr(text.find('\n') + 1);
+  return out;
+}
+
+/// With a new ID, by which it and the former members refuse each other.
+pb::MembershipRecord new_cluster_of(const survivor& found) {
+  std::random_device device;
+  pb::MembershipRecord out;
+  out.set_id("muster-"
+             + std::to_string(
+                 std::uniform_int_distribution<std::uint64_t>(1)(device)));
+  out.set_version(first_position(found.replicas).index.value);
+  const auto& owner = found.stores->owner();
+  auto& own = *out.add_members();
+  own.set_node(owner.node.value);
+  own.set_incarnation(owner.cluster);
+  own.set_founder(true);
+  *own.mutable_address() = cluster::find(found.record, owner.node)->address();
+  out.add_founders(own.node());
+  return out;
+}
+
+/// The recovery note keeps a node from starting halfway. The new ID comes
+/// before any change to a replica, so that even a version that does not know
+/// that note cannot carry the changes into the former cluster.
+result<void> convert_survivor(const survivor& found,
+                              const pb::MembershipRecord& record,
+                              const std::filesystem::path& path) {
+  auto& stores = *found.stores;
+  auto done = stores.directory().store_note(
+      recovery_note, found.cluster_id + "\n" + found.report);
+  if (done)
+    done =
+        stores.directory().store_note(record_note, record.SerializeAsString());
+  if (done)
+    done =
+        detach_replicas(stores.logs(), stores.tables(), found.replicas, record);
+  if (!done)
+    return done;
+  // The node's next start syncs the directory before it serves.
+  std::error_code problem;
+  std::filesystem::remove(path / recovery_note, problem);
+  if (problem)
+    return fail(errc::internal, "cannot remove "
+                                    + (path / recovery_note).string() + ": "
+                                    + problem.message());
+  return {};
+}
+
+} // namespace
+
+result<std::string> report(const settings& s) {
+  const auto found = open_survivor(s);
+  if (!found)
+    return std::unexpected(found.error());
+  return found->report + "\n"
+         + (found->is_interrupted
+                ? "A recovery of this directory was interrupted. To finish it,"
+                : "No data was changed. If the other members are lost for "
+                  "good, copy this directory, and then")
+         + "\nrun the same command with this option instead:\n"
+           "  --force-new-cluster "
+         + found->cluster_id + "\n";
+}
+
+result<std::string> force_new_cluster(const settings& s,
+                                      const std::string& cluster_id) {
+  const auto found = open_survivor(s);
+  if (!found)
+    return std::unexpected(found.error());
+  if (cluster_id != found->cluster_id)
+    return fail(errc::invalid_argument,
+                "--force-new-cluster: " + s.storage.data_dir
+                    + " does not belong to cluster \"" + cluster_id
+                    + "\", so nothing was changed. If the recovery is already "
+                      "done, start the node without this option. Otherwise, "
+                      "run --recovery-report to see the cluster ID");
+  const auto record = new_cluster_of(*found);
+  if (const auto done = convert_survivor(*found, record, s.storage.data_dir);
+      !done)
+    return fail(errc::internal,
+                "the recovery did not finish: " + done.error().message
+                    + ". Fix the cause and run the same command again");
+  const auto& at = record.members(0).address();
+  return found->report + "\n" + cluster::address_text(at.host(), at.http_port())
+         + " is now the only member of the new cluster " + record.id()
+         + ".\nStart it without --force-new-cluster. Then start the other "
+           "nodes with empty data directories,\nand add each with: musterctl "
+           "member add HOST:PORT\nIf db.url is set, point it at an empty "
+           "database. The old SQL mirror is no longer written.\n";
+}
+
+result<std::string> reset_password(const settings& s, const std::string& user) {
+  if (const auto fine = check_directory(s.storage.data_dir); !fine)
+    return std::unexpected(fine.error());
+  const auto password = accounts::draw_password(std::clamp<std::size_t>(
+      s.auth.password_length_min, generated_password_length,
+      accounts::password_bytes_max));
+  const auto hash = accounts::hash_password(password);
+  if (!hash)
+    return std::unexpected(hash.error());
+  if (const auto done =
+          request_password_reset(s.storage.data_dir, {user, *hash});
+      !done)
+    return fail(done.error().code, "--reset-password: " + done.error().message);
+  return password + "\n";
+}
+
+} // namespace muster::recovery

@@ -1,0 +1,213 @@
+#include "actors/node/recovery/partitions.hpp"
+
+#include <algorithm>
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "actors/core/model/apply.hpp"
+#include "actors/core/model/cluster/former_cluster.hpp"
+#include "actors/core/model/cluster/tables.hpp"
+#include "actors/core/raft/members.hpp"
+
+namespace muster::recovery {
+
+namespace {
+
+/// More writes than a member plausibly missed. IDs are 4,096 times the index,
+/// and stay exact in JSON for 2,000 recoveries.
+constexpr std::uint64_t index_gap = 1'000'000'000;
+constexpr std::size_t replay_bytes = std::size_t{4} << 20U;
+
+std::unexpected<error> in_partition(partition_id partition, const error& why) {
+  return fail(why.code, "partition " + std::to_string(partition.value) + ": "
+                            + why.message);
+}
+
+result<raft::configuration>
+newest_configuration(const raft::stored_group& log,
+                     const raft::snapshot_meta& snapshot,
+                     const pb::MembershipRecord& cluster) {
+  if (!log.changes.empty() && log.changes.back().index > snapshot.last.index)
+    return raft::decode_configuration(*log.changes.back().payload);
+  auto out = snapshot.members;
+  if (out == raft::configuration{})
+    for (const auto founder : cluster.founders())
+      out.voters.emplace_back(founder);
+  return out;
+}
+
+result<replica_survey> survey_replica(raft::log_store& logs,
+                                      raft::state_store& tables,
+                                      partition_id partition,
+                                      const pb::MembershipRecord& cluster,
+                                      node_id self) {
+  const auto log = logs.load(partition);
+  if (!log)
+    return std::unexpected(log.error());
+  const auto applied = tables.applied(partition);
+  if (!applied)
+    return std::unexpected(applied.error());
+  const auto imported = tables.imported(partition);
+  if (!imported)
+    return std::unexpected(imported.error());
+  const bool is_imported = imported->last.index > log->snapshot.last.index;
+  const auto& snapshot = is_imported ? *imported : log->snapshot;
+  const auto members = newest_configuration(*log, snapshot, cluster);
+  if (!members)
+    return std::unexpected(members.error());
+
+  replica_survey out{.partition = partition};
+  out.applied = std::max(applied->index, snapshot.last.index);
+  out.last = {log->last_term, log->last};
+  out.highest = {std::max({log->state.term, log->last_term, log->floor.term,
+                           applied->term}),
+                 std::max({log->last, log->floor.index, out.applied})};
+  // A crash can leave a received snapshot beside the log that it replaces.
+  bool continues_tables = out.last.index >= out.applied;
+  if (continues_tables && is_imported) {
+    const auto at = snapshot.last.index;
+    const auto entry = logs.read(partition, at, at.next(), replay_bytes);
+    if (!entry)
+      return std::unexpected(entry.error());
+    continues_tables =
+        !entry->empty() && entry->front().term == snapshot.last.term;
+  }
+  if (!continues_tables)
+    out.last = {applied->term, out.applied};
+
+  using enum replica_survey::state;
+  if (out.last.index == log_index{})
+    out.found = missing;
+  else if (log->given_up || out.last < log->floor
+           || !raft::is_voter(*members, self))
+    out.found = outdated;
+  else if (members->voters.size() == 1 && !raft::is_joint(*members))
+    out.found = complete;
+  else
+    out.found = voter;
+  return out;
+}
+
+/// The commit index is not stored, and any entry may have been acknowledged by
+/// the leader. So all of them are applied.
+result<void> replay_log(raft::log_store& logs, raft::state_store& tables,
+                        const replica_survey& replica) {
+  const auto partition = replica.partition;
+  for (auto at = replica.applied; at < replica.last.index;) {
+    const auto entries = logs.read(partition, at.next(),
+                                   replica.last.index.next(), replay_bytes);
+    if (!entries)
+      return std::unexpected(entries.error());
+    if (entries->empty())
+      return fail(errc::data_loss,
+                  "log entry " + std::to_string(at.value + 1) + " is missing");
+    const auto batch = tables.begin();
+    for (const auto& each : *entries) {
+      if (each.kind != raft::entry_kind::command)
+        continue;
+      pb::Command command;
+      if (!command.ParseFromString(*each.payload))
+        return fail(errc::data_loss, "log entry "
+                                         + std::to_string(each.index.value)
+                                         + " is corrupt");
+      model::apply(command, partition, each.index, batch->of(partition));
+    }
+    at = entries->back().index;
+    batch->set_applied(partition, {entries->back().term, at});
+    if (auto done = batch->commit(); !done)
+      return done;
+  }
+  return {};
+}
+
+void replace_cluster_rows(state_writer& rows,
+                          const pb::MembershipRecord& cluster) {
+  for (const auto id : model::former_cluster_tables) {
+    std::vector<std::string> keys;
+    rows.scan(id, {}, [&](std::string_view key, std::string_view) {
+      if (model::is_of_former_cluster(id, key))
+        keys.emplace_back(key);
+      return true;
+    });
+    for (const auto& key : keys)
+      rows.erase(id, key);
+  }
+  model::cluster_table::put(rows, model::cluster_record_key, cluster);
+}
+
+result<void> advance_tables(raft::log_store& logs, raft::state_store& tables,
+                            const replica_survey& replica,
+                            const pb::MembershipRecord& cluster,
+                            const raft::log_position& first) {
+  try {
+    if (auto done = replay_log(logs, tables, replica); !done)
+      return done;
+    const auto batch = tables.begin();
+    if (replica.partition == partition_id{0})
+      replace_cluster_rows(batch->of(replica.partition), cluster);
+    batch->set_applied(replica.partition, first);
+    return batch->commit();
+  } catch (const state_error& problem) {
+    return std::unexpected(problem.reason);
+  }
+}
+
+result<void> restart_log(raft::log_store& logs, partition_id partition,
+                         const raft::snapshot_meta& start) {
+  if (auto done = logs.begin_anew(partition); !done)
+    return done;
+  if (auto done = logs.compact(partition, start); !done)
+    return done;
+  const raft::append_batch term{
+      partition, raft::hard_state{start.last.term, node_id{}}, {}};
+  return logs.append({&term, 1});
+}
+
+} // namespace
+
+result<std::vector<replica_survey>>
+survey_replicas(raft::log_store& logs, raft::state_store& tables,
+                std::uint32_t partitions, const pb::MembershipRecord& cluster,
+                node_id self) {
+  std::vector<replica_survey> out;
+  for (partition_id each; each.value <= partitions; each = each.next()) {
+    const auto found = survey_replica(logs, tables, each, cluster, self);
+    if (!found)
+      return in_partition(each, found.error());
+    out.push_back(*found);
+  }
+  return out;
+}
+
+raft::log_position first_position(const std::vector<replica_survey>& replicas) {
+  raft::log_position highest;
+  for (const auto& each : replicas) {
+    highest.term = std::max(highest.term, each.highest.term);
+    highest.index = std::max(highest.index, each.highest.index);
+  }
+  return {highest.term.next(), log_index{highest.index.value + index_gap}};
+}
+
+result<void> detach_replicas(raft::log_store& logs, raft::state_store& tables,
+                             const std::vector<replica_survey>& replicas,
+                             const pb::MembershipRecord& cluster) {
+  raft::snapshot_meta start;
+  start.last = first_position(replicas);
+  start.members.voters.emplace_back(cluster.members(0).node());
+  for (const auto& each : replicas)
+    if (const auto done =
+            advance_tables(logs, tables, each, cluster, start.last);
+        !done)
+      return in_partition(each.partition, done.error());
+  // Until this is done, the logs may be the only durable copy of a write.
+  if (auto done = tables.flush(); !done)
+    return done;
+  for (const auto& each : replicas)
+    if (const auto done = restart_log(logs, each.partition, start); !done)
+      return in_partition(each.partition, done.error());
+  return {};
+}
+
+} // namespace muster::recovery

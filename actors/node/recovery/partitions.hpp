@@ -1,0 +1,51 @@
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "actors/core/base/result.hpp"
+#include "actors/core/raft/ports.hpp"
+#include "muster/record.pb.h"
+
+/// Turns the replicas of one stopped member into a cluster of their own.
+namespace muster::recovery {
+
+/// What the member has of one partition.
+struct replica_survey {
+  enum class state : std::uint8_t {
+    /// No other member voted, so this one has every acknowledged write.
+    complete,
+    /// The other voters may have acknowledged writes without this one.
+    voter,
+    /// It had no vote, or was still catching up or being removed.
+    outdated,
+    missing,
+  };
+  partition_id partition;
+  state found = state::missing;
+  /// The newest entry in the log or in the tables.
+  raft::log_position last{};
+  /// Entries after this one are only in the log.
+  log_index applied{};
+  /// The highest term and index that the member has heard of.
+  raft::log_position highest{};
+};
+
+/// Reads partitions 0 to `partitions`, and changes nothing.
+result<std::vector<replica_survey>>
+survey_replicas(raft::log_store& logs, raft::state_store& tables,
+                std::uint32_t partitions, const pb::MembershipRecord& cluster,
+                node_id self);
+
+/// Where the new cluster's logs begin. It is far beyond what the member has,
+/// because clients may hold indexes and IDs of writes that it never received.
+raft::log_position first_position(const std::vector<replica_survey>& replicas);
+
+/// Applies the rest of every log, makes the only member of `cluster` the only
+/// voter, and restarts the logs at `first_position`. An interruption loses
+/// nothing: survey the replicas and call this again.
+result<void> detach_replicas(raft::log_store& logs, raft::state_store& tables,
+                             const std::vector<replica_survey>& replicas,
+                             const pb::MembershipRecord& cluster);
+
+} // namespace muster::recovery
