@@ -27,7 +27,8 @@ constexpr milliseconds look_up_wait{1'000};
 
 /// IPv4 first: some clients of Nacos keep no others.
 result<std::string> resolve(const std::string& name) {
-  result<std::string> out = fail(errc::not_found, name + " has no address");
+  result<std::string> out =
+      fail(errc::not_found, name + " does not resolve to an IP address");
   // No machine has these (RFC 6761), or this very cluster would be asked.
   for (const auto* ending : {".invalid", ".example", ".example.com",
                              ".example.net", ".example.org", ".consul"})
@@ -43,7 +44,8 @@ result<std::string> fetch(const std::string& text,
                           const std::stop_token& stop) {
   const auto url = oidc::parse_url(text);
   if (!url)
-    return fail(errc::invalid_argument, "the address of the keys is no URL");
+    return fail(errc::invalid_argument,
+                "the JWKS address is not an http or https URL");
   http_client::request wanted{
       .host = url->host, .port = url->port, .target = url->target()};
   wanted.headers.emplace_back(outbound_header, "jwks");
@@ -58,20 +60,20 @@ result<std::string> fetch(const std::string& text,
   if (!got)
     return std::unexpected(got.error());
   if (got->status != 200)
-    return fail(errc::unavailable,
-                url->host + " answers " + std::to_string(got->status));
+    return fail(errc::unavailable, url->host + " responded with HTTP status "
+                                       + std::to_string(got->status));
   return std::move(got->body);
 }
 
 void warn_of_open_doors(const settings& s) {
   const bool denies = s.consul.acl_enabled && s.consul.default_policy == "deny";
   if (s.consul.share_services && denies != switches_of(s).open)
-    spdlog::warn("{}: whoever reaches that port sees the services of the other "
-                 "one, and can add instances to them. "
-                 "consul.share-services=false keeps them apart",
-                 denies
-                     ? "Consul's port asks for tokens, Nacos' for no account"
-                     : "Nacos' port asks for accounts, Consul's for no token");
+    spdlog::warn(
+        "{}, so anonymous callers can read the services of both APIs and add "
+        "instances to them. Enable authentication on both, or set "
+        "consul.share-services=false",
+        denies ? "the Consul API requires tokens but the Nacos API is open"
+               : "the Nacos API requires a login but the Consul API is open");
 }
 
 class consul_port final : public front_end {

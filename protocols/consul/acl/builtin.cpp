@@ -59,9 +59,12 @@ constexpr std::array<policy_template, 6> templates{
       "Answers DNS queries for nodes, services and prepared "
       "queries.",
       dns_rules},
-     {"builtin/nomad-server", "What a Nomad server needs.", nomad_server_rules},
-     {"builtin/nomad-client", "What a Nomad client needs.", nomad_client_rules},
-     {"builtin/api-gateway", "What an API gateway of that name needs.",
+     {"builtin/nomad-server",
+      "Gives the permissions that a Nomad server needs.", nomad_server_rules},
+     {"builtin/nomad-client",
+      "Gives the permissions that a Nomad client needs.", nomad_client_rules},
+     {"builtin/api-gateway",
+      "Gives the permissions that the named API gateway needs.",
       gateway_rules}}};
 
 std::vector<rule> consul_rules(level allows) {

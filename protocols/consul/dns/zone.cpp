@@ -461,7 +461,8 @@ make_dns_zone(std::vector<std::shared_ptr<const catalog>> catalogs,
       continue;
     auto domain = name::parse(text);
     if (!domain || domain->is_root())
-      return fail(errc::invalid_argument, "'" + text + "' is no domain");
+      return fail(errc::invalid_argument,
+                  "'" + text + "' is not a valid domain name");
     domains.push_back(std::move(*domain));
   }
   return std::make_shared<consul_zone>(std::move(catalogs), std::move(servers),

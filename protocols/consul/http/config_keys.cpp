@@ -66,10 +66,11 @@ awaitable<std::set<std::string>> namespaces(const effects& by) {
 awaitable<reply> list_folders(const effects& by, v1::call& c,
                               const config_path& path) {
   if (!c.has("keys") || c.get("separator") != "/")
-    refuse(
-        400,
-        "Configs are read by group, " + c.at.config_prefix
-            + "NAMESPACE/GROUP/; above that, ?keys&separator=/ lists folders");
+    refuse(400,
+           "Nacos configs can be read only one group at a time. Use the prefix "
+               + c.at.config_prefix
+               + "NAMESPACE/GROUP/, or list namespaces and groups with "
+                 "?keys&separator=/");
   std::set<std::string> names;
   if (path.slashes == 0) {
     names = co_await namespaces(by);
@@ -116,7 +117,7 @@ awaitable<reply> read(const effects& by, v1::call& c, const config_path& path) {
   const auto& said = answered(got);
   const auto& values = said.what->config_values();
   if (values.is_too_much())
-    refuse(400, "These configs have more than 32 MiB: ask for a longer prefix");
+    refuse(400, "The matching configs exceed 32 MiB; use a longer key prefix");
   const auto folder = c.at.config_prefix + path.space + '/' + path.group + '/';
   for (const auto& row : values.rows()) {
     pb::KvRecord record;
@@ -144,26 +145,27 @@ void check_content(const v1::call& c, const config_path& path) {
   if (!v1::is_made_of(path.group + path.data_id, "-_:.")
       || path.group.size() > group_size_max
       || path.data_id.size() > data_id_size_max)
-    refuse(400, "A group has up to 128, a data id up to 256 letters, digits "
-                "and - _ : .");
+    refuse(400, "Invalid config key: use only letters, digits and - _ : . with "
+                "at most 128 characters for the group and 256 for the data ID");
   if (common::blank(c.body) || !is_utf8(c.body))
-    refuse(400, "A config is a text in UTF-8 that is not blank");
+    refuse(400, "The value of a Nacos config must be non-blank UTF-8 text");
   if (c.number("flags").value_or(0) != 0)
-    refuse(400, "A config has no flags");
+    refuse(400, "Nacos configs cannot have flags; omit the flags parameter");
   if (path.data_id.starts_with("cipher-"))
-    refuse(400, "Encrypted configs are written by Nacos' clients only");
+    refuse(400, "Encrypted configs (cipher-*) can be written only through the "
+                "Nacos API");
 }
 
 awaitable<reply> write(const effects& by, v1::call& c, const config_path& path,
                        bool removes) {
   c.require(action::write, kind::key, ruled_as(c, c.name));
   if (c.has("acquire") || c.has("release") || c.has("recurse"))
-    refuse(400,
-           "Keys below " + c.at.config_prefix
-               + " are configs: they cannot be locked, or deleted recursively");
+    refuse(400, "Keys below " + c.at.config_prefix
+                    + " are Nacos configs, which cannot be locked or deleted "
+                      "recursively");
   if (path.space.empty() || path.group.empty() || path.data_id.empty())
-    refuse(400, "The key of a config is " + c.at.config_prefix
-                    + "NAMESPACE/GROUP/DATAID");
+    refuse(400, "The key of a Nacos config must have the form "
+                    + c.at.config_prefix + "NAMESPACE/GROUP/DATAID");
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(c.now));
   auto& value = *command->mutable_config_value();
@@ -176,7 +178,7 @@ awaitable<reply> write(const effects& by, v1::call& c, const config_path& path,
     check_content(c, path);
     const auto known = co_await namespaces(by);
     if (!known.contains(path.space))
-      refuse(400, "There is no namespace " + v1::quote(path.space));
+      refuse(400, "Unknown Nacos namespace " + v1::quote(path.space));
     value.set_content(std::string(c.body));
     value.set_md5(common::md5_hex(c.body));
     value.set_type(type_of(path.data_id));

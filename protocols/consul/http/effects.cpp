@@ -104,7 +104,9 @@ effects::change(const pb::CatalogChange& what) const {
 awaitable<v1::outcome> effects::order(const v1::member_order& what) const {
   using kind = api::change_member::what;
   if (node.facts().standalone)
-    co_return v1::outcome{errc::failed_precondition, "this is the only server"};
+    co_return v1::outcome{
+        errc::failed_precondition,
+        "this node is standalone, so it has no Raft peers to change"};
   const auto meta = one_ask(node, trace);
   api::change_member message{meta, what.leads ? kind::lead : kind::remove,
                              what.who};
@@ -125,7 +127,8 @@ awaitable<v1::outcome> effects::work(v1::slow_work what) const {
   const common::held_permit one(parts.work_permits);
   if (!one)
     co_return v1::outcome{errc::resource_exhausted,
-                          "too many such requests at once"};
+                          "too many slow requests (such as snapshots and "
+                          "logins) are in progress; retry later"};
   const auto start = [this, &what](auto done) {
     boost::asio::post(parts.workers,
                       [job = std::move(what), done] { done(job()); });
@@ -147,8 +150,9 @@ awaitable<void> effects::announce() const {
     if (const auto missing = find(c)) {
       const auto done = co_await change(*missing);
       if (!done || done->code != errc::ok)
-        spdlog::debug("Consul's catalog lacks this node still: {}",
-                      done ? done->message : done.error().message);
+        spdlog::debug(
+            "cannot update this node's entries in the Consul catalog yet: {}",
+            done ? done->message : done.error().message);
     }
   }
   parts.is_announced = true;

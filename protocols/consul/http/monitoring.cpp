@@ -152,7 +152,7 @@ v1::reply show_machine(const v1::call& c) {
   struct sysinfo memory {};
   utsname names{};
   if (sysinfo(&memory) != 0 || uname(&names) != 0)
-    v1::refuse(500, "the system tells nothing of itself");
+    v1::refuse(500, "cannot read host information from the operating system");
   json::array cores;
   while (cores.size() < std::thread::hardware_concurrency())
     cores.push_back({{"cpu", cores.size()}, {"cores", 1}});

@@ -47,8 +47,8 @@ v1::reply not_found(const http::request& request) {
   if (request.path == "/v1/kv")
     return redirect(request, std::string(keys));
   if (request.path == "/")
-    return v1::text_reply("Consul Agent: this is Muster, which has no UI here. "
-                          "The API is below /v1/.");
+    return v1::text_reply("Consul Agent: Muster does not serve the Consul UI. "
+                          "The API is under /v1/.");
   return v1::text_reply(
       request.path.starts_with("/v1/")
           ? "Invalid URL path: not a recognized HTTP API endpoint\n"
@@ -130,8 +130,8 @@ std::optional<v1::reply> refuse_target(const http::request& request) {
   if (request.path.contains("\uFFFD")
       || std::ranges::any_of(
           request.path, [](unsigned char c) { return c < ' ' || c == '\x7f'; }))
-    return v1::text_reply("The path has a control character, or is not UTF-8",
-                          400);
+    return v1::text_reply(
+        "Invalid URL path: it must be UTF-8 without control characters", 400);
   // Ids of services may have any slashes: else they could not be removed.
   if (request.path.starts_with(keys) && !is_clean(request.path))
     return redirect(request, cleaned(request.path));

@@ -37,11 +37,11 @@ void counts::lost(std::size_t thread, dropped why) noexcept {
 
 std::vector<prometheus::MetricFamily> counts::Collect() const {
   prometheus::MetricFamily answers{"muster_dns_answers_total",
-                                   "Answers by DNS",
+                                   "DNS responses sent",
                                    prometheus::MetricType::Counter,
                                    {}};
   prometheus::MetricFamily lost{"muster_dns_dropped_total",
-                                "Messages by DNS that were not answered",
+                                "DNS messages dropped without a response",
                                 prometheus::MetricType::Counter,
                                 {}};
   const auto sum = [&](auto cell_of) {

@@ -51,8 +51,8 @@ oidc::public_key read_key(const std::string& pem) {
                                   std::pair("ED25519", oidc::algorithm::eddsa)})
     if (key && EVP_PKEY_is_a(key.get(), type) == 1)
       return {{}, how, key};
-  invalid("error parsing public key JWTValidationPubKeys: wanted is an RSA, EC "
-          "or Ed25519 key in PEM");
+  invalid("error parsing public key JWTValidationPubKeys: expected an RSA, EC "
+          "or Ed25519 key in PEM format");
 }
 
 std::vector<oidc::public_key> keys_for(const json::object& config,
@@ -109,14 +109,14 @@ void check_parties(const json::object& config, const json::object& claims) {
   if (issuer.empty())
     issuer = text_of(config, "OIDCDiscoveryURL");
   if (!issuer.empty() && issuer != text_of(claims, "iss"))
-    deny("the token is of another issuer (iss)");
+    deny("the token's issuer (iss) does not match BoundIssuer");
   auto meant = texts_of(claims, "aud");
   if (auto one = text_of(claims, "aud"); !one.empty())
     meant.push_back(std::move(one));
   const auto bound = texts_of(config, "BoundAudiences");
   if ((!meant.empty() || !bound.empty())
       && std::ranges::find_first_of(meant, bound) == meant.end())
-    deny("the token is for none of the bound audiences (aud)");
+    deny("the token's audience (aud) does not match BoundAudiences");
 }
 
 } // namespace
@@ -130,10 +130,11 @@ json::object read_jwt_config(const json::value& given) {
     invalid(
         R"(exactly one of 'JWTValidationPubKeys', 'JWKSURL', or 'OIDCDiscoveryURL' must be set for type "jwt")");
   if (out.contains("JWKSCACert"))
-    invalid("a CA of its own is not supported: add it to those of the system");
+    invalid(
+        "JWKSCACert is not supported; add the CA to the system's trust store");
   for (const auto* name : {"JWKSURL", "OIDCDiscoveryURL"})
     if (out.contains(name) && !oidc::parse_url(text_of(out, name)))
-      invalid(std::string(name) + " is no URL");
+      invalid(std::string(name) + " is not an http or https URL");
   for (const auto& pem : texts_of(out, "JWTValidationPubKeys"))
     read_key(pem);
   for (const auto& name : texts_of(out, "JWTSupportedAlgs"))
@@ -161,7 +162,7 @@ json::object verified_claims(const call& c, const json::object& config,
                              std::string_view jwt) {
   jwt = common::trim(jwt);
   if (std::ranges::count(jwt, '.') != 2)
-    deny("the bearer token is no JWT");
+    deny("the bearer token is not a valid JWT");
   const auto part = [](std::string_view text) {
     return decode(base64::url, text).value_or("");
   };
@@ -171,7 +172,7 @@ json::object verified_claims(const call& c, const json::object& config,
   if (std::ranges::none_of(
           keys_for(config, parse_object(part(head)), fetched_keys),
           [&](const auto& key) { return key.has_signed(text, signature); }))
-    deny("no known key has signed the token");
+    deny("the token's signature does not match any key of the auth method");
   auto claims = parse_object(part(text.substr(head.size() + 1)));
   check_times(c, config, claims);
   check_parties(config, claims);

@@ -297,7 +297,7 @@ constexpr unsigned asks = of_acls | blocks | index_on_errors;
 constexpr endpoint table[] = {
     {"GET", "/v1/acl/auth-methods", list<methods>, read, asks},
     {"PUT", "/v1/acl/auth-method", put_method, write, of_acls,
-     "of the type `jwt`"},
+     "only the type `jwt`"},
     {"GET", "/v1/acl/auth-method/{name}", get<methods>, read, asks},
     {"PUT", "/v1/acl/auth-method/{name}", put_method, write, of_acls},
     {"DELETE", "/v1/acl/auth-method/{name}", erase_method, write, of_acls},

@@ -150,7 +150,7 @@ reply authorize(call& c) {
       {"Resource"}, {"Segment"}, {"Access"}, {"*"}};
   const auto given = parse_body(c.body);
   if (!given.is_array() || given.get_array().size() > questions_max)
-    refuse(400, "Wanted is a list of at most 64 authorizations");
+    refuse(400, "The request body must be a list of at most 64 authorizations");
   json::array out;
   for (const auto& each : given.get_array()) {
     auto one = read_object(each, fields);

@@ -203,7 +203,8 @@ json::object synthetic_policy(std::string_view template_name,
     refuse(400, "Invalid templated policy Name: " + std::string(template_name));
   if (of->takes_name() && (name.empty() || !is_made_of(name, "-_.")))
     refuse(400, "validation error for templated policy " + quote(template_name)
-                    + ": " + quote(name) + " is no valid name");
+                    + ": " + quote(name)
+                    + " is not a valid name; use letters, digits and - _ .");
   const auto rules = acl::to_text(acl::fill_in(*of, name));
   const auto id = hex(sha256(rules));
   auto out = with_hash(

@@ -93,8 +93,8 @@ void settle_expiry(const call& c, json::object& one) {
   if (one.contains("ExpirationTime")) {
     const auto at = read_time(text_of(one, "ExpirationTime"));
     if (!at)
-      refuse(400,
-             std::string(failed) + "ExpirationTime is no time by RFC 3339");
+      refuse(400, std::string(failed)
+                      + "ExpirationTime must be an RFC 3339 timestamp");
     if (one.contains("ExpirationTTL"))
       refuse(500,
              "Token Expiration TTL and Expiration Time cannot both be set");
@@ -237,8 +237,9 @@ reply bootstrap(call& c) {
                + std::to_string(done->record.create_index()) + ')');
   // The first to come would own what accounts guard, or be before the settings.
   if (c.at.has_accounts || !c.at.management_token.empty())
-    refuse(403, "Permission denied: the first token of this cluster is the "
-                "setting consul.acl.tokens.initial-management");
+    refuse(403,
+           "Permission denied: ACL bootstrap is disabled on this cluster; use "
+           "the token in the setting consul.acl.tokens.initial-management");
   const auto secret =
       c.body.empty() ? "" : text_of(read_body(c, fields), "BootstrapSecret");
   if (!secret.empty() && !uuid_fault(secret).empty())

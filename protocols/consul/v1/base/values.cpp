@@ -168,14 +168,15 @@ interpolate(std::string_view text,
   for (auto at = text.find("${"); at != text.npos; at = text.find("${")) {
     const auto end = text.find('}', at);
     if (end == text.npos)
-      return fail(errc::invalid_argument, "a ${ is not closed");
+      return fail(errc::invalid_argument, "${ has no closing }");
     const auto name = common::trim(text.substr(at + 2, end - at - 2));
     const auto value = value_of(name);
     if (!value)
       return fail(errc::invalid_argument,
                   "unknown variable accessed: " + std::string(name));
     if (out.append(text.substr(0, at)).append(*value).size() > bytes_max)
-      return fail(errc::invalid_argument, "it comes to more than 4096 bytes");
+      return fail(errc::invalid_argument,
+                  "the interpolated text exceeds 4096 bytes");
     text.remove_prefix(end + 1);
   }
   return out.append(text);

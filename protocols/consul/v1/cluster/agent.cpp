@@ -125,8 +125,10 @@ reply join(call& c) {
                && (where->port == gossip_port
                    || where->port == one.cluster_port);
       }))
-    refuse(500, "1 error occurred:\n\t* Failed to join " + std::string(c.name)
-                    + ": it is no member; musterctl member add makes one\n\n");
+    refuse(
+        500,
+        "1 error occurred:\n\t* Failed to join " + std::string(c.name)
+            + ": not a cluster member; add it with musterctl member add\n\n");
   return text_reply();
 }
 
@@ -148,7 +150,8 @@ reply force_leave(call& c) {
   for (const auto& each : known->all)
     if (common::same_letters(server_name(c, each), c.name))
       refuse(500, "agent: '" + std::string(c.name)
-                      + "' is a server: remove it as a Raft peer");
+                      + "' is a cluster member; remove it with musterctl "
+                        "member remove");
   return take_off(on->record->name());
 }
 
@@ -170,7 +173,8 @@ reply set_token(call& c) {
   else if (c.name == "dns")
     c.at.dns_token = secret;
   else if (c.name == "agent_recovery" || c.name.contains("agent_master"))
-    refuse(400, "This token is the setting consul.acl.tokens.agent-recovery");
+    refuse(400, "This token cannot be changed through the API; set "
+                "consul.acl.tokens.agent-recovery");
   else if (std::ranges::count(needless, c.name) == 0)
     refuse(404, "Token " + quote(c.name) + " is unknown");
   return text_reply();
@@ -191,22 +195,22 @@ constexpr endpoint table[] = {
     {"GET", "/v1/agent/host", hand_over<handed_over::machine>,
      reads(kind::operator_), of_server, "system, memory and number of cores"},
     {"GET", "/v1/agent/members", members, reads(kind::node), local,
-     "the servers"},
+     "lists only the servers"},
     {"PUT", "/v1/agent/join/{address...}", join, write, local,
-     "refused unless that is a member"},
+     "rejected unless the address is a member"},
     {"PUT", "/v1/agent/leave", leave, write, 0,
      "takes the caller's node out of the catalog"},
     {"PUT", "/v1/agent/force-leave/{node...}", force_leave,
-     writes(kind::operator_), 0, "not of servers"},
+     writes(kind::operator_), 0, "rejected for servers"},
     {"PUT", "/v1/agent/reload", reload, write, of_server, "as SIGHUP"},
     {"PUT", "/v1/agent/token/{name...}", set_token, write, of_server | of_acls,
-     "`default` and `dns`, until the node ends"},
+     "only `default` and `dns`; lost at restart"},
     {"GET", "/v1/agent/metrics", hand_over<handed_over::metrics>, read,
      of_server, own_names},
     {"GET", "/v1/agent/metrics/stream", hand_over<handed_over::metric_stream>,
      read, of_server | lasts, own_names},
     {"GET", "/v1/agent/monitor", hand_over<handed_over::log>, read,
-     of_server | lasts, "no finer than the node's log"},
+     of_server | lasts, "limited to the node's log level"},
 };
 
 } // namespace agent_api

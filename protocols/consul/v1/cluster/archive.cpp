@@ -84,9 +84,9 @@ result<std::string> pack_snapshot(std::string_view meta,
            sum_line("meta.json", meta) + sum_line("state.bin", marked));
   tar.append(2 * block, '\0');
   if (tar.size() > archive_bytes_max)
-    return fail(
-        errc::resource_exhausted,
-        "there are more than 64 MiB of data, which no snapshot can restore");
+    return fail(errc::resource_exhausted,
+                "the data exceeds the snapshot limit of 64 MiB; use musterctl "
+                "backup instead");
   return common::gzip(tar);
 }
 
@@ -102,8 +102,9 @@ result<std::string> unpack_snapshot(std::string_view file) {
                   "failed to read snapshot file: hash check failed for "
                       + quote(name));
   if (!files["state.bin"].starts_with(state_mark))
-    return fail(errc::data_loss, "this snapshot was not saved from Muster; "
-                                 "consul kv export and import move keys");
+    return fail(errc::data_loss,
+                "this snapshot was not saved from Muster; move keys with "
+                "consul kv export and consul kv import");
   return std::string(files["state.bin"].substr(state_mark.size()));
 }
 

@@ -91,7 +91,7 @@ reply update(call& c) {
 }
 
 constexpr std::string_view as_told =
-    "as clients told them; nothing is measured";
+    "as reported by clients; nothing is measured";
 constexpr endpoint table[] = {
     {"GET", "/v1/coordinate/datacenters", datacenters, {}, local | tokenless},
     {"GET", "/v1/coordinate/nodes", nodes, reads(kind::node), blocks, as_told},

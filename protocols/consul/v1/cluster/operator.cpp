@@ -208,8 +208,8 @@ reply keyring(call& c) {
       !relays.empty()
       && parse_number<unsigned>(relays).value_or(relays_max + 1) > relays_max)
     refuse(400, "Invalid relay-factor: Relay factor must be in range: [0, 5]");
-  refuse(500, "Keyring is empty (encryption not enabled): Muster has no "
-              "gossip, and its nodes talk by TLS");
+  refuse(500, "Keyring is empty (encryption not enabled): Muster does not use "
+              "gossip; encrypt cluster traffic with cluster.tls.*");
 }
 
 reply usage(call& c) {
@@ -250,7 +250,7 @@ constexpr endpoint table[] = {
     {"GET", "/v1/status/leader", leader, {}, local | tokenless},
     {"GET", "/v1/status/peers", peers, {}, local | tokenless},
     {"GET", "/v1/operator/raft/configuration", configuration, read, 0,
-     "`LastIndex` of other servers is what they tell every 2 s"},
+     "`LastIndex` of other servers is updated every 2 s"},
     {"DELETE", "/v1/operator/raft/peer", remove_peer, write, of_cluster},
     {"POST", "/v1/operator/raft/transfer-leader", transfer, write, of_cluster},
     {"GET", "/v1/operator/autopilot/configuration", get_autopilot, read},

@@ -56,8 +56,7 @@ reply restore(call& c) {
               refuse(500, state.message);
             pb::CatalogChange change;
             if (!change.mutable_restore()->ParseFromString(state.data))
-              refuse(500,
-                     "failed to read snapshot file: its state does not parse");
+              refuse(500, "failed to read snapshot file: state.bin is corrupt");
             refuse_planted_acls(now, change.restore());
             return after(std::move(change), text_reply());
           }};
@@ -66,7 +65,7 @@ reply restore(call& c) {
 constexpr endpoint table[] = {
     {"GET", "/v1/snapshot", save, writes(kind::acl), blocks},
     {"PUT", "/v1/snapshot", restore, writes(kind::acl), bulky,
-     "of Muster's snapshots only"},
+     "only snapshots saved from Muster"},
 };
 
 } // namespace snapshot_api

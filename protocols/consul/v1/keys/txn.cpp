@@ -73,8 +73,9 @@ struct txn_reader {
     if (op.verb() <= pb::KvOp::LOCK)
       limit_length("Key", op.key(), key_length_max);
     if (is_config(c, op.key()))
-      refuse(409, "keys below " + c.at.config_prefix
-                      + " are configs, which take no part in transactions");
+      refuse(409,
+             "keys below " + c.at.config_prefix
+                 + " are Nacos configs, which cannot be used in transactions");
     if (op.verb() < pb::KvOp::DELETE)
       refuse_reserved_key(c, op.key(), 409);
     if (op.verb() == pb::KvOp::DELETE_TREE)

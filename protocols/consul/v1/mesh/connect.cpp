@@ -36,7 +36,7 @@ std::string self_signed(const std::string& name) {
       || X509_set_pubkey(made, key.get()) != 1
       || X509_sign(made, key.get(), EVP_sha256()) == 0
       || PEM_write_bio_X509(out.get(), made) != 1)
-    refuse(500, "no root certificate can be made");
+    refuse(500, "failed to generate the root certificate");
   char* text = nullptr;
   const auto size = BIO_get_mem_data(out.get(), &text);
   return {text, static_cast<std::size_t>(size)};
@@ -177,7 +177,7 @@ constexpr auto read = reads(kind::service);
 constexpr auto write = writes(kind::service);
 constexpr std::string_view meshless = "refused: there is no mesh";
 constexpr std::string_view peerless = "refused: there is no peering";
-constexpr std::string_view empty = "there are none";
+constexpr std::string_view empty = "always empty";
 constexpr std::string_view idle = "one root, which signs nothing";
 constexpr endpoint table[] = {
     {"GET", "/v1/connect/ca/roots", list_roots, {}, blocks | tokenless, idle},
@@ -197,7 +197,7 @@ constexpr endpoint table[] = {
     {"PUT", "/v1/internal/service-virtual-ip", no_mesh, writes(kind::mesh),
      local, meshless},
     {"GET", "/v1/discovery-chain/{service...}", chain, read, blocks | discovers,
-     "of services without router, splitter or resolver"},
+     "only for services without a router, splitter or resolver"},
     {"POST", "/v1/discovery-chain/{service...}", no_mesh, read, local,
      meshless},
     {"GET", "/v1/catalog/gateway-services/{gateway...}", none, read,
@@ -213,7 +213,7 @@ constexpr endpoint table[] = {
     {"GET", "/v1/internal/ui/service-topology/{service...}", no_mesh, read,
      local, meshless},
     {"GET", "/v1/internal/federation-states", federation,
-     reads(kind::operator_), blocks, "of this datacenter"},
+     reads(kind::operator_), blocks, "only this datacenter"},
     {"GET", "/v1/peerings", none, reads(kind::peering), blocks, empty},
     {"GET", "/v1/peering/{name}", peering, reads(kind::peering), local, empty},
     {"DELETE", "/v1/peering/{name}", end_peering, writes(kind::peering), local,

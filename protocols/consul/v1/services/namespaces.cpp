@@ -49,19 +49,21 @@ void enter_namespace(const endpoint& to, call& c) {
   if (name.empty() || is_among(to, above_namespaces))
     return;
   if (name == "*")
-    refuse_namespace(name, "a request reads one namespace, not all");
+    refuse_namespace(name, "the wildcard is not supported; name one namespace");
   if (!is_among(to, selecting))
     require_default_namespace(c, name);
   if (!c.of_namespace)
-    refuse_namespace(name, "it is not shown at this port (consul.namespaces, "
-                           "consul.share-services)");
+    refuse_namespace(name,
+                     "not available through the Consul API; add it to "
+                     "consul.namespaces and enable consul.share-services");
   c.merged = c.of_namespace;
 }
 
 void require_default_namespace(const call& c, std::string_view name) {
   if (c.at.has_namespaces && !is_default(name))
-    refuse_namespace(name, "this request works in the default namespace only; "
-                           "of others, catalog and health can be read");
+    refuse_namespace(name,
+                     "this request works in the default namespace only; other "
+                     "namespaces support only catalog and health reads");
 }
 
 } // namespace muster::consul::v1
