@@ -249,7 +249,7 @@ std::string_view answer_writer::write(const request& to, reply what,
     add_record(packet, LDNS_SECTION_QUESTION,
                record(ldns_rr_clone(
                    ldns_rr_list_rr(ldns_pkt_question(to.packet_.get()), 0))));
-  if (to.has_edns() && (what.code != outcome::refused || to.bad_version_)) {
+  if (to.has_edns()) {
     ldns_pkt_set_edns_udp_size(&packet,
                                static_cast<std::uint16_t>(to.datagram_bytes()));
     copy_subnet(*to.packet_, packet, what.is_for_asker);

@@ -61,7 +61,7 @@ response responder::decide(std::unique_ptr<request> asked, transport by,
       continue;
     }
     response out{.code = found->code, .product = each->product()};
-    if (found->follow && asks_others)
+    if (asks_others && (found->follow || !found->external_targets.empty()))
       out.open = std::make_unique<open_question>(std::move(asked), by,
                                                  std::move(found));
     else

@@ -21,7 +21,7 @@ using zone_list = std::vector<std::shared_ptr<const zone>>;
 struct open_question {
   std::unique_ptr<request> from;
   transport by = transport::datagram;
-  /// What is known already, with the alias to follow; none: all is asked of
+  /// What is known already, with the names to resolve; none: all is asked of
   /// others.
   std::optional<reply> begun = {};
 };

@@ -5,6 +5,7 @@
 #include "actors/api/service_directory.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/dns/live_hosts.hpp"
+#include "protocols/dns/name.hpp"
 
 namespace muster::dns {
 
@@ -20,6 +21,11 @@ std::string lower(std::string_view text) {
 /// A zero is in no name.
 std::string folded(const key_view& key) {
   return lower(key.space) + '\0' + lower(key.group) + '\0' + lower(key.name);
+}
+
+/// The entry of `spellings` for the last labels of a service's name.
+std::string ending_entry(std::string_view labels) {
+  return '\0' + std::string(labels);
 }
 
 bool leads_to(const live_hosts& hosts, const ip_address& address) {
@@ -52,6 +58,11 @@ bool services::has_group(std::string_view space, std::string_view group) {
   return spelled({space, group, {}}).has_value();
 }
 
+bool services::has_name_ending(const key_view& ending) {
+  const auto entry = ending_entry(ending.name);
+  return spelled({ending.space, ending.group, entry}).has_value();
+}
+
 std::optional<service_key> services::spelled(const key_view& wanted) {
   const auto key = folded(wanted);
   const auto look = [&](const std::shared_ptr<const spellings>& known)
@@ -80,6 +91,12 @@ services::spellings services::read_spellings() const {
       const auto& key = slot->key();
       enter({key.space, key.group, {}});
       enter(key);
+      if (key.service.size() > name::bytes_max)
+        continue;
+      const std::string_view whole = key.service;
+      for (auto dot = whole.find('.'); dot != whole.npos;
+           dot = whole.find('.', dot + 1))
+        enter({key.space, key.group, ending_entry(whole.substr(dot + 1))});
     }
   }
   return out;

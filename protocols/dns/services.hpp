@@ -66,6 +66,9 @@ public:
   /// namespace. Resolvers ask for the names above another, and would take "no
   /// such name" for all that is below.
   bool has_group(std::string_view space, std::string_view group);
+  /// Whether the name of a service in that group ends in a dot and
+  /// `ending.name`.
+  bool has_name_ending(const key_view& ending);
 
   /// Services with an instance there that names lead to, in the order of their
   /// keys.

@@ -73,6 +73,14 @@ struct reply {
   /// for is asked of other resolvers, if there are any, and given for so long.
   std::optional<name> follow = {};
   record::time_to_live follow_ttl = 0;
+
+  /// An SRV target outside all zones. If there are other resolvers, the
+  /// addresses that they return are added to `additional` with `follow_ttl`.
+  struct external_target {
+    name host;
+    std::size_t of; ///< index in `answers`
+  };
+  std::vector<external_target> external_targets = {};
 };
 
 /// Names that one product answers for. Any thread; must not wait.

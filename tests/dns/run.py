@@ -96,7 +96,8 @@ def services_have_names() -> None:
         ]
         for words, expected in rows:
             assert short(port, *words) == expected, f"{words}: {dig(port, *words)}"
-        assert "status: REFUSED" in dig(port, "example.org")
+        refused = dig(port, "example.org")
+        assert "status: REFUSED" in refused and "OPT PSEUDOSECTION" in refused, refused
         instance(server, "DELETE", serviceName="web", ip="10.0.0.7", port=8080)
         wait_until(lambda: "status: NXDOMAIN" in dig(port, "web.service.consul"), SEEN_S,
                    "the last instance has gone")
@@ -104,6 +105,24 @@ def services_have_names() -> None:
             figures = answer.read().decode()
         assert 'muster_dns_answers_total{product="consul",transport="udp",code="NXDOMAIN"}' \
             in figures, figures
+
+
+def names_above_others_exist() -> None:
+    """Resolvers take NXDOMAIN to mean that nothing is below the name either (RFC 8020)."""
+    def status(name: str) -> str:
+        return dig(port, name).partition("status: ")[2].partition(",")[0]
+
+    with ports() as (port, _), node(port) as server:
+        register(server, serviceName="eu.orders.shop", ip="10.0.0.7", port=80, ephemeral="false")
+        register(server, serviceName="a.b", groupName="G", ip="10.0.0.8", port=80,
+                 ephemeral="false")
+        names = [f"{name}.svc.muster.local"
+                 for name in ("shop", "Orders.shop", "shop.DEFAULT_GROUP", "b.G", "b.g.public")]
+        names.append("7.0.0.10.in-addr.arpa")
+        wait_until(lambda: {status(name) for name in names} == {"NOERROR"}, SEEN_S,
+                   lambda: str({name: status(name) for name in names}))
+        for name in ("hop", "orders", "b", "shop.G"):
+            assert status(f"{name}.svc.muster.local") == "NXDOMAIN", name
 
 
 def many_instances() -> None:
@@ -158,6 +177,13 @@ def asks_others() -> None:
                     answer = dig(port, how, "none.test")
                     assert "status: NXDOMAIN" in answer and "flags: qr aa" not in answer, answer
                 assert short(port, "far.service.consul") == ["10.9.9.9", "known.test."]
+                for name, expected in (("far.service.consul", "known.test. 0 IN A 10.9.9.9"),
+                                       ("far.svc.muster.local", "known.test. 5 IN A 10.9.9.9")):
+                    answer = dig(port, "+noall", "+additional", name, "SRV")
+                    assert answer.split() == expected.split(), answer
+                register(server, serviceName="near", ip="far.service.consul", port=80)
+                wait_until(lambda: "10.9.9.9" in short(port, "near.service.consul"), SEEN_S,
+                           "an alias is followed out of the domain")
             assert "status: REFUSED" in dig(port, "+norecurse", "known.test")
 
 
@@ -186,5 +212,6 @@ def wrong_settings() -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(run_checks([services_have_names, many_instances, too_many_questions,
-                         behind_a_resolver, asks_others, port_is_taken, wrong_settings]))
+    sys.exit(run_checks([services_have_names, names_above_others_exist, many_instances,
+                         too_many_questions, behind_a_resolver, asks_others, port_is_taken,
+                         wrong_settings]))

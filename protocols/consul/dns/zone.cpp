@@ -106,8 +106,9 @@ private:
   /// An alias, with what it stands for if that is in this domain.
   reply alias(const question& what, std::uint32_t ttl, std::string_view host,
               int depth) const;
-  std::vector<record> addresses_in_domain(const question& what,
-                                          const name& host, int depth) const;
+  /// The records of a host in this domain, and the name outside it that is left
+  /// to resolve.
+  reply resolve_host(const question& what, const name& host, int depth) const;
 
   const std::vector<std::shared_ptr<const catalog>> catalogs_;
   const server_list servers_;
@@ -218,7 +219,7 @@ reply consul_zone::of_node(const question& what, const name& domain,
 
 std::optional<reply> consul_zone::backwards(const question& what) const {
   const auto address = dns::ip_address::parse_reverse(what.asked.labels());
-  if (!address || !what.wants(record_type::ptr))
+  if (!address)
     return std::nullopt;
   reply out;
   const auto add = [&](const std::string& text) {
@@ -235,6 +236,8 @@ std::optional<reply> consul_zone::backwards(const question& what) const {
         add(service + ".service." + settings_.datacenter);
   if (out.answers.empty())
     return std::nullopt;
+  if (!what.wants(record_type::ptr)) // the name exists, so not NXDOMAIN
+    return head(domains_.front()).nothing(what, outcome::done);
   return out;
 }
 
@@ -347,7 +350,7 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
   auto most = std::min(what.answers_max, srv_answers_most);
   if (what.is_small)
     most = std::min(most, settings_.small_answers_max);
-  reply out;
+  reply out{.follow_ttl = of.ttl};
   std::set<std::pair<std::string, std::uint16_t>> given;
   std::set<std::string> beside;
   for (const auto& each : of.shown) {
@@ -368,12 +371,16 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
                                       one.port, *target));
     if (!beside.emplace(target->wire()).second)
       continue;
-    if (one.address)
+    if (one.address) {
       out.additional.push_back(
           {record::address(*target, of.ttl, *one.address), at});
-    else
-      for (auto& known : addresses_in_domain(what, *target, depth))
+    } else {
+      auto resolved = resolve_host(what, *target, depth);
+      for (auto& known : resolved.answers)
         out.additional.push_back({std::move(known), at});
+      if (resolved.follow)
+        out.external_targets.push_back({std::move(*resolved.follow), at});
+    }
     if (const auto node = each.in->described_node(each.at))
       if (const auto owner = node_name_in(node->name, domain))
         for (const auto& text : node->texts)
@@ -383,10 +390,11 @@ reply consul_zone::servers_of(const question& what, const found_service& of,
   return out;
 }
 
-std::vector<record> consul_zone::addresses_in_domain(const question& what,
-                                                     const name& host,
-                                                     int depth) const {
-  if (depth == aliases_most || domain_of(host) == nullptr)
+reply consul_zone::resolve_host(const question& what, const name& host,
+                                int depth) const {
+  if (domain_of(host) == nullptr)
+    return {.follow = host};
+  if (depth == aliases_most)
     return {};
   const bool is_for_srv = what.type == record_type::srv;
   const question next{.asked = host,
@@ -395,7 +403,7 @@ std::vector<record> consul_zone::addresses_in_domain(const question& what,
                       .answers_max = what.answers_max,
                       .now = what.now,
                       .order = what.order};
-  return std::move(in_domain(next, depth + 1).answers);
+  return in_domain(next, depth + 1);
 }
 
 reply consul_zone::alias(const question& what, std::uint32_t ttl,
@@ -404,10 +412,11 @@ reply consul_zone::alias(const question& what, std::uint32_t ttl,
   if (!target || target->is_root())
     return {};
   auto out = dns::alias(what, ttl, *target);
-  for (auto& each : addresses_in_domain(what, *target, depth))
+  auto resolved = resolve_host(what, *target, depth);
+  for (auto& each : resolved.answers)
     out.answers.push_back(std::move(each));
-  if (domain_of(*target) != nullptr)
-    out.follow.reset();
+  if (out.follow)
+    out.follow = std::move(resolved.follow);
   return out;
 }
 

@@ -1,5 +1,6 @@
 #include "protocols/dns/server/upstream.hpp"
 
+#include <chrono>
 #include <memory>
 #include <utility>
 
@@ -28,6 +29,10 @@ using boost::system::error_code;
 
 /// Records that an alias brings with it.
 constexpr std::size_t followed_max = 5;
+/// Additional records are optional, so one response gets at most this many
+/// upstream queries, and none starts after this time.
+constexpr std::size_t resolved_targets_max = 16;
+constexpr milliseconds resolve_targets_time{1'000};
 
 auto use(error_code& ec) {
   return asio::redirect_error(asio::use_awaitable, ec);
@@ -128,6 +133,19 @@ awaitable<std::vector<record>> upstream::look_up(name host, record_type type,
   const auto got =
       co_await forward(question_of(host, type), transport::datagram);
   co_return records_in(got, followed_max, ttl);
+}
+
+awaitable<void> upstream::resolve_targets(reply& to) {
+  using std::chrono::steady_clock;
+  const auto until = steady_clock::now() + resolve_targets_time;
+  std::size_t count = 0;
+  for (const auto& target : to.external_targets) {
+    if (++count > resolved_targets_max || steady_clock::now() > until)
+      break;
+    auto found = co_await look_up(target.host, record_type::a, to.follow_ttl);
+    for (auto& each : found)
+      to.additional.push_back({std::move(each), target.of});
+  }
 }
 
 } // namespace muster::dns

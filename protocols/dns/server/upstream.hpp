@@ -45,6 +45,9 @@ public:
   /// Records for a host, to be given for `ttl`; none if nobody knows.
   boost::asio::awaitable<std::vector<record>>
   look_up(name host, record_type type, record::time_to_live ttl);
+  /// Adds the IPv4 addresses of `external_targets` to the additional section,
+  /// as far as a few queries get. `to` must outlive the coroutine.
+  boost::asio::awaitable<void> resolve_targets(reply& to);
 
 private:
   const settings settings_;

@@ -4,6 +4,7 @@
 #include <cstring>
 #include <exception>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/read.hpp>
 #include <boost/asio/redirect_error.hpp>
@@ -136,8 +137,11 @@ awaitable<std::string> worker::ask_others(std::string message,
                                           std::unique_ptr<open_question> open) {
   const auto by = open->by;
   if (open->begun) {
-    auto found = co_await core_->others.look_up(
-        *open->begun->follow, open->from->type(), open->begun->follow_ttl);
+    std::vector<record> found;
+    if (open->begun->follow)
+      found = co_await core_->others.look_up(
+          *open->begun->follow, open->from->type(), open->begun->follow_ttl);
+    co_await core_->others.resolve_targets(*open->begun);
     core_->counted->answered(thread_, "others", by, outcome::done);
     co_return std::string(
         responder_.finish(std::move(*open), std::move(found)));

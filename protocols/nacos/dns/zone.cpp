@@ -144,6 +144,16 @@ wanted service_zone::read(label_span labels) const {
 bool service_zone::is_above_services(label_span labels) const {
   if (same_letters(labels[0], "_tcp") || same_letters(labels[0], "_c"))
     return true;
+  // `shop[.group[.namespace]]` is above the service `orders.shop`.
+  for (std::size_t behind = 0; behind <= 2 && behind < labels.size();
+       ++behind) {
+    const auto rest = labels.last(behind);
+    const auto ending = dns::join(labels.first(labels.size() - behind));
+    if (known_->has_name_ending({behind < 2 ? public_namespace : rest[1],
+                                 behind == 0 ? default_group : rest[0],
+                                 ending}))
+      return true;
+  }
   if (labels.size() == 1)
     return same_letters(labels[0], addresses)
            || known_->has_group(usual(labels[0], public_namespace), {})
@@ -209,7 +219,7 @@ std::optional<reply> service_zone::of_address(const question& what,
 
 std::optional<reply> service_zone::backwards(const question& what) const {
   const auto address = dns::ip_address::parse_reverse(what.asked.labels());
-  if (!address || !what.wants(record_type::ptr))
+  if (!address)
     return std::nullopt;
   reply out;
   for (const auto& view : known_->at(*address)) {
@@ -225,6 +235,8 @@ std::optional<reply> service_zone::backwards(const question& what) const {
   }
   if (out.answers.empty())
     return std::nullopt;
+  if (!what.wants(record_type::ptr)) // the name exists, so not NXDOMAIN
+    return head(suffixes_.front()).nothing(what, outcome::done);
   return out;
 }
 
@@ -299,8 +311,9 @@ std::uint16_t priority_of(const naming::instance& one) {
 reply service_zone::services_of(const question& what, const name& domain,
                                 const live_hosts& hosts,
                                 const std::vector<std::uint32_t>& order) const {
-  reply out;
+  reply out{.follow_ttl = ttl_};
   std::set<std::pair<std::string_view, std::uint16_t>> given;
+  std::set<std::string_view> host_names;
   for (const auto i : order) {
     const auto one = hosts[i];
     const auto& instance = hosts.instance(one);
@@ -318,6 +331,8 @@ reply service_zone::services_of(const question& what, const name& domain,
     if (one.is_address)
       out.additional.push_back(
           {record::address(*target, ttl_, one.address), out.answers.size()});
+    else if (host_names.insert(instance.ip).second)
+      out.external_targets.push_back({*target, out.answers.size()});
     out.answers.push_back(record::srv(what.asked, ttl_, priority_of(instance),
                                       weight, one.port, *target));
   }

@@ -65,7 +65,7 @@ TEST_CASE("what is not answered") {
     CHECK(got.code == row.code);
     CHECK(got.answers.empty());
   }
-  CHECK(ask(dns, "example.org", "A", {.edns = 1232}).edns == 0);
+  CHECK(ask(dns, "example.org", "A", {.edns = 1232}).edns == 1232);
 }
 
 TEST_CASE("EDNS: size and client subnet come back") {
