@@ -5,6 +5,7 @@
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json_filters.hpp"
+#include "protocols/consul/v1/mesh/entry_defaults.hpp"
 #include "protocols/consul/v1/mesh/entry_reader.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 
@@ -65,7 +66,12 @@ reply put(call& c) {
   entry["Kind"] = of.name; // whatever a second spelling of the key says
   entry["Protocol"] = groups::lower(text_of(entry, "Protocol"));
   entry.stable_erase("Hash");
+  const bool has_defaults = entry.contains("Defaults");
   entry = without_empty(std::move(entry));
+  if (has_defaults) // clients tell an empty one from none
+    entry.emplace("Defaults", json::object());
+  if (of.name == "proxy-defaults")
+    entry.emplace("Name", "global");
   const auto name = of.name == "mesh" ? "mesh" : text_of(entry, "Name");
   if (of.name == "proxy-defaults" && name != "global")
     refuse(500,
@@ -92,6 +98,7 @@ std::pair<std::string_view, std::string_view> read_path(const call& c) {
 
 json::object show(const catalog::document& one) {
   auto out = shown(one);
+  add_entry_defaults(out);
   out["Hash"] = std::hash<std::string>{}(one.record.body());
   return out;
 }

@@ -121,8 +121,9 @@ reply check(call& c) {
         !c.at.acl_enabled || c.at.otherwise == acl::default_policy::allow}});
 }
 
-/// By the path's id, or else by the parameters.
-json::object named_intention(const call& c) {
+/// By the path's id, or else by the parameters. Consul reports a malformed id
+/// with 400 on reads and with 500 on writes.
+json::object named_intention(const call& c, unsigned malformed_status = 500) {
   const auto source = c.name.empty() ? required(c, "source") : "";
   const auto destination = c.name.empty() ? required(c, "destination") : "";
   for (auto& each : all_intentions(c))
@@ -133,11 +134,14 @@ json::object named_intention(const call& c) {
         refuse(403, "Permission denied");
       return std::move(each);
     }
+  if (!c.name.empty() && !uuid_fault(c.name).empty())
+    refuse(malformed_status,
+           "failed intention lookup: index error: UUID must be 36 characters");
   refuse(404, "Intention not found");
 }
 
 reply get(call& c) {
-  return answer(named_intention(c));
+  return answer(named_intention(c, 400));
 }
 
 json::object source_of(const json::object& given, std::string_view name,
