@@ -39,9 +39,29 @@ bool is_of(const pb::Rows::Row& row) {
   return row.key().table() == static_cast<std::uint32_t>(Table::id);
 }
 
+bool is_member_host(const host& one) {
+  return one.record->meta().contains(std::string(server_key));
+}
+
 bool is_registered(const std::shared_ptr<const host>& one) {
-  return one && !one->record->is_implicit()
-         && !one->record->meta().contains(std::string(server_key));
+  return one && (!one->record->is_implicit() || is_member_host(*one));
+}
+
+/// The host for instances at an address. `registered` has addresses and names.
+/// A host that a client has registered comes before that of a cluster member.
+std::string host_for_address(
+    const std::string& address, const book& stored,
+    const std::set<std::pair<std::string, std::string>>& registered) {
+  const std::string* member = nullptr;
+  for (auto each = registered.lower_bound({address, {}});
+       each != registered.end() && each->first == address; ++each) {
+    const auto one = stored.find_host(each->second);
+    if (!one || !is_member_host(*one))
+      return each->second;
+    if (member == nullptr)
+      member = &each->second;
+  }
+  return member != nullptr ? *member : host_name_of(address);
 }
 
 bool is_overridden(const naming::hosted_instance& one) {
@@ -179,10 +199,7 @@ merger::added_map merger::wanted(const std::string& name,
           out[{what.host(), what.id()}] = {each->shown, spelled,
                                            each->registered};
       } else if (is_for_catalog(*each)) {
-        const auto named = registered_.lower_bound({one.ip, {}});
-        const place at{named != registered_.end() && named->first == one.ip
-                           ? named->second
-                           : host_name_of(one.ip),
+        const place at{host_for_address(one.ip, *stored_, registered_),
                        id_in_catalog(spelled, one)};
         // Of two clients with one instance, that which is alive counts.
         if (auto& slot = out[at]; !slot.from || !slot.from->healthy)

@@ -102,6 +102,8 @@ struct two_doors : test::logged_catalog {
       host.Clear();
       host.set_name(one_of({"a", "b"}));
       host.set_address(address());
+      if (random() % 2 == 0) // a cluster member's
+        (*host.mutable_meta())[std::string(catalog::server_key)] = "1";
     }
     if (random() % 4 == 0)
       what.mutable_registration()->mutable_checks(0)->clear_service_id();
