@@ -182,7 +182,8 @@ reply service(call& c) {
 
 template <bool AsList>
 reply node(call& c) {
-  const auto* on = c.merged->find_host(c.named("Missing node name")).get();
+  const auto named = select_host(c);
+  const auto* on = named.get();
   if (!on && c.name.size() > 1)
     on = host_with_id(*c.merged, groups::lower(c.name));
   const auto fits = service_filter(c);

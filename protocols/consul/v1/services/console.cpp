@@ -62,7 +62,7 @@ reply nodes(call& c) {
 }
 
 reply node(call& c) {
-  const auto one = c.merged->find_host(c.named("Missing node name"));
+  const auto one = select_host(c);
   if (!one || !c.shows(kind::node, one->record->name()))
     return {.status = 404};
   return show(c, whole_node(c, *one));

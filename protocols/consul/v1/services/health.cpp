@@ -75,7 +75,7 @@ reply show(call& c, const std::vector<const pb::CheckRecord*>& all) {
 
 reply node(call& c) {
   std::vector<const pb::CheckRecord*> all;
-  const auto on = c.merged->find_host(c.named("Missing node name"));
+  const auto on = select_host(c);
   if (on && c.shows(kind::node, on->record->name()))
     for (const auto& [id, each] : on->checks)
       all.push_back(each.get());

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/stamps.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
@@ -129,6 +130,26 @@ std::vector<const catalog::host*> select_hosts(call& c) {
   });
   sort_by_distance(c, c.get("near"), out,
                    [](const auto* one) { return one->name; });
+  return out;
+}
+
+std::shared_ptr<const catalog::host> select_host(const call& c) {
+  if (auto known = c.merged->find_host(c.named("Missing node name")))
+    return known;
+  if (c.of_namespace)
+    return nullptr;
+  auto record = std::make_shared<const pb::HostRecord>(agent_host(c));
+  if (!common::same_letters(c.name, record->name())
+      && !common::same_letters(c.name, record->id()))
+    return nullptr;
+  if (auto known = c.merged->find_host(record->name()))
+    return known;
+  auto out = std::make_shared<catalog::host>();
+  out->name = groups::lower(record->name());
+  out->checks.emplace(groups::host_is_alive,
+                      std::make_shared<const pb::CheckRecord>(
+                          catalog::alive_check(record->name())));
+  out->record = std::move(record);
   return out;
 }
 

@@ -27,6 +27,10 @@ instances select_instances(call& c, bool in_mesh);
 /// That the token may see, by `node-meta` and `near`.
 std::vector<const catalog::host*> select_hosts(call& c);
 
+/// The node that the path names, or null. Callers always find the node of their
+/// own agent, even if it is not stored because nothing is registered on it.
+std::shared_ptr<const catalog::host> select_host(const call& c);
+
 /// Those on that node first, even if it has no coordinates, then the nearest.
 /// `_agent` and `_ip` are the caller's.
 void sort_near(const call& c, std::string_view node, instances& all);
