@@ -35,7 +35,7 @@ void say_busy(net::tcp_socket& to) {
 struct server::impl {
   std::shared_ptr<server_core> core;
   std::vector<std::shared_ptr<worker>> workers;
-  std::unique_ptr<net::listener> listener;
+  std::vector<std::unique_ptr<net::listener>> listeners;
   std::uint16_t port = 0;
 
   /// Calls `f` on every worker's thread.
@@ -63,15 +63,26 @@ server::~server() {
 
 result<void> server::start() {
   const auto& core = impl_->core;
-  auto listener = net::listener::open(core->pool, core->settings.bind,
-                                      core->settings.port, core->guests);
-  if (!listener)
-    return std::unexpected(std::move(listener.error()));
-  impl_->listener = std::move(*listener);
-  impl_->port = impl_->listener->port();
+  const auto& s = core->settings;
+  std::vector<std::unique_ptr<net::listener>> listeners;
+  if (s.listens_on_tcp) {
+    auto opened = net::listener::open(core->pool, s.bind, s.port, core->guests);
+    if (!opened)
+      return std::unexpected(std::move(opened.error()));
+    impl_->port = listeners.emplace_back(std::move(*opened))->port();
+  }
+  if (!s.socket_path.empty()) {
+    auto opened = net::listener::open_unix(core->pool, s.socket_path,
+                                           s.socket_mode, core->guests);
+    if (!opened)
+      return std::unexpected(std::move(opened.error()));
+    listeners.push_back(std::move(*opened));
+  }
+  impl_->listeners = std::move(listeners);
   for (std::size_t i = 0; i < core->pool.size(); ++i)
     impl_->workers.push_back(std::make_shared<worker>(core, i));
-  impl_->listener->start(
+  for (const auto& each : impl_->listeners)
+  each->start(
       {[all = impl_->workers](std::size_t thread, net::tcp_socket socket,
                               net::admission::place place) {
          all[thread]->welcome(std::move(socket), std::move(place));
@@ -86,7 +97,8 @@ result<void> server::start() {
 void server::stop(milliseconds grace) {
   if (impl_->workers.empty())
     return;
-  impl_->listener->close();
+  for (const auto& each : impl_->listeners)
+    each->close();
   impl_->on_all([](worker& w) { w.drain(); });
   if (!impl_->core->guests->wait_empty(grace)) {
     impl_->on_all([](worker& w) { w.abort(); });

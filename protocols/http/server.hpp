@@ -39,6 +39,11 @@ struct server_settings {
   std::shared_ptr<common::traffic_control> traffic = {};
   /// False: bodies are their handlers' affair, whatever they say they are.
   bool reads_forms = true;
+  /// If not empty, the server also listens on this Unix socket, with the same
+  /// limits but without TLS.
+  std::string socket_path = {};
+  std::uint32_t socket_mode = 0600;
+  bool listens_on_tcp = true;
 };
 
 /// One port with its sessions, and the way from a request to a row of the

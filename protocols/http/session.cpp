@@ -9,6 +9,7 @@
 #include "protocols/http/connection_line.hpp"
 #include "protocols/http/params_check.hpp"
 #include "protocols/http2/session.hpp"
+#include "protocols/net/unix_socket.hpp"
 #include "protocols/net/waiting.hpp"
 
 namespace muster::http {
@@ -38,7 +39,9 @@ session::~session() {
 }
 
 asio::awaitable<void> session::run() {
-  if (worker_->core().settings.tls.context && !co_await greet())
+  const bool offers_tls = worker_->core().settings.tls.context
+                          && place_.address() != net::unix_peer;
+  if (offers_tls && !co_await greet())
     co_return;
   if (stream_.protocol() == "h2") {
     go_on_by_http2();

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include "protocols/net/waiting.hpp"
@@ -161,12 +161,8 @@ void session::look_for_close() {
 
 /// Pipelined bytes stand before the end of the stream: ask the kernel.
 bool session::closed_by_peer() {
-  tcp_info info{};
-  socklen_t size = sizeof info;
-  return ::getsockopt(stream_.socket().native_handle(), IPPROTO_TCP, TCP_INFO,
-                      &info, &size)
-             != 0
-         || info.tcpi_state != TCP_ESTABLISHED;
+  pollfd state{stream_.socket().native_handle(), POLLRDHUP, 0};
+  return state.fd < 0 || ::poll(&state, 1, 0) > 0;
 }
 
 } // namespace muster::http

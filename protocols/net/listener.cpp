@@ -1,7 +1,11 @@
 #include "protocols/net/listener.hpp"
 
+#include <cerrno>
 #include <exception>
 #include <utility>
+
+#include <fcntl.h>
+#include <unistd.h>
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/post.hpp>
@@ -88,9 +92,9 @@ boost::system::error_code listen_patiently(common::io_pool& pool,
 class listener::door : public std::enable_shared_from_this<door> {
 public:
   door(common::io_pool& pool, std::size_t thread, tcp_acceptor acceptor,
-       std::shared_ptr<admission> guests)
+       std::shared_ptr<admission> guests, bool is_unix = false)
       : pool_(pool), thread_(thread), acceptor_(std::move(acceptor)),
-        guests_(std::move(guests)) {}
+        guests_(std::move(guests)), is_unix_(is_unix) {}
 
   void start(const listener_events& events) {
     events_ = events;
@@ -124,12 +128,14 @@ private:
 
   void admit(tcp_socket socket) {
     boost::system::error_code ec;
-    const auto peer = socket.remote_endpoint(ec);
+    const auto peer = is_unix_ ? tcp::endpoint{} : socket.remote_endpoint(ec);
     if (ec || closed_)
       return; // it has closed already
     try {
-      if (auto place = guests_->take(peer.address().to_string())) {
-        socket.set_option(tcp::no_delay(true), ec);
+      if (auto place = guests_->take(is_unix_ ? std::string(unix_peer)
+                                              : peer.address().to_string())) {
+        if (!is_unix_)
+          socket.set_option(tcp::no_delay(true), ec);
         events_.welcome(thread_, std::move(socket), std::move(*place));
         return;
       }
@@ -142,6 +148,7 @@ private:
   const std::size_t thread_;
   tcp_acceptor acceptor_;
   const std::shared_ptr<admission> guests_;
+  const bool is_unix_;
   listener_events events_;
   bool closed_ = false;
 };
@@ -172,6 +179,33 @@ listener::open(common::io_pool& pool, const std::string& address,
   return std::unique_ptr<listener>(new listener(std::move(doors), port));
 }
 
+result<std::unique_ptr<listener>>
+listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
+                    const std::shared_ptr<admission>& guests) {
+  auto file = std::make_unique<unix_socket>();
+  if (auto opened = file->listen(path, mode); !opened)
+    return std::unexpected(std::move(opened.error()));
+  // Unix sockets have no SO_REUSEPORT, so all threads accept from one socket.
+  std::vector<std::shared_ptr<door>> threads;
+  for (std::size_t i = 0; i < pool.size(); ++i) {
+    tcp_acceptor acceptor(pool.io(i));
+    boost::system::error_code ec;
+    const int copy = ::fcntl(file->descriptor(), F_DUPFD_CLOEXEC, 0);
+    if (copy < 0)
+      ec.assign(errno, boost::system::system_category());
+    else if (acceptor.assign(tcp::v4(), copy, ec))
+      ::close(copy);
+    if (ec)
+      return fail(errc::failed_precondition, "cannot listen on the Unix socket "
+                                                 + path + ": " + ec.message());
+    threads.push_back(
+        std::make_shared<door>(pool, i, std::move(acceptor), guests, true));
+  }
+  std::unique_ptr<listener> out(new listener(std::move(threads), 0));
+  out->file_ = std::move(file);
+  return out;
+}
+
 void listener::start(listener_events events) {
   for (const auto& each : doors_)
     each->start(events);
@@ -180,6 +214,7 @@ void listener::start(listener_events events) {
 void listener::close() {
   for (const auto& each : std::exchange(doors_, {}))
     each->close();
+  file_.reset();
 }
 
 } // namespace muster::net

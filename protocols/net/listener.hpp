@@ -11,6 +11,7 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/net/admission.hpp"
 #include "protocols/net/sockets.hpp"
+#include "protocols/net/unix_socket.hpp"
 
 namespace muster::net {
 
@@ -35,6 +36,11 @@ public:
   static result<std::unique_ptr<listener>>
   open(common::io_pool& pool, const std::string& address, std::uint16_t port,
        std::shared_ptr<admission> guests);
+  /// The same for a Unix socket. Its connections are passed on as `tcp_socket`,
+  /// without endpoints or TCP options, and with the address `unix_peer`.
+  static result<std::unique_ptr<listener>>
+  open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
+            const std::shared_ptr<admission>& guests);
   ~listener();
   listener(const listener&) = delete;
 
@@ -52,6 +58,7 @@ private:
 
   std::vector<std::shared_ptr<door>> doors_;
   std::uint16_t port_;
+  std::unique_ptr<unix_socket> file_; ///< null for TCP
 };
 
 } // namespace muster::net
