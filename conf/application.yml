@@ -553,8 +553,15 @@
 # share of the health checks.
 #consul.enabled: false
 
-# Port of the Consul API.
+# Port of the Consul API. 0 serves it only on the Unix socket.
 #consul.port: 8500
+
+# Also serve the Consul API on this Unix socket, without TLS. Clients use
+# CONSUL_HTTP_ADDR=unix://PATH.
+#consul.unix-socket.path: ""
+
+# File mode of the socket, in octal. Clients need write permission.
+#consul.unix-socket.mode: "0600"
 
 # IP address to listen on, if it differs from server.address.
 #consul.address: ""
@@ -565,6 +572,13 @@
 # Name of this node in the catalog. If empty, it is derived from the node's
 # address: muster-10-0-0-1.
 #consul.node-name: ""
+
+# ID of this node in the catalog, a UUID. If empty, it is derived from the
+# node's address and port.
+#consul.node-id: ""
+
+# Metadata of this node in the catalog, such as rack=r1,zone=a.
+#consul.node-meta: ""
 
 # Networks of proxies whose X-Forwarded-For header identifies the caller, such
 # as 10.0.0.0/8,::1.

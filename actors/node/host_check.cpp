@@ -65,7 +65,7 @@ std::vector<door> doors_of(const settings& s, bool clustered) {
        port + s.grpc.port_offset}};
   if (s.dns.enabled)
     out.push_back({"dns.port", "dns.address", s.dns_address(), s.dns.port});
-  if (s.consul.enabled)
+  if (s.consul.enabled && s.consul.port != 0)
     out.push_back(
         {"consul.port", "consul.address", s.consul_address(), s.consul.port});
   if (s.has_shared_http())

@@ -15,6 +15,8 @@ from consul.real import NODE, Program
 from support.consul_door import PATIENCE_S, Api
 from support.consul_tally import becomes, same
 
+SOCKET = "consul.sock"
+
 
 @dataclasses.dataclass(frozen=True)
 class Cli:
@@ -23,11 +25,12 @@ class Cli:
     program: Program
     api: Api
     folder: Path
+    address: str = ""  # instead of that of `api`
 
     @contextlib.contextmanager
     def started(self, words: str, *more: str) -> Iterator["subprocess.Popen[str]"]:
         # No address, token or proxy of the user's must apply.
-        env = {"PATH": os.environ["PATH"], "CONSUL_HTTP_ADDR": self.api.address,
+        env = {"PATH": os.environ["PATH"], "CONSUL_HTTP_ADDR": self.address or self.api.address,
                "CONSUL_HTTP_TOKEN": self.api.token, "CHECKPOINT_DISABLE": "1"}
         with subprocess.Popen([self.program.path, *words.split(), *more], env=env, cwd=self.folder,
                               text=True, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -190,6 +193,14 @@ def acl(cli: Cli) -> None:
     assert policy not in admin.run("acl policy list"), "a deleted policy is listed"
 
 
+def unix_socket(cli: Cli) -> None:
+    local = dataclasses.replace(cli, address=f"unix://{cli.folder / SOCKET}")
+    local.run("kv put by/socket one")
+    same(cli.run("kv get by/socket"), "one")
+    _shows(local.run("members"), f"{NODE} .* alive")
+    same(local.run("lock by/lock echo held"), "held")
+
+
 CHECKS = [put_and_get, export_and_import, members_and_peers, services_and_catalog, snapshot, lock,
-          semaphore, watch, event, config]
+          semaphore, watch, event, config, unix_socket]
 ACL_SETTINGS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny"}

@@ -16,6 +16,7 @@ from consul import (
     faults,
     matrix,
     namespaces,
+    own_node,
     probes,
     rights,
     snapshots,
@@ -55,6 +56,10 @@ def dying_nodes(tally: Tally) -> None:
                 tally.in_turn(faults.WITH_SDKS, ends)
 
 
+def own_nodes(tally: Tally) -> None:
+    tally.in_turn(own_node.CHECKS)
+
+
 def can_log_in(admin: Admin) -> bool:
     """Creates the administrator first. On a busy machine that request can time out with an
     unknown outcome, so only a login shows that the account exists."""
@@ -78,4 +83,4 @@ def guarded(tally: Tally) -> None:
 
 
 if __name__ == "__main__":
-    sys.exit(Tally().play([calm, dying_leaders, dying_nodes, guarded]))
+    sys.exit(Tally().play([calm, dying_leaders, dying_nodes, own_nodes, guarded]))

@@ -39,8 +39,10 @@ def main() -> int:
         for checks, settings in ((command_line.CHECKS, {"consul.node-name": real.NODE}),
                                  ([command_line.acl], command_line.ACL_SETTINGS)):
             if tally.chosen(checks):
-                with (consul_node("commands", settings) as (_, door),
-                      tempfile.TemporaryDirectory() as folder):
+                with (tempfile.TemporaryDirectory(dir="/tmp") as folder,
+                      consul_node("commands", {
+                          **settings, "consul.unix-socket.path": f"{folder}/{command_line.SOCKET}",
+                      }) as (_, door)):
                     tally.in_turn(checks, command_line.Cli(program, door.api, Path(folder)))
 
     return Tally().play([sequences, commands])

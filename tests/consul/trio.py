@@ -3,7 +3,7 @@
 import contextlib
 import json
 import subprocess
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
@@ -83,7 +83,9 @@ class Trio:
 
 
 @contextlib.contextmanager
-def three_nodes(label: str, settings: Mapping[str, object], token: str = "") -> Iterator[Trio]:
+def three_nodes(label: str, settings: Mapping[str, object], token: str = "",
+                names: Sequence[str] = ()) -> Iterator[Trio]:
+    """Without `names`, the members share one catalog node."""
     with contextlib.ExitStack() as stack:
         network = stack.enter_context(contextlib.closing(Loopback(3)))
         doors = [stack.enter_context(contextlib.closing(Door())) for _ in range(3)]
@@ -91,6 +93,8 @@ def three_nodes(label: str, settings: Mapping[str, object], token: str = "") -> 
         for node, door in zip(cluster.nodes, doors, strict=True):
             named = {**door.settings, **SETTINGS, **settings}
             node.args += [f"--{name}={value}" for name, value in named.items()]
+        for node, name in zip(cluster.nodes, names, strict=False):
+            node.args.append(f"--consul.node-name={name}")
         trio = Trio(cluster, doors, token)
         trio.revive()
         yield trio

@@ -92,7 +92,8 @@ std::optional<permission> reach_of(const common::product& owner,
 bool offers_consul(const front_end_parts& from) {
   const auto& s = from.chosen;
   return from.consul
-         && (s.consul_address() == s.server.address || switches_of(s).any()
+         && ((s.consul.port != 0 && s.consul_address() == s.server.address)
+             || switches_of(s).any()
              || (s.consul.acl_enabled && s.consul.default_policy == "deny"));
 }
 

@@ -10,6 +10,7 @@
 #include "actors/accounts/oidc/url.hpp"
 #include "actors/core/base/outbound_header.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
+#include "actors/node/settings/consul_values.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/resolver/look_up.hpp"
 #include "protocols/common/calls/ask.hpp"
@@ -94,6 +95,9 @@ public:
     wanted.label = "consul";
     wanted.bind = s.consul_address();
     wanted.port = s.consul.port;
+    wanted.listens_on_tcp = s.consul.port != 0;
+    wanted.socket_path = s.consul.socket_path;
+    wanted.socket_mode = values::file_mode(s.consul.socket_mode).value();
     wanted.reads_forms = false;
     http_ = std::make_unique<http::server>(std::move(wanted), parts_.node,
                                            parts_.pool, std::span(&product_, 1),
@@ -108,8 +112,12 @@ public:
 
   std::string where() const override {
     const auto& s = parts_.chosen;
-    return "Consul's API on " + s.consul_address() + ":"
-           + std::to_string(s.consul.port);
+    std::string out;
+    if (s.consul.port != 0)
+      out = s.consul_address() + ":" + std::to_string(s.consul.port);
+    if (!s.consul.socket_path.empty())
+      out += (out.empty() ? "unix://" : " and unix://") + s.consul.socket_path;
+    return "Consul's API on " + out;
   }
 
   void stop(milliseconds grace) override {
@@ -168,6 +176,8 @@ std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
     if (!name.empty())
       out->datacenter = name;
   out->node_name = s.consul.node_name;
+  out->node_id = s.consul.node_id;
+  out->node_meta = values::node_meta(s.consul.node_meta).value();
   out->session_ttl_min = s.consul.session_ttl_min;
   out->deregister_after_min = s.consul.deregister_after_min;
   out->check_update_interval = s.consul.check_update_interval;

@@ -35,7 +35,13 @@ std::string joined(const std::vector<std::string>& all) {
   return out.empty() ? "nothing" : out;
 }
 
+bool is_unix_socket(const exposed_api& api) {
+  return api.address.starts_with("unix://");
+}
+
 std::string endpoint_of(const exposed_api& api) {
+  if (is_unix_socket(api))
+    return api.address;
   return (api.address.contains(':') ? '[' + api.address + ']' : api.address)
          + ':' + std::to_string(api.port);
 }
@@ -117,8 +123,8 @@ exposed_api console_port(const settings& s) {
     return api;
   // The page also forwards requests to other APIs.
   open_up(api, {"cluster members"});
-  if (s.consul.enabled && s.consul_address() == s.server.address
-      && !consul_denies(s))
+  if (s.consul.enabled && s.consul.port != 0
+      && s.consul_address() == s.server.address && !consul_denies(s))
     open_up(api, {"Consul keys and sessions"});
   if (s.apollo.enabled && s.apollo.admin_token.text.empty())
     open_up(api, {"Apollo items and releases"});
@@ -160,6 +166,15 @@ exposed_api consul_http(const settings& s) {
     open_up(api, {"cluster members"});
   if (consul.acl_enabled && consul.management_token.text.empty())
     add(api.anonymous_write, {"the first management token (until it exists)"});
+  return api;
+}
+
+exposed_api consul_socket(const settings& s) {
+  auto api = consul_http(s);
+  api.address = "unix://" + s.consul.socket_path;
+  api.port = 0;
+  api.tls = "off";
+  api.authentication += ", file mode " + s.consul.socket_mode;
   return api;
 }
 
@@ -226,7 +241,8 @@ exposed_api cluster_port(const settings& s) {
 void warn_of_open_addresses(exposure_report& report) {
   std::vector<std::string> open;
   for (const auto& api : report.apis)
-    if (api.is_open && !probing::is_loopback(api.address))
+    if (api.is_open && !is_unix_socket(api)
+        && !probing::is_loopback(api.address))
       open.push_back(api.name + " on " + endpoint_of(api));
   if (!open.empty())
     report.warnings.push_back(
@@ -274,8 +290,10 @@ exposure_report report_exposure(const settings& s, bool is_member) {
     apis.push_back(exposure::console_port(s));
   if (s.mcp_registry.enabled)
     apis.push_back(exposure::mcp_registry(s));
-  if (s.consul.enabled)
+  if (s.consul.enabled && s.consul.port != 0)
     apis.push_back(exposure::consul_http(s));
+  if (s.consul.enabled && !s.consul.socket_path.empty())
+    apis.push_back(exposure::consul_socket(s));
   if (s.dns.enabled)
     apis.push_back(exposure::dns_port(s));
   if (s.apollo.enabled)

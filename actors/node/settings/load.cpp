@@ -259,6 +259,10 @@ void check_together(loaded_settings& out, assigner& to) {
   for (const auto& conflict : apply_security_mode(out))
     to.complain({conflict.key, "", "settings"}, conflict.message);
   check_members(out, to);
+  if (values.consul.port == 0 && values.consul.socket_path.empty())
+    to.complain({"consul.port", "", "settings"},
+                "0 turns off the TCP port, so consul.unix-socket.path must be "
+                "set");
   check_database(out);
   check_tls(values, to);
   check_client_tls(values, to);
@@ -344,7 +348,7 @@ std::string summary(const loaded_settings& from) {
          + "\nSDK gRPC  " + reachable(values.grpc_address()) + ":"
          + std::to_string(values.sdk_port()) + "\n"
          "data      " + values.storage.data_dir + "\n"
-         + (values.consul.enabled
+         + (values.consul.enabled && values.consul.port != 0
               ? "Consul    " + reachable(values.consul_address()) + ":"
                   + std::to_string(values.consul.port) + "\n"
               : "")

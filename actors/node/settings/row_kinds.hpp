@@ -184,6 +184,22 @@ constexpr row text(std::string_view names) {
       .names = names, .does = effect::effective, .set = set, .shape = "a text"};
 }
 
+/// A text that `Parse` accepts. If the result is a text, that is kept instead.
+template <auto Group, auto Member, auto Parse>
+constexpr row parsed(std::string_view names, std::string_view shape) {
+  constexpr auto set = [](s& into, std::string_view text, const row&) {
+    const auto value = Parse(text);
+    if (!value)
+      return false;
+    if constexpr (std::convertible_to<decltype(*value), std::string_view>)
+      text = *value;
+    into.*Group.*Member = std::string(text);
+    return true;
+  };
+  return {
+      .names = names, .does = effect::effective, .set = set, .shape = shape};
+}
+
 /// A file, maybe as Spring writes it: "file:/path".
 template <auto Group, auto Member>
 constexpr row file(std::string_view names) {

@@ -347,9 +347,13 @@ struct settings {
     /// Off for the same reason as DNS.
     bool enabled = false;
     std::string address; ///< bind; empty = server.address
-    std::uint16_t port = 8500;
+    std::uint16_t port = 8500; ///< 0 = only the Unix socket
+    std::string socket_path;   ///< empty = no Unix socket
+    std::string socket_mode = "0600"; ///< octal
     std::string datacenter; ///< empty = cluster.datacenter, else dc1
     std::string node_name;  ///< empty = after this node's address
+    std::string node_id;    ///< empty = derived from this node's address
+    std::string node_meta;  ///< `key=value` between commas
     /// Networks between commas: whose X-Forwarded-For counts, and which may be
     /// checked (empty: all but link-local ones).
     std::string trusted_proxies, check_networks;

@@ -1,5 +1,6 @@
 #include <limits>
 
+#include "actors/node/settings/consul_values.hpp"
 #include "actors/node/settings/row_kinds.hpp"
 
 /// The rows of the table of settings; the only place that knows which name sets
@@ -192,11 +193,22 @@ constexpr row rows[] = {
   address<&s::consul, &s::consul_group::address>(
     "consul.address"),
   number<&s::consul, &s::consul_group::port>(
-    "consul.port", 1, 65535),
+    "consul.port", 0, 65535),
+  parsed<&s::consul, &s::consul_group::socket_path, values::socket_path>(
+    "consul.unix-socket.path", "a file path of at most 107 bytes"),
+  parsed<&s::consul, &s::consul_group::socket_mode, values::file_mode>(
+    "consul.unix-socket.mode", "an octal file mode such as 0660"),
   list<&s::consul, &s::consul_group::datacenter, is_domain>(
     "consul.datacenter", "a name that DNS can hold"),
   text<&s::consul, &s::consul_group::node_name>(
     "consul.node-name"),
+  parsed<&s::consul, &s::consul_group::node_id, values::uuid>(
+    "consul.node-id", "a UUID such as adf4238a-882b-9ddc-4a9d-5b6758e4159e"),
+  parsed<&s::consul, &s::consul_group::node_meta, values::node_meta>(
+    "consul.node-meta",
+    "a comma-separated list of at most 64 key=value pairs, with unique keys of "
+    "at most 128 letters, digits, - and _ that do not start with consul-, and "
+    "values of at most 512 bytes"),
   list<&s::consul, &s::consul_group::trusted_proxies, is_network>(
     "consul.trusted-proxies", "networks such as 10.0.0.0/8 between commas"),
   list<&s::consul, &s::consul_group::check_networks, is_network>(

@@ -15,7 +15,9 @@ public:
   explicit nodes(std::function<cluster::member_list_ptr()> members)
       : members_(std::move(members)) {}
 
-  std::vector<listed_node> all() const override {
+  std::vector<listed_node> all() const override { return of_members(false); }
+
+  std::vector<listed_node> of_members(bool with_unavailable) const {
     std::vector<listed_node> out;
     const auto list = members_();
     if (!list)
@@ -27,7 +29,11 @@ public:
         out.push_back(std::move(node));
     };
     add(list->own());
-    std::ranges::for_each(list->all, add);
+    for (const auto& each : list->all)
+      if (with_unavailable
+          || (each.state != cluster::member_state::down
+              && each.state != cluster::member_state::draining))
+        add(each);
     return out;
   }
 
@@ -37,7 +43,7 @@ public:
   }
 
   std::optional<listed_node> node(std::string_view name) const override {
-    for (auto& each : all())
+    for (auto& each : of_members(true))
       if (common::same_letters(each.name, name))
         return std::move(each);
     return std::nullopt;

@@ -13,7 +13,7 @@ namespace muster::consul {
 /// stand for the services on the same host.
 class member_nodes : public catalog {
 public:
-  /// Each address once, this node's first.
+  /// The name servers: each address once, without unavailable members.
   virtual std::vector<listed_node> all() const = 0;
 };
 

@@ -10,6 +10,7 @@
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
+#include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/consul/v1/services/agent_state.hpp"
@@ -51,6 +52,16 @@ awaitable<void> sync_agents(effects by) {
 
 bool is_expired_timer(const pb::CatalogChange& change) {
   return change.has_deregistration() || change.check_update().has_renewals();
+}
+
+/// Logs once each time a conflict starts. Returns whether there is one now.
+bool warn_of_node_id_conflict(const v1::call& c, bool had_conflict) {
+  const auto other = c.stored ? v1::node_id_conflict(c) : std::string{};
+  if (!other.empty() && !had_conflict)
+    spdlog::warn("consul.node-id {} is not used, because the catalog node {} "
+                 "has that ID. Choose another ID, or deregister that node",
+                 c.at.node_id, v1::quote(other));
+  return !other.empty();
 }
 
 } // namespace
@@ -169,12 +180,14 @@ awaitable<void> tend_catalog(api::node& node,
                               ? parts->door->check_update_interval
                               : reap_every * tend_every;
   auto synced_at = node.time().steady();
+  bool has_id_conflict = false;
   for (unsigned round = 1; !parts->stops; ++round) {
     if (node.state() == api::node_state::serving) {
       co_await by.announce();
       v1::call c{*parts->door, none};
       refresh(c, node);
       are_configs_hidden = warn_of_hidden_configs(c, are_configs_hidden);
+      has_id_conflict = warn_of_node_id_conflict(c, has_id_conflict);
       if (round % reap_every == 0)
         if (const auto expired = v1::reap_tokens(c))
           co_await by.change(*expired);

@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -19,6 +20,8 @@ inline constexpr std::string_view spoken_version = "1.20.1";
 struct door {
   std::string datacenter = "dc1";
   std::string node_name; ///< empty: after this node's address
+  std::string node_id;   ///< empty: derived from this node's address
+  std::map<std::string, std::string> node_meta;
   milliseconds session_ttl_min{10'000};
   milliseconds deregister_after_min{60'000};
   /// Between copies of heartbeat outputs to the catalog; 0: at each heartbeat.

@@ -36,7 +36,7 @@ json::object server(const call& c, const cluster::member& one,
                     std::string_view name) {
   auto out = member(c, name, one.host,
                     {{"role", "consul"},
-                     {"id", server_id(one)},
+                     {"id", server_id(c, one)},
                      {"port", std::to_string(one.cluster_port)},
                      {"raft_vsn", "3"}});
   out["Port"] = one.cluster_port;
@@ -70,7 +70,7 @@ reply self(call& c) {
       {"Datacenter", c.at.datacenter},
       {"PrimaryDatacenter", c.at.datacenter},
       {"NodeName", host.name()},
-      {"NodeID", is_server ? server_id(now.members->own()) : host.id()},
+      {"NodeID", is_server ? server_id(c, now.members->own()) : host.id()},
       {"Revision", ""},
       {"Server", is_server},
       {"Version", spoken_version},

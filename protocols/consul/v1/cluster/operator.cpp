@@ -45,8 +45,9 @@ std::uint64_t last_index(const cluster_view& now, node_id of) {
   return out;
 }
 
-json::object describe(const cluster_view& now, const cluster::member& one) {
-  return {{"ID", server_id(one)},
+json::object describe(const call& c, const cluster_view& now,
+                      const cluster::member& one) {
+  return {{"ID", server_id(c, one)},
           {"Address", server_address(one)},
           {"LastIndex", last_index(now, one.id)}};
 }
@@ -55,7 +56,7 @@ reply configuration(call& c) {
   const auto now = c.cluster();
   json::array all;
   for (const auto& each : now.members->all) {
-    auto one = describe(now, each);
+    auto one = describe(c, now, each);
     one.insert({{"Node", server_name(c, each)},
                 {"Leader", each.id == now.leader},
                 {"ProtocolVersion", "3"},
@@ -75,7 +76,7 @@ reply order(member_order what, reply said) {
 const cluster::member& named_peer(const call& c, const cluster_view& now,
                                   const std::string& by) {
   for (const auto& each : now.members->all)
-    if (c.get(by) == (by == "id" ? server_id(each) : server_address(each)))
+    if (c.get(by) == (by == "id" ? server_id(c, each) : server_address(each)))
       return each;
   refuse(500, by + ' ' + quote(c.get(by))
                   + " was not found in the Raft configuration");
@@ -135,7 +136,7 @@ reply put_autopilot(call& c) {
 
 json::object health_of(const call& c, const cluster_view& now,
                        const cluster::member& one) {
-  auto out = describe(now, one);
+  auto out = describe(c, now, one);
   const auto silent = one.id == now.members->self ? now.last_contact
                       : is_alive(one)             ? milliseconds{0}
                                                   : c.now - one.changed;
@@ -176,12 +177,15 @@ reply health(call& c) {
 
 reply state(call& c) {
   const auto now = c.cluster();
-  const auto meta = own_host(c).meta();
   auto out = health_of(now);
   json::object all;
   json::array voters;
   for (const auto& each : now.members->all) {
     auto one = health_of(c, now, each);
+    const auto* node = server_node(c, each);
+    const auto& meta =
+        (node != nullptr ? *node->record : pb::HostRecord::default_instance())
+            .meta();
     one.insert({{"NodeStatus", is_alive(each) ? "alive" : "failed"},
                 {"ReadReplica", false},
                 {"NodeType", "voter"},
@@ -189,11 +193,11 @@ reply state(call& c) {
                            : votes(now, each)    ? "voter"
                                                  : "non-voter"},
                 {"Meta", json::object(meta.begin(), meta.end())}});
-    all[server_id(each)] = std::move(one);
+    all[server_id(c, each)] = std::move(one);
     if (votes(now, each))
-      voters.emplace_back(server_id(each));
+      voters.emplace_back(server_id(c, each));
     if (each.id == now.leader)
-      out["Leader"] = server_id(each);
+      out["Leader"] = server_id(c, each);
   }
   out.insert(
       {{"OptimisticFailureTolerance", integer_of(out, "FailureTolerance")},

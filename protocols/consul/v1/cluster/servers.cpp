@@ -1,14 +1,28 @@
 #include "protocols/consul/v1/cluster/servers.hpp"
 
 #include <algorithm>
+#include <vector>
 
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/names.hpp"
+#include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 
 namespace muster::consul::v1 {
 
 namespace {
+
+/// A check of the `consul` service that exists while its member is unavailable.
+/// A critical `serfHealth` would also end the sessions on the member's machine
+/// and take its services out of DNS, although other members still serve them.
+constexpr std::string_view member_check_id = "memberHealth";
+/// In the metadata of the `consul` service if settings define the node's ID or
+/// metadata, so that their removal is noticed after a restart.
+constexpr const char* configured_node_key = "configured_node";
+
+std::string default_server_id(const cluster::member& one) {
+  return uuid_of("member " + one.address());
+}
 
 std::string usual_name(const cluster::member& one) {
   return "muster-" + catalog::host_name_of(one.host);
@@ -28,41 +42,202 @@ pb::HostedServiceRecord server_record(const cluster::member& of) {
   return out;
 }
 
-std::optional<pb::CatalogChange>
-forget_left(const call& c, const cluster::member_list& members) {
-  const auto all = c.stored->find_service(catalog::server_service);
-  for (const auto& each : all->instances) {
-    const auto& host = *each.on->record;
-    if (!host.meta().contains(std::string(catalog::server_key))
-        || std::ranges::count(members.all, host.address(),
-                              &cluster::member::host)
-               != 0)
-      continue;
-    pb::CatalogChange out;
-    out.mutable_deregistration()->set_host(host.name());
-    out.mutable_deregistration()->set_service_id(each.what->id());
+/// Null if the node does not have the `consul` service.
+const pb::HostedServiceRecord* server_service_on(const catalog::host& node) {
+  const auto found = node.services.find(catalog::server_service);
+  return found != node.services.end()
+                 && found->second->name() == catalog::server_service
+             ? found->second.get()
+             : nullptr;
+}
+
+/// Of the members that share a node, only one has registered it.
+bool is_registered_by(const catalog::host& node, const cluster::member& one) {
+  const auto* service = server_service_on(node);
+  return service != nullptr && node.record->address() == one.host
+         && service->port() == one.cluster_port;
+}
+
+/// Null if no current member has registered the node.
+const cluster::member* registrant_of(const catalog::host& node,
+                                     const cluster::member_list& members) {
+  for (const auto& each : members.all)
+    if (is_registered_by(node, each))
+      return &each;
+  return nullptr;
+}
+
+bool is_configured_node(const catalog::host& node) {
+  const auto* service = server_service_on(node);
+  return service != nullptr && service->meta().contains(configured_node_key);
+}
+
+bool has_node_settings(const call& c) {
+  return !c.at.node_id.empty() || !c.at.node_meta.empty();
+}
+
+/// The node that has this ID under another name than `name`, or null.
+const catalog::host* other_node_with_id(const call& c, const std::string& id,
+                                        std::string_view name) {
+  const catalog::host* out = nullptr;
+  if (const auto own = c.stored->find_host(name);
+      own && own->record->id() == id)
     return out;
+  c.stored->hosts().visit({}, [&](const catalog::host& one) {
+    if (one.record->id() == id)
+      out = &one;
+    return out == nullptr;
+  });
+  return out;
+}
+
+pb::Deregistration& add_removal(pb::CatalogBatch& to,
+                                const catalog::host& node) {
+  auto& out = *to.add_changes()->mutable_deregistration();
+  out.set_host(node.record->name());
+  return out;
+}
+
+/// Only a node without an ID can get another one. This step also makes the
+/// batch fail, instead of replacing a node that has just taken the ID.
+void release_id(pb::CatalogBatch& to, const call& c,
+                const pb::HostRecord& host) {
+  if (const auto* renamed = other_node_with_id(c, host.id(), host.name()))
+    add_removal(to, *renamed);
+  auto& what = *to.add_changes()->mutable_registration();
+  *what.mutable_host() = host;
+  what.mutable_host()->clear_id();
+}
+
+void add_own_node(pb::CatalogBatch& to, const call& c,
+                  const pb::HostRecord& host) {
+  auto& what = *to.add_changes()->mutable_registration() = on_agent(host);
+  what.set_keeps_host(false);
+  auto& service = *what.add_services();
+  service = server_record(c.cluster().members->own());
+  if (has_node_settings(c))
+    (*service.mutable_meta())[configured_node_key] = "true";
+}
+
+bool has_same_id_and_meta(const pb::HostRecord& a, const pb::HostRecord& b) {
+  return a.id() == b.id() && a.meta().size() == b.meta().size()
+         && std::ranges::all_of(a.meta(), [&b](const auto& pair) {
+              const auto other = b.meta().find(pair.first);
+              return other != b.meta().end() && other->second == pair.second;
+            });
+}
+
+void update_own_node(pb::CatalogBatch& to, const call& c,
+                     const cluster::member_list& members) {
+  const auto& self = members.own();
+  auto host = own_host(c);
+  const auto known = c.stored->find_host(host.name());
+  const auto* registrant = known ? registrant_of(*known, members) : nullptr;
+  const bool is_complete =
+      registrant != nullptr && known->checks.contains(groups::host_is_alive);
+  const bool follows_settings =
+      has_node_settings(c) || (known && is_configured_node(*known));
+  // Members that were given one name must not take it from each other.
+  if (is_complete && (registrant->id != self.id || !follows_settings))
+    return;
+  if (follows_settings) {
+    host.set_id(c.at.node_id.empty() || !node_id_conflict(c).empty()
+                    ? default_server_id(self)
+                    : c.at.node_id);
+    if (is_complete && has_same_id_and_meta(host, *known->record)
+        && is_configured_node(*known) == has_node_settings(c))
+      return;
+    release_id(to, c, host);
   }
-  return std::nullopt;
+  add_own_node(to, c, host);
+}
+
+/// After a change of both its name and its ID, a member has two nodes.
+void remove_former_nodes(pb::CatalogBatch& to, const call& c,
+                         const cluster::member& self,
+                         const catalog::service& servers) {
+  const auto name = own_host(c).name();
+  for (const auto& each : servers.instances)
+    if (is_registered_by(*each.on, self)
+        && each.on->record->meta().contains(std::string(catalog::server_key))
+        && !common::same_letters(each.on->name, name))
+      add_removal(to, *each.on)
+          .set_service_id(std::string(catalog::server_service));
+}
+
+/// Members that are starting or suspicious keep their status, so that a single
+/// missed heartbeat changes nothing.
+void update_member_check(pb::CatalogBatch& to, const catalog::host& node,
+                         const std::vector<cluster::member_state>& states) {
+  using enum cluster::member_state;
+  const auto was = node.checks.find(member_check_id);
+  const bool is_marked = was != node.checks.end();
+  if (is_marked && std::ranges::count(states, up) != 0)
+    add_removal(to, node).set_check_id(std::string(member_check_id));
+  if (std::ranges::any_of(states, [](auto state) {
+        return state != down && state != draining;
+      }))
+    return;
+  const std::string output = std::ranges::count(states, draining) != 0
+                                 ? "The member is draining or shutting down"
+                                 : "The member is down or unreachable";
+  if (is_marked && was->second->output() == output)
+    return;
+  auto& what = *to.add_changes()->mutable_registration();
+  *what.mutable_host() = *node.record;
+  what.set_keeps_host(true);
+  auto& check = *what.add_checks();
+  check.set_id(std::string(member_check_id));
+  check.set_name("Cluster Member Health");
+  check.set_service_id(std::string(catalog::server_service));
+  check.set_status(pb::CheckRecord::CRITICAL);
+  check.set_output(output);
+}
+
+void update_member_nodes(pb::CatalogBatch& to, const call& c,
+                         const cluster::member_list& members,
+                         const catalog::service& servers) {
+  for (const auto& each : servers.instances) {
+    const auto& node = *each.on;
+    if (each.what.get() != server_service_on(node)
+        || !node.record->meta().contains(std::string(catalog::server_key)))
+      continue;
+    std::vector<cluster::member_state> states;
+    for (const auto& member : members.all)
+      if (is_registered_by(node, member) || server_node(c, member) == &node)
+        states.push_back(member.state);
+    if (states.empty())
+      add_removal(to, node).set_service_id(each.what->id());
+    else
+      update_member_check(to, node, states);
+  }
 }
 
 } // namespace
 
-std::string server_id(const cluster::member& one) {
-  return uuid_of("member " + one.address());
+const catalog::host* server_node(const call& c, const cluster::member& one) {
+  const catalog::host* shared = nullptr;
+  if (const auto all = c.stored->find_service(catalog::server_service))
+    for (const auto& each : all->instances) {
+      if (is_registered_by(*each.on, one))
+        return each.on.get();
+      if (each.on->record->address() == one.host)
+        shared = each.on.get();
+    }
+  return shared;
+}
+
+std::string server_id(const call& c, const cluster::member& one) {
+  const auto* node = server_node(c, one);
+  return node != nullptr && is_registered_by(*node, one)
+                 && is_configured_node(*node)
+             ? node->record->id()
+             : default_server_id(one);
 }
 
 std::string server_name(const call& c, const cluster::member& one) {
-  auto out = usual_name(one);
-  if (const auto all = c.stored->find_service(catalog::server_service))
-    for (const auto& each : all->instances) {
-      const auto& host = *each.on->record;
-      if (host.id() == server_id(one))
-        return host.name();
-      if (host.address() == one.host)
-        out = host.name();
-    }
-  return out;
+  const auto* node = server_node(c, one);
+  return node != nullptr ? node->record->name() : usual_name(one);
 }
 
 std::string server_address(const cluster::member& one) {
@@ -84,7 +259,7 @@ pb::HostRecord own_host(const call& c) {
   pb::HostRecord out;
   out.set_name(c.at.node_name.empty() ? usual_name(self) : c.at.node_name);
   const auto known = c.stored->find_host(out.name());
-  out.set_id(known ? known->record->id() : server_id(self));
+  out.set_id(known ? known->record->id() : default_server_id(self));
   out.set_address(self.host);
   out.set_is_implicit(true);
   for (const std::string side : {"lan", "wan"})
@@ -94,6 +269,7 @@ pb::HostRecord own_host(const call& c) {
   out.mutable_meta()->insert(
       {{"consul-network-segment", ""},
        {std::string(catalog::server_key), std::string(spoken_version)}});
+  out.mutable_meta()->insert(c.at.node_meta.begin(), c.at.node_meta.end());
   return out;
 }
 
@@ -120,23 +296,30 @@ pb::Registration on_agent(const pb::HostRecord& host) {
   return out;
 }
 
+std::string node_id_conflict(const call& c) {
+  const auto* other =
+      c.at.node_id.empty()
+          ? nullptr
+          : other_node_with_id(c, c.at.node_id, own_host(c).name());
+  return other == nullptr
+                 || is_registered_by(*other, c.cluster().members->own())
+             ? std::string{}
+             : other->record->name();
+}
+
 std::optional<pb::CatalogChange> announce_server(const call& c) {
   const auto now = c.cluster();
-  const auto host = own_host(c);
-  const auto known = c.stored->find_host(host.name());
-  // Members that were given one name must not take it from each other.
-  if (known && known->services.contains(catalog::server_service)
-      && c.stored->find_service(catalog::server_service)
-      && known->checks.contains(groups::host_is_alive)
-      && std::ranges::count(now.members->all, known->record->address(),
-                            &cluster::member::host)
-             != 0)
-    return now.leader == now.members->self ? forget_left(c, *now.members)
-                                           : std::nullopt;
   pb::CatalogChange out;
-  auto& what = *out.mutable_registration() = on_agent(host);
-  what.set_keeps_host(false);
-  *what.add_services() = server_record(now.members->own());
+  auto& batch = *out.mutable_batch();
+  update_own_node(batch, c, *now.members);
+  const auto servers = c.stored->find_service(catalog::server_service);
+  // One step at a time, because each depends on the result of the one before.
+  if (servers && batch.changes().empty())
+    remove_former_nodes(batch, c, now.members->own(), *servers);
+  if (servers && batch.changes().empty() && now.leader == now.members->self)
+    update_member_nodes(batch, c, *now.members, *servers);
+  if (batch.changes().empty())
+    return std::nullopt;
   return out;
 }
 

@@ -9,7 +9,10 @@
 /// The members of the cluster as Consul's servers, and callers as its agents.
 namespace muster::consul::v1 {
 
-std::string server_id(const cluster::member& one);
+/// Its catalog node, or null. The pointer lives as long as `c.stored`.
+const catalog::host* server_node(const call& c, const cluster::member& one);
+/// Its Raft ID: `consul.node-id` if it has that setting.
+std::string server_id(const call& c, const cluster::member& one);
 /// Members on one machine are one node, unless they were given names.
 std::string server_name(const call& c, const cluster::member& one);
 /// Where its peers reach it.
@@ -27,7 +30,11 @@ pb::HostRecord agent_host(const call& c);
 /// status.
 pb::Registration on_agent(const pb::HostRecord& host);
 
-/// What the catalog lacks of this member, or still has of one that has left.
+/// The name of another node that has the ID in `consul.node-id`; else empty.
+std::string node_id_conflict(const call& c);
+
+/// Brings this member's node up to date. On the leader it also updates the
+/// health of all members, and removes those that have left the cluster.
 std::optional<pb::CatalogChange> announce_server(const call& c);
 
 } // namespace muster::consul::v1

@@ -219,7 +219,8 @@ public:
       std::vector<listed_node> out;
       for (const auto* each :
            instances_of(c, v1::catalog::server_service, false))
-        out.push_back(listed(*each->on->record));
+        if (status_of(*each) != pb::CheckRecord::CRITICAL)
+          out.push_back(listed(*each->on->record));
       return out;
     });
   }
