@@ -6,7 +6,6 @@
 #include "protocols/common/text/gzip.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/dns/address.hpp"
-#include "protocols/net/unix_socket.hpp"
 
 namespace muster::consul {
 
@@ -105,7 +104,7 @@ std::string_view secret_of(const http::request& request,
 std::string_view caller_of(const http::request& request,
                            const probing::networks& proxies) {
   auto from = request.peer_ip;
-  if (from == net::unix_peer) // always this machine, and never a proxy
+  if (from == "unix") // a Unix socket: always this machine, and never a proxy
     return "127.0.0.1";
   if (constexpr std::string_view mapped = "::ffff:";
       from.starts_with(mapped) && from.contains('.'))
