@@ -4,6 +4,7 @@ import json
 import re
 import uuid
 
+from cluster.members import join_with_instances
 from cluster.stage import Stage
 from support.connection import Connection
 from support.server import Server, wait_until
@@ -68,6 +69,9 @@ def joins_and_leaves(stage: Stage, spare: Server) -> None:
     stage.cluster.join(spare, first)
     stage.cluster.remove(spare, first)
     expect_not_ready(spare, "was removed from the cluster")
+    # The same process comes back, and has missed these instances.
+    join_with_instances(stage, spare, first)
+    stage.cluster.remove(spare, first)
     stage.cluster.wipe(spare)
 
 

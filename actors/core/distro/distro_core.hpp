@@ -92,6 +92,8 @@ public:
   /// been seen since. That happens when a node starts before it is a member, or
   /// while it is cut off.
   void reload_if_incomplete(steady_time now);
+  /// Makes the load count as incomplete, because the node has missed changes.
+  void invalidate_load();
   std::size_t size() const noexcept { return table_.size(); }
   const table& known() const noexcept { return table_; }
 

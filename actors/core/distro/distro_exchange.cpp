@@ -271,6 +271,12 @@ void distro_core::reload_if_incomplete(steady_time now) {
   load(now);
 }
 
+void distro_core::invalidate_load() {
+  informed_ = false;
+  for (auto& [id, p] : peers_)
+    p.loading = peer_state::load::given_up;
+}
+
 // -- what is only remembered --------------------------------------------------
 
 /// The longer a process lived, the more it knew of what came and went: also if

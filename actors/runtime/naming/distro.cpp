@@ -76,6 +76,7 @@ private:
   void ask_service(const distro::output::incoming& in, M message);
   void answered(const distro::output::incoming& in,
                 const distro::call_answer& answer);
+  bool has_joined() const;
   void check_ready();
 
   distro_impl::pointer self_;
@@ -159,6 +160,12 @@ void distro_state::unsent(const distro_unsent& m) {
 void distro_state::tick() {
   parts_.share.revisions.observe(to_unix_ms(parts_.context.time.wall()));
   follow_members();
+  if (ready_ && parts_.context.outsider) {
+    ready_ = load_checked_ = false;
+    loaded_at_.reset();
+    parts_.share.is_outdated = true;
+    core_.invalidate_load();
+  }
   core_.tick(now());
   parts_.handles.figures.publications.set(core_.size());
   carry_out_now();
@@ -261,8 +268,20 @@ void distro_state::give(const service_key& key,
       failed);
 }
 
+/// Whether the other members would respond to this node now.
+bool distro_state::has_joined() const {
+  if (!parts_.share.has_joined || parts_.context.outsider)
+    return false;
+  // A removed node sees all members as down, until it has probed them again.
+  return !parts_.share.is_outdated
+         || std::ranges::any_of(members_->all, [this](const auto& m) {
+              return m.id != members_->self
+                     && m.state == cluster::member_state::up;
+            });
+}
+
 void distro_state::check_ready() {
-  if (ready_ || !core_.loaded() || !parts_.share.has_joined)
+  if (ready_ || !core_.loaded() || !has_joined())
     return;
   if (!std::exchange(load_checked_, true)) {
     follow_members();
@@ -281,6 +300,7 @@ void distro_state::check_ready() {
   const auto report = [this] {
     spdlog::info("loaded {} registrations of ephemeral instances",
                  core_.size());
+    parts_.share.is_outdated = false;
     parts_.ready();
   };
   // Consul's API and DNS read the services through the catalog. A catalog actor

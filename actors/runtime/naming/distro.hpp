@@ -66,6 +66,8 @@ struct distro_share {
   /// Whether the node has had all of its partitions. It is then a member, and
   /// has reached its peers.
   std::atomic<bool> has_joined{false};
+  /// From the node's removal until it has loaded the instances again.
+  std::atomic<bool> is_outdated{false};
   distro::distro_settings settings;
   /// Of an earlier process. Used by distro actors until one of them is ready.
   distro::remembered remembered;

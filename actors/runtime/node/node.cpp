@@ -136,7 +136,8 @@ struct node::impl {
     const auto now = state.load();
     if (now != api::node_state::serving)
       return now;
-    if (context.outsider.load() || !handles.views[0].is_here())
+    if (context.outsider.load() || share.is_outdated.load()
+        || !handles.views[0].is_here())
       return api::node_state::starting;
     return handles.stores_work && (parts_up.load() & partitions_up) != 0
              ? now
@@ -374,6 +375,8 @@ std::string node::not_ready_reason() const {
     return i.handles.stores_work
                ? "the node is catching up after a storage failure"
                : "the node cannot write to its data directory; check the disk";
+  if (i.share.is_outdated)
+    return "the node is waiting for the ephemeral instances of the other members";
   if (now == api::node_state::starting)
     return i.state == api::node_state::serving && !i.is_kept_closed
                ? "the node is rebuilding its replica of partition 0"
