@@ -68,7 +68,8 @@ def dead_member_leaves_the_consul_service() -> None:
 
 
 def node_has_its_settings_and_its_nacos_instances() -> None:
-    settings = {"consul.node-id": NODE_ID.upper(), "consul.node-meta": "rack=r1, url:http://a/?b=c"}
+    settings = {"consul.node-id": NODE_ID.upper(), "consul.node-meta": "rack=r1, url:http://a/?b=c",
+                "naming.healthcheck.enabled": "false"}
     with consul_node("consul-own-node", settings) as (server, door):
         ask(server, "POST", "/v1/ns/instance", serviceName="web", ip="127.0.0.1", port="80",
             ephemeral="false")
