@@ -43,7 +43,9 @@ result<bool> tables_adder::go_on(std::size_t bytes_max) {
           all = false;
           return false;
         }
-        add(table, key, value);
+        // These rows hold error texts, which differ between versions. They
+        // outlast a rolling upgrade, so only their keys are compared.
+        add(table, key, table == table_id::dedupe ? std::string_view{} : value);
         last.table = table;
         last.key = key;
         return true;
