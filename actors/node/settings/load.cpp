@@ -352,6 +352,9 @@ std::string summary(const loaded_settings& from) {
               ? "Consul    " + reachable(values.consul_address()) + ":"
                   + std::to_string(values.consul.port) + "\n"
               : "")
+         + (values.consul.enabled && !values.consul.socket_path.empty()
+              ? summary_line("Consul", "unix://" + values.consul.socket_path)
+              : "")
          + (values.apollo.enabled ? "Apollo    " + shared_http + "\n" : "")
          + (values.conflux.enabled ? "Conflux   " + shared : "")
          + (values.memquorum.enabled ? "MemQuorum " + shared : "")
