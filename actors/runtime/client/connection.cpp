@@ -400,25 +400,63 @@ bool connection::watches_any(api::name_kind kind,
   });
 }
 
+const connection::name_watch*
+connection::find_matching(const api::name_fired& name) const {
+  const auto found = std::ranges::find_if(name_watches_, [&](const auto& w) {
+    return w.what.kind == name.kind && w.what.space == name.space
+           && w.what.accepts(name.group, name.name);
+  });
+  return found == name_watches_.end() ? nullptr : &*found;
+}
+
+/// One push serves all watches that match its name, so a queued push is dropped
+/// only if no other watch matches.
+void connection::remove_watch(name_watch& w) {
+  end_sync(w);
+  name_watches_.erase(name_watches_.begin() + (&w - name_watches_.data()));
+  std::vector<std::string> unwanted;
+  for (auto& [key, item] : items_) {
+    if (item.kind != api::push_item::what::name)
+      continue;
+    if (const auto* other = find_matching(item.name))
+      item.text = other->what.pattern;
+    else
+      unwanted.push_back(key);
+  }
+  for (const auto& key : unwanted)
+    forget(key);
+}
+
+/// The watch counts before the namespace actor confirms it. All watches of a
+/// kind share one subscription there, which a cancellation must not end now.
 caf::result<api::done> connection::watch_names(const api::client_watch_names& m) {
   alive();
+  auto* entry = find_watch(m.kind, m.space, m.pattern);
+  if (!entry)
+    entry = &name_watches_.emplace_back();
+  entry->what = m;
+  entry->request = ++name_requests_;
+  schedule();
   auto to = share(reply{self_});
-  const auto failed = [to](const error& e) { to->fail(e); };
+  const auto failed = [this, m, to, request = entry->request](const error& e) {
+    auto* known = find_watch(m.kind, m.space, m.pattern);
+    if (known && known->request == request && !known->confirmed)
+      remove_watch(*known);
+    to->fail(e);
+  };
   const auto registered = [this, m, to](const api::done& d) {
     if (auto* known = find_watch(m.kind, m.space, m.pattern))
-      known->what = m;
-    else
-      name_watches_.push_back({m, {}, {}});
-    schedule();
+      known->confirmed = true;
     to->deliver(d);
   };
   space_links_.with(
     m.space,
-    [this, m, registered, to](const caf::actor& actor) {
+    [this, m, registered, failed](const caf::actor& actor) {
       self_
         ->request(actor, rules_.request_timeout,
                   api::watch_names{me(), m.kind, m.space})
-        .then(registered, fail_with(to));
+        .then(registered,
+              [failed](const caf::error& e) { failed(api::from_caf(e)); });
     },
     failed);
   return caf::delegated<api::done>{};
@@ -430,16 +468,7 @@ connection::unwatch_names(const api::client_unwatch_names& m) {
   auto* known = find_watch(m.kind, m.space, m.pattern);
   if (!known)
     return api::done{};
-  end_sync(*known);
-  name_watches_.erase(name_watches_.begin()
-                      + (known - name_watches_.data()));
-  std::vector<std::string> queued;
-  for (const auto& [key, item] : items_)
-    if (item.kind == api::push_item::what::name && item.name.kind == m.kind
-        && item.name.space == m.space && item.text == m.pattern)
-      queued.push_back(key);
-  for (const auto& key : queued)
-    forget(key);
+  remove_watch(*known);
   if (watches_any(m.kind, m.space))
     return api::done{};
   auto to = share(reply{self_});
@@ -461,18 +490,15 @@ connection::unwatch_names(const api::client_unwatch_names& m) {
 }
 
 void connection::fired(const api::name_fired& m) {
-  for (const auto& w : name_watches_) {
-    if (w.what.kind != m.kind || w.what.space != m.space
-        || !w.what.accepts(m.group, m.name))
-      continue;
-    api::push_item item;
-    item.kind = api::push_item::what::name;
-    item.key = push_key('n', kind_text(m.kind), m.space, m.group, m.name);
-    item.name = m;
-    item.text = w.what.pattern;
-    push(watch::push_kind::name, std::move(item));
+  const auto* w = find_matching(m);
+  if (!w)
     return;
-  }
+  api::push_item item;
+  item.kind = api::push_item::what::name;
+  item.key = push_key('n', kind_text(m.kind), m.space, m.group, m.name);
+  item.name = m;
+  item.text = w->what.pattern;
+  push(watch::push_kind::name, std::move(item));
 }
 
 void connection::sync_names(const api::client_sync_names& m) {

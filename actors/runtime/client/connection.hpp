@@ -133,6 +133,9 @@ private:
     /// A synchronisation that runs: its unanswered pushes, what closes it.
     std::set<std::string> unanswered;
     std::shared_ptr<const api::name_batch> finish;
+    /// The newest request for this watch, and whether any has succeeded.
+    std::uint64_t request = 0;
+    bool confirmed = false;
   };
   struct open_push : api::push_item {
     api::push_meter meter;
@@ -176,6 +179,9 @@ private:
   name_watch* find_watch(api::name_kind kind, std::string_view space,
                          std::string_view pattern);
   bool watches_any(api::name_kind kind, std::string_view space) const;
+  /// The first watch that matches the name; null if there is none.
+  const name_watch* find_matching(const api::name_fired& name) const;
+  void remove_watch(name_watch& w);
   void end_sync(name_watch& w);
   void sync_answered(const std::string& key);
   void push_batch(name_watch& w, std::shared_ptr<const api::name_batch> batch);
@@ -218,7 +224,9 @@ private:
 
   std::unordered_map<service_key, service_use, key_hash> services_;
   std::unordered_map<config_key, group_use, key_hash> groups_;
+  /// Includes those that the namespace actor has not confirmed yet.
   std::vector<name_watch> name_watches_;
+  std::uint64_t name_requests_ = 0;
   /// When the client last listened.
   steady_time listened_at_{};
   std::size_t listens_ = 0;

@@ -101,8 +101,9 @@ awaitable<result<name_set>> matching_services(request& r,
 awaitable<reply> cancel(request& r, name_kind kind, const fuzzy_request& asked) {
   api::client_unwatch_names message{r.meta, kind, asked.pattern.space,
                                     asked.text};
-  const auto done = co_await ask_client(r, std::move(message));
+  // First, because the client may watch this pattern again in the meantime.
   r.limits.release(&r.from, kind, asked.text);
+  const auto done = co_await ask_client(r, std::move(message));
   co_return done ? good(r) : bad(r, done.error());
 }
 

@@ -1,5 +1,7 @@
 // Client streams: what they publish and watch, what they are pushed, how they
 // come through the death of the actors they lean on, and how they end.
+#include <algorithm>
+
 #include <doctest/doctest.h>
 
 #include "tests/unit/runtime/naming_harness.hpp"
@@ -364,6 +366,96 @@ TEST_CASE("connection: fuzzy watches and their synchronisation") {
   f.name(api::name_kind::config, "g", "a3");
   f.pass(10s);
   CHECK(f.sink->pushes.size() == 5);
+}
+
+namespace {
+
+/// Matches the names that start with `prefix`, which is also its pattern.
+api::client_watch_names prefix_watch(api::name_kind kind,
+                                     const std::string& prefix) {
+  return {{}, kind, "public", prefix,
+          [prefix](std::string_view, std::string_view name) {
+            return name.starts_with(prefix);
+          }};
+}
+
+api::client_unwatch_names prefix_cancel(api::name_kind kind,
+                                        const std::string& prefix) {
+  return {{}, kind, "public", prefix};
+}
+
+/// The connection receives both before any other actor runs.
+void send_both(fixture& f, bool in_order, const auto& one, const auto& other) {
+  if (in_order)
+    caf::anon_send(f.conn, one);
+  caf::anon_send(f.conn, other);
+  if (!in_order)
+    caf::anon_send(f.conn, one);
+  f.run();
+}
+
+} // namespace
+
+TEST_CASE("connection: a fuzzy watch survives the cancellation of another") {
+  for (const auto kind : {api::name_kind::config, api::name_kind::service})
+    for (const bool watch_first : {true, false}) {
+      fixture f;
+      REQUIRE(f.ask<api::done>(f.conn, prefix_watch(kind, "old")));
+      send_both(f, watch_first, prefix_watch(kind, "s"),
+                prefix_cancel(kind, "old"));
+      if (kind == api::name_kind::config)
+        f.name(kind, "g", "s");
+      else
+        REQUIRE(f.publish({at("1.1.1.1")}));
+      CHECK(f.pushed(0).name.name == "s");
+    }
+}
+
+TEST_CASE("connection: of a watch and its cancellation the later one counts") {
+  constexpr auto kind = api::name_kind::config;
+  const config_key config{"public", "g", "x"};
+  for (const bool cancel_first : {true, false}) {
+    fixture f;
+    send_both(f, cancel_first, prefix_cancel(kind, "a"),
+              prefix_watch(kind, "a"));
+    send_both(f, cancel_first, api::client_listen{{}, {}, {config}},
+              api::client_listen{{}, {config}, {}});
+    send_both(f, cancel_first, api::client_unsubscribe{{}, key},
+              api::client_subscribe{{}, key, {}});
+    f.pass(1s);
+    f.name(kind, "g", "a1");
+    f.change(config);
+    REQUIRE(f.publish({at("1.1.1.1")}));
+    f.pass(1s);
+    for (const auto sent : {what::name, what::config, what::service})
+      CHECK(std::ranges::any_of(f.sink->pushes, [sent](const auto& push) {
+              return push.item.kind == sent;
+            }) == cancel_first);
+  }
+}
+
+TEST_CASE("connection: a cancellation keeps the pushes of another watch") {
+  constexpr auto kind = api::name_kind::config;
+  fixture f;
+  REQUIRE(f.ask<api::done>(f.conn, prefix_watch(kind, "a")));
+  REQUIRE(f.ask<api::done>(f.conn, prefix_watch(kind, "ab")));
+  f.name(kind, "g", "abc");
+  REQUIRE(f.ask<api::done>(f.conn, prefix_cancel(kind, "a")));
+  f.answer(0, false);
+  f.pass(10s);
+  CHECK(f.pushed(1).name.name == "abc");
+  CHECK(f.pushed(1).text == "ab");
+}
+
+TEST_CASE("connection: the first fuzzy watch follows a restarted namespace") {
+  constexpr auto kind = api::name_kind::config;
+  fixture f;
+  REQUIRE(f.ask<api::done>(f.conn, prefix_watch(kind, "a")));
+  f.kill(f.context.owners.space("public"));
+  f.run();
+  f.pass(1s);
+  f.name(kind, "g", "a1");
+  CHECK(f.pushed(0).name.name == "a1");
 }
 
 TEST_CASE("connection: a silent client is probed, then cut off") {
