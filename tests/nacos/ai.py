@@ -171,6 +171,8 @@ def check_agents(a: Caller, b: Caller) -> None:
     a("POST", "a2a", agentCard=card("agent1", novel={"a": 1}), registrationType="SERVICE")
     assert a.config("agent-version", "____:agent_049-1")["name"] == "agent1"
     assert b("GET", "a2a", agentName="agent1")["novel"] == {"a": 1}
+    assert b("GET", "a2a", agentName="agent1", registrationType="1.0.0")["name"] == "agent1"
+    b.refused(400, "POST", "a2a", agentCard=card("x"), registrationType="1.0.0")
     b.refused(409, "POST", "a2a", agentCard=card("agent1"))
     b.refused(400, "POST", "a2a", agentCard=card("x", url=""))
     b.refused(50101, "GET", "a2a", agentName="agent1", version="2")

@@ -4,6 +4,7 @@
 
 #include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/text/digest.hpp"
+#include "protocols/common/text/words.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 
@@ -228,7 +229,9 @@ awaitable<entry> open_agent(const session& s, std::string_view name) {
 awaitable<object> agent_detail(const session& s, std::string_view name,
                                std::string_view version,
                                std::string_view registration) {
-  auto type = agent::registration_of(registration);
+  // As in Nacos, any other value than SERVICE means URL. The Python SDK sends
+  // the version here.
+  std::string type(common::trim(registration));
   for (attempts tries;; tries.next()) {
     const auto found = co_await open_agent(s, name);
     const auto chosen = version.empty()
