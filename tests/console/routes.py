@@ -242,6 +242,8 @@ def a_setting_closes_the_page() -> None:
         assert Api(node.console_port).call("GET", "/").status == 404
         assert ask(node, "call", publish("closed")).status == 404
         assert "has no console" in Api(node.port).call("GET", "/").text
+        state = Api(node.port).call("GET", "/nacos/v3/console/server/state").text
+        assert '"console_ui_enabled":"false"' in state, state
 
 
 def shared_nodes_stop_cleanly() -> None:

@@ -3,6 +3,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/database_url.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/backup_parts.hpp"
 #include "actors/node/front_ends/console_parts.hpp"
@@ -59,6 +60,10 @@ products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
   parts->switches = std::move(switches);
   parts->rules = rules_of(s);
   parts->retention_days = s.config.retention_days;
+  parts->console_ui_enabled = s.console.has_page;
+  if (const auto url = parse_database_url(s.database.url.text);
+      url && url->kind == database_url::product::postgres)
+    parts->datasource_platform = "postgresql";
   parts->who_is = from.who_is;
   parts->asks_who = switches_of(s).any();
   parts->log_in_by = s.auth.system_type;

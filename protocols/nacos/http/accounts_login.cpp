@@ -89,7 +89,7 @@ response log_in_by_token(context& c, common::authenticator& who_is,
       {std::string(token), left, who.who->unbounded, who.who->name});
 }
 
-/// `password`: only one that was drawn is told.
+/// Nacos' own pages report a failure unless the response has the password.
 response first_admin_reply(const context& c, std::string_view password) {
   std::string data;
   common::json_out(data)
@@ -144,9 +144,9 @@ awaitable<response> first_admin(context& c) {
   if (nacos::has_admin(**book))
     co_return admin_is_there(c);
   const auto given = c.request.params().get("password");
-  const auto drawn =
-      blank(given) ? common::authenticator::draw_password() : std::string{};
-  const auto hash = co_await hash_password(c, drawn.empty() ? given : drawn);
+  const auto password = blank(given) ? common::authenticator::draw_password()
+                                     : std::string(given);
+  const auto hash = co_await hash_password(c, password);
   if (!hash)
     co_return accounts_error(c, hash.error());
   auto command = stamped(c);
@@ -156,7 +156,7 @@ awaitable<response> first_admin(context& c) {
   put.set_password_hash(*hash);
   const auto done = co_await change_accounts(c, std::move(command));
   if (done)
-    co_return first_admin_reply(c, drawn);
+    co_return first_admin_reply(c, password);
   // Somebody else was faster.
   const auto now = accounts_now(c);
   co_return now&& nacos::has_admin(**now) ? admin_is_there(c)

@@ -26,6 +26,10 @@ struct http_parts final : common::product_parts {
   request_rules rules;
   /// Days that the history is kept; only told.
   std::uint32_t retention_days = 30;
+  /// `console.ui.enabled`. Nacos' own pages show no login form if it is false.
+  bool console_ui_enabled = true;
+  /// The product of the SQL mirror; empty if there is none.
+  std::string datasource_platform;
   /// Null: there are no accounts, and everybody may log in.
   std::shared_ptr<common::authenticator> who_is;
   /// Whether anybody is asked who they are; if not, everybody may log in.

@@ -18,10 +18,8 @@ constexpr std::string_view console_policy = "script-src 'self'";
 constexpr std::string_view ok_literal = R"("ok")";
 
 /// Settings that no request changes and that this node does not vary.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 6>
+constexpr std::array<std::pair<std::string_view, std::string_view>, 4>
     fixed_state{{
-        {"console_ui_enabled", "false"},
-        {"datasource_platform", ""},
         {"plugin_datasource_log_enabled", "false"},
         {"maxHealthCheckFailCount", "12"},
         {"isHealthCheck", "true"},
@@ -55,6 +53,8 @@ std::string state_json(const context& c) {
       .member("auth_enabled", word(parts.asks_who))
       .member("auth_admin_request", word(wants_admin(c)))
       .member("login_page_enabled", word(parts.asks_who))
+      .member("console_ui_enabled", word(parts.console_ui_enabled))
+      .member("datasource_platform", parts.datasource_platform)
       .member("muster_version", facts.version);
   const auto& capacity = parts.rules.capacity;
   out.member("isManageCapacity", word(capacity.is_managed))

@@ -224,10 +224,10 @@ TEST_CASE("accounts: of many who want to be the first administrator one wins") {
         == v3_bad("cannot delete admin: nacos"));
 }
 
-TEST_CASE("accounts: a password that was given is not repeated") {
+TEST_CASE("accounts: the first administrator's password is returned") {
   fixture f;
   CHECK(f.post("/v1/auth/users/admin", "password=Secret-1")
-        == R"(200 {"username":"nacos","password":""})");
+        == R"(200 {"username":"nacos","password":"Secret-1"})");
 }
 
 TEST_CASE("log-in: by all paths, in any split, and by a token") {
