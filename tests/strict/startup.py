@@ -124,7 +124,8 @@ def missing_administrator_gets_a_warning() -> None:
     with CheckedServer(name="no-admin", settings={**ACCOUNTS, "security.mode": "strict"}) as server:
         api = Api(server.port)
         assert "Set security.initial-admin-password" in warnings_in(server)
-        assert api.call("POST", FIRST_ADMIN + PASSWORD).status == 403
+        refused = api.call("POST", FIRST_ADMIN + PASSWORD)
+        assert refused.status == 403 and "set security.initial-admin-password" in refused.text
         server.args.remove("--security.mode=strict")
         server.restart()
         assert "the first anonymous caller can become one" in warnings_in(server)

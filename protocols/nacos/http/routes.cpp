@@ -430,6 +430,16 @@ http::response switched_off(const common::refusal& why,
   return spring_error(request, 410, message);
 }
 
+/// Only strict mode asks for credentials to create the first administrator, and
+/// nobody can have any yet.
+std::string unauthenticated_text(const common::refusal& why) {
+  if (why.where == nullptr || why.where->call != &first_admin)
+    return why.detail;
+  return "anonymous callers cannot create the first administrator with "
+         "security.mode=strict; set security.initial-admin-password and "
+         "restart the node, or log in if an administrator already exists";
+}
+
 } // namespace
 
 response no_endpoint(const http::request& request) {
@@ -451,7 +461,7 @@ http::response refuse_request(const common::refusal& why,
     return switched_off(why, request);
   case common::refusal_kind::unauthenticated:
     return spring_error(request, 403,
-                        "Code: 401, Message: " + why.detail + '.');
+                        "Code: 401, Message: " + unauthenticated_text(why) + '.');
   case common::refusal_kind::forbidden:
     return spring_error(request, 403,
                         "Code: 403, Message: " + why.detail + '.');
