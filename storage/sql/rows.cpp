@@ -157,10 +157,11 @@ cells detail_cells(const auto& of) {
           {"c_schema", of.schema(), role::remark}};
 }
 
-cells history_cells(const pb::HistoryRecord& of) {
+/// `author` wrote the content; the row's own user replaced or deleted it.
+cells history_cells(const pb::HistoryRecord& of, const std::string& author) {
   auto details = detail_cells(of);
   details.insert(details.end(), {{"config_tags", of.tags()},
-                                 {"src_user", of.user()},
+                                 {"src_user", author},
                                  {"gray_name", of.gray_name()},
                                  {"gray_rule", of.gray_rule()}});
   json::object more;
@@ -264,7 +265,7 @@ cells to_cells(const record& from, std::uint64_t now_ms) {
   case record::kHistory:
     return version_cells(from.key(), from.history(),
                          from.history().change_time_ms(),
-                         history_cells(from.history()));
+                         history_cells(from.history(), from.name()));
   case record::kSpace:
     return {{"kp", "1", role::key},
             {"tenant_id", from.name(), role::key},

@@ -139,6 +139,24 @@ def check_search(writer: Server, reader: Server) -> None:
     assert re.search(r'name="fuzzySearch"[^ ]* [1-9]', there.call("GET", "/actuator/prometheus")[1])
 
 
+def check_authors(writer: Server, reader: Server) -> None:
+    me = Operator(writer, "authors")
+    me.put("one", srcUser="ann")
+    me.put("blue", tag="blue", srcUser="bob")
+    me.put("two", srcUser="cyd")
+    me.put("navy", tag="blue", srcUser="dee")
+    me.data("DELETE", CONFIG)
+    me.put("anew", srcUser="eve")
+    there = me.caught_up(reader)
+    nids, authors = there.changes(), ["eve", "cyd", "bob", "ann", "bob", "ann"]
+    listed = there.data("GET", "/v2/cs/history/list")["pageItems"]
+    for rows in (listed, [there.data("GET", HISTORY, nid=nid) for nid in nids]):
+        same([json.loads(row["extInfo"]).get("src_user") for row in rows], authors)
+    both = there.data("GET", "/v2/cs/history/detail", nid=nids[3])
+    same([json.loads(both[side + "ExtInfo"])["src_user"] for side in ("original", "updated")],
+         ["ann", "cyd"])
+
+
 def check_history(writer: Server, reader: Server) -> None:
     me = Operator(writer, "history")
     me.put("one", type="yaml", desc="first")
@@ -270,7 +288,8 @@ def check_capacity(writer: Server, reader: Server) -> None:
 
 
 def check_all(writer: Server, reader: Server) -> None:
-    for check in (check_search, check_history, check_grays, check_parts, check_capacity):
+    for check in (check_search, check_authors, check_history, check_grays, check_parts,
+                  check_capacity):
         check(writer, reader)
 
 

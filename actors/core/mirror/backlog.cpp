@@ -4,6 +4,7 @@
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/config/admin.hpp"
+#include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/releases/mirror.hpp"
 
@@ -217,8 +218,12 @@ void backlog::visit_written(const state_reader& state,
   };
   const auto visit_history = [&](const history_keys& keys) {
     for (const auto& [_, key] : keys)
-      if (const auto value = state.get(table_id::history, key))
-        visit(record_of(record::kHistory, key, *value));
+      if (const auto value = state.get(table_id::history, key)) {
+        auto one = record_of(record::kHistory, key, *value);
+        one.set_name(model::content_author(state, model::key_of(one.key()),
+                                           one.history()));
+        visit(one);
+      }
   };
   if (!is_whole_) {
     for (const auto& [kind, key] : touched_)

@@ -7,6 +7,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
+#include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
 #include "actors/core/model/draft_state.hpp"
 #include "actors/core/model/import/records.hpp"
@@ -291,8 +292,11 @@ private:
     *row.mutable_config() = shown(config_table::parse(*stored));
   }
 
+  /// The result's `name` is the author of the row's content.
   void add_change(pb::HistoryRecord row) {
-    *answer_.add_rows()->mutable_history() = shown(std::move(row));
+    auto& found = *answer_.add_rows();
+    found.set_name(content_author(state_, config_, row));
+    *found.mutable_history() = shown(std::move(row));
   }
 
   /// Those with `after` < nid <= `upto`, newest first.

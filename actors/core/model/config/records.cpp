@@ -147,6 +147,37 @@ pb::HistoryRecord to_history(pb::GrayRecord&& record, std::string_view name) {
   return row;
 }
 
+std::string content_author(const state_reader& state, std::string_view config,
+                           const pb::HistoryRecord& row) {
+  if (row.op() == "I")
+    return row.user();
+  // Rows of other gray versions may lie in between.
+  constexpr std::size_t rows_max = 100;
+  constexpr std::size_t bytes_max = std::size_t{1} << 20U;
+  std::size_t rows = 0;
+  std::size_t bytes = 0;
+  std::string author;
+  state.scan(table_id::history, history_key(config, row.nid() - 1),
+             [&](std::string_view key, std::string_view value) {
+               if (!key.starts_with(config))
+                 return false;
+               const auto older = history_table::parse(value);
+               bytes += value.size();
+               if (older.gray_name() != row.gray_name())
+                 return ++rows < rows_max && bytes < bytes_max;
+               // An import writes content that is not its own, and the rows
+               // that it brings do not continue the local ones.
+               const bool is_gap =
+                   older.op() == "D"
+                   || (older.user() == "import" && older.source_ip().empty())
+                   || (row.source_nid() != 0 && older.source_nid() == 0);
+               if (!is_gap)
+                 author = older.user();
+               return false;
+             });
+  return author;
+}
+
 void write_history(const apply_step& step, std::string_view config,
                    const char* op, const std::string& user,
                    const std::string& source_ip, pb::HistoryRecord row) {

@@ -45,6 +45,11 @@ config_snapshot_ptr make_snapshot(config_key key, std::uint64_t revision,
 pb::HistoryRecord to_history(pb::ConfigRecord&& record);
 pb::HistoryRecord to_history(pb::GrayRecord&& record, std::string_view name);
 
+/// Who wrote the content that `row` holds; empty if that is unknown. For an
+/// update or a deletion it is the user of the previous row of the same version.
+std::string content_author(const state_reader& state, std::string_view config,
+                           const pb::HistoryRecord& row);
+
 /// Completes the row and writes it with its index entry.
 void write_history(const apply_step& step, std::string_view config,
                    const char* op, const std::string& user,

@@ -46,7 +46,8 @@ std::string rule_text(const change_row& row) {
   return out;
 }
 
-std::string ext_info(const change_row& row) {
+/// `author` wrote the content; the row's own user may have replaced it.
+std::string ext_info(const change_row& row, std::string_view author) {
   std::string out;
   json_out json(out);
   const auto add = [&json](std::string_view name, std::string_view text) {
@@ -54,15 +55,19 @@ std::string ext_info(const change_row& row) {
       json.member(name, text);
   };
   json.object();
-  // It means the author of the content, who is known of an insert only.
-  if (row.op() == "I")
+  // The members are in Nacos' order.
+  const bool is_insert = row.op() == "I";
+  if (is_insert)
     add("src_user", row.user());
+  const auto previous = is_insert ? std::string_view() : author;
   if (is_of_gray(row)) {
     add("gray_name", row.gray_name());
+    add("src_user", previous);
     add("gray_rule", rule_text(row));
   } else {
     add("type", row.type());
     add("config_tags", row.tags());
+    add("src_user", previous);
     add("c_desc", row.description());
     add("c_use", row.usage());
     add("effect", row.effect());
@@ -100,6 +105,7 @@ struct named_change {
   key_view key;
   std::uint64_t id = 0;
   std::optional<change_row> row = {};
+  std::string author = {}; ///< of the row's content
 };
 
 awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
@@ -122,8 +128,10 @@ awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
   auto found = co_await inquire(asker_of(c), what);
   if (!found)
     co_return refused(found.error());
-  if (!found->rows().empty())
+  if (!found->rows().empty()) {
+    out.author = found->rows(0).name();
     out.row = std::move(*found->mutable_rows(0)->mutable_history());
+  }
   co_return out;
 }
 
@@ -152,7 +160,7 @@ handled show_change(context& c, question::Kind kind) {
       .member("content", row.content())
       .member("encryptedDataKey", row.encrypted_data_key())
       .member("grayName", row.gray_name())
-      .member("extInfo", ext_info(row))
+      .member("extInfo", ext_info(row, found->author))
       .end();
   co_return data_answer(c, std::move(out));
 }
@@ -183,11 +191,11 @@ awaitable<result<change_row>> version_after(context& c, key_view key,
 }
 
 void write_side(json_out& json, const std::string& side,
-                const change_row& row) {
+                const change_row& row, std::string_view author) {
   json.member(side + "Md5", row.md5())
       .member(side + "Content", row.content())
       .member(side + "EncryptedDataKey", row.encrypted_data_key())
-      .member(side + "ExtInfo", row.md5().empty() ? "" : ext_info(row));
+      .member(side + "ExtInfo", row.md5().empty() ? "" : ext_info(row, author));
 }
 
 config_form form_of(const context& c, const key_view& key,
@@ -233,7 +241,7 @@ handled list_history(context& c) {
       json.member("content", nullptr)
           .member("encryptedDataKey", nullptr)
           .member("grayName", row.gray_name())
-          .member("extInfo", ext_info(row));
+          .member("extInfo", ext_info(row, one.name()));
     json.member("md5", nullptr).end();
   }
   json.end().end();
@@ -266,8 +274,8 @@ handled compare_history(context& c) {
   std::string out;
   json_out json(out);
   begin_change(json, c, found->key, row);
-  write_side(json, is_insert ? "updated" : "original", row);
-  write_side(json, is_insert ? "original" : "updated", *other);
+  write_side(json, is_insert ? "updated" : "original", row, found->author);
+  write_side(json, is_insert ? "original" : "updated", *other, row.user());
   json.member("grayName", row.gray_name()).end();
   co_return envelope(out);
 }
