@@ -135,11 +135,24 @@ def a_text_replaces_the_items() -> None:
     assert portal.release(space)["configurations"] == {"l": "1", "url": "2"}
 
 
+def stored_keys_that_differ_in_case_can_be_saved_as_text() -> None:
+    portal = Portal(single())
+    space = path_of(portal.new_app())
+    portal.put(space, {"Key": "1", "KEY": "2"})
+    text = "Key=3\nKEY=4\nmore=5"
+    assert portal.do("POST", f"{space}/items/validation", {"configText": text}) is None
+    write(portal, space, text)
+    for wrong in ("Key=1\nKey=2", "Key=1\nKEY=2\nkey=3", "key=1\nKEY=2"):
+        portal.refused(400, "repeated keys: [key]", "PUT", f"{space}/items?{BY}",
+                       {"configText": wrong})
+    assert values(portal, space) == {"Key": "3", "KEY": "4", "more": "5"}
+
+
 def files_have_to_be_well_formed() -> None:
     portal = Portal(single())
     app = portal.new_app()
     for form, good, wrong in [("json", '{"a": 1}\r\n', ['{"a": ', "{} x"]),
-                              ("yml", "---\na: 1\n", ["a: 1\na: 2", "a: 1\n---\nb: 2"]),
+                              ("yml", "a: 1\n---\na: 2\n", ["a: 1\na: 2", "a: 1\n---\nb: ["]),
                               ("xml", "<a/>", ["<a>"]), ("txt", "{ <\n\n", [])]:
         space = path_of(app, portal.new_namespace(app, "file", form))
         write(portal, space, f"\ufeff{good}")
@@ -304,7 +317,8 @@ def each_target_needs_the_right() -> None:
 
 
 CHECKS = [items_are_made_changed_paged_and_deleted, encoded_keys_are_read_in_both_alphabets,
-          a_text_replaces_the_items, files_have_to_be_well_formed,
+          a_text_replaces_the_items, stored_keys_that_differ_in_case_can_be_saved_as_text,
+          files_have_to_be_well_formed,
           limits_count_as_java_does_and_follow_the_settings, the_first_editor_has_the_lock,
           revocation_brings_back_what_is_released, commits_tell_who_changed_what,
           items_are_compared_and_synchronized_whole, each_target_needs_the_right]

@@ -179,12 +179,28 @@ std::string_view format_in_body(call& in) {
   return format;
 }
 
-std::function<result<item_list>()> reading_of_text(call& in,
-                                                   std::string_view format) {
+const common::json_value* text_in_body(call& in) {
   const auto* text = in.body().find("configText");
   in.require(text != nullptr && text->is(common::json_kind::text),
              "configText is required, as a text");
-  return [format, text] { return items_of_text(format, text->text()); };
+  return text;
+}
+
+/// Reads the stored items, if there are any, and then parses the text.
+step parse_text(call& in, std::string_view format,
+                const common::json_value* text,
+                std::function<step(call&, item_list&)> then) {
+  Read what;
+  *what.mutable_place() = in.place;
+  what.mutable_items()->set_size(~0U);
+  return ask<domain>(what, [format, text, next = std::move(then)](
+                               call&, const Found& found) {
+    return work_aside<item_list>(
+        [format, text, stored = found.items()] {
+          return items_of_text(format, text->text(), stored);
+        },
+        next);
+  });
 }
 
 step set_text(call& in) {
@@ -194,12 +210,12 @@ step set_text(call& in) {
   in.require(named == format
                  || (named.starts_with('y') && format.starts_with('y')),
              "the format of this namespace is " + std::string(format));
-  auto job = reading_of_text(in, format);
+  const auto* text = text_in_body(in);
   what.mutable_text()->set_namespace_id(
       static_cast<std::uint64_t>(in.number(in.body(), "namespaceId")));
   *what.mutable_by() = in.author(in.text(in.body(), "operator"));
-  return work_aside<item_list>(
-      std::move(job), [what](call&, item_list& lines) mutable {
+  return parse_text(
+      in, format, text, [what](call&, item_list& lines) mutable {
         what.mutable_text()->mutable_lines()->Swap(&lines);
         return propose<domain>(what);
       });
@@ -207,8 +223,9 @@ step set_text(call& in) {
 
 step check_text(call& in) {
   in.need(right::modify);
-  return work_aside<item_list>(reading_of_text(in, format_in_body(in)),
-                               [](call&, item_list&) { return ok(); });
+  const auto format = format_in_body(in);
+  return parse_text(in, format, text_in_body(in),
+                    [](call&, item_list&) { return ok(); });
 }
 
 step revert_items(call& in) {

@@ -1,6 +1,7 @@
 #include "protocols/apollo/items/texts.hpp"
 
 #include <algorithm>
+#include <map>
 #include <set>
 #include <utility>
 #include <vector>
@@ -8,7 +9,6 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/apollo/editing.hpp"
 #include "protocols/common/formats/syntax.hpp"
-#include "protocols/common/formats/yaml_reader.hpp"
 #include "protocols/common/text/words.hpp"
 
 namespace muster::apollo::itemwork {
@@ -35,14 +35,25 @@ std::string with_newlines(std::string_view value) {
   return out.append(value);
 }
 
-result<void> check_repeats(const item_list& items) {
+/// As in Apollo, keys that differ only in case are repeats. Stored ones are not:
+/// the item API accepts them, and their namespace must remain editable as text.
+result<void> check_repeats(const item_list& items, const item_list& stored) {
   constexpr std::size_t named_max = 20;
-  std::set<std::string> seen;
+  std::set<std::string_view> unused;
+  for (const auto& one : stored)
+    unused.insert(one.key());
+  // By key in lower case: whether all its spellings so far are stored.
+  std::map<std::string, bool> seen;
   std::set<std::string> repeated;
   for (const auto& one : items) {
-    auto key = model::apollo::lower(one.key());
-    if (!key.empty() && !seen.insert(key).second && repeated.size() < named_max)
-      repeated.insert(std::move(key));
+    if (one.key().empty())
+      continue;
+    const bool is_stored = unused.erase(one.key()) > 0;
+    const auto [entry, is_first] =
+        seen.try_emplace(model::apollo::lower(one.key()), is_stored);
+    if (!is_first && !(entry->second && is_stored)
+        && repeated.size() < named_max)
+      repeated.insert(entry->first);
   }
   std::string list;
   for (const auto& key : repeated)
@@ -82,14 +93,6 @@ result<item_list> lines_of(std::string_view text) {
   return out;
 }
 
-std::optional<common::syntax_fault> second_document(std::string_view yaml) {
-  common::yaml_reader in(common::without_byte_order_mark(yaml));
-  for (int begun = 0; in.next() != YAML_NO_EVENT;)
-    if (in.event().type == YAML_DOCUMENT_START_EVENT && ++begun > 1)
-      return common::syntax_fault{in.line(), "a second document begins"};
-  return std::nullopt;
-}
-
 std::string_view text_in(const common::json_value& object,
                          std::string_view name) {
   const auto* member = object.find(name);
@@ -108,10 +111,7 @@ result<void> check_contents(std::string_view format, const item_list& items) {
   for (const auto& one : items) {
     if (!syntax || !has_syntax(format, one) || common::blank(one.value()))
       continue;
-    auto fault = common::check_syntax(*syntax, one.value());
-    if (!fault && syntax == common::syntax::yaml)
-      fault = second_document(one.value());
-    if (fault)
+    if (const auto fault = common::check_syntax(*syntax, one.value()))
       return refuse("invalid " + std::string(format)
                     + " content: " + fault->text());
   }
@@ -119,7 +119,8 @@ result<void> check_contents(std::string_view format, const item_list& items) {
 }
 
 result<item_list> items_of_text(std::string_view format,
-                                std::string_view text) {
+                                std::string_view text,
+                                const item_list& stored) {
   text = common::without_byte_order_mark(text);
   result<item_list> out;
   if (format == "properties") {
@@ -131,7 +132,7 @@ result<item_list> items_of_text(std::string_view format,
     content.set_key(model::apollo::content_key);
     content.set_value(std::string(text));
   }
-  auto good = check_repeats(*out);
+  auto good = check_repeats(*out, stored);
   if (good)
     good = check_contents(format, *out);
   if (!good)

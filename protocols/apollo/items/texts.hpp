@@ -13,8 +13,9 @@ namespace muster::apollo::itemwork {
 using item_list = google::protobuf::RepeatedPtrField<pb::apollo::Item>;
 
 /// The text mode: one item for each line of properties, `content` for a file.
-/// The syntax is checked.
-result<item_list> items_of_text(std::string_view format, std::string_view text);
+/// The syntax is checked. `stored` are the items that the text replaces.
+result<item_list> items_of_text(std::string_view format, std::string_view text,
+                                const item_list& stored);
 
 /// An object with key, value, type and comment.
 result<pb::apollo::Item> item_of(const common::json_value& object);
