@@ -372,6 +372,17 @@ def users_are_those_of_the_accounts() -> None:
         script.refused(403, "beyond", "POST", users, {**takeover, "username": mighty})
         script.refused(403, "beyond", "PUT", switch, {"username": mighty, "enabled": 0})
     script.refused(403, "beyond", "POST", f"{users}&isCreate=true", {**bob, "username": USER})
+    for apollo_only in (root, token_of(root), token_of(administrator())):
+        for mighty in (name, ADMINISTRATOR):
+            apollo_only.refused(403, "beyond", "POST", users, {**takeover, "username": mighty})
+    assert status(user) == status(by_password(ADMINISTRATOR)) == 200
+    root.do("POST", users, {"username": name, "email": "other@b.b"})
+    administrator().do("POST", users, takeover)
+    assert status(by_password(name, takeover["password"])) == 200
+    root.do("POST", f"{users}&isCreate=true", {**bob, "username": USER})
+    manage("POST", "/role", role="conflux/super_admin", username=USER)
+    root.refused(403, "beyond", "POST", users, {**takeover, "username": USER})
+    manage("DELETE", "/user", username=USER)
     root.refused(400, "cannot be disabled", "PUT", switch,
                  {"username": ADMINISTRATOR, "enabled": 0})
     manage("DELETE", "/user", username=name)

@@ -5,6 +5,7 @@
 
 #include <google/protobuf/util/time_util.h>
 
+#include "actors/core/accounts/book.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/apollo/access/routes.hpp"
 #include "protocols/apollo/access/secrets.hpp"
@@ -275,6 +276,27 @@ step put_user_step(access_domain::change what, std::string password) {
                          call& in) { return put_user(in, change, word); });
 }
 
+bool has_only_apollo_roles(const accounts::book& book, std::string_view user) {
+  const auto held = book.roles_of_users().find(user);
+  return !held || std::ranges::all_of(held->roles, [&](const std::string& one) {
+           return one.starts_with(roles::front) && !book.roles().find(one);
+         });
+}
+
+/// A password is valid in every API, while the admin token and user tokens have
+/// permissions in Apollo only. If this is false, the change is refused for a
+/// user who has permissions elsewhere.
+bool may_set_any_password(const call& in, std::string_view user) {
+  const bool is_logged_in =
+      in.who.is == visitor::kind::user && in.who.more->standing.has_user();
+  // Without authentication, the Nacos API lets anyone set any password.
+  if (is_logged_in || !in.shared.auth.any())
+    return true;
+  // The tables reserve this name, but its account is an ordinary one.
+  const auto book = in.node.account_book();
+  return user == built_in_user && book && has_only_apollo_roles(*book, user);
+}
+
 /// What both changes of a user say.
 access_domain::change user_change(call& in, bool may_be_oneself) {
   access_domain::change what;
@@ -321,6 +343,8 @@ step save_user(call& in) {
   const auto password = in.text(body, "password");
   in.require(!is_new || !password.empty(),
              "Username and password can not be empty.");
+  if (!password.empty() && !may_set_any_password(in, user.name()))
+    user.set_may_change_anybody(false);
   access_domain::read weak;
   weak.set_setting("apollo.portal.auth.user-password-not-allow-list");
   return ask<access_domain>(weak, [what, password](call& at,

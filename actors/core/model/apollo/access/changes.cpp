@@ -203,8 +203,9 @@ result<void> check_reach(const state_reader& state,
          });
   if (is_beyond && !what.may_change_anybody())
     return fail(errc::permission_denied,
-                "only a super administrator may change " + what.name()
-                    + ", who has rights beyond Apollo's roles");
+                "cannot change the user " + what.name()
+                    + ", who has permissions beyond Apollo's roles; log in "
+                      "as a Muster administrator");
   if (what.is_disabled() && std::ranges::find(held, admin_role) != held.end())
     return refuse("an administrator cannot be disabled");
   return {};
