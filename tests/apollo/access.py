@@ -123,12 +123,13 @@ def consumers_come_and_go() -> None:
     assert root.do("GET", "/consumers?page=1&size=1") == listed[1:2]
     for words, query, wrong in [
             ("Consumer already exist", "", {"appId": made["appId"].upper()}),
-            ("another consumer has that token", "", {"token": made["token"]}),
-            ("no blank", "", {"token": "a b"}), ("apollo_pat_", "", {"token": "apollo_pat_x"}),
+            ("another consumer already uses this token", "", {"token": made["token"]}),
+            ("without spaces", "", {"token": "a b"}),
+            ("apollo_pat_", "", {"token": "apollo_pat_x"}),
             ("administrator", "", {"token": ADMIN_TOKEN}), ("appId can not", "", {"appId": " "}),
             ("user not exists", "", {"ownerName": "nobody"}), ("orgId can not", "", {"orgId": ""}),
             ("rate limit", "", {"rateLimitEnabled": True}), ("longer", "", {"name": "x" * 513}),
-            ("in the future", "20010101000000", {}), ("is no time", "20981301000000", {})]:
+            ("in the future", "20010101000000", {}), ("must be a time", "20981301000000", {})]:
         root.refused(400, words, "POST", f"/consumers?expires={query}", consumer_body(**wrong))
     assert root.do("GET", "/consumers?size=1000") == listed
 
@@ -139,7 +140,8 @@ def consumers_come_and_go() -> None:
     for words, query, of in [
             ("App's role does not", "AppRole", {"appId": "none"}),
             ("Namespace's role does not", "NamespaceRole", {"appId": app, "namespaceName": "no"}),
-            ("no name", "NamespaceRole", {"appId": app, "namespaceName": "application+DEV"}),
+            ("not a valid name", "NamespaceRole",
+             {"appId": app, "namespaceName": "application+DEV"}),
             ("invalid env", "NamespaceRole&envs=DEV,X", {"appId": app, "namespaceName": "a"}),
             ("type must be", "Master", {"appId": app})]:
         root.refused(400, words, "POST", assign + query, of)
@@ -211,7 +213,8 @@ def roles_are_given_and_shown() -> None:
     root.refused(400, "user not exists", "POST", f"{of_app}/roles/ModifyNamespace?userId=none")
     root.refused(400, "user not exists", "POST", f"{of_app}/roles/ModifyNamespace?userId=%ff")
     root.refused(400, "userId is required", "POST", f"{of_app}/roles/ModifyNamespace")
-    root.refused(400, "no name", "POST", f"{of_app}%2BDEV/roles/ModifyNamespace?userId={name}")
+    root.refused(400, "not a valid name", "POST",
+                 f"{of_app}%2BDEV/roles/ModifyNamespace?userId={name}")
     root.refused(404, "role not found", "POST", f"/apps/none/roles/Master?userId={name}")
     root.do("POST", f"{of_app}/permission-init")
     root.refused(400, "cluster not exist", "POST",
@@ -414,7 +417,7 @@ def users_keep_their_tokens() -> None:
     wrongs: list[tuple[str, dict[str, object]]] = [
             ("can not be blank", {"name": ""}), ("Invalid user token", {"operations": [""]}),
             ("not allowed:user:manage", {"operations": ["user:manage"]}),
-            ("invalid env", {"envs": ["X"]}), ("no name", {"appIds": ["a*"]}),
+            ("invalid env", {"envs": ["X"]}), ("not a valid name", {"appIds": ["a*"]}),
             ("list", {"namespaces": {"appId": app}}), ("rate limit", {"rateLimit": -1}),
             ("max allowed days:365", {"expires": "2999-01-01T00:00:00.000+0800"})]
     for words, wrong in wrongs:
@@ -480,9 +483,9 @@ def the_audit_log_tells_who_did_what() -> None:
     named = f"{audit}/logs/opName?opName={urllib.parse.quote(before['opName'])}"
     assert root.do("GET", f"{named}&startDate=2020-01-01+00:00:00.0")[0] == before
     assert root.do("GET", f"{named}&endDate=2020-01-01") == []
-    root.refused(400, "is no time", "GET", f"{named}&endDate=soon")
+    root.refused(400, "must be a time", "GET", f"{named}&endDate=soon")
     root.refused(400, "method and route", "GET", f"{audit}/logs/opName?opName=App.create")
-    root.refused(400, "keeps no values", "GET", f"{audit}/logs/dataInfluences/field")
+    root.refused(400, "does not record field values", "GET", f"{audit}/logs/dataInfluences/field")
 
 
 CHECKS = [

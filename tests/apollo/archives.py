@@ -59,7 +59,8 @@ def items_go_from_one_namespace_to_another() -> None:
     for _ in range(2):
         imported(portal, into, b"\xef\xbb\xbf" + file.body)
         assert lines(portal, path_of(target)) == lines(portal, path_of(source))
-    for words, content in [("is empty", b""), ("not the JSON", b"a=1"), ("no JSON array", b"{}"),
+    for words, content in [("is empty", b""), ("not valid JSON", b"a=1"),
+                           ("be a JSON array", b"{}"),
                            ("not UTF-8", '[{"key":"中","value":""}]'.encode("gbk")),
                            ("item 2: value should", b'[{"key":"b","value":""},{"key":"c"}]')]:
         not_imported(portal, words, into, content)
@@ -95,7 +96,8 @@ def a_cluster_is_exported_and_imported() -> None:
     portal.refused(400, "does not exist", "GET", f"{route}-none/export")
     report = imported(portal, f"{route}/import", answer.body)
     assert report == {"imported": 1,
-                      "skipped": [f"{first}: it has items, and conflictAction is ignore"]}
+                      "skipped": [f"{first}: the namespace already has items, and "
+                                  "conflictAction is ignore"]}
     assert values(portal, space) == {"a": "changed", "c": "3"}
     assert values(portal, file) == {"content": "{}"}
     imported(portal, f"{route}/import?conflictAction=cover", answer.body)
@@ -167,10 +169,10 @@ def an_archive_with_a_fault_changes_nothing() -> None:
     folder = f"who/{app}/DEV"
     faults: list[tuple[str, Files]] = [
         ("undefined.properties: ", {f"{folder}/{app}+east+undefined.properties": []}),
-        ("no known format", {f"{folder}/{app}+east+n0.ini": []}),
+        ("not a known format", {f"{folder}/{app}+east+n0.ini": []}),
         ("appId+cluster+namespace", {f"{folder}/n0.properties": []}),
         ("same namespace", {f"{folder}/{app}+EAST+n0.properties": []}),
-        ("is no name", {f"{folder}/x.cluster.metadata": {"appId": app, "name": "a b"}})]
+        ("missing or invalid", {f"{folder}/x.cluster.metadata": {"appId": app, "name": "a b"}})]
     for words, more in faults:
         not_imported(portal, words, "/configs/import?envs=DEV", packed({**files, **more}))
     not_imported(portal, "envs is required", "/configs/import", packed(files))

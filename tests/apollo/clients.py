@@ -279,7 +279,7 @@ def access_keys_guard_every_request() -> None:
     assert status(node, plain) == 200
     portal.do("PUT", f"{keys}/{second['id']}/activation?mode=1&operator={USER}")
     assert signed(plain, "wrong") == 200
-    wait_until(lambda: "would refuse" in node.server.log_text(), PATIENCE_S, "it is logged")
+    wait_until(lambda: "would reject" in node.server.log_text(), PATIENCE_S, "it is logged")
     portal.do("PUT", f"{keys}/{first['id']}/activation?operator={USER}")
     for target in targets:
         assert node.ask("GET", target).status == 401, target

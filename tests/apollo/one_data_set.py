@@ -280,7 +280,7 @@ def what_cannot_be_linked_is_refused() -> None:
             (400, "line 2", name, another("escape", "a=1\nb=\\u12")),
             (400, "key is empty", name, another("keyless", "=1")),
             (400, "Only digits", "a%20b", good),
-            (400, "no public", "application", good),
+            (400, "not a public", "application", good),
             (400, "of its own", used, good),
             (400, "remove that link", link.name, another("second"))):
         portal.refused(status, words, "PUT", links_of(app, target), body)

@@ -163,7 +163,7 @@ def rules_are_kept_until_the_branch_is_abandoned() -> None:
     bodies: dict[str, Any] = {
         "payload can not be empty": None, "ruleItems must be a list": {"rules": []},
         "needs a clientAppId": {"ruleItems": [{}]},
-        "list of texts": {"ruleItems": [{**rule, "clientIpList": "10.0.0.7"}]},
+        "list of strings": {"ruleItems": [{**rule, "clientIpList": "10.0.0.7"}]},
         "at most": {"ruleItems": [{**rule, "clientLabelList": ["l" * 300_000]}]}}
     for words, body in bodies.items():
         portal.refused(400, words, "PUT", f"{branch}/rules?{BY}", body)

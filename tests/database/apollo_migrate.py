@@ -148,7 +148,7 @@ def apollo_and_muster_go_on() -> None:
         same((read(api.node), api.do("GET", common)["namespaceName"]), ([("a", "b")], "T.common"))
         source.sql(release(9003, "{cut off", place("busy")) + rows.app("a b"))
         same(news(migrate(api.node, url, code=1))[1:],
-             ["refused app a b: a name is not 1 to 128 digits, letters and - _ .",
+             ["refused app a b: a name must have 1 to 128 digits, letters or - _ .",
               (f"refused namespace {busy}: Configurations of the row with Id 9003 is no JSON "
                "object")])
         same(read(api.node, what=busy), [("n", "last")])
@@ -177,7 +177,8 @@ def apollo_1_with_its_portal() -> None:
         same(api.do("GET", "/apps"), [])
         said = migrate(api.node, url, "--portal", portal, login=admin).differences
         same([line for line in said if " role " in line or "robot" in line],
-             ["added consumer robot: without roles for what is not there: Master+elsewhere",
+             ["added consumer robot: without the roles whose target does not exist: "
+              "Master+elsewhere",
               "added role Master+shop of ann",
               "left out role Master+shop of nobody: Muster has no such user"])
         same(news(migrate(api.node, url, "--portal", portal)), [])
@@ -230,17 +231,17 @@ def apollo_pieces_count_only_together() -> None:
 
         same(api.ask("POST", path, piece(0, one_release(first, "one"))).status, 200)
         for words, body in [
-                ("no message", b"\xff"), ("is expected", b""), ("out of turn", piece(2)),
+                ("not a migration", b"\xff"), ("is expected", b""), ("out of order", piece(2)),
                 ("another migration", piece(1, of=ticket + 1)), ("no branch", piece(1, (4, b""))),
-                ("not free", piece(1, one_release(first, "two"))),
-                ("not free", piece(1, one_release(first + 2, "two"))),
-                ("one key", piece(1, one_release(first + 1, "one"))),
+                ("not reserved", piece(1, one_release(first, "two"))),
+                ("not reserved", piece(1, one_release(first + 2, "two"))),
+                ("same key", piece(1, one_release(first + 1, "one"))),
                 ("has a +", piece(1, one_release(first + 1, "a+b"))),
-                ("no JSON", piece(1, (5, message((2, "default"), (6, "[]"))))),
+                ("not a JSON", piece(1, (5, message((2, "default"), (6, "[]"))))),
                 ("another namespace", piece(1, (5, message((2, "default"), (3, 1), (6, "{}"))))),
                 ("missing", piece(1, (6, 1)))]:
             api.refused(400, words, "POST", path, body)
-        api.refused(400, "no message", "POST", f"{path}/comparison", b"\xff")
+        api.refused(400, "not a migration", "POST", f"{path}/comparison", b"\xff")
         same(read(api.node, "releaseKey=key-103"), 304)
         same(len(api.do("GET", f"{SHOP}/releases/active")), 2)
         api.release(SHOP, {"apple": "meanwhile"})

@@ -254,7 +254,7 @@ def members_are_operated() -> None:
         wait_until(lambda: data(third, "GET", f"{CORE}/namespace/check", namespaceId="dev"),
                    WAIT_S, "all have the namespace")
         raft = f"{CORE}/ops/raft"
-        assert "no member" in data(first, "POST", raft, 400, command="removePeer", value="x")
+        assert "of a member" in data(first, "POST", raft, 400, command="removePeer", value="x")
         by_raft_port = f"{heir.host}:{heir.port + CLUSTER_OFFSET}"
         # A young cluster still spreads its leaders, which may cross the order.
         wait_until(lambda: post_json(heir, raft, command="transferLeader", value=by_raft_port)

@@ -58,7 +58,7 @@ awaitable<step> look_up(call& in, search look) {
 
 step in_the_log(call& in, search look) {
   in.require(in.shared.audit != nullptr,
-             "this node keeps no audit log (audit.enabled)");
+             "this node keeps no audit log; set audit.enabled=true");
   return step::later(
       [find = std::move(look)](call& at) { return look_up(at, find); });
 }
@@ -74,7 +74,7 @@ step page_of(call& in, const record_test& fits) {
   constexpr std::size_t size_max = 1'000;
   constexpr std::size_t seen_max = 100'000;
   const auto window = in.paging(10);
-  in.require(window.size <= size_max, "size is at most 1000");
+  in.require(window.size <= size_max, "size must be at most 1000");
   const auto first = time_in(in, "startDate", {});
   const auto last = time_in(in, "endDate", wall_time::max());
   return in_the_log(in, [=](audit::table& log) -> result<json::array> {
@@ -94,8 +94,8 @@ step page_of(call& in, const record_test& fits) {
       return std::unexpected(done.error());
     if (seen == seen_max)
       return fail(errc::invalid_argument,
-                  "100000 records of the audit log did not fill this page: "
-                  "name a startDate or an endDate");
+                  "searched 100000 audit records without filling this page; "
+                  "narrow the search with startDate or endDate");
     return out;
   });
 }
@@ -147,8 +147,8 @@ step show_trace(call& in) {
 step list_field_changes(call& in) {
   in.need(right::super_admin);
   return fail(errc::invalid_argument,
-              "Muster's audit log keeps no values of fields; those of items "
-              "are in their namespace's commits");
+              "Muster's audit log does not record field values; for item "
+              "values, see the commits of the namespace");
 }
 
 #define AUDIT APOLLO_V1 "/apollo/audit"

@@ -34,9 +34,10 @@ std::string needed(call& in, std::string_view member,
 
 void set_window(call& in, acc::Read::Window& out, std::int64_t skipped,
                 std::int64_t size) {
-  in.require(skipped >= 0 && size > 0 && size <= access_domain::rows_max,
-             "a page begins at 0 or later and has 1 to "
-                 + std::to_string(access_domain::rows_max) + " entries");
+  in.require(
+      skipped >= 0 && size > 0 && size <= access_domain::rows_max,
+      "the page or offset must not be negative, and a page must have 1 to "
+          + std::to_string(access_domain::rows_max) + " entries");
   out.set_skipped(static_cast<std::uint64_t>(skipped));
   out.set_size(static_cast<std::uint32_t>(size));
 }
@@ -93,7 +94,7 @@ step create_consumer(call& in) {
   if (one.token().empty())
     one.set_token(draw_letters("0123456789abcdef", token_letters));
   in.require(!is_same_secret(one.token(), in.shared.admin_token),
-             "token is that of the administrator");
+             "token must differ from apollo.admin-token");
   if (in.flag(body, "allowCreateApplication"))
     one.add_roles(roles::name_of({kind::create_app, {}}));
   if (in.flag(body, "allowManageUsers"))
@@ -143,8 +144,10 @@ std::vector<roles::role> roles_asked(call& in) {
   const auto type = in.required("type");
   const auto name_in = [&](std::string_view member, std::string_view or_else) {
     auto name = needed(in, member, or_else);
-    in.require(model::apollo::is_name(name),
-               "'" + name + "' is no name: only digits, letters and - _ .");
+    in.require(
+        model::apollo::is_name(name),
+        "'" + name
+            + "' is not a valid name: use only digits, letters and - _ .");
     return name;
   };
   ap::Place place;
@@ -159,7 +162,8 @@ std::vector<roles::role> roles_asked(call& in) {
   for (auto& one : envs)
     one = in.env(one);
   if (envs.empty()) {
-    in.require(common::blank(in.query("envs")), "envs names no environment");
+    in.require(common::blank(in.query("envs")),
+               "envs must list at least one environment");
     envs.emplace_back();
   }
   std::vector<roles::role> out;
@@ -279,8 +283,8 @@ step put_user_step(access_domain::change what, std::string password) {
 bool has_only_apollo_roles(const accounts::book& book, std::string_view user) {
   const auto held = book.roles_of_users().find(user);
   return !held || std::ranges::all_of(held->roles, [&](const std::string& one) {
-           return one.starts_with(roles::front) && !book.roles().find(one);
-         });
+    return one.starts_with(roles::front) && !book.roles().find(one);
+  });
 }
 
 /// A password is valid in every API, while the admin token and user tokens have
@@ -311,7 +315,8 @@ access_domain::change user_change(call& in, bool may_be_oneself) {
   user.set_may_change_anybody(is_oneself || in.who.may(right::super_admin, {}));
   *what.mutable_by() = in.author();
   in.require(!user.name().empty(), "Username and password can not be empty.");
-  in.require(in.shared.who_is != nullptr, "this server keeps no accounts");
+  in.require(in.shared.who_is != nullptr,
+             "accounts are not available on this server");
   in.who.more->subject = "username=" + user.name();
   return what;
 }
@@ -432,7 +437,7 @@ std::optional<std::uint64_t> moment_in(call& in, std::string_view name,
   in.require(
       TimeUtil::FromString(caller_api::in_one_form(std::string(text)), &moment),
       std::string(name)
-          + " is no time like 20300131100000 or 2030-01-31T10:00:00Z");
+          + " must be a time such as 20300131100000 or 2030-01-31T10:00:00Z");
   return std::max<std::int64_t>(TimeUtil::TimestampToMilliseconds(moment), 0);
 }
 

@@ -300,8 +300,8 @@ identify(const common::context& request, audience wanted) {
     co_return too_often("Too Many Requests, the flow is limited", asked);
   if (wanted == audience::people && who.is == visitor::kind::consumer)
     co_return respond(
-        {errc::permission_denied,
-         "Access is denied: this is for users, not for consumers"});
+        {errc::permission_denied, "Access is denied: consumer tokens cannot "
+                                  "use this route; authenticate as a user"});
   co_return who;
 }
 

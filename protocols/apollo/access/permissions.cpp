@@ -46,8 +46,10 @@ access_domain::read holders_of(std::initializer_list<kind> kinds,
 void check_names(call& in) {
   for (const auto* part :
        {&in.place.app(), &in.place.cluster(), &in.place.name()})
-    in.require(part->empty() || model::apollo::is_name(*part),
-               "'" + *part + "' is no name: only digits, letters and - _ .");
+    in.require(
+        part->empty() || model::apollo::is_name(*part),
+        "'" + *part
+            + "' is not a valid name: use only digits, letters and - _ .");
 }
 
 step list_masters(call& in) {
@@ -144,7 +146,7 @@ step add_creators(call& in) {
   in.need(right::super_admin);
   std::vector<std::string> users;
   for (const auto& one : in.body().items()) {
-    in.require(one.is(common::json_kind::text), "userIds must be texts");
+    in.require(one.is(common::json_kind::text), "userIds must be strings");
     users.emplace_back(common::trim(one.text()));
     if (users.size() <= 8)
       in.who.more->subject += "userId=" + users.back() + " ";

@@ -116,7 +116,7 @@ std::string name_in(call& in, std::string_view written) {
   const auto name = common::trim(written);
   in.require(model::apollo::is_name(name),
              "'" + std::string(name)
-                 + "' is no name: only digits, letters and - _ .");
+                 + "' is not a valid name: use only digits, letters and - _ .");
   return std::string(name);
 }
 
@@ -248,7 +248,7 @@ step rotate_token(call& in) {
 
 step list_tokens(const access_domain::read& what, const std::string& status) {
   return ask<access_domain>(what, [status](call& in, const found& answer) {
-    in.require(!answer.has_more(), "there are too many tokens: name a userId");
+    in.require(!answer.has_more(), "too many tokens to list; filter by userId");
     std::vector<const acc::UserToken*> all;
     const auto now = now_of(in);
     for (const auto& one : answer.tokens())

@@ -63,8 +63,9 @@ void log_observed(const http::request& request, std::string_view fault,
                   std::uint64_t now_ms) {
   static std::atomic<std::uint64_t> last_second{0};
   if (last_second.exchange(now_ms / 1'000) != now_ms / 1'000)
-    spdlog::warn("Apollo: an access key that filters would refuse {} of {}: {}",
-                 audit::clip(request.raw_path), request.peer_ip, fault);
+    spdlog::warn(
+        "Apollo: an access key in observe mode would reject {} from {}: {}",
+        audit::clip(request.raw_path), request.peer_ip, fault);
 }
 
 } // namespace
@@ -109,8 +110,8 @@ std::string_view without_suffix(std::string_view name) {
 awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
                                      trace_context trace) {
   if (api::is_closed(node))
-    co_return fail(errc::unavailable,
-                   "this server is starting, or cannot store anything now");
+    co_return fail(errc::unavailable, "this server is starting or cannot write "
+                                      "to its storage; retry on another node");
   const auto meta = within(node, usual_patience, trace);
   const auto bytes = co_await read(node, meta, clients_domain::number,
                                    what.SerializeAsString());

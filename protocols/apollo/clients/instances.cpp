@@ -137,7 +137,8 @@ step not_in_releases(call& in) {
           return no_release(now.query("releaseIds"));
         now.require(found.total() <= clients_domain::page_max,
                     "more than " + std::to_string(clients_domain::page_max)
-                        + " instances have other releases: page by-release");
+                        + " instances have other releases; list them in pages "
+                          "with instances/by-release");
         json::array out;
         for (const auto& one : found.visits())
           out.push_back(instance_view(one, &found));

@@ -75,7 +75,7 @@ result<name_list> v2_names(const common::params& query) {
   if (out.empty())
     return invalid();
   if (out.size() > names_max)
-    return fail(errc::invalid_argument, "one poll is for at most "
+    return fail(errc::invalid_argument, "a long poll can watch at most "
                                             + std::to_string(names_max)
                                             + " namespaces");
   return out;

@@ -145,17 +145,20 @@ void config_service::stop() {
 
 void add_client_metrics(common::metrics_registry& to, const door& shared) {
   to.add_value(
-      "muster_apollo_held_polls", "Polls of Apollo's clients that wait",
+      "muster_apollo_held_polls", "Pending long polls of Apollo clients",
       "gauge",
       [of = shared.waiting] { return static_cast<double>(of->held()); });
   to.add_value(
       "muster_apollo_instances_waiting",
-      "Reads of Apollo's clients that have yet to be noted", "gauge",
+      "Apollo client reads waiting to be recorded in the instance list",
+      "gauge",
       [of = shared.visits] { return static_cast<double>(of->waiting()); });
-  to.add_value(
-      "muster_apollo_instances_dropped_total",
-      "Reads of Apollo's clients that there was no room to note", "counter",
-      [of = shared.visits] { return static_cast<double>(of->dropped); });
+  to.add_value("muster_apollo_instances_dropped_total",
+               "Apollo client reads not recorded in the instance list because "
+               "the queue was full",
+               "counter", [of = shared.visits] {
+                 return static_cast<double>(of->dropped);
+               });
 }
 
 } // namespace muster::apollo

@@ -102,7 +102,7 @@ result<common::json_document> parse(std::string_view text) {
     return refuse("it is not UTF-8");
   auto document = common::parse_json(text);
   if (!document)
-    return refuse("it is not the JSON that an export writes: "
+    return refuse("it is not valid JSON in Apollo's export format: "
                   + document.error().message);
   return document;
 }
@@ -111,7 +111,7 @@ result<common::json_document> parse(std::string_view text) {
 result<Piece> read_metadata(const path& name, std::string_view content) {
   constexpr std::size_t bytes_max = std::size_t{64} << 10U;
   if (content.size() > bytes_max)
-    return refuse("it is too long for metadata");
+    return refuse("the metadata file is larger than 64 KiB");
   const auto document = parse(content);
   if (!document)
     return std::unexpected(document.error());
@@ -122,7 +122,7 @@ result<Piece> read_metadata(const path& name, std::string_view content) {
   Piece out;
   const bool is_app = name.back() == app_file;
   if (!is_name(text("appId")) || (!is_app && !is_name(text("name"))))
-    return refuse("its appId or its name is missing, or is no name");
+    return refuse("its appId or name is missing or invalid");
   if (is_app) {
     auto& app = *out.mutable_app();
     app.set_app(text("appId"));
@@ -156,7 +156,7 @@ result<Piece> read_namespace(const path& name, std::string_view content) {
   if (lower(last).ends_with(properties_suffix))
     last.resize(last.size() - properties_suffix.size());
   else if (format_of(last) == "properties")
-    return refuse("its name ends with no known format");
+    return refuse("its extension is not a known format");
   if (!std::ranges::all_of(parts, is_name))
     return refuse("its name is not appId+cluster+namespace.format");
   return read_items_file(
@@ -263,9 +263,9 @@ result<archive> read_archive(std::string_view zip,
           return read_metadata(name, content);
         if (name.size() != 4 || name.back() == app_file)
           return fail(errc::not_found,
-                      "an export of everything has no such file");
+                      "the path does not match the layout of a full export");
         if (std::ranges::find(envs, env_named(name[2])) == envs.end())
-          return fail(errc::not_found, "its environment is not among envs");
+          return fail(errc::not_found, "its environment is not listed in envs");
         return name.back().ends_with(cluster_suffix)
                    ? read_metadata(name, content)
                    : read_namespace(name, content);

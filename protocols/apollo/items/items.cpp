@@ -182,7 +182,7 @@ std::string_view format_in_body(call& in) {
 const common::json_value* text_in_body(call& in) {
   const auto* text = in.body().find("configText");
   in.require(text != nullptr && text->is(common::json_kind::text),
-             "configText is required, as a text");
+             "configText is required and must be a string");
   return text;
 }
 
@@ -193,14 +193,14 @@ step parse_text(call& in, std::string_view format,
   Read what;
   *what.mutable_place() = in.place;
   what.mutable_items()->set_size(~0U);
-  return ask<domain>(what, [format, text, next = std::move(then)](
-                               call&, const Found& found) {
-    return work_aside<item_list>(
-        [format, text, stored = found.items()] {
-          return items_of_text(format, text->text(), stored);
-        },
-        next);
-  });
+  return ask<domain>(
+      what, [format, text, next = std::move(then)](call&, const Found& found) {
+        return work_aside<item_list>(
+            [format, text, stored = found.items()] {
+              return items_of_text(format, text->text(), stored);
+            },
+            next);
+      });
 }
 
 step set_text(call& in) {
@@ -214,11 +214,10 @@ step set_text(call& in) {
   what.mutable_text()->set_namespace_id(
       static_cast<std::uint64_t>(in.number(in.body(), "namespaceId")));
   *what.mutable_by() = in.author(in.text(in.body(), "operator"));
-  return parse_text(
-      in, format, text, [what](call&, item_list& lines) mutable {
-        what.mutable_text()->mutable_lines()->Swap(&lines);
-        return propose<domain>(what);
-      });
+  return parse_text(in, format, text, [what](call&, item_list& lines) mutable {
+    what.mutable_text()->mutable_lines()->Swap(&lines);
+    return propose<domain>(what);
+  });
 }
 
 step check_text(call& in) {
@@ -327,8 +326,8 @@ step act_on_items(call& in) {
   if (action == "revocation")
     return revert_items(in);
   return fail(errc::invalid_argument,
-              "POST is for items/diff, items/synchronize, items/validation and "
-              "items/revocation");
+              "POST is supported only for items/diff, items/synchronize, "
+              "items/validation and items/revocation");
 }
 
 step get_lock(call& in) {

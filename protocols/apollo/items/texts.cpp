@@ -35,8 +35,9 @@ std::string with_newlines(std::string_view value) {
   return out.append(value);
 }
 
-/// As in Apollo, keys that differ only in case are repeats. Stored ones are not:
-/// the item API accepts them, and their namespace must remain editable as text.
+/// As in Apollo, keys that differ only in case are repeats. Stored ones are
+/// not: the item API accepts them, and their namespace must remain editable as
+/// text.
 result<void> check_repeats(const item_list& items, const item_list& stored) {
   constexpr std::size_t named_max = 20;
   std::set<std::string_view> unused;
@@ -118,8 +119,7 @@ result<void> check_contents(std::string_view format, const item_list& items) {
   return {};
 }
 
-result<item_list> items_of_text(std::string_view format,
-                                std::string_view text,
+result<item_list> items_of_text(std::string_view format, std::string_view text,
                                 const item_list& stored) {
   text = common::without_byte_order_mark(text);
   result<item_list> out;
@@ -142,10 +142,10 @@ result<item_list> items_of_text(std::string_view format,
 
 result<Item> item_of(const common::json_value& object) {
   if (!object.is(json_kind::object))
-    return refuse("item payload can not be empty, and is an object");
+    return refuse("item payload can not be empty and must be an object");
   for (const std::string name : {"key", "value", "comment", "type"})
     if (const auto* one = object.find(name); one && one->is_structure())
-      return refuse(name + " must be a text");
+      return refuse(name + " must be a string");
   Item out;
   if (const auto key = text_in(object, "key"); !common::blank(key))
     out.set_key(std::string(key));
@@ -167,7 +167,7 @@ result<Item> item_of(const common::json_value& object) {
 
 result<item_list> items_of_list(const common::json_value& array) {
   if (!array.is(json_kind::array))
-    return refuse("the items are no JSON array");
+    return refuse("the items must be a JSON array");
   if (array.items().size() > namespace_items_max)
     return too_many_lines();
   item_list out;
@@ -182,7 +182,7 @@ result<item_list> items_of_list(const common::json_value& array) {
     if (one->key().empty() && !one->value().empty())
       return refused("it has a value, but no key");
     if (!one->key().empty() && !keys.insert(one->key()).second)
-      return refused("the key " + one->key() + " is there twice");
+      return refused("the key " + one->key() + " appears twice");
     out.Add(std::move(*one));
   }
   if (std::ranges::all_of(out, [](const Item& one) { return one.line() > 0; }))

@@ -89,8 +89,8 @@ step export_on(const std::shared_ptr<exporting>& job) {
                        found.pieces().end());
     if (job->bytes > most.bytes_max || job->pieces.size() > most.entries_max)
       return fail(errc::invalid_argument,
-                  "too much for one archive: export fewer environments, or "
-                  "one cluster at a time");
+                  "too much data for one archive; export fewer environments, "
+                  "or one cluster at a time");
     auto& walk = *job->next.mutable_walk();
     walk.set_from(found.next());
     if (!found.next().empty())
@@ -145,8 +145,8 @@ result<importing> steps_of(result<archive> read, const Import& rules) {
   for (auto& piece : read->pieces) {
     const auto own = piece.ByteSizeLong();
     if (own > 2 * model::apollo::namespace_bytes_max)
-      return model::apollo::refuse(piece.file()
-                                   + ": it is more than a namespace holds");
+      return model::apollo::refuse(
+          piece.file() + ": the file exceeds the size limit of a namespace");
     const auto cost =
         own
         + item_bytes * static_cast<std::size_t>(piece.filled().items_size());
@@ -166,7 +166,7 @@ error broken_off(const importing& job, error why) {
     why.message =
         "the import stopped at " + job.steps[job.taken].pieces(0).file()
         + ", after " + std::to_string(job.files)
-        + " files that are imported; it may be repeated. " + why.message;
+        + " files were imported; you can safely run it again. " + why.message;
   return why;
 }
 
@@ -334,7 +334,7 @@ step search_items(call& in) {
       "Please enter at least one search criterion in either key or value.");
   // Comparing costs the product of both lengths.
   in.require(std::max(walk.in_key().size(), walk.in_value().size()) <= 256,
-             "key and value have at most 256 bytes each");
+             "key and value must be at most 256 bytes each");
   return search_on(job);
 }
 

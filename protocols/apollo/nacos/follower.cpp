@@ -136,9 +136,10 @@ awaitable<bool> follower::follow(link& one) {
     }
     const auto& now = done->link().followed();
     if (!now.problem().empty() && now.md5() != one.stored.followed().md5())
-      spdlog::warn("Apollo's namespace {} of {} in {} keeps its last release: "
-                   "the list of its links to Nacos says why",
-                   row.place().name(), row.place().app(), row.place().env());
+      spdlog::warn(
+          "Apollo namespace {} of {} in {} cannot follow its Nacos config and "
+          "keeps its last release; GET nacos-links shows the cause",
+          row.place().name(), row.place().app(), row.place().env());
     *one.stored.mutable_followed() = now;
   }
   co_return true;

@@ -34,7 +34,7 @@ result<nx::Rules> rules_of(const door& shared, const std::string& space) {
         || name.size() > space_bytes_max)
       return fail(errc::invalid_argument,
                   "apollo.mirror-namespace: \"" + name
-                      + "\" is no namespace of Nacos, which has at most 64 "
+                      + "\" is not a valid Nacos namespace ID; use at most 64 "
                         "letters, digits, - and _");
     is_public |= anonymous.may(access::action::read, name + ":*:config/*");
     auto& target = *rules.add_targets();
@@ -67,8 +67,9 @@ awaitable<result<bool>> has_configs(api::node& node, std::string space) {
 void warn_of(const nx::Shown& shown, const char* why) {
   const auto& config = shown.config();
   if (!shown.content().empty())
-    spdlog::warn("Apollo's release is not shown to Nacos as {}/{}/{}: {}",
-                 config.namespace_id(), config.group(), config.data_id(), why);
+    spdlog::warn(
+        "cannot copy an Apollo release to the Nacos config {}/{}/{}: {}",
+        config.namespace_id(), config.group(), config.data_id(), why);
 }
 
 /// Side by side. `owed` outlives the coroutine.
@@ -98,7 +99,7 @@ awaitable<bool> show_all(api::node& node, const nx::Owed& owed) {
       is_all = false;
     else if (const auto done = parsed<nx::Changed>(said[i]->data);
              done && done->is_taken())
-      warn_of(*sent[i], "Nacos has a config of its own under this name");
+      warn_of(*sent[i], "a Nacos config with this name already exists");
   co_return is_all;
 }
 
@@ -170,10 +171,10 @@ private:
 
   void warn_of_taken(const std::string& space) {
     if (warned_.insert(space).second)
-      spdlog::warn("Apollo's releases are not shown in Nacos' namespace {}, "
-                   "which was there before: name another one in the setting "
-                   "apollo.mirror-namespace",
-                   space);
+      spdlog::warn(
+          "cannot copy Apollo releases to the Nacos namespace {}, which "
+          "already existed; set apollo.mirror-namespace to an unused name",
+          space);
   }
 
   api::node& node_;

@@ -57,7 +57,7 @@ ap::Link config_in(call& in) {
   in.require(!config.data_id().empty(), "dataId should not be null or empty");
   for (const char* other : {"tenant", "namespace", "groupName"})
     in.require(in.text(in.body(), other).empty(),
-               "a config of Nacos is named by namespaceId, group and dataId");
+               "specify the Nacos config with namespaceId, group and dataId");
   return config;
 }
 
@@ -101,7 +101,7 @@ result<void> check_format(const nx::Change::MakeLink& link,
   return fail(errc::invalid_argument,
               "the config is " + std::string(theirs) + ", but the name "
                   + link.place().name() + " stands for " + std::string(ours)
-                  + ": the suffix of a namespace's name is its format");
+                  + "; the suffix of the namespace name must match the format");
 }
 
 step answer_link(call& /*in*/, const nx::Changed& done) {

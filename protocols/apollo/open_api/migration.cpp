@@ -17,7 +17,7 @@ Message message_in(call& in) {
   in.need(right::super_admin);
   Message what;
   in.require(what.ParseFromString(std::string(in.request.body)),
-             "the body is no message of a migration");
+             "the body is not a migration request");
   in.require(what.units_size() <= domain::rows_max, "too many units");
   what.set_env(in.place.env());
   what.DiscardUnknownFields();
@@ -35,7 +35,7 @@ step take(call& in) {
   for (const auto& line : what.piece().histories()) {
     const auto context = common::parse_json(line.context());
     in.require(context && (*context)->is(common::json_kind::object),
-               "the context of a line of history is no JSON object");
+               "the context of a release history entry is not a JSON object");
   }
   return propose<domain>(what, answer_with);
 }

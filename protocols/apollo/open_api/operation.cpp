@@ -59,7 +59,7 @@ void call::read_body() {
   if (document)
     body_ = std::move(*document);
   else
-    require(false, "the body is no JSON: " + document.error().message);
+    require(false, "the body is not valid JSON: " + document.error().message);
 }
 
 std::string call::path(std::string_view name) const {
@@ -110,7 +110,7 @@ std::string call::text(const json_value& of, std::string_view name) {
   const auto* member = of.find(name);
   if (member == nullptr)
     return {};
-  require(!member->is_structure(), std::string(name) + " must be a text");
+  require(!member->is_structure(), std::string(name) + " must be a string");
   return std::string(member->text());
 }
 
@@ -137,7 +137,7 @@ std::vector<std::string> call::texts(const json_value& of,
   require(
       member->is(common::json_kind::array)
           && std::ranges::none_of(member->items(), &json_value::is_structure),
-      std::string(name) + " must be a list of texts");
+      std::string(name) + " must be a list of strings");
   for (const auto& item : member->items())
     out.emplace_back(item.text());
   return out;

@@ -336,7 +336,7 @@ step set_rules(call& in) {
   const auto* list = in.body().find("ruleItems");
   // A misspelt name must not take all rules away.
   in.require(list != nullptr && list->is(json_kind::array),
-             "ruleItems must be a list; an empty one takes all rules away");
+             "ruleItems must be a list; an empty list removes all rules");
   if (list != nullptr)
     for (const auto& item : list->items()) {
       auto& rule = *rules.add_rules();

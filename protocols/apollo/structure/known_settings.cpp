@@ -24,7 +24,7 @@ std::string why_unknown(bool is_portals, std::string_view name) {
     return out + " is a setting of "
            + (is_portals ? "an environment (config-db)"
                          : "the portal (portal-db)");
-  out += " has no effect in Muster. These have one:";
+  out += " has no effect in Muster. Supported settings:";
   for (const auto& one : model::apollo::known_settings(is_portals))
     out.append(" ").append(one.name);
   return out;
@@ -87,7 +87,7 @@ std::string wish_of(const known_setting& one, std::string_view value) {
                   "a JSON object of whole numbers" + range);
   case takes::names:
     return unless(std::ranges::all_of(words_in(value), &model::apollo::is_name),
-                  "names with commas between them");
+                  "a comma-separated list of names");
   case takes::words:
     return {};
   case takes::organizations:

@@ -27,8 +27,9 @@ step list_organizations(call& in) {
             model::apollo::text_in(portal.settings(), "organizations", "[]");
         const auto listed = common::parse_json(text);
         if (!listed) // as it came from another Apollo
-          return fail(errc::invalid_argument,
-                      "the setting organizations is no JSON: set it anew");
+          return fail(
+              errc::invalid_argument,
+              "the setting organizations is not valid JSON; set it again");
         json::array out;
         for (const auto& one : (*listed)->items())
           out.push_back(json::object{{"orgId", by.text(one, "orgId")},
@@ -53,7 +54,7 @@ void require_default(call& in, std::string_view cluster) {
   in.require(common::blank(cluster)
                  || common::same_letters(common::trim(cluster),
                                          model::apollo::default_cluster),
-             "settings hold for all members: cluster must be default");
+             "cluster must be default, because settings apply to all members");
 }
 
 step put_setting(call& in) {

@@ -47,8 +47,8 @@ awaitable<entry> target_of(const session& s, const object& spec,
   if (server.index.empty())
     co_return server;
   if (server.name() != name)
-    reject(fault::invalid,
-           "parameter `serverSpecification.id` is that of another MCP server");
+    reject(fault::invalid, "parameter `serverSpecification.id` is already used "
+                           "by another MCP server");
   if (mode == put_mode::create)
     reject(fault::conflict,
            "mcp server " + ticked(name)
@@ -66,9 +66,9 @@ void check_direct(const session& s, const change& next) {
     const auto view = common::view_of(
         s.by.node, {s.space, mcp::stored_as.service_group, service.key()});
     if (view && view->kind_fixed && view->definition.ephemeral)
-      reject(fault::conflict, "clients have joined service "
+      reject(fault::conflict, "clients have registered instances of service "
                                   + ticked(service.key())
-                                  + ": it takes no DIRECT address");
+                                  + ", so it cannot have a DIRECT address");
   }
 }
 
@@ -98,7 +98,8 @@ awaitable<void> check_card_is_free(const session& s, const entry& of,
   const auto part = agent::card_part(name, version);
   const auto there = co_await read_part(s, of, part);
   if (!there.empty() && text_in(there, "name") != name)
-    reject(fault::conflict, "config " + ticked(part) + " is another agent's");
+    reject(fault::conflict,
+           "config " + ticked(part) + " belongs to another agent");
 }
 
 awaitable<entry> find_asset(const session& s, action what, const layout& kind,
@@ -335,7 +336,8 @@ awaitable<object> asset_detail(const session& s, const layout& kind,
     if (!is_whole)
       continue;
     if (content.empty())
-      reject(fault::not_found, what + " has lost its config");
+      reject(fault::not_found,
+             what + " has no content, because its config was deleted");
     if (!has(out, "md5"))
       out["md5"] = common::md5_hex(serialize(content));
     for (auto& member : content)

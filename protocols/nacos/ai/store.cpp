@@ -336,7 +336,8 @@ void session::require(access::action what, std::string_view name) const {
 
 void attempts::next() {
   if (++made_ == attempts_max)
-    reject(fault::of_node, "others change this entry all the time; try again");
+    reject(fault::of_node,
+           "too many concurrent changes to this entry; try again");
 }
 
 awaitable<entry> open_entry(const session& s, const layout& kind,
@@ -370,9 +371,10 @@ awaitable<bool> commit(const session& s, const entry& read, change next) {
   if (!read.pending.empty())
     co_return false; // finishing that has changed the revision
   if (read.revision != 0 && read.index.empty())
-    reject(fault::conflict, "config " + ticked(index_id(read)) + " of group "
-                                + ticked(read.kind->index_group)
-                                + " holds something else");
+    reject(fault::conflict,
+           "config " + ticked(index_id(read)) + " of group "
+               + ticked(read.kind->index_group)
+               + " exists but is not an entry of the AI registry");
   const auto name = text_in(next.index, read.kind->name_member);
   const stored journal{journal_of(s, std::move(next)), read.revision};
   bool won = false;

@@ -329,7 +329,8 @@ data responsible_server(context& c) {
       ring->responsible(http_client_id(place->ip, place->port, true)));
   if (!who)
     co_return refuse(
-        to_api_error({errc::unavailable, "no member takes clients now"}));
+        to_api_error({errc::unavailable,
+                      "no member is accepting clients; try again later"}));
   std::string body;
   json_out(body).object().member("responsibleServer", who->address).end();
   co_return body;

@@ -70,9 +70,9 @@ public:
 
   result<pb::Watchers> take() {
     if (is_full())
-      return fail(errc::resource_exhausted, "more than "
-                                                + std::to_string(watches_max)
-                                                + " watches of one node fit");
+      return fail(errc::resource_exhausted,
+                  "more than " + std::to_string(watches_max)
+                      + " watches on one node match; narrow the query");
     return std::move(found_);
   }
 
@@ -204,7 +204,7 @@ awaitable<result<void>> add_caches(client_caches& caches, stream_rows rows,
   co_await reports->timer.async_wait(asio::as_tuple(asio::use_awaitable));
   if (reports->missing > 0)
     co_return fail(errc::unavailable,
-                   "a client at that address does not answer");
+                   "a client at that address did not respond");
   found.add(found.question().ip())
       .mutable_cached()
       ->insert(reports->all.begin(), reports->all.end());
@@ -249,11 +249,11 @@ awaitable<result<void>> add_others(context& c, const pb::WatchersAsked& asked,
   if (!others->silent.empty())
     co_return fail(errc::unavailable,
                    "member " + others->silent.front()
-                       + " did not tell of its clients; aggregation=false "
-                         "shows those of this node");
+                       + " did not report its clients; use aggregation=false "
+                         "to list only the clients of this node");
   for (const auto& bytes : others->answers)
     if (!found.MergeFromString(bytes))
-      co_return fail(errc::data_loss, "a member's answer does not parse");
+      co_return fail(errc::data_loss, "cannot parse the response of a member");
   co_return result<void>{};
 }
 
@@ -294,7 +294,9 @@ api::question_handler surveyed(api::node& node, common::io_pool& pool,
     pb::WatchersAsked asked;
     if (!asked.ParseFromString(question)
         || asked.what_case() == pb::WatchersAsked::WHAT_NOT_SET)
-      return say(fail(errc::unimplemented, "a question of another version"));
+      return say(fail(errc::unimplemented,
+                      "cannot parse the request of a member; check that all "
+                      "members run the same version"));
     const api::request_meta meta{{}, node.time().steady() + survey_wait};
     pool.spawn(
         [with, meta, asked, say] { return answer(with, meta, asked, say); });

@@ -31,7 +31,7 @@ result<void> read_http(json_fields& in, naming::health_checker& out) {
     return invalid_checker("path has a character that must be percent-encoded");
   const auto status = in.number("expectedResponseCode", 200);
   if (status < 200 || status > 599)
-    return invalid_checker("expectedResponseCode is not from 200 to 599");
+    return invalid_checker("expectedResponseCode must be between 200 and 599");
   out.expected_status = static_cast<unsigned>(status);
   for (auto rest = in.text_or("headers"); !common::blank(rest);) {
     const auto one = rest.substr(0, rest.find('|'));
@@ -41,7 +41,8 @@ result<void> read_http(json_fields& in, naming::health_checker& out) {
     if (colon == std::string_view::npos || name.empty()
         || !std::ranges::all_of(name, is_visible)
         || std::ranges::any_of(one, [](unsigned char c) { return c < ' '; }))
-      return invalid_checker("headers are not like name:value|name:value");
+      return invalid_checker(
+          "headers must have the form name:value|name:value");
     out.headers.emplace_back(name, common::trim(one.substr(colon + 1)));
   }
   return {};
@@ -62,7 +63,7 @@ result<naming::health_checker> parse_checker(std::string_view text) {
     return common::same_letters(name, type);
   });
   if (named == type_names.end())
-    return invalid_checker("type is none of TCP, HTTP, MYSQL and NONE");
+    return invalid_checker("type must be TCP, HTTP, MYSQL or NONE");
   out.kind = static_cast<check_kind>(named - type_names.begin());
   if (out.kind == check_kind::http) {
     if (const auto fine = read_http(in, out); !fine)
@@ -75,7 +76,7 @@ result<naming::health_checker> parse_checker(std::string_view text) {
       return invalid_checker("MYSQL needs a user");
   }
   if (!in.good())
-    return invalid_checker("a member has the wrong type");
+    return invalid_checker("a field has the wrong JSON type");
   return out;
 }
 

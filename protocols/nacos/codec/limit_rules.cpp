@@ -40,7 +40,7 @@ result<std::int64_t> number(const json_value& in, std::string_view name) {
                         ? parse_number<std::int64_t>(value->text())
                         : std::nullopt;
   if (!read)
-    return invalid_rule(name, "no whole number");
+    return invalid_rule(name, "not a whole number");
   return *read;
 }
 
@@ -54,7 +54,7 @@ result<milliseconds> period(const json_value& in) {
     return minutes{1};
   if (text == "HOURS")
     return hours{1};
-  return invalid_rule("period", "none of SECONDS, MINUTES and HOURS");
+  return invalid_rule("period", "not SECONDS, MINUTES or HOURS");
 }
 
 /// Whether it refuses nothing.
@@ -71,7 +71,7 @@ result<bool> monitors(const json_value& in) {
 result<common::json_document> parse(std::string_view text) {
   auto read = common::parse_json(text, rule_json);
   if (read && !(*read)->is(json_kind::object))
-    return invalid_rule("the file", "no JSON object");
+    return invalid_rule("the file", "not a JSON object");
   return read;
 }
 
@@ -88,7 +88,7 @@ read_point_rule(std::string_view text) {
   if (rule == nullptr)
     return std::nullopt;
   if (!rule->is(json_kind::object))
-    return invalid_rule("pointRule", "no JSON object");
+    return invalid_rule("pointRule", "not a JSON object");
   const auto count = number(*rule, "maxCount");
   if (!count)
     return std::unexpected(count.error());
@@ -121,10 +121,10 @@ result<connection_rule> read_connection_rule(std::string_view text) {
   if (watched == nullptr)
     return out;
   if (!watched->is(json_kind::array))
-    return invalid_rule("monitorIpList", "no list");
+    return invalid_rule("monitorIpList", "not a list");
   for (const auto& one : watched->items()) {
     if (!one.is(json_kind::text))
-      return invalid_rule("monitorIpList", "no list of texts");
+      return invalid_rule("monitorIpList", "not a list of strings");
     out.watched.emplace(common::trim(one.text()));
   }
   return out;

@@ -39,7 +39,7 @@ result<findings> findings_in(const result<api::answer>& answer) {
     return std::unexpected(answer.error());
   auto found = model::unpack<findings>(domain, *answer->what);
   if (!found)
-    return fail(errc::internal, "an answer about configs does not parse");
+    return fail(errc::internal, "cannot parse the result of a config query");
   if (!found->refusal().empty())
     return fail(errc::out_of_range, found->refusal());
   return std::move(*found);
@@ -83,7 +83,7 @@ awaitable<result<findings>> inquire_all(common::asker by, questions open) {
         co_return fail(errc::out_of_range,
                        "these configs are over "
                            + std::to_string(answer_bytes_max)
-                           + " bytes: ask for fewer at once");
+                           + " bytes; request fewer at a time");
       if (!goes_on(open.at(asked[i]), *found))
         open.erase(asked[i]);
       sum.set_total(sum.total() + found->total());
@@ -115,7 +115,7 @@ result<question> question_for(const search_request& wanted) {
   filter.mutable_types()->Add(wanted.types.begin(), wanted.types.end());
   filter.set_content(wanted.content);
   if (filter.ByteSizeLong() > filter_bytes_max)
-    return fail(errc::invalid_argument, "what is searched for is over "
+    return fail(errc::invalid_argument, "the search text is longer than "
                                             + std::to_string(filter_bytes_max)
                                             + " bytes");
   if (std::max(wanted.tags.size(), wanted.types.size()) > filter_words_max)
@@ -167,7 +167,7 @@ publish_new(common::asker by, config_form form, const request_rules& rules) {
   form.cas_md5 = nobodys_md5;
   auto done = co_await publish(by, form, rules);
   if (!done && done.error().code == errc::aborted)
-    co_return fail(errc::already_exists, "the config exists");
+    co_return fail(errc::already_exists, "the config already exists");
   co_return done;
 }
 
@@ -176,7 +176,8 @@ publish_new(common::asker by, config_form form, const request_rules& rules) {
 result<void> check_time(const common::asker& by) {
   if (by.meta.deadline != steady_time{}
       && by.node.time().steady() > by.meta.deadline)
-    return fail(errc::deadline_exceeded, "that took too long: ask again");
+    return fail(errc::deadline_exceeded,
+                "the config query timed out; try again");
   return {};
 }
 

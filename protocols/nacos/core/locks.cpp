@@ -37,7 +37,7 @@ or_error<std::int64_t> read_within(std::string_view name, std::string_view text,
   if (value && *value >= low && *value <= high)
     return *value;
   return refuse(invalid(
-      std::string{name} + " is to be a whole number from " + std::to_string(low)
+      std::string{name} + " must be a whole number from " + std::to_string(low)
       + (high == unbounded ? " on" : " to " + std::to_string(high))));
 }
 

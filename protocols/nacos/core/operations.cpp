@@ -38,22 +38,24 @@ or_error<api::member> find_member(const context& c,
       if (each.host == at->host
           && (each.http_port == at->port || each.cluster_port == at->port))
         return each;
-  return refuse(invalid("value '" + address + "' is no member's host:port"));
+  return refuse(
+      invalid("value '" + address + "' is not the host:port of a member"));
 }
 
 or_error<member_change> read_kind(const std::string& command,
                                   const std::string& group) {
   if (command == "doSnapshot")
-    return refuse(invalid("logs are cut without being asked; for a copy of the "
-                          "data use musterctl backup"));
+    return refuse(
+        invalid("doSnapshot is not needed, because logs are compacted "
+                "automatically; to copy the data, use musterctl backup"));
   if (command != "transferLeader" && command != "removePeer")
     return refuse(invalid("command '" + command
                           + "' is neither transferLeader nor removePeer; for "
                             "other changes use musterctl member"));
   if (command == "removePeer") {
     if (!group.empty())
-      return refuse(
-          invalid("a member leaves all groups or none: name no groupId"));
+      return refuse(invalid(
+          "a member cannot be removed from a single group; omit groupId"));
     return member_change::remove;
   }
   if (std::ranges::find(first_group_names, group) == first_group_names.end())
@@ -70,7 +72,8 @@ or_error<api::change_member> read_order(const context& c) {
   if (!kind)
     return refuse(kind.error());
   if (c.node.facts().standalone)
-    return refuse(invalid("this node stands alone"));
+    return refuse(
+        invalid("this command needs a cluster, but the node is standalone"));
   auto who = find_member(c, sent->at(2));
   if (!who)
     return refuse(who.error());
@@ -91,7 +94,9 @@ awaitable<result<void>> carry_out(context& c, api::change_member order) {
     if (now >= order.meta.deadline
         || c.node.state() != api::node_state::serving)
       co_return fail(errc::unavailable,
-                     order.who.address() + " has not taken the lead");
+                     order.who.address()
+                         + " did not become the leader; check that it is "
+                           "running and try again");
     co_await pause->wait(now + look_every);
   }
   co_return result<void>{};
@@ -157,9 +162,10 @@ awaitable<response> log_level_core(context& c) {
 }
 
 awaitable<response> member_update(context& c) {
-  co_return error_reply(family::envelope, c.request,
-                        invalid("members tell about themselves; to add or "
-                                "remove one use musterctl member"));
+  co_return error_reply(
+      family::envelope, c.request,
+      invalid("member information cannot be updated through this API; to add "
+              "or remove a member, use musterctl member"));
 }
 
 /// Nacos has switched these off, and says so in these words.

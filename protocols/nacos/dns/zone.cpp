@@ -375,11 +375,12 @@ make_dns_zone(std::shared_ptr<dns::services> known,
   for (const auto& text : wanted.suffixes) {
     auto suffix = name::parse(text);
     if (!suffix || suffix->is_root())
-      return fail(errc::invalid_argument, "'" + text + "' is no domain");
+      return fail(errc::invalid_argument,
+                  "'" + text + "' is not a valid domain name");
     suffixes.push_back(std::move(*suffix));
   }
   if (suffixes.empty())
-    return fail(errc::invalid_argument, "there is no domain");
+    return fail(errc::invalid_argument, "at least one domain is required");
   return std::make_shared<service_zone>(std::move(known), std::move(suffixes),
                                         wanted);
 }

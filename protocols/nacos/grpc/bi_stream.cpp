@@ -72,7 +72,7 @@ bool bi_stream::take_place(const api::client_info& who) {
     return true;
   auto place = parts_.traffic->connect(who.remote_address);
   if (!place) {
-    spdlog::debug("SDK at {} is refused: {}", stream_->peer(),
+    spdlog::debug("rejected the SDK client at {}: {}", stream_->peer(),
                   place.error().message);
     stream_->close({errc::ok, {}});
     return false;
@@ -117,7 +117,7 @@ void bi_stream::set_up(const envelope& wire) {
   client_ = fresh;
   // The newest stream of a transport wins.
   if (const auto before = parts_.clients.add(fresh))
-    before->close("another stream of this connection took over");
+    before->close("replaced by a newer stream on the same connection");
   if (wants_ack)
     fresh->send_setup_ack();
 }

@@ -103,7 +103,8 @@ bool client::push(const api::push_item& item, std::uint64_t request_id) {
     // It comes back with a new token, or is told that it may not. But instances
     // end with their connection: there the push is tried again.
     if (!naming_)
-      close("what was shown to read this does not count any more");
+      close("the client's credentials expired or no longer allow "
+            "reading this resource");
     return false;
   }
   const auto blank = item.kind == api::push_item::what::config

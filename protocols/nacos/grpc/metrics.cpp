@@ -62,7 +62,7 @@ std::vector<prometheus::MetricFamily> call_metrics::Collect() const {
       // One is always there: dashboards add these to the figures of HTTP.
       if (times.count > 0 || (!type && column == 0))
         out.timer(
-            "grpc_server_requests_seconds", "unary calls, with their times",
+            "grpc_server_requests_seconds", "count and duration of unary calls",
             times,
             {{"errorCode", std::to_string(static_cast<int>(codes[column]))},
              {"module", module_of(type)},

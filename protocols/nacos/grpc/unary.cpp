@@ -404,7 +404,9 @@ result<void> check_and_decode(const unary_parts& parts, job& work) {
                     + std::to_string(parts.message_bytes_max) + ": "
                     + std::to_string(work.bytes().size()));
   if (!work.admitted())
-    return fail(errc::resource_exhausted, "too many bytes are being worked on");
+    return fail(errc::resource_exhausted,
+                "the server is processing too much request data; try again "
+                "later");
   if (!work.decode())
     return fail(errc::invalid_argument, "not a Payload message");
   return {};

@@ -58,7 +58,7 @@ or_error<api::account_book_ptr> accounts_now(const context& c) {
   if (auto book = c.node.account_book())
     return book;
   return refuse(to_api_error(
-      {errc::unavailable, "the accounts are not read yet, please try again"}));
+      {errc::unavailable, "the accounts are still loading; try again"}));
 }
 
 awaitable<or_error<std::string>> hash_password(context& c,

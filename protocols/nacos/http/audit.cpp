@@ -143,7 +143,7 @@ or_error<void> read_time(const common::params& params, std::string_view name,
   const auto when = parse_time(text);
   if (!when)
     return refuse(invalid(std::string(name) + ": '" + std::string(text)
-                          + "' is neither like 2026-01-31 10:00:00 nor "
+                          + "' must be a time such as 2026-01-31 10:00:00, or "
                             "milliseconds since 1970"));
   into = *when + rest;
   return {};
@@ -158,7 +158,7 @@ or_error<std::size_t> read_count(const common::params& params,
   const auto value = parse_number<std::uint64_t>(text);
   if (!value || *value < 1 || *value > highest)
     return refuse(invalid(std::string(name) + ": '" + std::string(text)
-                          + "' is no number from 1 to "
+                          + "' must be a number from 1 to "
                           + std::to_string(highest)));
   return static_cast<std::size_t>(*value);
 }
@@ -175,7 +175,7 @@ or_error<void> read_operation(const common::params& params,
       return {};
     }
   return refuse(invalid("operationType: '" + std::string(text)
-                        + "' is none of CREATE, UPDATE, DELETE, LOGIN, READ"));
+                        + "' must be CREATE, UPDATE, DELETE, LOGIN or READ"));
 }
 
 struct asked_page {
@@ -235,7 +235,7 @@ awaitable<result<T>> look_up(const context& c, Look look) {
   const auto log = static_cast<const audit_parts&>(*c.parts).log;
   if (!log)
     co_return fail(errc::failed_precondition,
-                   "this node keeps no audit log (audit.enabled)");
+                   "this node keeps no audit log; set audit.enabled=true");
   auto start = [log, look = std::move(look)](auto then) mutable {
     log->read([look = std::move(look),
                then = std::move(then)](result<audit::table*> table) mutable {
@@ -262,7 +262,7 @@ awaitable<response> audit_get(context& c) {
   const auto id = parse_number<std::uint64_t>(text);
   if (!id)
     co_return refusal_of(
-        c, invalid("id: '" + std::string(text) + "' is no number"));
+        c, invalid("id: '" + std::string(text) + "' is not a number"));
   auto look = [id = *id](audit::table& in) { return in.find(id); };
   const auto found =
       co_await look_up<std::optional<record>>(c, std::move(look));

@@ -96,8 +96,9 @@ or_error<void> check_removal(const naming::service_view& view,
   if (stays->shown->ephemeral != ephemeral)
     return {}; // it is not the one that is meant
   return refuse({400, wire_code::instance_error,
-                 "the instance lives as long as connection " + stays->client_id
-                     + "; it can be disabled instead"});
+                 "the instance is registered by the open connection "
+                     + stays->client_id
+                     + "; stop that client, or disable the instance"});
 }
 
 awaitable<or_error<void>> remove_by_operator(context& c) {
@@ -451,8 +452,8 @@ api_error belongs_to_consul(const naming::hosted_instance& host) {
   return {400, wire_code::instance_error,
           "the instance is registered through Consul's API (node/service id: "
               + host.client_id
-              + "), where it is removed and gets its health; here it can be "
-                "disabled"};
+              + "); deregister it or change its health there, or disable it "
+                "here"};
 }
 
 awaitable<response> instance_register_admin(context& c) {

@@ -193,7 +193,7 @@ or_error<void> check_batch_v3(const context& c,
   };
   if (!list || !(*list)->is(common::json_kind::array)
       || !std::ranges::all_of((*list)->items(), is_instance))
-    return refuse(invalid("instances is no JSON list of instances"));
+    return refuse(invalid("instances must be a JSON list of instances"));
   return {};
 }
 

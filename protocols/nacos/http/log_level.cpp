@@ -49,14 +49,15 @@ read_operands(const http::request& request,
     return out;
   const auto json = common::parse_json(request.body, client_json);
   if (!json || !(*json)->is(common::json_kind::object))
-    return refuse(invalid("the body is no JSON object"));
+    return refuse(invalid("the body must be a JSON object"));
   json_fields in(**json);
   auto value = out.begin();
   for (const auto name : names) {
     if (const auto text = in.text(name))
       *value = *text;
     if (!in.good())
-      return refuse(invalid(std::string{name} + " is no text or number"));
+      return refuse(
+          invalid(std::string{name} + " must be a string or a number"));
     ++value;
   }
   return out;
@@ -71,7 +72,8 @@ awaitable<response> log_level_admin(context& c) {
     co_return answer(wanted.error());
   if (!is_log(wanted->log))
     co_return answer(
-        invalid("logName '" + wanted->log + "': this server has one log, muster"));
+        invalid("logName '" + wanted->log
+                + "': the only log of this server is muster"));
   std::ranges::transform(wanted->level, wanted->level.begin(), [](char each) {
     return static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
   });

@@ -56,7 +56,7 @@ response changed_reply(std::span<const listened> changed) {
 
 void log_told(const http::request& request, std::span<const listened> what) {
   for (const auto& item : what)
-    spdlog::debug("HTTP client {} is told of {}/{}/{}", request.source_ip(),
+    spdlog::debug("notifying HTTP client {} of {}/{}/{}", request.source_ip(),
                   space_or_public(item.tenant), item.group, item.data_id);
 }
 

@@ -18,7 +18,8 @@ using reading = api::timing::reading;
 
 constexpr std::string_view http_times = "http_server_requests_seconds";
 constexpr std::string_view grpc_times = "grpc_server_requests_seconds";
-constexpr std::string_view help_text = "Of Muster, by another product's name";
+constexpr std::string_view help_text =
+    "Muster metric under a compatibility name";
 constexpr double ms_per_second = 1'000;
 /// For queues, tasks and collectors that Muster does not have.
 constexpr double no_such_thing = 0;

@@ -56,7 +56,7 @@ oidc_log_in* asked_for(const context& c) {
 }
 
 response no_such_provider() {
-  return refuse_log_in(400, "there is no such provider");
+  return refuse_log_in(400, "unknown login provider");
 }
 
 awaitable<response> oauth_providers(context& c) {

@@ -461,7 +461,8 @@ http::response refuse_request(const common::refusal& why,
     return switched_off(why, request);
   case common::refusal_kind::unauthenticated:
     return spring_error(request, 403,
-                        "Code: 401, Message: " + unauthenticated_text(why) + '.');
+                        "Code: 401, Message: " + unauthenticated_text(why)
+                            + '.');
   case common::refusal_kind::forbidden:
     return spring_error(request, 403,
                         "Code: 403, Message: " + why.detail + '.');

@@ -149,7 +149,7 @@ or_error<std::string_view> read_target(const context& c) {
   if (text.empty())
     return text;
   if (!parse_host_port(text))
-    return refuse(invalid("redirectAddress is to be ip:port"));
+    return refuse(invalid("redirectAddress must have the form ip:port"));
   return text;
 }
 
@@ -163,7 +163,7 @@ or_error<void> shed(context& c) {
   if (!count)
     return refuse(not_a_number(*text));
   if (*count < 0)
-    return refuse(invalid("count is how many connections stay"));
+    return refuse(invalid("count must be the number of connections to keep"));
   const auto target = read_target(c);
   if (!target)
     return refuse(target.error());
@@ -199,7 +199,7 @@ or_error<double> read_factor(const context& c) {
   if (!factor)
     return refuse(factor.error());
   if (!std::isfinite(*factor) || *factor < 0 || *factor > 1)
-    return refuse(invalid("loaderFactor is to be within 0 and 1"));
+    return refuse(invalid("loaderFactor must be between 0 and 1"));
   return *factor;
 }
 
@@ -284,8 +284,8 @@ or_error<void> check_lookup(const context& c) {
     return refuse(invalid("The addressing mode exists : " + type
                           + ", just support : [[file, address-server]]"));
   if (type != topology_of(c).lookup)
-    return refuse(invalid("the look-up does not change while the node runs: "
-                          "set core.member.lookup.type and restart"));
+    return refuse(invalid("the member lookup cannot change at runtime; set "
+                          "core.member.lookup.type and restart"));
   return {};
 }
 

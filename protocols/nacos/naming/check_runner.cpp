@@ -108,7 +108,7 @@ public:
               "Persistent instances that this node probes",
               static_cast<double>(targets_.load()));
     out.counter("muster_instance_check_delays_total",
-                "Rounds in which this node began as many probes as it may",
+                "Rounds in which this node reached its limit of started probes",
                 delays_.get());
     for (std::size_t kind = 0; kind < kind_words.size(); ++kind)
       for (std::size_t what = 0; what < result_words.size(); ++what)
@@ -253,7 +253,7 @@ private:
       if (!schedule_.found(order, is_on ? what : naming::probe_result::not_run,
                            at))
         continue;
-      spdlog::info("instance {}:{} of {}@@{} in {} turns {}: {} check {}",
+      spdlog::info("instance {}:{} of {}@@{} in {} is now {}: {} check {}",
                    target.ip, target.port, target.service.group,
                    target.service.service, target.service.space,
                    target.healthy ? "unhealthy" : "healthy", kind_words[kind],

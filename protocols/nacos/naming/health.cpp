@@ -32,7 +32,7 @@ or_error<pb::ClusterRecord> read_settings(const context& c) {
     return refuse(at_own_port.error());
   const auto port = parse_number<std::uint16_t>(trim(params.get("checkPort")));
   if (!port)
-    return refuse(invalid("checkPort is no number from 0 to 65535"));
+    return refuse(invalid("checkPort must be a number from 0 to 65535"));
   if (params.get("healthChecker").size() > checker_bytes_max)
     return refuse(invalid("healthChecker is longer than "
                           + std::to_string(checker_bytes_max) + " bytes"));
@@ -112,9 +112,10 @@ or_error<command_ptr> health_command(context& c, const service_key& key) {
                    "health check is still working, service: "
                        + grouped_name(key) + ", cluster: " + one.cluster});
   if (one.ephemeral)
-    return refuse({400, wire_code::instance_error,
-                   "the health of an ephemeral instance follows its beats or "
-                   "its connection; it can be disabled instead"});
+    return refuse(
+        {400, wire_code::instance_error,
+         "cannot set the health of an ephemeral instance, which depends on its "
+         "heartbeats or connection; disable the instance instead"});
   pb::ChecksChange change;
   auto& verdict = *change.mutable_by_hand();
   common::set_key(*verdict.mutable_key(), key);

@@ -118,8 +118,8 @@ or_error<void> read_pace(std::string_view text, pb::CheckPace& into) {
   const auto high = number("max");
   const auto factor = number("factor");
   if (low < 100 || high < low || high > 600'000 || factor < 0.1 || factor > 1)
-    return refuse(invalid("value is no JSON object with 100 <= min <= max <= "
-                          "600000 and 0.1 <= factor <= 1"));
+    return refuse(invalid("value must be a JSON object with 100 <= min <= max "
+                          "<= 600000 and 0.1 <= factor <= 1"));
   into.set_min_ms(static_cast<std::uint32_t>(low));
   into.set_max_ms(static_cast<std::uint32_t>(high));
   into.set_factor(factor);
@@ -132,7 +132,7 @@ or_error<std::uint32_t> number_within(std::string_view text, std::uint32_t low,
   if (!value)
     return refuse(not_a_number(text));
   if (*value < low || *value > high)
-    return refuse(invalid("value is not from " + std::to_string(low) + " to "
+    return refuse(invalid("value must be from " + std::to_string(low) + " to "
                           + std::to_string(high)));
   return static_cast<std::uint32_t>(*value);
 }
@@ -220,7 +220,7 @@ awaitable<response> switch_update(context& c) {
   if (const auto fine = read_switch(c, *change.mutable_switches()); !fine)
     co_return refusal(c, fine.error());
   if (!parts_of(c).switches)
-    co_return refusal(c, invalid("this server keeps no switches"));
+    co_return refusal(c, invalid("this server does not support switches"));
   const auto command = command_of(c.node, change);
   const auto done =
       co_await common::propose(asker_of(c), naming_partition, command);
@@ -231,8 +231,9 @@ awaitable<response> switch_update(context& c) {
 
 awaitable<response> push_state_v1(context& c) {
   if (truth(c.request.params().get("reset")))
-    co_return refusal(c, invalid("reset: these counts are metrics, which never "
-                                 "fall while the process runs"));
+    co_return refusal(
+        c, invalid("reset is not supported: these counts are metrics, which "
+                   "reset only when the node restarts"));
   auto& pushes = api::tallies().service_pushes;
   const auto answered = pushes.acknowledged.read().count;
   const auto total = pushes.sent.get();

@@ -141,7 +141,9 @@ api::question_handler tells_of_probes(std::shared_ptr<last_probes> known) {
              const std::function<void(result<std::string>)>& say) {
     const auto json = common::parse_json(question);
     if (!json || (*json)->items().size() < 5)
-      return say(fail(errc::unimplemented, "a question of another version"));
+      return say(fail(errc::unimplemented,
+                      "cannot parse the request of a member; check that all "
+                      "members run the same version"));
     const auto word = [&json](std::size_t at) {
       return std::string{(*json)->items()[at].text()};
     };

@@ -33,7 +33,7 @@ std::vector<prometheus::MetricFamily> counts::Collect() const {
   now.gauge.value = static_cast<double>(subscriptions());
   return {std::move(events),
           {"muster_udp_subscriptions",
-           "Services that clients are told of over UDP",
+           "Services that have UDP subscribers",
            prometheus::MetricType::Gauge,
            {std::move(now)}}};
 }

@@ -58,7 +58,7 @@ result<udp::socket> open_socket(asio::io_context& io, const std::string& bind) {
     socket.non_blocking(true, ec);
   if (ec)
     return fail(errc::unavailable,
-                "no UDP socket at " + bind + ": " + ec.message());
+                "cannot open a UDP socket at " + bind + ": " + ec.message());
   return socket;
 }
 
@@ -219,7 +219,7 @@ awaitable<void> pusher::core::send(push_of one) {
     if (closed || !book.awaits(client, one.what.id))
       continue;
     if (spdlog::should_log(spdlog::level::debug))
-      spdlog::debug("UDP client {} port {} is told of {}/{}/{}",
+      spdlog::debug("notifying UDP client {} port {} of {}/{}/{}",
                     client.address().to_string(), client.port(),
                     one.view->key.space, one.view->key.group,
                     one.view->key.service);

@@ -97,7 +97,7 @@ TEST_CASE("oauth: which providers there are") {
   for (const auto& path : {login_path, callback_path}) {
     const auto answer = without({method::get, path});
     CHECK(answer.status == 400);
-    CHECK(body_of(answer) == refusal("400", "there is no such provider"));
+    CHECK(body_of(answer) == refusal("400", "unknown login provider"));
     CHECK((*f.first.run)({method::get, path + "x"}).status == 400);
   }
 }

@@ -137,7 +137,8 @@ response list_pipelines(const call& in) {
 }
 
 response get_pipeline(const call& /*in*/) {
-  reject(fault::not_found, "no such pipeline: this server runs no reviews");
+  reject(fault::not_found,
+         "pipeline not found: this server does not support review pipelines");
 }
 
 // -- changes: each gives the data of its answer -------------------------------

@@ -274,7 +274,8 @@ common::page_range window_of(const call& in, const std::vector<listed>& all,
                              std::size_t usual_rows) {
   const auto after = decode(base64::url, in.get("cursor"));
   if (!after)
-    reject(fault::invalid, "`cursor` is none that this server gave");
+    reject(fault::invalid,
+           "invalid `cursor`; use the value from the previous page");
   const auto behind = static_cast<std::size_t>(
       std::ranges::upper_bound(all, *after, {}, &listed::place) - all.begin());
   const auto begin =

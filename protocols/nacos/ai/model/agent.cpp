@@ -33,8 +33,8 @@ void check_name(std::string_view name) {
   const auto is_control = [](unsigned char c) { return c < ' '; };
   if (java_length(name) > name_length_max || name.starts_with(encoded_mark)
       || std::ranges::any_of(name, is_control))
-    reject(fault::invalid, "an agent's name has up to 64 visible characters, "
-                           "and does not begin with `____:`");
+    reject(fault::invalid, "an agent name must have at most 64 printable "
+                           "characters and must not start with `____:`");
 }
 
 std::string metadata_key(std::string_view member) {

@@ -87,8 +87,9 @@ void check_path(std::string_view path) {
   if (path.empty() || path.size() > path_bytes_max || path.starts_with('/')
       || path.ends_with('/') || path.contains("..")
       || std::ranges::any_of(path, is_odd))
-    reject(fault::invalid, ticked(to_utf8(path.substr(0, path_bytes_max)))
-                               + " is no path of a file within a folder");
+    reject(fault::invalid,
+           ticked(to_utf8(path.substr(0, path_bytes_max)))
+               + " is not a relative file path inside the folder");
 }
 
 std::string bytes_of(const object& resource) {
@@ -98,7 +99,7 @@ std::string bytes_of(const object& resource) {
   content.erase(content.find_last_not_of('=') + 1);
   auto bytes = decode(base64::plain, content);
   if (!bytes)
-    reject(fault::invalid, "a resource's content is no base64");
+    reject(fault::invalid, "a resource's content is not valid base64");
   return std::move(*bytes);
 }
 
@@ -193,7 +194,7 @@ object front_matter(std::string_view text) {
   int depth = 0;
   for (auto at = in.next(); at != YAML_STREAM_END_EVENT; at = in.next()) {
     if (at == YAML_NO_EVENT)
-      reject(fault::invalid, "the head of SKILL.md is no YAML");
+      reject(fault::invalid, "the front matter of SKILL.md is not valid YAML");
     if (at == YAML_MAPPING_START_EVENT || at == YAML_SEQUENCE_START_EVENT) {
       ++depth;
       continue;
@@ -346,7 +347,7 @@ std::string editor::submit(std::string version) {
   if (version.empty())
     version = required_draft();
   if (text_in(row_of(version), "status") != "draft")
-    reject(fault::invalid, "version " + ticked(version) + " is no draft");
+    reject(fault::invalid, "version " + ticked(version) + " is not a draft");
   publish(version, true, true);
   return version;
 }
@@ -386,7 +387,7 @@ void editor::bind(std::string_view label, const std::string& version) {
 void editor::unbind(std::string_view label) {
   check_word("label", label, 64, "._-");
   if (label == latest_label)
-    reject(fault::invalid, "the label `latest` can only be moved");
+    reject(fault::invalid, "the label `latest` can be moved but not removed");
   object_at(next_.index, "labels").erase(label);
 }
 
@@ -484,7 +485,7 @@ array read_tags(std::string_view tags) {
     auto list = parse_value(tags);
     if (!list.is_array()
         || !std::ranges::all_of(list.get_array(), &value::is_string))
-      reject(fault::invalid, "`bizTags` must be a list of texts");
+      reject(fault::invalid, "`bizTags` must be a list of strings");
     return std::move(list.get_array());
   }
   array out;
@@ -540,7 +541,7 @@ object prompt_content(std::string_view text, std::string_view variables,
   object out{{"template", text}, {"commitMsg", message}};
   out["variables"] = parse_value(common::blank(variables) ? "[]" : variables);
   if (!has(out, "variables"))
-    reject(fault::invalid, "`variables` is no JSON list");
+    reject(fault::invalid, "`variables` must be a JSON list");
   check_lists(out, {"variables"});
   return out;
 }
@@ -550,7 +551,7 @@ object skill_content(const object& card) {
   std::set<std::string> paths;
   for (const auto& file : files_of_skill(out))
     if (!paths.insert(file.name).second)
-      reject(fault::invalid, ticked(file.name) + " is there twice");
+      reject(fault::invalid, ticked(file.name) + " appears twice");
   return out;
 }
 

@@ -162,8 +162,8 @@ void check_word(std::string_view what, std::string_view word,
   };
   if (word.size() > bytes_max || !std::ranges::all_of(word, fits))
     reject(fault::invalid,
-           ticked(what) + " takes up to " + std::to_string(bytes_max)
-               + " letters, digits and signs of " + ticked(signs));
+           ticked(what) + " must have at most " + std::to_string(bytes_max)
+               + " letters, digits or characters from " + ticked(signs));
 }
 
 void check_version(std::string_view version) {

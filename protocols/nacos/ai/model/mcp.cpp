@@ -74,7 +74,7 @@ void check_spec(const object& spec) {
            "Version must be specified in parameter `serverSpecification`");
   check_version(version_of(spec));
   if (const auto id = text_in(spec, "id"); !id.empty() && !is_uuid(id))
-    reject(fault::invalid, "parameter `serverSpecification.id` is no UUID");
+    reject(fault::invalid, "parameter `serverSpecification.id` must be a UUID");
   if (front_ends_of(spec).size() > front_ends_max)
     reject(fault::invalid, "`frontEndpointConfigList` has more than "
                                + std::to_string(front_ends_max) + " items");

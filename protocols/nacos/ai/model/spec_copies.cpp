@@ -47,7 +47,7 @@ value& copy_at(change& next, const object& row, std::size_t number) {
 void check_room(const object& index, const object& row) {
   const auto name = text_in(index, "name");
   if (name.starts_with(encoded_mark)) // it would have another's group
-    reject(fault::invalid, "an agent spec's name does not begin with `enc.`");
+    reject(fault::invalid, "an agent spec's name must not start with `enc.`");
   if (name.size() + text_in(row, "version").size() > name_and_version_max)
     reject(fault::invalid, "an agent spec's name and version have at most "
                                + std::to_string(name_and_version_max)

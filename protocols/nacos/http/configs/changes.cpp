@@ -32,7 +32,7 @@ or_error<void> read_part(const context& c, pb::ConfigChange::Part& into) {
   if (c.request.verb == http::method::del || word == "deleteDatum")
     return {};
   if (word != "addDatum")
-    return refuse(invalid("method is neither addDatum nor deleteDatum"));
+    return refuse(invalid("method must be addDatum or deleteDatum"));
   const auto content = need(params, "content", &missing_servlet);
   if (!content)
     return refuse(content.error());

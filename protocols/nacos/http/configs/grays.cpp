@@ -53,31 +53,34 @@ or_error<std::string_view> read_name(const context& c) {
 /// by.
 or_error<gray_rule> checked(gray_rule rule) {
   if (rule.name.size() > name_bytes_max || !valid_config_name(rule.name))
-    return bad_name("grayName is up to " + std::to_string(name_bytes_max)
+    return bad_name("grayName must have at most "
+                    + std::to_string(name_bytes_max)
                     + " letters, digits and _-.:");
   if (rule.expression.size() > expression_bytes_max)
-    return bad_format("the rule is over " + std::to_string(expression_bytes_max)
-                      + " bytes");
+    return bad_format("the gray rule is longer than "
+                      + std::to_string(expression_bytes_max) + " bytes");
   if (rule.version != "1.0.0" && rule.version != "1.1.0")
-    return bad_version("grayVersion is neither 1.0.0 nor 1.1.0");
+    return bad_version("grayVersion must be 1.0.0 or 1.1.0");
   if (rule.type == config::address_rule || rule.type == config::tag_rule) {
     const bool is_beta = rule.type == config::address_rule;
     const auto name =
         is_beta ? std::string(beta_gray_name) : tag_gray_name(rule.expression);
     if (rule.name != name)
-      return bad_name("the grayName of this rule is " + name);
+      return bad_name("the grayName of this rule must be " + name);
     rule.priority = priority_max + (is_beta ? 2 : 1);
     return rule;
   }
   if (rule.type != config::label_rule)
-    return bad_version("grayType is none of beta, tag and tagv2");
+    return bad_version("grayType must be beta, tag or tagv2");
   if (rule.name == beta_gray_name || rule.name.starts_with(tag_gray_prefix))
-    return bad_name("this grayName is kept for the beta or a tag");
+    return bad_name("this grayName is reserved for beta and tag versions; "
+                    "choose another one");
   if (!config::is_label_expression(rule.expression))
-    return bad_format("a rule looks like zone=a,b&&env=test||user=vip");
+    return bad_format(
+        "the gray rule must have a form such as zone=a,b&&env=test||user=vip");
   if (rule.priority > priority_max)
-    return refuse(
-        invalid("grayPriority is over " + std::to_string(priority_max)));
+    return refuse(invalid("grayPriority must be at most "
+                          + std::to_string(priority_max)));
   return rule;
 }
 

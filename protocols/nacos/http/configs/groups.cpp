@@ -83,7 +83,9 @@ awaitable<result<std::vector<mark>>> marks_in(common::asker by,
       const auto found = model::unpack<findings>(domain, *each.what);
       if (!found || !found->refusal().empty()
           || found->ids_size() != found->times_ms_size())
-        co_return fail(errc::internal, "a partition does not list its configs");
+        co_return fail(
+            errc::internal,
+            "a partition did not return its list of configs; try again");
       is_unfinished = is_unfinished || found->is_unfinished();
       for (int i = 0; i < found->ids_size(); ++i)
         out.emplace_back(found->ids(i), found->times_ms(i));

@@ -190,8 +190,8 @@ awaitable<result<change_row>> version_after(context& c, key_view key,
   co_return model::to_history(std::move(*one.mutable_config()));
 }
 
-void write_side(json_out& json, const std::string& side,
-                const change_row& row, std::string_view author) {
+void write_side(json_out& json, const std::string& side, const change_row& row,
+                std::string_view author) {
   json.member(side + "Md5", row.md5())
       .member(side + "Content", row.content())
       .member(side + "EncryptedDataKey", row.encrypted_data_key())
@@ -298,7 +298,8 @@ handled roll_back(context& c) {
   else if (rule)
     done = co_await publish_gray(asker_of(c), form, *rule, parts_of(c).rules);
   else
-    co_return refuse(invalid("the rule of this gray version is not known"));
+    co_return refuse(
+        invalid("cannot roll back: the history entry has no valid gray rule"));
   if (!done)
     co_return refuse(write_error(done.error()));
   co_return envelope("true");

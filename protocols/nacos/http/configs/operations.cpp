@@ -117,7 +117,7 @@ handled put_capacity(context& c) {
 handled get_health(context& c) {
   if (c.node.state() == api::node_state::serving)
     co_return text_reply(200, "UP");
-  co_return text_reply(200, "DOWN:this node takes no writes now");
+  co_return text_reply(200, "DOWN:this node is not accepting writes");
 }
 
 /// What is in memory changes with the tables, so only these can be behind.

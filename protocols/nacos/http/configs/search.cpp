@@ -153,7 +153,8 @@ handled search_configs(context& c) {
   if (!found)
     co_return refused(found.error());
   if (which->size > rows_max && found->total > wanted->offset + rows_max)
-    co_return refuse(invalid("pageSize is over " + std::to_string(rows_max)));
+    co_return refuse(
+        invalid("pageSize must be at most " + std::to_string(rows_max)));
   std::string out;
   json_out json(out);
   begin_page(json, *which, found->total);
@@ -188,7 +189,7 @@ handled list_namespace(context& c) {
     if (total > listed_rows_max)
       co_return refuse(invalid("the namespace has over "
                                + std::to_string(listed_rows_max)
-                               + " configs: search it by pages"));
+                               + " configs; use a paged search"));
     for (const auto& one : found->rows) {
       begin_row(json, c, one, false);
       if (!is_v3(c))

@@ -161,8 +161,10 @@ result<std::string> write_lines(const std::vector<parcel>& all) {
     if (written.emplace(key, lines).first->second != lines
         || app.find_first_of("=\r\n") != app.npos || one.data_id == lines_name
         || one.data_id == yaml_name || is_litter({one.path(), {}}))
-      return fail(errc::invalid_argument,
-                  one.path() + " does not fit the older form; use exportV2");
+      return fail(
+          errc::invalid_argument,
+          one.path()
+              + " cannot be stored in the older export format; use exportV2");
     out += lines;
   }
   return out;
@@ -242,7 +244,7 @@ result<parcel> read_item(yaml_reader& in) {
       set_member(out, name, in.scalar());
   }
   if (in.event().type != YAML_MAPPING_END_EVENT)
-    return bad_line(yaml_name, in.line(), "a text is expected");
+    return bad_line(yaml_name, in.line(), "expected a string");
   if (blank(out.group) || blank(out.data_id) || blank(out.type))
     return bad_line(yaml_name, first_line, "needs dataId, group and type");
   const auto type = known_type(out.type);

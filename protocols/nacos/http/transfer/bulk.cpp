@@ -81,7 +81,7 @@ awaitable<result<void>> probe_one(context& c, const parcel& one,
   if (!found)
     co_return std::unexpected(found.error());
   if (*found)
-    co_return fail(errc::already_exists, "is there already");
+    co_return fail(errc::already_exists, "already exists");
   co_return result<void>{};
 }
 
@@ -172,7 +172,8 @@ result<void> check_all(std::span<const parcel> all, const destination& to) {
     const auto form = form_of(one, to);
     if (!to.caller.may(access::action::write,
                        resource_name(config_type, form.key)))
-      return fail(errc::permission_denied, "no right to write " + one.path());
+      return fail(errc::permission_denied,
+                  "no permission to write " + one.path());
     if (const auto fault = fault_of(form, to))
       return fail(errc::invalid_argument, one.path() + ": " + *fault);
     if (!paths.insert(one.path()).second)
@@ -233,7 +234,8 @@ find_ids(context& c, configs::search_request wanted) {
     const auto& rows = found->rows;
     if (wanted.offset > 0
         && (rows.empty() || !seen.contains(rows.front().record.id())))
-      co_return fail(errc::unavailable, "many configs are being deleted");
+      co_return fail(errc::unavailable, "too many configs were deleted while "
+                                        "they were being listed; try again");
     for (const auto& row : rows)
       if (seen.insert(row.record.id()).second && may_read(c, row.key))
         ids.push_back(row.record.id());
@@ -262,7 +264,7 @@ collect(context& c, std::span<const std::uint64_t> ids) {
     for (auto& one : *found) {
       if (!may_read(c, one.key))
         co_return fail(errc::permission_denied,
-                       "no right to read the config "
+                       "no permission to read the config "
                            + std::to_string(one.record.id()));
       if (!seen.insert(one.record.id()).second)
         continue;

@@ -67,8 +67,8 @@ constexpr verdict bad_archive{no_data.code_v1, no_data.text_v1, 100004,
                               "Failed to parse data"};
 constexpr verdict none_chosen{100006, "没有选择任何配置", 100006,
                               "No configuration selected"};
-constexpr verdict cut_short{500, "not all were written", 30000,
-                            "not all were written"};
+constexpr verdict cut_short{500, "not all configs were written", 30000,
+                            "not all configs were written"};
 
 response say(const context& c, const verdict& what, std::string_view cause = {},
              std::string_view data = R"({"succCount":0})") {
@@ -135,7 +135,8 @@ response report(const context& c, const verdict& success, const receipt& done,
     return say(c, success, {}, data);
   auto answer =
       say(c, cut_short,
-          std::to_string(done.written) + " were, but " + done.trouble->message,
+          std::to_string(done.written)
+              + " were written before this error: " + done.trouble->message,
           data);
   answer.status = to_api_error(*done.trouble).status;
   return answer;
@@ -154,7 +155,7 @@ or_error<destination> read_destination(const context& c,
   else if (same_letters(word, "OVERWRITE"))
     to.on_conflict = policy::overwrite;
   else if (!word.empty() && !same_letters(word, "ABORT"))
-    return refuse(invalid("policy is ABORT, SKIP or OVERWRITE"));
+    return refuse(invalid("policy must be ABORT, SKIP or OVERWRITE"));
   to.validates = truth(params.get("validate"));
   to.caller = c.request.caller;
   to.user = params.get("src_user");
@@ -190,7 +191,7 @@ std::string why_empty(const shipment& sent) {
   if (sent.unrecognized.empty())
     return {};
   return sent.unrecognized.front()
-         + " is not a file <group>/<dataId> that agrees with the metadata";
+         + " is not a <group>/<dataId> file that matches the metadata";
 }
 
 awaitable<response> import_configs(context& c) {
@@ -240,7 +241,7 @@ or_error<std::vector<clone_order>> read_orders(const http::request& request) {
     return refuse(to_api_error(body.error()));
   if (!(*body)->is(common::json_kind::array)
       || (*body)->items().size() > configs::rows_max)
-    return refuse(invalid("the body is to be a list of at most "
+    return refuse(invalid("the body must be a list of at most "
                           + std::to_string(configs::rows_max) + " configs"));
   std::vector<clone_order> orders;
   for (const auto& item : (*body)->items()) {
@@ -399,7 +400,8 @@ awaitable<response> validate(context& c) {
   if (blank(form.content))
     co_return refused(c, missing_form("content"));
   if (java_length(form.content) > rules.content_length_max)
-    co_return refused(c, invalid("the content is longer than a config may be"));
+    co_return refused(
+        c, invalid("the content exceeds the size limit of a config"));
   const auto of = configs::syntax_to_check(form, rules, true);
   if (!of)
     co_return refused(c, invalid(std::string{configs::nothing_to_check}));
@@ -423,8 +425,9 @@ awaitable<response> if_there_is_room(context& c, common::handler call) {
   static common::permits running(at_once_max);
   const common::held_permit turn(running);
   if (!turn) {
-    const error busy{errc::resource_exhausted,
-                     "too many imports, exports and clones are under way"};
+    const error busy{
+        errc::resource_exhausted,
+        "too many imports, exports and clones are running; try again later"};
     co_return refused(c, busy);
   }
   co_return co_await call(c);

@@ -56,8 +56,8 @@ result<void> check_consumer(const acc::Consumer& one) {
   if (one.app().empty())
     return refuse("appId can not be blank");
   if (!is_consumer_token(one.token()))
-    return refuse("a token has 1 to 128 characters of ASCII, no blank, and "
-                  "does not begin with apollo_pat_");
+    return refuse("a token must have 1 to 128 printable ASCII characters, "
+                  "without spaces, and must not start with apollo_pat_");
   return check_texts({{"appId", one.app()},
                       {"name", one.name()},
                       {"orgId", one.org_id()},
@@ -168,8 +168,9 @@ std::unexpected<error> no_such_user(const std::string& name) {
 result<void> change_roles(work& on, const Change::UserRoles& what) {
   const auto role = roles::role_named(what.role());
   if (!role || !is_there(on.state, role->of))
-    return fail(errc::not_found, "role not found for roleName:" + what.role()
-                                     + ", since what it is for is not there");
+    return fail(errc::not_found,
+                "role not found for roleName:" + what.role()
+                    + "; its application, cluster or namespace does not exist");
   const auto bindings = bindings_of(on.state, *role);
   for (const auto& user : what.users()) {
     // The built-in one may do everything, and stays so.
@@ -260,11 +261,11 @@ result<void> make_token(work& on, acc::UserToken wanted, acc::UserToken& out) {
     if (ended == held.end())
       return refuse("a user has at most "
                     + std::to_string(domain::user_tokens_max)
-                    + " active tokens: revoke one");
+                    + " active tokens; revoke one first");
     user_tokens::erase(on.state, encode(ended->user(), ended->id()));
   }
   if (on.state.get(token_index::id, encode("hash", wanted.hash())))
-    return refuse("that token exists");
+    return refuse("the token already exists; create another one");
   wanted.set_id(on.draw("user token"));
   on.stamp(*wanted.mutable_stamps());
   user_tokens::put(on.state, encode(wanted.user(), wanted.id()), wanted);
@@ -335,7 +336,8 @@ apollo::make_consumer(work& on, pb::apollo::access::Consumer wanted) {
   if (consumer_named(on.state, wanted.app()))
     return refuse("Consumer already exist");
   if (on.state.get(consumers_by_token::id, token_key(wanted.token())))
-    return refuse("another consumer has that token");
+    return refuse(
+        "another consumer already uses this token; choose a different one");
   const auto asked = std::exchange(*wanted.mutable_roles(), {});
   for (const auto& name : asked)
     if (const auto one = roles::role_named(name);

@@ -236,7 +236,8 @@ result<void> apollo_clients_domain::check(const change& what) {
   if (what.has_opening() && !what.opening().door().member().empty()
       && what.ByteSizeLong() <= opening_bytes_max)
     return {};
-  return apollo::refuse("neither instances nor a door, or too much of them");
+  return apollo::refuse("the update of client instances or server addresses is "
+                        "empty or too large");
 }
 
 applied apollo_clients_domain::apply(const apply_step& step,

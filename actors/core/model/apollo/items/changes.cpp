@@ -167,10 +167,12 @@ result<void> bring_items(work& on, const Piece& piece, bool covers,
   if (!in)
     return done(in);
   if (in->has_link())
-    out.add_left(piece.file() + ": it follows a config of Nacos");
+    out.add_left(piece.file() + ": the namespace is linked to a Nacos config");
   else if (!covers
            && !items::read(on.state, encode(in->id()), {}, 1).rows.empty())
-    out.add_left(piece.file() + ": it has items, and conflictAction is ignore");
+    out.add_left(
+        piece.file()
+        + ": the namespace already has items, and conflictAction is ignore");
   else
     return fill(on, *in, piece);
   return {};
@@ -240,7 +242,8 @@ result<void> check_sync(const ap::items::Sync& sync) {
   const auto each = sync.ByteSizeLong()
                     + item_bytes * static_cast<std::size_t>(sync.items_size());
   if (each * static_cast<std::size_t>(sync.targets_size()) > domain::bytes_max)
-    return refuse("too many items for so many namespaces: name fewer at once");
+    return refuse("too many items for this number of namespaces; synchronize "
+                  "fewer namespaces per request");
   return {};
 }
 
@@ -281,7 +284,7 @@ namespace muster::model {
 result<void> apollo_items_domain::check(const change& what) {
   if (what.what_case() == change::WHAT_NOT_SET || what.by().user().empty()
       || (what.has_put() && what.put().item().key().empty()))
-    return apollo::refuse("a change of items lacks its author or its subject");
+    return apollo::refuse("the item change has no operator or no target");
   if (what.ByteSizeLong() > bytes_max)
     return apollo::refuse("a change of items has at most "
                           + std::to_string(bytes_max) + " bytes");

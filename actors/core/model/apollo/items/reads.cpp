@@ -66,10 +66,11 @@ result<void> show_commits(const state_reader& state, const ap::Namespace& in,
                        && shown <= domain::bytes_max && passed <= passed_max;
               });
   if (shown > domain::bytes_max)
-    return refuse("these commits are too large for one page: lower size");
+    return refuse(
+        "these commits are too large for one page; reduce the size parameter");
   if (passed > passed_max)
-    return refuse("more than 64 MiB of commits lie before the end of this "
-                  "page: ask for newer ones");
+    return refuse("this page is more than 64 MiB deep in the commit history; "
+                  "request an earlier page");
   return {};
 }
 

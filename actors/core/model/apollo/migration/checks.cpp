@@ -28,8 +28,9 @@ public:
   result<void> outcome;
 
   void unit(const mg::Unit& one) {
-    require(one.what_case() != mg::Unit::WHAT_NOT_SET, "it is of no kind");
-    require(one.ByteSizeLong() <= unit_bytes_max, "it is too large");
+    require(one.what_case() != mg::Unit::WHAT_NOT_SET,
+            "the record has no type");
+    require(one.ByteSizeLong() <= unit_bytes_max, "the record is too large");
     if (one.has_app())
       app(one.app());
     if (one.has_definition())
@@ -62,7 +63,7 @@ public:
       for (const auto& row : rows->releases())
         release(row);
     }
-    require(count <= limits::rows_max, "a piece has too many rows");
+    require(count <= limits::rows_max, "a batch has too many rows");
     for (const auto& row : one.histories()) {
       names({row.branch()});
       require(ap::History::Operation_IsValid(row.operation()),
@@ -79,7 +80,7 @@ private:
 
   void names(std::initializer_list<std::string_view> all) {
     require(std::ranges::all_of(all, is_name),
-            "a name is not 1 to 128 digits, letters and - _ .");
+            "a name must have 1 to 128 digits, letters or - _ .");
   }
 
   void texts(std::initializer_list<std::string_view> all) {
@@ -110,7 +111,8 @@ private:
 
   void cluster(const ap::Cluster& row) {
     names({row.place().app(), row.place().cluster()});
-    require(row.place().name().empty(), "a cluster has no namespace's name");
+    require(row.place().name().empty(),
+            "a cluster record must not name a namespace");
     texts({row.comment()});
     stamps(row.stamps());
   }
@@ -118,9 +120,9 @@ private:
   void keys(const mg::Keys& all) {
     constexpr int keys_max = 100;
     names({all.app()});
-    require(all.keys_size() <= keys_max, "they are too many");
+    require(all.keys_size() <= keys_max, "there are too many access keys");
     for (const auto& row : all.keys()) {
-      require(!row.secret().empty(), "one has no secret");
+      require(!row.secret().empty(), "an access key has no secret");
       texts({row.secret()});
       stamps(row.stamps());
     }
@@ -137,7 +139,7 @@ private:
     names({place.app(), place.cluster(), place.name()});
     require(of.digest() != 0, "it has no digest");
     require(of.releases() <= releases_max, "it has too many releases");
-    require(of.main().rules().empty(), "only a branch has rules");
+    require(of.main().rules().empty(), "only a branch can have gray rules");
     if (of.has_branch()) {
       const auto& name = of.branch().place().cluster();
       names({name});
@@ -145,7 +147,8 @@ private:
               "its branch has the name of its cluster");
     }
     for (const auto* row : {&of.main(), &of.branch()}) {
-      require(!row->has_link(), "it cannot follow a config of Nacos");
+      require(!row->has_link(),
+              "a migrated namespace cannot be linked to a Nacos config");
       texts({row->locked_by()});
       stamps(row->stamps());
       stamps(row->rule_stamps());
@@ -163,7 +166,7 @@ private:
   }
 
   void item(const ap::Item& row) {
-    require(row.type() <= 3, "an item's type is none of 0 to 3");
+    require(row.type() <= 3, "an item's type must be between 0 and 3");
     texts({row.key(), row.comment()});
     stamps(row.stamps());
   }
@@ -188,7 +191,7 @@ private:
     stamps(row.stamps());
     std::set<std::string_view> seen;
     for (const auto& value : row.values())
-      require(seen.insert(value.key()).second, "a release has a key twice");
+      require(seen.insert(value.key()).second, "a release has a duplicate key");
   }
 };
 

@@ -168,7 +168,7 @@ private:
     if (!stage || stage->head().main().id() != piece.ticket())
       return refuse("another migration into " + env_ + " has begun");
     if (piece.number() != stage->pieces())
-      return refuse("a piece comes out of turn");
+      return refuse("a batch arrived out of order; run the migration again");
     if (piece.has_branch() && !stage->head().has_branch())
       return refuse("the namespace has no branch");
     stage->set_pieces(piece.number() + 1);
@@ -195,7 +195,7 @@ private:
       row.set_id(on_.draw("item"));
       const auto key = item_key(of.id(), row);
       if (on_.state.get(items::id, key))
-        return refuse("an item comes twice");
+        return refuse("the namespace has a duplicate item");
       items::put(on_.state, key, row);
       stage.set_items(stage.items() + 1);
       stage.set_item_bytes(stage.item_bytes() + bytes_of(row));
@@ -207,9 +207,9 @@ private:
     for (auto row : rows.releases()) {
       if (!is_reserved(stage, row.id())
           || on_.state.get(release_index::id, encode("id", row.id())))
-        return refuse("a release has an id that is not free for it");
+        return refuse("a release ID is already in use or was not reserved");
       if (on_.state.get(release_index::id, encode("key", of.id(), row.key())))
-        return refuse("two releases have one key");
+        return refuse("two releases have the same key");
       *row.mutable_place() = of.place();
       row.set_namespace_id(of.id());
       releases::put(on_.state, newest_first(of.id(), row.id()), row,
@@ -289,7 +289,7 @@ private:
     std::uint64_t id = 0;
     if (!page.rows.empty()
         && !key_codec::decode(page.rows.front().first, word, id))
-      corrupt("the litter of a migration does not parse");
+      corrupt("cannot parse the cleanup record of a migration");
     return id;
   }
 
@@ -344,14 +344,14 @@ result<void> apollo_migration_domain::check(const change& what) {
   if (!apollo::is_name(what.env()) || apollo::upper(what.env()) != what.env())
     return apollo::refuse("invalid env format");
   if (what.ByteSizeLong() > bytes_max + 1'024 || what.units_size() > rows_max)
-    return apollo::refuse("too much for one command");
+    return apollo::refuse("the migration request is too large for one command");
   const int jobs = (what.units().empty() ? 0 : 1) + (what.has_piece() ? 1 : 0)
                    + (what.sweeps() ? 1 : 0);
   if (jobs != 1)
     return apollo::refuse("one of units, a piece or a sweep is expected");
   if (what.units_size() > 1
       && std::ranges::any_of(what.units(), &migration::mg::Unit::has_head))
-    return apollo::refuse("a namespace comes alone");
+    return apollo::refuse("a namespace must be sent in a request of its own");
   return migration::check_piece(what.piece());
 }
 

@@ -101,7 +101,7 @@ result<void> check_room(const state_reader& state, const std::string& env,
   auto place = within(env, head.main().place());
   const auto main = namespaces::get(state, key_of(place));
   if (main && main->has_link())
-    return refuse("it follows a config of Nacos in Muster");
+    return refuse("it is linked to a Nacos config in Muster");
   if (main && !main->parent_cluster().empty())
     return refuse("its cluster has the name of a branch");
   if (!head.has_branch())
@@ -275,7 +275,7 @@ bool is_blank(const state_reader& state, const std::string& env,
 
 result<void> check_known(const state_reader& state, const mg::Unit& unit) {
   if (unit.has_grant() && !roles::role_named(unit.grant().role()))
-    return refuse("Muster knows no such role");
+    return refuse("Muster has no such role");
   if (unit.has_grant() && !callers::person_named(state, unit.grant().user()))
     return refuse("Muster has no such user");
   return {};
@@ -285,8 +285,9 @@ std::string roles_left_out(const state_reader& state, const mg::Unit& unit) {
   std::string out;
   for (const auto& name : unit.consumer().roles())
     if (!role_here(state, name))
-      out +=
-          (out.empty() ? "without roles for what is not there: " : ", ") + name;
+      out += (out.empty() ? "without the roles whose target does not exist: "
+                          : ", ")
+             + name;
   return out;
 }
 
@@ -319,16 +320,17 @@ result<void> check_owners(const state_reader& state, const std::string& env,
   if (unit.has_head()) {
     const auto& place = unit.head().main().place();
     if (!clusters::get(state, cluster_key(env, place)))
-      return refuse("its cluster is not there");
+      return refuse("its cluster does not exist");
     if (!definition_for(state, place.app(), place.name()))
-      return refuse("its definition is not there");
+      return refuse("its app namespace does not exist");
   }
   if (unit.has_grant() && !role_here(state, unit.grant().role()))
-    return refuse("what it is for is not there");
+    return refuse(
+        "the role's application, cluster or namespace does not exist");
   for (const auto* app : {&unit.definition().app(), &unit.keys().app(),
                           &unit.cluster().place().app()})
     if (!app->empty() && !apps::get(state, app_key(*app)))
-      return refuse("its application is not there");
+      return refuse("its application does not exist");
   return {};
 }
 

@@ -72,7 +72,7 @@ result<void> define_public(work& on, const nx::Change::MakeLink& wanted) {
   if (const auto known = definitions::get(
           on.state, definition_key(place.app(), place.name()))) {
     if (!known->is_public() || known->format() != format)
-      return refuse(known->name() + " is there already, and is no public "
+      return refuse(known->name() + " already exists and is not a public "
                     + "namespace of the format " + std::string(format));
     return {};
   }
@@ -156,8 +156,8 @@ result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted) {
     return std::unexpected(std::move(row.error()));
   if (row->has_link()) {
     if (to_bytes(row->link()) != to_bytes(wanted.config()))
-      return refuse("this namespace follows " + name_of(row->link())
-                    + " already: remove that link first");
+      return refuse("this namespace is already linked to "
+                    + name_of(row->link()) + "; remove that link first");
     return linked_of(on.state, std::move(*row));
   }
   if (is_used(on.state, *row))
@@ -165,7 +165,7 @@ result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted) {
                   "delete it first, or choose another name");
   if (!has_room_for_link(on.state))
     return refuse("there are " + std::to_string(links_domain::links_max)
-                  + " links already");
+                  + " links already, which is the limit; remove one first");
   *row->mutable_link() = wanted.config();
   on.stamp(*row->mutable_stamps());
   put(on, *row);

@@ -69,7 +69,7 @@ public:
     case rp::Change::WHAT_NOT_SET:
       break;
     }
-    return refuse("the change does not say what to do");
+    return refuse("the request specifies no operation");
   }
 
 private:
@@ -244,8 +244,8 @@ private:
   result<void> abandon(const rp::Change::DropBranch& how) {
     if (how.only_unreleased() && branch_.release() != 0)
       return fail(errc::permission_denied,
-                  "the branch has been released: deleting it takes the right "
-                  "to release");
+                  "the branch has been released, so deleting it requires the "
+                  "release permission");
     drop_branch(ap::History::ABANDON_GRAY_RELEASE);
     return {};
   }
@@ -276,7 +276,7 @@ result<void> check_note(const rp::Note& note) {
 
 result<void> check_change(const rp::Change& what) {
   if (what.what_case() == rp::Change::WHAT_NOT_SET)
-    return refuse("the change does not say what to do");
+    return refuse("the request specifies no operation");
   const auto& place = what.place();
   for (const auto* text : {&what.by().user(), &place.env(), &place.app(),
                            &place.cluster(), &place.name()})
@@ -288,7 +288,7 @@ result<void> check_change(const rp::Change& what) {
   if (what.branch().empty()
       && (what.has_set_rules() || what.has_merge() || what.has_drop_branch()
           || !what.publish().deleted_keys().empty()))
-    return refuse("the change names no branch");
+    return refuse("the request specifies no branch");
   for (const auto& rule : what.set_rules().rules())
     if (rule.client_app().empty())
       return refuse("each of ruleItems needs a clientAppId");

@@ -29,7 +29,7 @@ public:
     if (bytes_ <= apollo_releases_domain::page_bytes_max)
       return --room_ > 0;
     answer_.Clear();
-    answer_.set_refusal("this page is too large: ask for a smaller size");
+    answer_.set_refusal("this page is too large; reduce the size parameter");
     return false;
   }
 

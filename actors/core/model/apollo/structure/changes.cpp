@@ -205,8 +205,8 @@ create_definition(work& on, const st::NewDefinition& wanted, env_list envs) {
   if (row.is_public() && wanted.takes_prefix()) {
     if (!is_name(app->org_id()))
       return refuse("the application's orgId '" + app->org_id()
-                    + "' cannot begin a name: set appendNamespacePrefix to "
-                      "false");
+                    + "' is not a valid namespace prefix; set "
+                      "appendNamespacePrefix to false");
     row.set_name(app->org_id() + "." + row.name());
   }
   if (row.format() != "properties")
@@ -256,7 +256,8 @@ result<void> delete_namespace(work& on, const ap::Place& place) {
   if (!row)
     return std::unexpected(row.error());
   if (!row->parent_cluster().empty())
-    return refuse(place.cluster() + " is a gray branch: delete it as one");
+    return refuse(place.cluster()
+                  + " is a gray branch; delete it through the branches route");
   erase_namespace(on, *row);
   forget_namespace_roles(on, place.app(), place.name());
   return {};
@@ -322,7 +323,7 @@ result<void> perform(work& on, const st::Change& asked, st::Changed& out) {
   case st::Change::WHAT_NOT_SET:
     break;
   }
-  return refuse("the change says nothing");
+  return refuse("the request specifies no operation");
 }
 
 result<void> holds(bool condition, const char* otherwise) {
@@ -371,7 +372,7 @@ result<void> check_parts(const st::Change& asked) {
                  "value and comment of a setting may have 64 KiB together");
   default:
     return holds(asked.what_case() != st::Change::WHAT_NOT_SET,
-                 "the change says nothing");
+                 "the request specifies no operation");
   }
 }
 

@@ -160,8 +160,8 @@ result<void> find_namespaces(const state_reader& state, const st::Read& what,
     shown = show(state, row, what.with_items(), what.with_changes());
     bytes += shown.ByteSizeLong();
     if (bytes > apollo_structure_domain::shown_bytes_max)
-      return refuse("the items of this cluster are more than 32 MiB: ask with "
-                    "fillItemDetail=false, then for each namespace");
+      return refuse("the items of this cluster exceed 32 MiB; use "
+                    "fillItemDetail=false and then request each namespace");
   }
   return {};
 }
@@ -322,7 +322,7 @@ result<void> find(const state_reader& state, const st::Read& what,
     *out.mutable_settings() = settings_of(state, place.env());
     return {};
   default:
-    return refuse("this node does not know that question");
+    return refuse("this node does not support the query; upgrade it");
   }
 }
 
