@@ -66,8 +66,8 @@ def a_fresh_database_shows_every_change() -> None:
     with node_with({"db.url": url + "?currentSchema=own", "db.url.1": base.url,
                     "db.time-zone": "+08:00"}) as node:
         odd = "it's \\ $1; -- 商店"
-        publish(node, "a", "one")
-        publish(node, "a", odd, config_tags="y,x", desc="about", type="yaml")
+        publish(node, "a", "one", src_user="bob")
+        publish(node, "a", odd, config_tags="y,x", desc="about", type="yaml", src_user="cyd")
         publish(node, "a", "gray", tag="blue")
         ask(node, "POST", "/v1/console/namespaces", customNamespaceId="dev", namespaceName="Dev")
         ask(node, "POST", "/v1/auth/users", username="ann", password=USER_PASSWORD)
@@ -92,6 +92,8 @@ def a_fresh_database_shows_every_change() -> None:
             shows(base, f"SELECT * FROM {table}")
         shows(base, "SELECT op_type::text, content FROM his_config_info ORDER BY nid",
               ("I", "one"), ("U", "one"), ("I", "gray"), ("D", "gray"), ("D", odd))
+        shows(base, "SELECT ext_info::json->>'src_user' FROM his_config_info "
+              "WHERE publish_type = 'formal' ORDER BY nid", ("bob",), ("bob",), ("cyd",))
         cursor = "SELECT xmin::text FROM muster_mirror WHERE partition_id = 0"
         before = base.rows(cursor)
         for number in range(3):

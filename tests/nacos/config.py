@@ -146,7 +146,7 @@ def check_authors(writer: Server, reader: Server) -> None:
     me.put("two", srcUser="cyd")
     me.put("navy", tag="blue", srcUser="dee")
     me.data("DELETE", CONFIG)
-    me.put("anew", srcUser="eve")
+    me.put("again", srcUser="eve")
     there = me.caught_up(reader)
     nids, authors = there.changes(), ["eve", "cyd", "bob", "ann", "bob", "ann"]
     listed = there.data("GET", "/v2/cs/history/list")["pageItems"]
