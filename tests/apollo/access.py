@@ -126,7 +126,7 @@ def consumers_come_and_go() -> None:
             ("another consumer already uses this token", "", {"token": made["token"]}),
             ("without spaces", "", {"token": "a b"}),
             ("apollo_pat_", "", {"token": "apollo_pat_x"}),
-            ("administrator", "", {"token": ADMIN_TOKEN}), ("appId can not", "", {"appId": " "}),
+            ("admin-token", "", {"token": ADMIN_TOKEN}), ("appId can not", "", {"appId": " "}),
             ("user not exists", "", {"ownerName": "nobody"}), ("orgId can not", "", {"orgId": ""}),
             ("rate limit", "", {"rateLimitEnabled": True}), ("longer", "", {"name": "x" * 513}),
             ("in the future", "20010101000000", {}), ("must be a time", "20981301000000", {})]:

@@ -59,7 +59,7 @@ def items_go_from_one_namespace_to_another() -> None:
     for _ in range(2):
         imported(portal, into, b"\xef\xbb\xbf" + file.body)
         assert lines(portal, path_of(target)) == lines(portal, path_of(source))
-    for words, content in [("is empty", b""), ("not valid JSON", b"a=1"),
+    for words, content in [("is empty", b""), ("export format", b"a=1"),
                            ("be a JSON array", b"{}"),
                            ("not UTF-8", '[{"key":"中","value":""}]'.encode("gbk")),
                            ("item 2: value should", b'[{"key":"b","value":""},{"key":"c"}]')]:

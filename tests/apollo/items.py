@@ -71,7 +71,7 @@ def items_are_made_changed_paged_and_deleted() -> None:
     for status, words, method, path, body in [
             (400, "item already exists for itemKey:z", "POST", "items", item("z", "x")),
             (400, "value should not be null", "POST", "items", item("k", None)),
-            (400, "value must be a text", "POST", "items", item("k", {})),
+            (400, "value must be a string", "POST", "items", item("k", {})),
             (400, "type is invalid", "POST", "items", item("k", "v", type=4)),
             (400, "exceed 256", "POST", "items", item("k", "v", comment="c" * 257)),
             (400, "key and dataChangeCreatedBy", "POST", "items", item(" ", "v")),

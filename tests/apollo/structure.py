@@ -100,7 +100,7 @@ def an_application_is_made_found_and_changed() -> None:
 def a_bad_application_is_not_made() -> None:
     api, app = guarded(), fresh()
     bad: list[tuple[str, Any]] = [
-        ("App is null", None), ("App is null", {"app": app}), ("no JSON", b"{not json"),
+        ("App is null", None), ("App is null", {"app": app}), ("not valid JSON", b"{not json"),
         ("AppId is null or blank", {"app": described(" ")}),
         (BAD_NAME, {"app": described("a b")}), (BAD_NAME, {"app": described("a+b")}),
         ("at most 128", {"app": described("a" * 129)}),

@@ -440,7 +440,7 @@ def limits_by_files() -> None:
                 node.process.send_signal(signal.SIGHUP)
                 said_after(node, begin, expected)
 
-            hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is no whole")
+            hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is not a whole")
             assert answers(node) == 503
             hup(one_an_hour("monitor"), "ConfigQuery 1 in 3600 s (only counted)")
             assert (answers(node), answers(node)) == (404, 404)

@@ -299,9 +299,9 @@ identify(const common::context& request, audience wanted) {
   if (!is_within_rate(request, who.more->standing))
     co_return too_often("Too Many Requests, the flow is limited", asked);
   if (wanted == audience::people && who.is == visitor::kind::consumer)
-    co_return respond(
-        {errc::permission_denied, "Access is denied: consumer tokens cannot "
-                                  "use this route; authenticate as a user"});
+    co_return respond({errc::permission_denied,
+                       "Access is denied: consumer tokens cannot "
+                       "use this route; authenticate as a user"});
   co_return who;
 }
 

@@ -102,7 +102,7 @@ result<common::json_document> parse(std::string_view text) {
     return refuse("it is not UTF-8");
   auto document = common::parse_json(text);
   if (!document)
-    return refuse("it is not valid JSON in Apollo's export format: "
+    return refuse("it is not in Apollo's export format: "
                   + document.error().message);
   return document;
 }

@@ -59,7 +59,7 @@ void call::read_body() {
   if (document)
     body_ = std::move(*document);
   else
-    require(false, "the body is not valid JSON: " + document.error().message);
+    require(false, "cannot parse the body: " + document.error().message);
 }
 
 std::string call::path(std::string_view name) const {

@@ -256,7 +256,7 @@ TEST_CASE("what is no domain is refused as a suffix") {
         std::make_shared<dns::services>(none.directory, none.time),
         {.suffixes = std::move(suffixes)});
   };
-  CHECK(make({"a..b"}).error().message == "'a..b' is no domain");
+  CHECK(make({"a..b"}).error().message == "'a..b' is not a valid domain name");
   CHECK(!make({"."}));
   CHECK(!make({}));
 }

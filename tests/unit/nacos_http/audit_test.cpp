@@ -101,13 +101,13 @@ TEST_CASE("audit log: it is searched by who, what and when") {
 TEST_CASE("audit log: what cannot be read is named") {
   read_node node;
   CHECK(node.refusal("logs?startTime=2026-02-31+10:00:00")
-            .contains("startTime: '2026-02-31 10:00:00' is neither"));
+            .contains("startTime: '2026-02-31 10:00:00' must be"));
   CHECK(node.refusal("logs?endTime=soon").contains("endTime: 'soon'"));
   CHECK(node.refusal("logs?pageSize=0").contains("pageSize: '0'"));
   CHECK(node.refusal("logs?pageSize=1001").contains("from 1 to 1000"));
   CHECK(node.refusal("logs?pageNo=-1").contains("pageNo: '-1'"));
-  CHECK(node.refusal("logs?operationType=drop").contains("'drop' is none of"));
-  CHECK(node.refusal("logs/last").contains("id: 'last' is no number"));
+  CHECK(node.refusal("logs?operationType=drop").contains("'drop' must be"));
+  CHECK(node.refusal("logs/last").contains("id: 'last' is not a number"));
 }
 
 TEST_CASE("audit log: one record, and how many there are") {
