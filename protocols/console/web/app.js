@@ -30,10 +30,10 @@ function loadStyle(href) {
 async function moduleOf(page) {
   if (mustLogIn()) return import("./shell/login.js");
   const area = areas().find((one) => one.name === page.area && !one.isAbsent);
-  if (!area) return { show: () => page.head(t("No such page")) };
+  if (!area) return { show: () => page.head(t("Page not found")) };
   if (session.asksWho && area.need && !(await may(area.need))) {
     if (area.name === "overview") return { show: () => location.replace("#/configs") };
-    return { show: () => page.head(t("You may not do that.")) };
+    return { show: () => page.head(t("You do not have permission to do this.")) };
   }
   const folder = `pages/${area.name}`;
   const style = area.hasStyle && loadStyle(`ui/${folder}/style.css`);
@@ -64,7 +64,7 @@ async function showPage() {
 }
 
 addEventListener("hashchange", (event) => {
-  if (current?.hasDraft() && !confirm(t("What you have typed is not saved. Leave anyway?")))
+  if (current?.hasDraft() && !confirm(t("You have unsaved changes. Leave anyway?")))
     history.pushState(null, "", event.oldURL);
   else showPage();
 });

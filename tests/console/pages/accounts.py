@@ -36,22 +36,22 @@ def find(desk: Desk, label: str, name: str) -> None:
 def a_new_colleague(desk: Desk) -> None:
     user, role = desk.name("colleague"), desk.name("shop")
     desk.open("accounts/users")
-    off = desk.t("Accounts are off: everybody may do everything here. To switch them on:")
+    off = desk.t("Authentication is disabled, so anyone can do anything here. To enable it:")
     desk.button("New user").click()
     expect(desk.main.get_by_text(off)).to_have_count(0 if desk.cluster.is_guarded else 1)
-    desk.enter({"User": user, "Password": PASSWORD, "The password again": PASSWORD})
+    desk.enter({"User": user, "Password": PASSWORD, "Confirm password": PASSWORD})
     assert PASSWORD not in desk.line("curl") + desk.line("musterctl")
-    desk.confirm("Add the user")
+    desk.confirm("Add user")
     desk.link("Roles").click()
-    desk.button("Give a role").click()
+    desk.button("Assign a role").click()
     desk.enter({"Role": role, "User": user})
-    desk.confirm("Give the role")
+    desk.confirm("Assign role")
     find(desk, "Role", role)
     desk.main.get_by_role("link", name=role).click()
     desk.button("New permission").click()
     desk.enter({"Role": role, "Resource": "public:shop:*"})
     desk.field("Access", desk.dialog).select_option("rw")
-    desk.confirm("Add the permission")
+    desk.confirm("Add permission")
     expect(desk.row("public:shop:*")).to_contain_text(desk.t("Read and write"))
     desk.inspect()
     assert listed(desk, "role", username=user) == [{"role": role, "username": user}]
@@ -60,7 +60,7 @@ def a_new_colleague(desk: Desk) -> None:
     if not desk.cluster.is_guarded:
         return
     assert logs_in(desk, user, PASSWORD)
-    desk.link("Audit log", desk.page.get_by_label(desk.t("Areas"))).click()
+    desk.link("Audit log", desk.page.get_by_label(desk.t("Main navigation"))).click()
     desk.field("Operation").select_option("CREATE")
     desk.field("User").fill("nacos")
     desk.field("Resource").fill(role)
@@ -75,7 +75,7 @@ def hostile_names_stay_text(desk: Desk) -> None:
     desk.cluster.add_user(name, {name: "r"})
     for tab, label, press, confirm, kind, key in (
             ("permissions", "Role", "Remove", "Remove", "permission", "role"),
-            ("roles", "User", "Take", "Take the role", "role", "role"),
+            ("roles", "User", "Revoke", "Revoke role", "role", "role"),
             ("users", "User", "Delete", "Delete", "user", "username")):
         desk.open(f"accounts/{tab}")
         expect(desk.main.get_by_role("table", name=tab.title())).to_be_visible()
@@ -107,7 +107,7 @@ def the_lines_do_the_same(desk: Desk) -> None:
         run(tool, NEWPASSWORD=OTHER_PASSWORD)
         assert logs_in(desk, name, OTHER_PASSWORD)
         desk.link("Roles").click()
-        desk.button("Give a role").click()
+        desk.button("Assign a role").click()
         desk.enter({"Role": name, "User": name})
         run(tool)
         desk.link("Permissions").click()
@@ -117,10 +117,10 @@ def the_lines_do_the_same(desk: Desk) -> None:
         assert listed(desk, "permission", role=name) == [
             {"role": name, "resource": "*:*:naming/*", "action": "r"}]
         desk.link("Roles").click()
-        expect(desk.button("Give a role")).to_be_visible()
+        expect(desk.button("Assign a role")).to_be_visible()
         find(desk, "Role", name)
-        desk.button("Take").click()
-        desk.field("Take it from everybody, and delete its permissions", desk.dialog).check()
+        desk.button("Revoke").click()
+        desk.field("Revoke it from all users and delete its permissions", desk.dialog).check()
         run(tool)
         assert not listed(desk, "role", role=name) + listed(desk, "permission", role=name)
 
@@ -146,7 +146,7 @@ def nothing_is_offered_that_would_be_refused(desk: Desk) -> None:
         plain.settle()
         expect(plain.main.get_by_role("button")).to_have_count(0)
         plain.open("accounts/users")
-        expect(plain.main).to_have_text("You may not do that.")
+        expect(plain.main).to_have_text("You do not have permission to do this.")
 
 
 def own_password_and_a_token_for_scripts(desk: Desk) -> None:
@@ -155,17 +155,17 @@ def own_password_and_a_token_for_scripts(desk: Desk) -> None:
     with desk.other(user) as own:
         own.open("accounts")
         own.button("Change my password").click()
-        own.enter({"Password": OTHER_PASSWORD, "The password again": "another"})
-        own.button("Set the password", own.dialog).click()
-        expect(own.dialog.get_by_role("alert")).to_have_text("The passwords differ.")
-        own.enter({"The password again": OTHER_PASSWORD})
-        own.confirm("Set the password")
+        own.enter({"Password": OTHER_PASSWORD, "Confirm password": "another"})
+        own.button("Set password", own.dialog).click()
+        expect(own.dialog.get_by_role("alert")).to_have_text("The passwords do not match.")
+        own.enter({"Confirm password": OTHER_PASSWORD})
+        own.confirm("Set password")
         expect(own.page.get_by_text("The password was changed.")).to_be_visible()
         own.page.reload()
         own.button("Token for scripts").click()
         own.enter({"Password": PASSWORD})
         own.button("Issue a token", own.dialog).click()
-        expect(own.dialog.get_by_role("alert")).to_have_text("Wrong user or password.")
+        expect(own.dialog.get_by_role("alert")).to_have_text("Incorrect username or password.")
         own.enter({"Password": OTHER_PASSWORD})
         node = desk.cluster.nodes[0].address
         listing = f"musterctl member list --node {node}"
@@ -180,14 +180,14 @@ def own_password_and_a_token_for_scripts(desk: Desk) -> None:
 
 def reveal(desk: Desk) -> str:
     """The dialog's secret, which was nowhere in the document before."""
-    show = desk.button("Show the secret", desk.dialog)
+    show = desk.button("Show secret", desk.dialog)
     expect(show).to_be_visible()
     before = desk.page.content()
     show.click()
     code = desk.dialog.locator("[data-secret]")
     expect(code).not_to_be_empty()
     secret = code.inner_text()
-    desk.button("Hide the secret", desk.dialog).click()
+    desk.button("Hide secret", desk.dialog).click()
     expect(show).to_be_visible()
     assert secret not in before + desk.page.content()
     return secret
@@ -200,7 +200,7 @@ def consuls_tokens_and_policies(desk: Desk) -> None:
     expect(desk.row("global-management").get_by_role("button")).to_have_text(["Rules"])
     desk.button("New policy").click()
     desk.enter({"Name": policy, "Rules": 'acl = "deny"'})
-    desk.confirm("Save the policy")
+    desk.confirm("Save policy")
     desk.button("Edit", desk.row(policy)).click()
     expect(desk.field("Rules", desk.dialog)).to_have_value('acl = "deny"')
     desk.enter({"Rules": 'acl = "read"\n'})
@@ -221,13 +221,14 @@ def consuls_tokens_and_policies(desk: Desk) -> None:
     assert made["ExpirationTime"] and [one["Name"] for one in made["Policies"]] == [policy], made
     with desk.other("nacos") as reader:
         reader.open("accounts/tokens")
-        expect(reader.main).to_contain_text("This needs a Consul token that may read ACLs.")
+        expect(reader.main).to_contain_text(
+            "This page requires a Consul token with permission to read ACLs.")
         reader.field("Consul token").fill(secret)
         reader.button("Use this token").click()
         reader.button("Details", reader.row(description)).click()
         expect(reader.dialog).to_contain_text(made["AccessorID"])
         reader.settle()
-        for label in ("Show the secret", "New token", "Delete"):
+        for label in ("Show secret", "New token", "Delete"):
             expect(reader.page.get_by_role("button", name=label)).to_have_count(0)
     desk.button("Close", desk.dialog).click()
     desk.button("Delete", desk.row(description)).click()

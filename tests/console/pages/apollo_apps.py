@@ -57,7 +57,7 @@ def edit_publish_and_roll_back(browser: Browser) -> None:
         desk.button("Publish").click()
         portal.put(path, {"timeout": "300"})
         desk.button("Publish", desk.dialog).click()
-        expect(desk.dialog).to_contain_text("Somebody has changed the items")
+        expect(desk.dialog).to_contain_text("Someone else has changed the items")
         desk.button("Cancel", desk.dialog).click()
         expect(desk.row("timeout")).to_contain_text("300")
         desk.button("Publish").click()

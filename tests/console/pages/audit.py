@@ -32,7 +32,7 @@ def what_users_wrote_stays_text(desk: Desk) -> None:
     expect(desk.main).to_contain_text("No records found.")
     desk.cluster.add_user(formula, {})
     desk.cluster.log_in(formula)
-    expect(desk.row(formula)).to_contain_text("Log-in")
+    expect(desk.row(formula)).to_contain_text("Login")
     record, = download(desk)
     assert (record["operator"], record["operationType"]) == (f"'{formula}", "LOGIN"), record
     desk.button("Download as CSV").click()
@@ -70,7 +70,7 @@ def what_is_cut_says_so(desk: Desk) -> None:
     leave_a_record(desk, role)
     desk.open(f"audit?resource={role}")
     expect(desk.row(role)).to_be_visible()
-    older = desk.main.get_by_text("There are older records than were searched.")
+    older = desk.main.get_by_text("Older records were not searched.")
     expect(older).to_be_hidden()
     real = desk.cluster.api("GET", "/nacos/v3/console/audit/logs", {"resource": role}, node=0)
     firsts = iter(range(0, 100_000, 990))
@@ -84,7 +84,7 @@ def what_is_cut_says_so(desk: Desk) -> None:
 
     desk.page.route("**/api/call", next_page)
     assert [row["requestId"] for row in download(desk)] == [str(at) for at in range(10_000)]
-    expect(desk.dialog).to_contain_text("It has the newest 10,000 records.")
+    expect(desk.dialog).to_contain_text("The file contains the newest 10,000 records.")
     desk.button("Close", desk.dialog).click()
     event = json.dumps({"call": 0, "status": 200, "body": json.dumps({**real, "complete": False})})
     desk.page.route("**/api/watch",

@@ -143,7 +143,7 @@ def rolls_back_from_the_history(desk: Desk) -> None:
     for size in (1, 2, 3):
         put(desk, key, f"size={size}\n", desc=f"of {size}")
     visit(desk, "history", key)
-    changes = desk.row(desk.t("Published anew"))
+    changes = desk.row(desk.t("Updated"))
     expect(changes).to_have_count(2)
     desk.inspect()
     desk.button("Compare", changes.last).click()
@@ -193,7 +193,7 @@ def exports_and_imports(desk: Desk) -> None:
     expect_found(desk, ["app-b"])
     desk.button("Import").click()
     choose_archive(desk, Path(saved.value.path()).read_bytes())
-    desk.field("At a config that is there already", desk.dialog).select_option("SKIP")
+    desk.field("If a config already exists", desk.dialog).select_option("SKIP")
     desk.inspect()
     desk.confirm("Import")
     expect(desk.field("Skipped", desk.dialog)).to_have_text("orders/app-b")
@@ -242,7 +242,7 @@ def follows_others_and_overwrites_nothing(desk: Desk) -> None:
     expect_diff(desk, ["two"], ["theirs"])
     desk.button("Close", desk.dialog).click()
     expect(desk.button("Review and publish")).to_be_hidden()
-    desk.button("Go on with my draft").click()
+    desk.button("Continue with my draft").click()
     desk.button("Review and publish").click()
     expect_diff(desk, ["theirs"], ["mine"])
     desk.confirm("Publish")
@@ -268,7 +268,7 @@ def encrypted_values_wait_until_asked_for(desk: Desk) -> None:
         assert "SECRET" not in page, desk.page.url
 
     def expect_veiled_dialog() -> None:
-        expect(desk.button("Show it", desk.dialog)).to_be_visible()
+        expect(desk.button("Show content", desk.dialog)).to_be_visible()
         expect_hidden()
 
     key = key_of("public", desk.name("sealed"))
@@ -289,12 +289,12 @@ def encrypted_values_wait_until_asked_for(desk: Desk) -> None:
         expect_veiled_dialog()
         desk.page.keyboard.press("Escape")
     desk.button("Compare").click()
-    desk.button("Show it", desk.dialog).click()
+    desk.button("Show content", desk.dialog).click()
     expect_diff(desk, ["SECRET-2"], ["SECRET-gray"])
     visit(desk, "edit", put(desk, key_of("public", desk.name("cipher-aes")), "SECRET-3"))
-    expect(desk.button("Show it")).to_be_visible()
+    expect(desk.button("Show content")).to_be_visible()
     expect_hidden()
-    desk.button("Show it").click()
+    desk.button("Show content").click()
     expect(editor(desk)).to_have_value("SECRET-3")
 
 
@@ -307,17 +307,17 @@ def creates_and_clones_without_overwriting(desk: Desk) -> None:
     desk.field("Data ID").fill("taken.json")
     desk.button("Review and publish").click()
     desk.button("Publish", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("is there already")
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("already exists")
     desk.button("Cancel", desk.dialog).click()
     desk.field("Data ID").fill("fresh.json")
     desk.button("Review and publish").click()
     desk.confirm("Publish")
     desk.button("Clone").click()
-    desk.field("Into the namespace", desk.dialog).select_option(space)
+    desk.field("Target namespace", desk.dialog).select_option(space)
     desk.enter({"Data ID": "taken.json"})
     desk.button("Clone", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("is there already")
-    desk.field("Into the namespace", desk.dialog).select_option(other)
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("already exists")
+    desk.field("Target namespace", desk.dialog).select_option(other)
     desk.confirm("Clone")
     copy = stored(desk, key_of(other, "taken.json"))
     assert (copy["content"], copy["type"], stored(desk, taken)["content"]) == ("[2]", "json", "[1]")
@@ -328,7 +328,7 @@ def grays_by_tag_and_labels_stand_in_their_order(desk: Desk) -> None:
     visit(desk, "grays", key)
     for kind, entered in (("tagv2", {"Rule": "zone=a", "Name": "east"}), ("tag", {"Rule": "blue"})):
         desk.link("New gray release").click()
-        desk.field("Clients are chosen").select_option(kind)
+        desk.field("Select clients").select_option(kind)
         for label, value in entered.items():
             desk.field(label).fill(value)
         desk.button("Review and publish").click()
@@ -337,7 +337,7 @@ def grays_by_tag_and_labels_stand_in_their_order(desk: Desk) -> None:
     desk.link("Edit", desk.row("2. east")).click()
     editor(desk).fill("eastern")
     desk.button("Review and publish").click()
-    expect(desk.dialog).to_contain_text("This replaces the running gray release")
+    expect(desk.dialog).to_contain_text("This replaces the active gray release")
     desk.confirm("Publish")
     served = desk.cluster.api("GET", "/nacos/v3/client/cs/config", key, {"Client-Labels": "zone=a"},
                               node=0)
@@ -349,13 +349,13 @@ def a_listener_has_what_it_last_reported(desk: Desk) -> None:
     visit(desk, "listeners", key)
     node = desk.cluster.nodes[-1]
     with contextlib.closing(PushedConnection(node.host, node.sdk_port)) as sdk:
-        for md5, shown in (("", "Nothing yet"), ("0" * 32, "Reported an older one"),
+        for md5, shown in (("", "No version yet"), ("0" * 32, "Older version"),
                            (hashlib.md5(SHOP.encode()).hexdigest(), "Formal")):
             sdk.call("ConfigBatchListenRequest", {"listen": True, "configListenContexts": [
                 {"tenant": key["namespaceId"], "group": "orders", "dataId": "shop.yml",
                  "md5": md5}]})
             expect(desk.row("127.0.0.1")).to_contain_text(shown)
-    expect(says(desk, "Nobody listens to this config.")).to_be_visible()
+    expect(says(desk, "No clients are listening to this config.")).to_be_visible()
 
 
 def an_import_shows_that_it_is_under_way(desk: Desk) -> None:
@@ -369,7 +369,7 @@ def an_import_shows_that_it_is_under_way(desk: Desk) -> None:
     expect(desk.dialog.get_by_role("progressbar")).to_be_visible()
     desk.inspect()
     held[0].continue_()
-    expect(desk.dialog).to_contain_text("Result of the import")
+    expect(desk.dialog).to_contain_text("Import result")
 
 
 def an_import_that_is_not_done_says_so(desk: Desk) -> None:
@@ -379,7 +379,7 @@ def an_import_that_is_not_done_says_so(desk: Desk) -> None:
     desk.button("Import").click()
     choose_archive(desk, archive({"orders/a": "1", "orders/b": "2", "orders/c": "3"}))
     desk.button("Import", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("has stopped")
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("import stopped")
     expect(desk.field("Stopped at", desk.dialog)).to_have_text("orders/b")
     with tempfile.NamedTemporaryFile(suffix=".zip") as large:
         large.truncate(23 * 2**20 + 1)
@@ -523,7 +523,7 @@ def a_draft_outlives_a_new_log_in(desk: Desk) -> None:
     with desk.page.expect_event("dialog") as asked:
         desk.page.once("dialog", lambda question: question.accept())
         desk.link("History").click()
-    assert "not saved" in asked.value.message
+    assert "unsaved changes" in asked.value.message
     desk.link("Details").click()
     expect(editor(desk)).to_have_value("old")
 
@@ -543,7 +543,7 @@ def lines_do_the_same(desk: Desk, tool: str, folder: Path) -> None:
         f"@{HOSTILE}\r\n", "-words", "a,b", "kept"], now
     expect(desk.button("Review and publish")).to_be_hidden()
     desk.button("Clone").click()
-    desk.field("Into the namespace", desk.dialog).select_option(other)
+    desk.field("Target namespace", desk.dialog).select_option(other)
     run()
     assert stored(desk, key_of(other, "app"))["md5"] == now["md5"]
     desk.link("History").click()

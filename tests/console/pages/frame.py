@@ -22,7 +22,7 @@ def log_in_and_out_by_keyboard(desk: Desk) -> None:
         guest.field("User").fill(" nacos ")
         keys.press("Tab")
         keys.type("wrong\n")
-        expect(guest.main.get_by_role("alert").last).to_have_text("Wrong user or password.")
+        expect(guest.main.get_by_role("alert").last).to_have_text("Incorrect username or password.")
         guest.field("Password").fill(PASSWORD)
         keys.press("Enter")
         expect(guest.page.get_by_role("heading", level=1)).to_have_text("Services")
@@ -44,7 +44,7 @@ def rights_come_and_go_without_a_reload(desk: Desk) -> None:
         own.open()
         expect(own.page.get_by_role("heading", level=1)).to_have_text("Configs")
         own.settle()
-        areas = own.page.get_by_role("navigation", name="Areas").get_by_role("link")
+        areas = own.page.get_by_role("navigation", name="Main navigation").get_by_role("link")
         expect(areas).to_have_text(["Configs", "Services", "Accounts"])
         right = {"role": user, "resource": "nacos/metrics", "action": "r"}
         cluster.api("POST", "/nacos/v3/auth/permission", right)
@@ -60,7 +60,7 @@ def language_and_colours_are_kept(desk: Desk) -> None:
     desk.open()
     banner, root = desk.page.get_by_role("banner"), desk.page.locator("html")
     desk.page.keyboard.press("Tab")
-    expect(desk.button("Skip to the content", banner)).to_be_focused()
+    expect(desk.button("Skip to content", banner)).to_be_focused()
     desk.page.keyboard.press("Enter")
     expect(desk.main).to_be_focused()
     desk.button("Dark", banner).click()
@@ -81,13 +81,13 @@ def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
         told = desk.main.get_by_role("alert").last
         for first, second, said in ((PASSWORD, "other", "differ"), ("short", "short", "8")):
             desk.field("Password").fill(first)
-            desk.field("The password again").fill(second)
-            desk.button("Make the administrator").click()
+            desk.field("Confirm password").fill(second)
+            desk.button("Create administrator").click()
             expect(told).to_contain_text(said)
         desk.inspect()
-        for label in ("Password", "The password again"):
+        for label in ("Password", "Confirm password"):
             desk.field(label).fill(PASSWORD)
-        desk.button("Make the administrator").click()
+        desk.button("Create administrator").click()
         expect(desk.row("leader")).to_contain_text(node.address)
 
 
@@ -97,7 +97,7 @@ def strict_mode_offers_no_first_administrator(browser: Browser) -> None:
           contextlib.closing(Desk(browser, Cluster([node], settings), Look(), "")) as desk):
         desk.open()
         expect(desk.main).to_contain_text("Set security.initial-admin-password")
-        expect(desk.button("Make the administrator")).to_have_count(0)
+        expect(desk.button("Create administrator")).to_have_count(0)
         node.args.append(f"--security.initial-admin-password={PASSWORD}")
         node.restart()
         desk.field("User").fill("nacos")
@@ -124,7 +124,7 @@ def log_in_by_a_provider(browser: Browser) -> None:
         page = stack.enter_context(contextlib.closing(
             browser.new_context(ignore_https_errors=True, locale="en-GB"))).new_page()
         page.goto(node.console)
-        page.get_by_role("link", name="Log in with your company's account").click()
+        page.get_by_role("link", name="Log in with single sign-on").click()
         page.locator("[name=login]").fill("ann")
         page.locator("[name=password]").fill("any")
         page.get_by_role("button", name="Sign-in").click()

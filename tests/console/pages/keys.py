@@ -66,8 +66,8 @@ def edit_a_key_and_end_its_session(desk: Desk) -> None:
     desk.inspect()
     desk.main.get_by_role("link", name=holder).click()
     expect(desk.main).to_contain_text("serfHealth")
-    desk.button("End the session").click()
-    desk.confirm("End the session")
+    desk.button("End session").click()
+    desk.confirm("End session")
     desk.page.go_back()
     expect(desk.main).to_contain_text(desk.t("Not locked"))
     assert cluster.consul.get(f"/v1/session/info/{session}") == []
@@ -89,7 +89,7 @@ def odd_keys_are_found_and_changed(desk: Desk) -> None:
         assert stored(cluster, folder + name)["Value"] == HOSTILE.encode()
         desk.page.go_back()
     named(desk, "(the folder's own key)").click()
-    desk.button("Delete the key").click()
+    desk.button("Delete key").click()
     desk.confirm("Delete")
     assert len(cluster.consul.get(f"{path_of(folder)}?keys")) == len(plain) + 2
 
@@ -126,17 +126,17 @@ def values_are_not_damaged(desk: Desk) -> None:
 def nobody_is_overwritten(desk: Desk) -> None:
     cluster, key = desk.cluster, desk.name("race") + "/colour"
     desk.open(f"kv?folder={key.partition('/')[0]}")
-    expect(desk.main).to_contain_text("No key fits.")
+    expect(desk.main).to_contain_text("No keys found.")
     expect(desk.main.locator("[role=alert] p")).to_have_count(0)
     desk.button("New key").click()
     desk.enter({"Name": key, "Value": "mine"})
     cluster.consul.put(path_of(key), "theirs")
     desk.button("Create", desk.dialog).click()
-    expect(desk.dialog.get_by_role("alert")).to_contain_text("such a key already")
+    expect(desk.dialog.get_by_role("alert")).to_contain_text("key already exists")
     desk.enter({"Name": f"{key}2"})
     desk.confirm("Create")
     expect(value_of(desk)).to_have_text("mine")
-    for opens, confirms in (("Edit", "Save"), ("Delete the key", "Delete")):
+    for opens, confirms in (("Edit", "Save"), ("Delete key", "Delete")):
         desk.button(opens).click()
         cluster.consul.put(path_of(f"{key}2"), f"before {confirms}")
         expect(value_of(desk)).to_have_text(f"before {confirms}")
@@ -155,7 +155,7 @@ def a_large_folder_is_searched_and_deleted(desk: Desk) -> None:
     assert desk.main.get_by_role("row").count() < 60
     desk.field("Name begins with").fill("199")
     expect(desk.main).to_contain_text("Rows: 10")
-    desk.button("Delete the folder").click()
+    desk.button("Delete folder").click()
     desk.confirm("Delete")
     assert cluster.consul.get(f"{path_of(name)}?keys") == [f"{name}-beside"]
 
@@ -167,9 +167,9 @@ def encrypted_configs_stay_hidden(desk: Desk) -> None:
     desk.open("kv")
     for link in ("nacos/", "public/", f"{group}/", "cipher-db"):
         named(desk, link).click()
-    expect(desk.main).to_contain_text("encrypted, and hidden")
+    expect(desk.main).to_contain_text("hidden because it is encrypted")
     assert "hush" not in desk.page.content()
-    desk.button("Show the value").click()
+    desk.button("Show value").click()
     expect(value_of(desk)).to_have_text("hush-hush")
     expect(desk.button("Edit")).to_have_count(0)
 
@@ -206,24 +206,24 @@ def tokens_and_permissions_decide(desk: Desk) -> None:
 
     def offers(to: Desk, *labels: str) -> None:
         to.settle()
-        expect(to.main.get_by_role("button")).to_have_text([*labels, "Forget it"])
+        expect(to.main.get_by_role("button")).to_have_text([*labels, "Clear token"])
 
     with desk.other("nacos") as other:
         other.open(f"kv?folder={name}/")
-        expect(other.main).to_contain_text("No key fits.")
+        expect(other.main).to_contain_text("No keys found.")
         other.field("Consul token").fill(token)
         other.button("Use this token").click()
         expect(other.main.get_by_role("table").get_by_role("link")).to_have_text(["mine", "theirs"])
         offers(other)
-        for key, labels in (("mine", ["Edit", "Delete the key"]), ("theirs", [])):
+        for key, labels in (("mine", ["Edit", "Delete key"]), ("theirs", [])):
             open_key(other, f"{name}/{key}")
             expect(other.main.get_by_role("heading", level=1)).to_contain_text(key)
             offers(other, "Download", *labels)
         other.open("sessions")
         expect(other.row(name)).to_be_visible()
         offers(other)
-        other.button("Forget it").click()
-        expect(other.main).to_contain_text("No session fits.")
+        other.button("Clear token").click()
+        expect(other.main).to_contain_text("No sessions found.")
     cluster.add_user(name, {"consul/kv": "r"})
     with desk.other(name, token) as reader:
         open_key(reader, f"{name}/mine")

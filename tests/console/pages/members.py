@@ -31,15 +31,15 @@ def drain_and_take_back(desk: Desk) -> None:
         assert f"member drain {address} --wait" in desk.line("musterctl")
         desk.confirm("Drain")
         expect(remarks(desk)).to_contain_text(
-            desk.t("{address} is drained. It can be stopped, or taken back.", address=address))
+            desk.t("{address} is drained. You can stop or reactivate it.", address=address))
         now = members(cluster)[address]
         assert (now["votes"], now["leads"]) == (0, 0), now
         expect(row).to_contain_text(
-            desk.t("Holds {held}, votes in {votes}, leads {leads}", **now))
+            desk.t("Replicas: {held}, voter: {votes}, leader: {leads}", **now))
         desk.inspect()
-        expect(row.get_by_role("button")).to_have_text([desk.t("Take back"), desk.t("Remove")])
-        desk.button("Take back", row).click()
-        desk.confirm("Take back")
+        expect(row.get_by_role("button")).to_have_text([desk.t("Reactivate"), desk.t("Remove")])
+        desk.button("Reactivate", row).click()
+        desk.confirm("Reactivate")
         expect(desk.button("Drain", row)).to_be_visible()
         assert members(cluster)[address]["wish"] == "active"
     finally:
@@ -57,13 +57,13 @@ def a_fourth_node_comes_and_goes(browser: Browser) -> None:
         desk.open("cluster")
         desk.button("Add a node").click()
         desk.enter({"Address": cluster.nodes[1].address})
-        desk.button("Add the node", desk.dialog).click()
-        expect(desk.dialog.get_by_role("alert")).to_have_text("It is a member already.")
+        desk.button("Add node", desk.dialog).click()
+        expect(desk.dialog.get_by_role("alert")).to_have_text("This node is already a member.")
         desk.enter({"Address": address})
         fourth.args += desk.dialog.locator("[data-start]").inner_text().split()[-2:]
         desk.inspect()
-        desk.confirm("Add the node")
-        expect(remarks(desk)).to_contain_text(f"{address} is expected.")
+        desk.confirm("Add node")
+        expect(remarks(desk)).to_contain_text(f"{address} has not joined yet.")
         expect(desk.row(address).get_by_role("button")).to_have_text(["Remove"])
         fourth.start()
         expect(desk.button("Drain", desk.row(address))).to_be_visible()
@@ -72,11 +72,11 @@ def a_fourth_node_comes_and_goes(browser: Browser) -> None:
         with desk.other("") as there:
             there.page.goto(f"{fourth.console}/#/cluster")
             there.button("Remove", there.row(address)).click()
-            expect(there.dialog).to_contain_text("This page comes from the node that is removed")
+            expect(there.dialog).to_contain_text("This page is served by the node being removed")
             there.confirm("Remove")
-            expect(remarks(desk)).to_contain_text(f"{address} is no member any more.")
+            expect(remarks(desk)).to_contain_text(f"{address} is no longer a member.")
             assert address not in members(cluster)
-            expect(remarks(there)).to_contain_text("Go on in the console of another member")
+            expect(remarks(there)).to_contain_text("Continue in the console of another member")
             expect(there.main.get_by_role("button")).to_have_count(0)
         only_what_can_be_done_is_offered(desk)
 
@@ -101,11 +101,11 @@ def a_node_that_stands_alone(browser: Browser) -> None:
         expect(desk.main.get_by_role("button")).to_have_count(0)
         desk.inspect()
         desk.open("accounts")
-        desk.button("Make the administrator").click()
-        desk.enter({"Password": "First-admin-1", "The password again": "First-admin-1"})
-        desk.confirm("Make the administrator")
+        desk.button("Create administrator").click()
+        desk.enter({"Password": "First-admin-1", "Confirm password": "First-admin-1"})
+        desk.confirm("Create administrator")
         expect(desk.row("nacos")).to_be_visible()
-        expect(desk.button("Make the administrator")).to_have_count(0)
+        expect(desk.button("Create administrator")).to_have_count(0)
 
 
 TASKS = [drain_and_take_back]

@@ -49,7 +49,7 @@ def trouble_is_told_while_it_lasts(browser: Browser) -> None:
         expect(told).to_contain_text("these partitions have no leader: 0, 1, 2")
         desk.inspect()
         first.kill9()
-        stale = desk.page.get_by_text("What you see may be out of date")
+        stale = desk.page.get_by_text("This page may be out of date")
         expect(stale).to_be_visible()
         for node in cluster.nodes:
             node.start(wait=False)

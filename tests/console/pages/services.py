@@ -106,12 +106,12 @@ def find_an_unhealthy_instance_and_read_why(desk: Desk) -> None:
             desk.inspect()
             named(desk, f"{HERE}:{port}").click()
             expect(desk.main).to_contain_text(
-                desk.t("The connection was refused: nothing listens at that port."))
+                desk.t("The connection was refused: nothing is listening on that port."))
     named(desk, name).click()
     named(desk, f"{HERE}:8081").click()
     expect(desk.main).to_contain_text("disk /data is 97 % full")
     desk.inspect()
-    expect(desk.button("Remove the instance")).to_have_count(0)
+    expect(desk.button("Remove instance")).to_have_count(0)
 
 
 def take_an_instance_offline_and_change_it(desk: Desk) -> None:
@@ -151,7 +151,7 @@ def hostile_texts_stay_texts(desk: Desk) -> None:
     named(desk, name).click()
     desk.button("Edit", desk.row(":8080")).click()
     typed = desk.field("Metadata", desk.dialog).input_value()
-    for wrong, why in (("only=this", "not removed"), (f"{typed}\nno sign", "Line 6"),
+    for wrong, why in (("only=this", "not remove it"), (f"{typed}\nno sign", "Line 6"),
                        (f"{typed}\n__proto__=1", "twice"), ('{"a":', "JSON")):
         desk.enter({"Metadata": wrong})
         desk.button("Save", desk.dialog).click()
@@ -173,7 +173,7 @@ def a_service_is_created_changed_and_deleted(desk: Desk) -> None:
     cluster.api("PUT", f"{ADMIN}/service",
                 {**key, "selector": json.dumps(selector), "metadata": "team=b"}, node=0)
     expect(desk.main.locator("pre")).to_have_text("b")
-    desk.button("Edit the service").click()
+    desk.button("Edit service").click()
     desk.enter({"Protect threshold": "0.25"})
     desk.confirm("Save")
     expect(desk.main).to_contain_text("0.25")
@@ -185,11 +185,11 @@ def a_service_is_created_changed_and_deleted(desk: Desk) -> None:
     cluster.api("POST", f"{ADMIN}/instance", {**key, "ip": HERE, "port": 8080, "ephemeral": "true",
                                               "metadata": "external-source=consul"})
     expect(desk.row(":8080")).to_contain_text("NacosHeartbeats")
-    expect(desk.button("Delete the service")).to_have_count(0)
+    expect(desk.button("Delete service")).to_have_count(0)
     named(desk, f"{HERE}:8080").click()
-    desk.button("Remove the instance").click()
+    desk.button("Remove instance").click()
     desk.confirm("Remove")
-    desk.button("Delete the service").click()
+    desk.button("Delete service").click()
     desk.confirm("Delete")
     expect(desk.main.get_by_role("heading", level=1)).to_have_text("Services")
     assert cluster.ask("GET", f"{CONSOLE}/service", key, node=0)[0] == 404
@@ -200,7 +200,7 @@ def subscribers_of_other_nodes_are_shown(desk: Desk) -> None:
     make_service(desk.cluster, name)
     desk.open(f"services/service?name={name}")
     desk.link("Subscribers").click()
-    expect(desk.main).to_contain_text("Nobody subscribes")
+    expect(desk.main).to_contain_text("No subscribers")
     with socket.socket(type=socket.SOCK_DGRAM) as pushes:
         pushes.bind((HERE, 0))
         port = pushes.getsockname()[1]
@@ -248,7 +248,7 @@ def each_node_tells_the_last_probe(desk: Desk) -> None:
         wait_until(lambda: all(tells(node, passed=False, cause="status", number=503, port=port)
                                for node in range(3)), PATIENCE_S, "all tell of the status")
         open_instance(desk, name, port)
-        expect(desk.main).to_contain_text("the status 503")
+        expect(desk.main).to_contain_text("unexpected status 503")
         Ailing.status = 200
         expect(desk.main.get_by_text("Passing", exact=True)).to_be_visible()
         assert tells(0, passed=True, cause="")
@@ -291,9 +291,9 @@ def the_command_lines_do_the_same(desk: Desk) -> None:
         desk.run(desk.line(tool))
         await_instance(cluster, name, 8080, enabled=label == "Bring online", weight=3)
         desk.button("Cancel", desk.dialog).click()
-    desk.button("Remove the instance").click()
+    desk.button("Remove instance").click()
     desk.run(desk.line("musterctl"))
-    expect(desk.main).to_contain_text("There is no such instance.")
+    expect(desk.main).to_contain_text("This instance does not exist.")
 
 
 def a_reader_is_offered_nothing_else(desk: Desk) -> None:
@@ -306,7 +306,8 @@ def a_reader_is_offered_nothing_else(desk: Desk) -> None:
     with desk.other(reader, CONSUL_TOKEN) as other:
         def offers_nothing() -> None:
             other.settle()
-            expect(other.main.get_by_role("button").filter(has_not_text="Forget")).to_have_count(0)
+            buttons = other.main.get_by_role("button")
+            expect(buttons.filter(has_not_text="Clear token")).to_have_count(0)
 
         other.open("services")
         expect(other.row(name)).to_have_count(1)
@@ -315,10 +316,10 @@ def a_reader_is_offered_nothing_else(desk: Desk) -> None:
         expect(other.row(HERE)).to_have_count(2)
         offers_nothing()
         named(other, f"{HERE}:8080").click()
-        expect(other.main).to_contain_text("its health is set by hand")
+        expect(other.main).to_contain_text("Its health is set manually")
         offers_nothing()
         open_instance(other, name, 8081)
-        expect(other.main).to_contain_text("your account needs to read consul/health")
+        expect(other.main).to_contain_text("your account needs read permission on consul/health")
         as_reader = {"Authorization": f"Bearer {other.token}"}
     for method, path, service, status in (("GET", "probe", name, 200),
                                           ("GET", "probe", f"{name}-secret", 403),
@@ -329,7 +330,7 @@ def a_reader_is_offered_nothing_else(desk: Desk) -> None:
             assert said[0] == status, f"{below} {path} of {service}: {said}"
     with desk.other("nacos") as tokenless:
         open_instance(tokenless, name, 8081)
-        expect(tokenless.main).to_contain_text("give a Consul token")
+        expect(tokenless.main).to_contain_text("enter a Consul token")
 
 
 TASKS = [find_an_unhealthy_instance_and_read_why, take_an_instance_offline_and_change_it]

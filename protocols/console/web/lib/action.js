@@ -88,7 +88,7 @@ export function openAction(action) {
       const data = await (action.perform?.(request, entered) ?? call(request));
       // Consul and some of Nacos' routes say so with status 200.
       if (data === false)
-        throw new Error(t("It was not done: somebody else may have been faster."));
+        throw new Error(t("The change was not applied. Someone else may have changed this first."));
       box.close();
       toast(action.success);
       refresh();

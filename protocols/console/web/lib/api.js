@@ -75,7 +75,8 @@ export function unwrap(status, body) {
   const isWrapped = typeof said?.code === "number" && "data" in said;
   if (status < 400 && !isWrapped) return said;
   if (status < 400 && (said.code === 0 || said.code === 200)) return said.data;
-  if (/authorization failed/.test(body)) throw new Refusal(403, t("You may not do that."));
+  if (/authorization failed/.test(body))
+    throw new Refusal(403, t("You do not have permission to do this."));
   const detail = typeof said?.data === "string" && said.data;
   throw new Refusal(status, detail || said?.message || body || `HTTP ${status}`, said?.data);
 }
@@ -92,7 +93,7 @@ export async function send(method, name, json, signal) {
   try {
     return await fetch(`ui/api/${name}`, { method, headers, body: JSON.stringify(json), signal });
   } catch {
-    throw new Refusal(0, t("The node does not answer."));
+    throw new Refusal(0, t("The node is not responding."));
   }
 }
 
@@ -122,7 +123,7 @@ export function transfer(wanted, onProgress) {
     request.upload.onprogress = (event) => onProgress("up", event.loaded, event.total);
     request.onprogress = (event) => onProgress("down", event.loaded, event.total);
     request.onload = () => resolve({ status: request.status, content: request.response });
-    request.onerror = () => reject(new Refusal(0, t("The node does not answer.")));
+    request.onerror = () => reject(new Refusal(0, t("The node is not responding.")));
     request.send(JSON.stringify(onTheWire(wanted)));
   });
 }

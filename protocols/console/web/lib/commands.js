@@ -139,7 +139,7 @@ export function commandBox() {
   /** @param {string} tool */
   const one = (tool) => {
     const code = h("pre", { tabindex: 0, dir: "ltr", "data-tool": tool });
-    const label = t("Copy the line of {tool}", { tool });
+    const label = t("Copy the {tool} command", { tool });
     return {
       code,
       row: h(
@@ -151,7 +151,7 @@ export function commandBox() {
     };
   };
   const [musterctl, curl] = [one("musterctl"), one("curl")];
-  const title = h("p", { class: "dim" }, t("The same from a shell"));
+  const title = h("p", { class: "dim" }, t("Equivalent commands"));
   return {
     element: h("div", { class: "commands" }, title, musterctl.row, curl.row),
     /**

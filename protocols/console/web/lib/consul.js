@@ -9,11 +9,11 @@ import { t } from "./words.js";
 export function consulTokenBar() {
   if (!session.consul?.hasAcl) return null;
   if (session.consul.token) {
-    const forget = button(t("Forget it"), () => changeCookie("DELETE", "consul-token"));
+    const forget = button(t("Clear token"), () => changeCookie("DELETE", "consul-token"));
     return h(
       "p",
       { class: "notice row" },
-      t("Consul's data are shown as your token allows."),
+      t("You see the Consul data that your token allows."),
       forget,
     );
   }

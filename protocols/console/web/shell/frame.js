@@ -27,8 +27,8 @@ export function areas() {
     { name: "configs", label: t("Configs"), hasStyle: true },
     { name: "services", label: t("Services") },
     { name: "namespaces", label: t("Namespaces"), need: spaces },
-    { name: "kv", label: t("Keys"), isAbsent, need: { path: "/v1/kv/" } },
-    { name: "sessions", label: t("Sessions"), isAbsent, need: { path: "/v1/session/list" } },
+    { name: "kv", label: t("Consul KV"), isAbsent, need: { path: "/v1/kv/" } },
+    { name: "sessions", label: t("Consul sessions"), isAbsent, need: { path: "/v1/session/list" } },
     { name: "apollo", label: t("Apollo apps"), hasStyle: true, isAbsent: !session.apolloPort },
     { name: "accounts", label: t("Accounts") },
     {
@@ -80,7 +80,7 @@ document.body.prepend(header, nav, stale, main);
 
 connection.addEventListener("up", () => fill(stale));
 connection.addEventListener("down", () => {
-  const lost = t("The node does not answer. What you see may be out of date; trying again.");
+  const lost = t("The node is not responding. This page may be out of date. Retrying…");
   if (!stale.firstChild) fill(stale, h("p", { class: "notice warn" }, lost));
 });
 
@@ -88,7 +88,7 @@ export function drawFrame() {
   const logOut = () => changeCookie("DELETE", "session");
   fill(
     header,
-    button(t("Skip to the content"), () => main.focus(), { class: "skip" }),
+    button(t("Skip to content"), () => main.focus(), { class: "skip" }),
     h("a", { class: "brand", href: "#/" }, h("img", { src: "ui/icon.svg", alt: "" }), "Muster"),
     h("span", { class: "dim node" }, session.address),
     session.user && h("span", { class: "user" }, text(session.user)),
@@ -96,7 +96,7 @@ export function drawFrame() {
     themeSwitch(),
     session.user && button(t("Log out"), logOut),
   );
-  nav.ariaLabel = t("Areas");
+  nav.ariaLabel = t("Main navigation");
   nav.hidden = mustLogIn();
   const offered = mustLogIn() ? [] : areas().filter((area) => !area.isAbsent);
   fill(

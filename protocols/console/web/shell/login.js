@@ -20,7 +20,7 @@ function formFor(label, work, ...parts) {
     event.preventDefault();
     fill(problem);
     work(valuesOf(form)).catch((error) => {
-      const said = error.status === 403 ? t("Wrong user or password.") : messageOf(error);
+      const said = error.status === 403 ? t("Incorrect username or password.") : messageOf(error);
       fill(problem, h("p", { class: "notice bad" }, said));
     });
   });
@@ -50,15 +50,15 @@ function firstAdminForm() {
   const commands = commandBox();
   commands.show(firstAdmin(""), { words: ["user", "add", "--first-admin", "--ask-password"] });
   return formFor(
-    t("Make the administrator"),
+    t("Create administrator"),
     async (entered) => {
-      if (entered.password !== entered.again) throw new Error(t("The passwords differ."));
+      if (entered.password !== entered.again) throw new Error(t("The passwords do not match."));
       const { username } = await call(firstAdmin(entered.password));
       await changeCookie("POST", "session", { username, password: entered.password });
     },
-    h("p", {}, t("There is no account yet. Choose the password of the administrator, nacos.")),
+    h("p", {}, t("There are no accounts yet. Choose a password for the administrator, nacos.")),
     password("password", t("Password"), "new-password"),
-    password("again", t("The password again"), "new-password"),
+    password("again", t("Confirm password"), "new-password"),
     commands.element,
   );
 }
@@ -72,7 +72,7 @@ function loginForm() {
     password("password", t("Password"), "current-password"),
   );
   if (session.providerUrl)
-    form.append(h("a", { href: session.providerUrl }, t("Log in with your company's account")));
+    form.append(h("a", { href: session.providerUrl }, t("Log in with single sign-on")));
   return form;
 }
 

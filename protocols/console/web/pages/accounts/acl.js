@@ -30,7 +30,9 @@ export const isBuiltIn = (id) => id.startsWith("00000000-0000-0000-0000-00000000
 export async function admit(page, path) {
   page.body.append(consulTokenBar() ?? "");
   if (await may({ path, acl: { Resource: "acl", Access: "read" } })) return true;
-  page.body.append(h("p", { class: "dim" }, t("This needs a Consul token that may read ACLs.")));
+  page.body.append(
+    h("p", { class: "dim" }, t("This page requires a Consul token with permission to read ACLs.")),
+  );
   return false;
 }
 

@@ -44,16 +44,16 @@ function parts() {
 
 const firstAdmin = () =>
   passwordAction({
-    title: t("Make the administrator"),
-    confirm: t("Make the administrator"),
+    title: t("Create administrator"),
+    confirm: t("Create administrator"),
     about: h(
       "p",
       {},
-      t("There is no account yet. Choose the password of the administrator, nacos."),
+      t("There are no accounts yet. Choose a password for the administrator, nacos."),
     ),
     request: () => ({ method: "POST", path: `${auth}/user/admin` }),
     words: () => ["user", "add", "--first-admin", "--ask-password"],
-    success: t("The administrator was made."),
+    success: t("The administrator was created."),
     onDone: loadSession,
   });
 
@@ -62,17 +62,13 @@ function switchedOff() {
   return h(
     "div",
     { class: "notice warn stack tight" },
-    h("p", {}, t("Accounts are off: everybody may do everything here. To switch them on:")),
+    h("p", {}, t("Authentication is disabled, so anyone can do anything here. To enable it:")),
     h(
       "ol",
       { class: "stack tight" },
-      !session.hasAdmin && h("li", {}, actionButton(t("Make the administrator"), need, firstAdmin)),
-      h("li", {}, t("Give each client a user, a role and permissions. You can do so now.")),
-      h(
-        "li",
-        {},
-        t("Set core.auth.enabled=true on all nodes, and restart them one after the other."),
-      ),
+      !session.hasAdmin && h("li", {}, actionButton(t("Create administrator"), need, firstAdmin)),
+      h("li", {}, t("Create a user, a role and permissions for each client. You can do this now.")),
+      h("li", {}, t("Set core.auth.enabled=true on all nodes, and restart them one at a time.")),
     ),
   );
 }
@@ -81,9 +77,9 @@ function switchedOff() {
 export async function show(page) {
   const all = parts();
   const current = page.sub ? all.find((one) => one.sub === page.sub) : all[0];
-  if (!current) return page.head(t("No such page"));
+  if (!current) return page.head(t("Page not found"));
   if (session.asksWho && current.path && !(await may({ path: current.path })))
-    return page.head(t("You may not do that."));
+    return page.head(t("You do not have permission to do this."));
   if (page.signal.aborted) return;
   page.head(t("Accounts"));
   const links = all.map(({ sub, label, path }) => ({

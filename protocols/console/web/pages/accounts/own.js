@@ -22,7 +22,7 @@ function issueToken() {
     about: h(
       "p",
       {},
-      t("It may do all that you may, until it expires or you change your password."),
+      t("The token has all your permissions until it expires or you change your password."),
     ),
     fields: [
       { name: "password", label: t("Password"), type: "password", required: true, attributes },
@@ -31,7 +31,7 @@ function issueToken() {
     musterctl: () => ({ words: ["login", "--user", username], input: { shell: '"$PASSWORD"' } }),
     perform: (wanted) =>
       call(wanted).catch((why) => {
-        throw why.status === 403 ? new Error(t("Wrong user or password.")) : why;
+        throw why.status === 403 ? new Error(t("Incorrect username or password.")) : why;
       }),
     success: t("The token was issued."),
     onDone: ({ accessToken, tokenTtl }) =>
@@ -52,14 +52,14 @@ export function showOwn(page) {
     { title: t("Resource"), cell: (row) => row.resource },
     { title: t("Access"), width: "130px", cell: (row) => accessName(row.action) },
   ];
-  const empty = t("You have no permissions yet. An administrator can give you some.");
+  const empty = t("You have no permissions yet. Ask an administrator to grant them.");
   const permissions = table({ label: t("My permissions"), empty, columns });
   const everything = h(
     "p",
     {},
     badge(t("Administrator"), "good"),
     " ",
-    t("You may do everything."),
+    t("You have all permissions."),
   );
   const draw = () => {
     permissions.show(session.permissions);
@@ -77,7 +77,8 @@ export function showOwn(page) {
   page.body.append(
     card(
       text(user),
-      isFromElsewhere(user) && h("p", {}, t("Your password is kept by your company, not here.")),
+      isFromElsewhere(user) &&
+        h("p", {}, t("Your password is managed by your organization's identity provider.")),
       h("div", { class: "row" }, buttons),
     ),
     card(t("My permissions"), everything, permissions.element),

@@ -33,7 +33,7 @@ export function passwordAction({ parameter = "password", words, ...action }) {
     attributes: { autocomplete: "new-password" },
   });
   const hint = t(
-    "Unless set otherwise: 8 characters or more, of three of these: a–z, A–Z, digits, others.",
+    "By default: at least 8 characters, including three of a–z, A–Z, digits and other characters.",
   );
   /** @param {Entered} entered */
   const request = (entered) => {
@@ -46,7 +46,7 @@ export function passwordAction({ parameter = "password", words, ...action }) {
     fields: [
       ...(action.fields ?? []),
       { name: "password", label: t("Password"), hint, ...secret },
-      { name: "again", label: t("The password again"), ...secret },
+      { name: "again", label: t("Confirm password"), ...secret },
     ],
     request,
     musterctl(entered) {
@@ -55,9 +55,9 @@ export function passwordAction({ parameter = "password", words, ...action }) {
     },
     // Not in `request`, which would hide the command lines while the password is typed.
     async perform(wanted, entered) {
-      if (entered.password !== entered.again) throw new Error(t("The passwords differ."));
+      if (entered.password !== entered.again) throw new Error(t("The passwords do not match."));
       // The server would draw one for the first administrator.
-      if (!entered.password.trim()) throw new Error(t("Blanks alone are no password."));
+      if (!entered.password.trim()) throw new Error(t("A password cannot consist only of spaces."));
       return action.perform ? action.perform(wanted, entered) : call(wanted);
     },
   };
@@ -68,13 +68,17 @@ export function newPassword(username) {
   const isOwn = username === session.user;
   return passwordAction({
     title: t("New password for {user}", { user: username }),
-    confirm: t("Set the password"),
+    confirm: t("Set password"),
     about: h(
       "p",
       {},
       isOwn
-        ? t("All your tokens end, in scripts and other browsers too. Here you stay logged in.")
-        : t("All tokens of this user end. Clients that log in with the old password are refused."),
+        ? t(
+            "All your tokens are revoked, including those in scripts and other browsers. You stay logged in here.",
+          )
+        : t(
+            "All tokens of this user are revoked. Clients can no longer log in with the old password.",
+          ),
     ),
     parameter: "newPassword",
     request: () => ({ method: "PUT", path: `${auth}/user`, form: { username } }),
@@ -83,7 +87,7 @@ export function newPassword(username) {
       await call(wanted);
       if (!isOwn) return;
       await changeCookie("POST", "session", { username, password }).catch(() =>
-        toast(t("Log in again, with the new password.")),
+        toast(t("Log in again with the new password.")),
       );
     },
     success: t("The password was changed."),

@@ -26,21 +26,21 @@ export const accessName = (action) => new Map(accesses()).get(action) ?? action;
 const examples = () => [
   ["public:*:*", t("everything in the namespace public")],
   ["*:*:naming/*", t("all services")],
-  ["dev:orders:config/app*", t("configs of one group whose names begin with app")],
+  ["dev:orders:config/app*", t("configs in one group whose names begin with app")],
   ["nacos/metrics", t("metrics and the overview")],
-  ["nacos/admin", t("operating the server: log levels, switches, connections")],
-  ["muster/cluster", t("the members of the cluster")],
-  ["consul/kv", t("Consul's keys in this console")],
-  ["consul/sessions", t("Consul's sessions in this console")],
-  ["consul/health", t("Consul's checks in this console")],
-  ["consul/acl", t("Consul's tokens and policies in this console")],
+  ["nacos/admin", t("server operations: log levels, switches, connections")],
+  ["muster/cluster", t("cluster members")],
+  ["consul/kv", t("Consul KV in this console")],
+  ["consul/sessions", t("Consul sessions in this console")],
+  ["consul/health", t("Consul health checks in this console")],
+  ["consul/acl", t("Consul tokens and policies in this console")],
 ];
 
 const help = () =>
   h(
     "details",
     {},
-    h("summary", {}, t("Examples and fixed names")),
+    h("summary", {}, t("Examples and predefined resources")),
     h(
       "ul",
       {},
@@ -49,7 +49,7 @@ const help = () =>
     h(
       "p",
       {},
-      t("Users, roles, permissions, namespaces and the audit log are for administrators alone."),
+      t("Only administrators can manage users, roles, permissions, namespaces and the audit log."),
     ),
   );
 
@@ -67,12 +67,12 @@ function addPermission() {
   const offers = examples().map(([value, meaning]) => h("option", { value }, meaning));
   return {
     title: t("New permission"),
-    confirm: t("Add the permission"),
+    confirm: t("Add permission"),
     about: [help(), roles.list, h("datalist", { id: "known-resources" }, offers)],
     fields: [
       {
         ...roles.field,
-        hint: t("One that some user has."),
+        hint: t("The role must already be assigned to a user."),
         attributes: { ...roles.field.attributes, autofocus: true },
       },
       {
@@ -80,7 +80,7 @@ function addPermission() {
         label: t("Resource"),
         required: true,
         hint: t(
-          "namespace:group:type/name, where type is config or naming and * stands for any text; or a fixed name.",
+          "Either namespace:group:type/name, where type is config or naming and * is a wildcard, or a predefined resource.",
         ),
         attributes: { list: "known-resources", autocapitalize: "none" },
       },
@@ -97,7 +97,7 @@ function addPermission() {
  * @returns {Action}
  */
 const removePermission = (permission) => ({
-  title: t("Remove the permission"),
+  title: t("Remove permission"),
   confirm: t("Remove"),
   isDangerous: true,
   about: [
@@ -106,7 +106,7 @@ const removePermission = (permission) => ({
       [t("Resource"), permission.resource],
       [t("Access"), accessName(permission.action)],
     ]),
-    h("p", {}, t("It ends at once for all who have the role.")),
+    h("p", {}, t("All users with this role lose the permission immediately.")),
   ],
   request: () => ({ method: "DELETE", path, query: permission }),
   musterctl: () => commandOf("remove", permission),

@@ -21,8 +21,8 @@ const pathOf = (policy) => `${path}/${policy.ID}`;
  */
 const putPolicy = (policy) => ({
   title: policy ? t("Policy {name}", { name: policy.Name }) : t("New policy"),
-  confirm: t("Save the policy"),
-  about: policy && h("p", {}, t("A change counts at once for all tokens that have the policy.")),
+  confirm: t("Save policy"),
+  about: policy && h("p", {}, t("Changes apply immediately to all tokens that have this policy.")),
   fields: [
     { name: "Name", label: t("Name"), value: policy?.Name, required: true },
     { name: "Description", label: t("Description"), value: policy?.Description },
@@ -31,7 +31,7 @@ const putPolicy = (policy) => ({
       label: t("Rules"),
       type: "textarea",
       value: policy?.Rules,
-      hint: t("In HCL or JSON, such as: {example}", {
+      hint: t("HCL or JSON, for example: {example}", {
         example: 'key_prefix "shop/" { policy = "write" }',
       }),
       attributes: { rows: 10, dir: "ltr" },
@@ -50,10 +50,10 @@ const putPolicy = (policy) => ({
  * @returns {Action}
  */
 const deletePolicy = (policy) => ({
-  title: t("Delete the policy {name}", { name: policy.Name }),
+  title: t("Delete policy {name}", { name: policy.Name }),
   confirm: t("Delete"),
   isDangerous: true,
-  about: h("p", {}, t("Tokens and roles that have it lose what it allows, at once.")),
+  about: h("p", {}, t("Tokens and roles that have this policy lose its permissions immediately.")),
   request: () => ({ method: "DELETE", path: pathOf(policy) }),
   success: t("The policy was deleted."),
 });

@@ -17,10 +17,10 @@ const path = `${auth}/role`;
 function giveRole() {
   const [roles, users] = [nameField("role", t("Role")), nameField("user", t("User"))];
   return {
-    title: t("Give a role"),
-    confirm: t("Give the role"),
+    title: t("Assign a role"),
+    confirm: t("Assign role"),
     about: [
-      h("p", {}, t("A new name makes a new role, which has no permissions yet.")),
+      h("p", {}, t("Enter a new name to create a role. A new role has no permissions.")),
       roles.list,
       users.list,
     ],
@@ -28,7 +28,7 @@ function giveRole() {
     request: ({ role, username }) => ({ method: "POST", path, form: { role, username } }),
     musterctl: ({ role, username }) =>
       isArgument(role) ? { words: ["role", "add", role, "--user", username] } : undefined,
-    success: t("The role was given."),
+    success: t("The role was assigned."),
   };
 }
 
@@ -37,19 +37,19 @@ function giveRole() {
  * @returns {Action}
  */
 const takeRole = ({ role, username }) => ({
-  title: t("Take the role"),
-  confirm: t("Take the role"),
+  title: t("Revoke role"),
+  confirm: t("Revoke role"),
   isDangerous: true,
   about: [
     facts([
       [t("Role"), role],
       [t("User"), username],
     ]),
-    h("p", {}, t("What the role allows ends for this user at once.")),
+    h("p", {}, t("The user loses the permissions of this role immediately.")),
     field({
       name: "all",
       type: "checkbox",
-      label: t("Take it from everybody, and delete its permissions"),
+      label: t("Revoke it from all users and delete its permissions"),
     }),
   ],
   request: ({ all }) => ({
@@ -61,14 +61,14 @@ const takeRole = ({ role, username }) => ({
     isArgument(role)
       ? { words: ["role", "remove", role, ...(all === "true" ? ["--all"] : ["--user", username])] }
       : undefined,
-  success: t("The role was taken."),
+  success: t("The role was revoked."),
 });
 
 /** @param {import("../../lib/page.js").Page} page */
 export function showRoles(page) {
   page.head(
     t("Accounts"),
-    actionButton(t("Give a role"), { method: "POST", path }, giveRole, { class: "primary" }),
+    actionButton(t("Assign a role"), { method: "POST", path }, giveRole, { class: "primary" }),
   );
   /** @type {LongTable<Binding>} */
   const bindings = new LongTable(page, {
@@ -88,7 +88,7 @@ export function showRoles(page) {
         width: "90px",
         cell: (row) =>
           row.role !== adminRole &&
-          actionButton(t("Take"), { method: "DELETE", path }, () => takeRole(row)),
+          actionButton(t("Revoke"), { method: "DELETE", path }, () => takeRole(row)),
       },
     ],
   });

@@ -14,13 +14,13 @@ export function secretBox(get) {
     button(t("Copy"), () => copy(code)),
   );
   const problem = h("div", { role: "alert" });
-  const toggle = button(t("Show the secret"), async () => {
+  const toggle = button(t("Show secret"), async () => {
     fill(problem);
     try {
       const secret = shown.hidden && (await get());
       fill(code, secret);
       shown.hidden = secret === false;
-      fill(toggle, shown.hidden ? t("Show the secret") : t("Hide the secret"));
+      fill(toggle, shown.hidden ? t("Show secret") : t("Hide secret"));
     } catch (error) {
       fill(problem, h("p", { class: "notice bad" }, messageOf(error)));
     }
@@ -36,9 +36,12 @@ export const shellAdvice = (variable) => [
   h(
     "p",
     {},
-    t("The command lines shown here read it from {variable}. Run this, and paste it:", {
-      variable,
-    }),
+    t(
+      "The commands in this console read the token from {variable}. Run this, then paste the token:",
+      {
+        variable,
+      },
+    ),
   ),
   h("p", {}, h("code", {}, `read -rs ${variable} && export ${variable}`)),
 ];

@@ -107,10 +107,10 @@ const createToken = (policies) => ({
  * @returns {Action}
  */
 const deleteToken = (token) => ({
-  title: t("Delete the token"),
+  title: t("Delete token"),
   confirm: t("Delete"),
   isDangerous: true,
-  about: [factsOf(token), h("p", {}, t("Whoever uses it is refused from now on."))],
+  about: [factsOf(token), h("p", {}, t("Requests with this token will be rejected."))],
   request: () => ({ method: "DELETE", path: pathOf(token.id) }),
   success: t("The token was deleted."),
 });

@@ -15,8 +15,8 @@ const path = `${auth}/user`;
 const addUser = () =>
   passwordAction({
     title: t("New user"),
-    confirm: t("Add the user"),
-    about: h("p", {}, t("A new user may do nothing until given a role with permissions.")),
+    confirm: t("Add user"),
+    about: h("p", {}, t("A new user has no access until you assign a role that has permissions.")),
     fields: [
       {
         name: "username",
@@ -36,13 +36,13 @@ const addUser = () =>
  * @returns {import("../../lib/action.js").Action}
  */
 const deleteUser = (username) => ({
-  title: t("Delete the user {user}", { user: username }),
+  title: t("Delete user {user}", { user: username }),
   confirm: t("Delete"),
   isDangerous: true,
   about: h(
     "p",
     {},
-    t("The user's roles and tokens end at once. The permissions of the roles stay."),
+    t("The user's roles and tokens are revoked immediately. The roles keep their permissions."),
   ),
   request: () => ({ method: "DELETE", path, query: { username } }),
   musterctl: () => (isArgument(username) ? { words: ["user", "remove", username] } : undefined),
@@ -77,7 +77,7 @@ export function showUsers(page) {
         cell: ({ username, isAdmin }) =>
           isAdmin
             ? badge(t("Administrator"), "good")
-            : h("a", { href: href("accounts/roles", { username }) }, t("Show the roles")),
+            : h("a", { href: href("accounts/roles", { username }) }, t("Show roles")),
       },
       { title: t("Actions"), width: "215px", cell: buttonsOf },
     ],

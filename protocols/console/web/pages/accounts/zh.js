@@ -1,54 +1,55 @@
 export default {
-  "A change counts at once for all tokens that have the policy.":
+  "Changes apply immediately to all tokens that have this policy.":
     "修改对使用此策略的所有令牌立即生效。",
-  "A new name makes a new role, which has no permissions yet.":
+  "Enter a new name to create a role. A new role has no permissions.":
     "输入新名称即创建新角色，新角色还没有任何权限。",
-  "A new user may do nothing until given a role with permissions.":
+  "A new user has no access until you assign a role that has permissions.":
     "新用户在绑定带有权限的角色之前不能执行任何操作。",
   Access: "动作",
   "Accessor ID": "Accessor ID",
-  "Accounts are off: everybody may do everything here. To switch them on:":
+  "Authentication is disabled, so anyone can do anything here. To enable it:":
     "鉴权未开启：任何人都可以执行任何操作。开启步骤：",
   Actions: "操作",
-  "Add the permission": "添加",
-  "Add the user": "添加用户",
+  "Add permission": "添加",
+  "Add user": "添加用户",
   Administrator: "管理员",
-  "All tokens of this user end. Clients that log in with the old password are refused.":
+  "All tokens of this user are revoked. Clients can no longer log in with the old password.":
     "该用户的所有令牌都将失效，使用旧密码登录的客户端会被拒绝。",
-  "All your tokens end, in scripts and other browsers too. Here you stay logged in.":
+  "All your tokens are revoked, including those in scripts and other browsers. You stay logged in here.":
     "您的所有令牌都将失效，包括脚本和其他浏览器中的；当前页面保持登录。",
-  "Blanks alone are no password.": "密码不能只有空格。",
+  "A password cannot consist only of spaces.": "密码不能只有空格。",
   "Change my password": "修改我的密码",
   "Consul policies": "Consul 策略",
   "Consul tokens": "Consul 令牌",
-  "Consul's checks in this console": "本控制台中的 Consul 健康检查",
-  "Consul's keys in this console": "本控制台中的 Consul 键值",
-  "Consul's sessions in this console": "本控制台中的 Consul 会话",
-  "Consul's tokens and policies in this console": "本控制台中的 Consul 令牌和策略",
+  "Consul health checks in this console": "本控制台中的 Consul 健康检查",
+  "Consul KV in this console": "本控制台中的 Consul 键值",
+  "Consul sessions in this console": "本控制台中的 Consul 会话",
+  "Consul tokens and policies in this console": "本控制台中的 Consul 令牌和策略",
   Delete: "删除",
-  "Delete the policy {name}": "删除策略 {name}",
-  "Delete the token": "删除令牌",
-  "Delete the user {user}": "删除用户 {user}",
+  "Delete policy {name}": "删除策略 {name}",
+  "Delete token": "删除令牌",
+  "Delete user {user}": "删除用户 {user}",
   Description: "描述",
   Details: "详情",
   Edit: "编辑",
-  "Examples and fixed names": "示例与固定资源名",
+  "Examples and predefined resources": "示例与固定资源名",
   Expires: "过期时间",
-  "Give a role": "绑定角色",
-  "Give each client a user, a role and permissions. You can do so now.":
+  "Assign a role": "绑定角色",
+  "Create a user, a role and permissions for each client. You can do this now.":
     "为每个客户端创建用户、角色和权限，现在就可以准备。",
-  "Give the role": "绑定",
-  "Hide the secret": "隐藏密钥",
+  "Assign role": "绑定",
+  "Hide secret": "隐藏密钥",
   "In 24 hours": "24 小时后",
   "In 8 hours": "8 小时后",
-  "In HCL or JSON, such as: {example}": "HCL 或 JSON 格式，例如：{example}",
+  "HCL or JSON, for example: {example}": "HCL 或 JSON 格式，例如：{example}",
   "In an hour": "1 小时后",
   "Issue a token": "签发令牌",
   Issued: "签发时间",
-  "It ends at once for all who have the role.": "拥有此角色的所有用户立即失去该权限。",
-  "It may do all that you may, until it expires or you change your password.":
+  "All users with this role lose the permission immediately.":
+    "拥有此角色的所有用户立即失去该权限。",
+  "The token has all your permissions until it expires or you change your password.":
     "令牌拥有您的全部权限，直到过期或您修改密码。",
-  "Log in again, with the new password.": "请用新密码重新登录。",
+  "Log in again with the new password.": "请用新密码重新登录。",
   "My account": "我的账户",
   "My permissions": "我的权限",
   Name: "名称",
@@ -64,66 +65,68 @@ export default {
   "No roles found.": "没有找到角色。",
   "No tokens found.": "没有找到令牌。",
   "No users found.": "没有找到用户。",
-  "One that some user has.": "须是已绑定到某个用户的角色。",
+  "The role must already be assigned to a user.": "须是已绑定到某个用户的角色。",
   Permissions: "权限",
   Policies: "策略",
   "Policy {name}": "策略 {name}",
   "Read and write": "读写",
   "Read only": "只读",
   Remove: "移除",
-  "Remove the permission": "移除权限",
+  "Remove permission": "移除权限",
   Resource: "资源",
   Role: "角色",
   Roles: "角色",
   Rules: "规则",
-  "Save the policy": "保存策略",
+  "Save policy": "保存策略",
   Search: "搜索",
-  "Set core.auth.enabled=true on all nodes, and restart them one after the other.":
+  "Set core.auth.enabled=true on all nodes, and restart them one at a time.":
     "在所有节点上设置 core.auth.enabled=true，然后逐个重启。",
-  "Set the password": "设置密码",
-  "Show the roles": "查看角色",
-  "Show the secret": "显示密钥",
-  Take: "解绑",
-  "Take it from everybody, and delete its permissions": "解绑所有用户，并删除此角色的权限",
-  "Take the role": "解绑角色",
-  "The administrator was made.": "管理员已创建。",
-  "The command lines shown here read it from {variable}. Run this, and paste it:":
+  "Set password": "设置密码",
+  "Show roles": "查看角色",
+  "Show secret": "显示密钥",
+  Revoke: "解绑",
+  "Revoke it from all users and delete its permissions": "解绑所有用户，并删除此角色的权限",
+  "Revoke role": "解绑角色",
+  "The administrator was created.": "管理员已创建。",
+  "The commands in this console read the token from {variable}. Run this, then paste the token:":
     "控制台给出的命令行从 {variable} 读取令牌。请运行以下命令并粘贴令牌：",
   "The password was changed.": "密码已修改。",
   "The permission was added.": "权限已添加。",
   "The permission was removed.": "权限已移除。",
   "The policy was deleted.": "策略已删除。",
   "The policy was saved.": "策略已保存。",
-  "The role was given.": "角色已绑定。",
-  "The role was taken.": "角色已解绑。",
+  "The role was assigned.": "角色已绑定。",
+  "The role was revoked.": "角色已解绑。",
   "The token was deleted.": "令牌已删除。",
   "The token was issued.": "令牌已签发。",
   "The user was added.": "用户已创建。",
   "The user was deleted.": "用户已删除。",
-  "The user's roles and tokens end at once. The permissions of the roles stay.":
+  "The user's roles and tokens are revoked immediately. The roles keep their permissions.":
     "该用户的角色绑定和令牌立即失效，角色的权限保留。",
-  "This needs a Consul token that may read ACLs.": "需要一个有 ACL 读权限的 Consul 令牌。",
+  "This page requires a Consul token with permission to read ACLs.":
+    "需要一个有 ACL 读权限的 Consul 令牌。",
   "Token for scripts": "脚本用令牌",
-  "Tokens and roles that have it lose what it allows, at once.":
+  "Tokens and roles that have this policy lose its permissions immediately.":
     "使用此策略的令牌和角色立即失去相应权限。",
-  "Unless set otherwise: 8 characters or more, of three of these: a–z, A–Z, digits, others.":
+  "By default: at least 8 characters, including three of a–z, A–Z, digits and other characters.":
     "默认要求：至少 8 个字符，包含小写字母、大写字母、数字、其他字符中的三类。",
   Users: "用户",
-  "Users, roles, permissions, namespaces and the audit log are for administrators alone.":
+  "Only administrators can manage users, roles, permissions, namespaces and the audit log.":
     "用户、角色、权限、命名空间和审计日志只能由管理员管理。",
-  "What the role allows ends for this user at once.": "该用户立即失去此角色的权限。",
-  "Whoever uses it is refused from now on.": "此后使用该令牌的请求都会被拒绝。",
+  "The user loses the permissions of this role immediately.": "该用户立即失去此角色的权限。",
+  "Requests with this token will be rejected.": "此后使用该令牌的请求都会被拒绝。",
   "Write only": "只写",
-  "You have no permissions yet. An administrator can give you some.":
+  "You have no permissions yet. Ask an administrator to grant them.":
     "您还没有任何权限，请联系管理员授权。",
-  "You may do everything.": "您拥有全部权限。",
-  "Your password is kept by your company, not here.": "您的密码由企业账户系统管理，不保存在这里。",
+  "You have all permissions.": "您拥有全部权限。",
+  "Your password is managed by your organization's identity provider.":
+    "您的密码由企业账户系统管理，不保存在这里。",
   "all services": "所有服务",
-  "configs of one group whose names begin with app": "某个分组中名称以 app 开头的配置",
+  "configs in one group whose names begin with app": "某个分组中名称以 app 开头的配置",
   "everything in the namespace public": "public 命名空间中的全部内容",
   "metrics and the overview": "监控指标和概览",
-  "namespace:group:type/name, where type is config or naming and * stands for any text; or a fixed name.":
+  "Either namespace:group:type/name, where type is config or naming and * is a wildcard, or a predefined resource.":
     "格式为 命名空间:分组:类型/名称，类型是 config 或 naming，* 匹配任意文本；也可以是固定资源名。",
-  "operating the server: log levels, switches, connections": "服务端运维：日志级别、开关、连接",
-  "the members of the cluster": "集群成员",
+  "server operations: log levels, switches, connections": "服务端运维：日志级别、开关、连接",
+  "cluster members": "集群成员",
 };

@@ -16,7 +16,7 @@ export function showApps(page) {
   /** @type {LongTable<App>} */
   const list = new LongTable(page, {
     label: t("Apollo apps"),
-    empty: t("No application fits. New ones are made by Apollo's Open API."),
+    empty: t("No applications found. Create them with the Apollo Open API."),
     columns: [
       { title: t("App ID"), cell: link },
       { title: t("Name"), cell: (one) => one.name },
@@ -62,11 +62,11 @@ function namespacesOf(page, where, signal) {
     count > 0 && badge(t("Unreleased: {count}", { count }), "warn");
   const list = table({
     label: t("Namespaces"),
-    empty: t("This cluster has no namespace that you may read."),
+    empty: t("This cluster has no namespaces that you have permission to read."),
     columns: [
       { title: t("Namespace"), cell: link },
       { title: t("Format"), cell: (row) => row.format, width: "120px", isMinor: true },
-      { title: t("Kind"), cell: kindOf, width: "100px" },
+      { title: t("Type"), cell: kindOf, width: "100px" },
       { title: t("Changes"), cell: stateOf, width: "130px" },
     ],
   });
@@ -93,7 +93,7 @@ export function showApp(page) {
     if (!shown)
       return fill(
         about,
-        h("p", { class: "notice warn" }, t("No environment has this application.")),
+        h("p", { class: "notice warn" }, t("This application does not exist in any environment.")),
       );
     const links = all.map((one) => ({
       label: `${one.env} · ${one.cluster}`,

@@ -38,7 +38,7 @@ export function changesView(all) {
   const keyOf = (one) => h("div", { class: "row" }, text(one.key), markOf(one.changeType));
   const list = table({
     label: t("Changes"),
-    empty: t("No value differs."),
+    empty: t("No values differ."),
     columns: [
       { title: t("Key"), cell: keyOf, width: "35%" },
       { title: t("Value"), cell: linesChanged },

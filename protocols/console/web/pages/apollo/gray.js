@@ -21,14 +21,16 @@ export function showGray(page) {
   const source = { path: pathAt(place, "branches"), query: { extendInfo: true } };
   const items = itemsView(place, source);
   const instances = instancesView(page, place);
-  const empty = t("It has no rules, so no client gets it.");
+  const empty = t("This branch has no rules, so no client receives it.");
   const rules = table({ label: t("Gray rules"), empty, columns: ruleColumns() });
-  const absent = t("This namespace has no gray branch. Apollo's Open API makes and merges one.");
+  const absent = t(
+    "This namespace has no gray branch. Use the Apollo Open API to create or merge one.",
+  );
   const none = h("p", { class: "notice", hidden: true }, absent);
   const parts = h(
     "div",
     { class: "stack", hidden: true },
-    [h("h2", {}, t("Items of the branch")), items.element],
+    [h("h2", {}, t("Branch items")), items.element],
     [h("h2", {}, t("Gray rules")), rules.element],
     [h("h2", {}, t("Instances")), instances.element],
   );

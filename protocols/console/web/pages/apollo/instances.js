@@ -12,12 +12,12 @@ export function instancesView(page, { app, env, name }) {
   /** @type {LongTable<{ip: string, appId: string, clusterName: string, dataCenter?: string}>} */
   const list = new LongTable(page, {
     label: t("Instances"),
-    empty: t("No client has read it in the last 25 hours."),
+    empty: t("No client has read this namespace in the last 25 hours."),
     columns: [
       { title: t("Address"), cell: (one) => one.ip },
       { title: t("App ID"), cell: (one) => one.appId },
       { title: t("Cluster"), cell: (one) => one.clusterName, isMinor: true },
-      { title: t("Data centre"), cell: (one) => one.dataCenter, isMinor: true },
+      { title: t("Data center"), cell: (one) => one.dataCenter, isMinor: true },
     ],
   });
   const path = pathOf("envs", env, "instances", "by-namespace");

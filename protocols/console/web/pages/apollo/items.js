@@ -66,7 +66,9 @@ const isAlteredByText = ({ key, value }) =>
  */
 const unlessChanged = (source, seen) => async (request) => {
   if (asText(await call(source)) !== asText(seen))
-    throw new Error(t("Somebody has changed the items meanwhile. Close this and look again."));
+    throw new Error(
+      t("Someone else has changed the items. Close this dialog and review the changes."),
+    );
   return call(request);
 };
 
@@ -83,13 +85,13 @@ function editing(path, space) {
   const [value, attributes] = [forTyping(asText(space)), { rows: 14, wrap: "off", dir: "ltr" }];
   const hint = isFile
     ? undefined
-    : t("A line is key = value, or a # comment. \\n is a line break.");
+    : t("Each line is key = value or a # comment. Write a line break as \\n.");
   return {
     title: t("Edit {name} as text", { name: space.namespaceName }),
     confirm: t("Save"),
     isWide: true,
     about: [
-      h("p", {}, t("Clients see no change until it is published.")),
+      h("p", {}, t("Clients do not see changes until you publish them.")),
       keys &&
         h("p", { class: "notice warn" }, t("Saving as text alters these items: {keys}", { keys })),
     ].filter((part) => part !== ""),
@@ -164,11 +166,11 @@ export function itemsView(place, source) {
     );
   const list = table({
     label: t("Items"),
-    empty: t("It has no items."),
+    empty: t("This namespace has no items."),
     columns: [
       { title: t("Key"), cell: keyOf, width: "35%" },
       { title: t("Value"), cell: valueOf },
-      { title: t("Remark"), cell: (item) => item.comment, width: "15%", isMinor: true },
+      { title: t("Comment"), cell: (item) => item.comment, width: "15%", isMinor: true },
       {
         title: t("Changed by"),
         cell: (item) => item.dataChangeLastModifiedBy,
@@ -198,7 +200,7 @@ export function itemsView(place, source) {
       space = now;
       tools.hidden = false;
       const count = unreleased(space).length;
-      fill(waiting, t("Changes that clients do not see yet: {count}", { count })).hidden = !count;
+      fill(waiting, t("Unpublished changes: {count}", { count })).hidden = !count;
       list.show(space.items.filter((item) => item.key));
     },
   };

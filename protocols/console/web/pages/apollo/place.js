@@ -34,7 +34,7 @@ export const operator = () => (session.asksWho ? null : "apollo");
 export const trail = (...steps) =>
   h(
     "nav",
-    { class: "row dim", "aria-label": t("Where you are") },
+    { class: "row dim", "aria-label": t("Breadcrumb") },
     h("a", { href: href("apollo") }, t("Apollo apps")),
     steps.flat(2).flatMap((step) => ["›", step]),
   );
@@ -57,5 +57,5 @@ export function around(page, place) {
     isCurrent: sub === page.sub,
   }));
   const up = h("a", { href: href("apollo/app", { app, env, cluster }) }, text(app));
-  return [trail(up, text(env), text(cluster)), tabs(t("Pages of this namespace"), all)];
+  return [trail(up, text(env), text(cluster)), tabs(t("Namespace pages"), all)];
 }

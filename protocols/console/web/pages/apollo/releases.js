@@ -35,8 +35,8 @@ const operations = () => [
   t("Gray release"),
   t("Gray rules set"),
   t("Branch merged"),
-  t("Release passed on to the branch"),
-  t("Rollback passed on to the branch"),
+  t("Release applied to the branch"),
+  t("Rollback applied to the branch"),
   t("Branch abandoned"),
   t("Merged branch deleted"),
 ];
@@ -58,8 +58,10 @@ async function compare(place, row) {
 
 /** @type {(place: Place, row: Row) => Promise<unknown>} */
 async function rollBack(place, row) {
-  const effect = t("Clients get this release again, and all newer ones are abandoned for good.");
-  const items = t("The items stay as they are, and show as unreleased changes.");
+  const effect = t(
+    "Clients receive this release again, and all newer releases are permanently abandoned.",
+  );
+  const items = t("The items are not modified, and appear as unreleased changes.");
   return openAction({
     title: t("Roll back to {title}", { title: row.releaseTitle }),
     confirm: t("Roll back"),
@@ -112,7 +114,7 @@ export function showReleases(page) {
   const at = Math.max(0, Number.parseInt(page.param("page")) || 0);
   const list = table({
     label: t("Releases"),
-    empty: t("No release is on record."),
+    empty: t("No releases yet."),
     columns: [
       { title: t("Release"), cell: releaseOf },
       { title: t("Changed by"), cell: (row) => row.operator, width: "20%", isMinor: true },

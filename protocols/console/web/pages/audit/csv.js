@@ -55,7 +55,7 @@ export const downloadRecords = (query) => ({
     "p",
     {},
     t(
-      "The newest records that fit the filters, {most} at most, with times in UTC. The command lines give them as JSON, {size} for each pageNo.",
+      "Exports up to {most} of the newest matching records, with times in UTC. The commands return JSON, {size} records per pageNo.",
       { most: recordsMax, size: pageSize },
     ),
   ),
@@ -66,12 +66,15 @@ export const downloadRecords = (query) => ({
     downloadCsv("audit.csv", [["time", ...columns], ...rows]);
     return { isCut, written: rows.length };
   },
-  success: t("The file was made."),
+  success: t("The file was created."),
   onDone({ isCut, written }) {
     if (!isCut) return;
-    const said = t("It has the newest {written} records. For older ones, choose an earlier end.", {
-      written,
-    });
-    inform(t("The file is not complete"), h("p", {}, said));
+    const said = t(
+      "The file contains the newest {written} records. For older records, choose an earlier end time.",
+      {
+        written,
+      },
+    );
+    inform(t("The export is incomplete"), h("p", {}, said));
   },
 });

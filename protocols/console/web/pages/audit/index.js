@@ -19,13 +19,13 @@ function fields() {
       name: "user",
       label: t("User"),
       type: "search",
-      attributes: { placeholder: t("The whole name") },
+      attributes: { placeholder: t("Full name") },
     },
     {
       name: "resource",
       label: t("Resource"),
       type: "search",
-      attributes: { placeholder: t("A part of the name") },
+      attributes: { placeholder: t("Part of the name") },
     },
     { name: "from", label: t("Start time"), ...time },
     { name: "to", label: t("End time"), ...time },
@@ -90,7 +90,7 @@ export function show(page) {
   const cut = h(
     "p",
     { class: "notice warn", hidden: true },
-    t("There are older records than were searched. An earlier end time finds them."),
+    t("Older records were not searched. Choose an earlier end time to find them."),
   );
   /** @param {any} data */
   const read = (data) => {
@@ -106,7 +106,7 @@ export function show(page) {
   });
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const whose = t(
-    "What came in through {node}; each node keeps a log of its own. Times are in {zone}.",
+    "Requests received by {node}; each node keeps its own audit log. Times are in {zone}.",
     { node: session.address, zone },
   );
   records.element.classList.add("audit");

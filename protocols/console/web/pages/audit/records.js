@@ -9,11 +9,11 @@ export const path = "/nacos/v3/console/audit/logs";
 
 /** @returns {[string, string][]} */
 export const operations = () => [
-  ["CREATE", t("Creation")],
+  ["CREATE", t("Create")],
   ["UPDATE", t("Update")],
-  ["DELETE", t("Deletion")],
-  ["LOGIN", t("Log-in")],
-  ["READ", t("Reading")],
+  ["DELETE", t("Delete")],
+  ["LOGIN", t("Login")],
+  ["READ", t("Read")],
 ];
 
 /** @param {Entry} record */
@@ -29,7 +29,7 @@ export const isoTimeOf = (record) => `${record.createdTime.replace(" ", "T")}Z`;
 /** @param {Entry} record */
 export function outcomeOf({ result }) {
   if (result === "SUCCESS") return badge(t("Succeeded"), "good");
-  return result === "DENIED" ? badge(t("Refused"), "bad") : badge(t("Failed"), "warn");
+  return result === "DENIED" ? badge(t("Denied"), "bad") : badge(t("Failed"), "warn");
 }
 
 /** @param {Entry} record */
@@ -40,7 +40,7 @@ export function showRecord(record) {
     [t("Operation"), operationOf(record)],
     [t("Outcome"), outcomeOf(record)],
     [t("Status code"), String(record.code)],
-    [t("Repetitions"), record.count > 1 && count(record.count)],
+    [t("Occurrences"), record.count > 1 && count(record.count)],
     [t("User"), record.operator],
     [t("Connected from"), record.operatorIp],
     [t("Claimed address"), record.claimedAddress],

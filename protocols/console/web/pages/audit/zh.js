@@ -1,41 +1,41 @@
 export default {
-  "A part of the name": "名称的一部分",
+  "Part of the name": "名称的一部分",
   All: "全部",
   "Audit record": "审计记录",
   "Claimed address": "请求自报的地址",
   "Connected from": "来源 IP",
-  Creation: "创建或发布",
-  Deletion: "删除",
+  Create: "创建",
+  Delete: "删除",
   Details: "详情",
   Download: "下载",
   "Download as CSV": "下载 CSV",
   "End time": "结束时间",
   Failed: "失败",
-  "It has the newest {written} records. For older ones, choose an earlier end.":
+  "The file contains the newest {written} records. For older records, choose an earlier end time.":
     "文件只包含最新的 {written} 条记录。如需更早的记录，请选择更早的结束时间。",
-  "Log-in": "登录",
+  Login: "登录",
   "No records found.": "没有找到记录。",
   Operation: "操作类型",
   Outcome: "结果",
-  Reading: "读取",
-  Refused: "被拒绝",
-  Repetitions: "重复次数",
+  Read: "读取",
+  Denied: "被拒绝",
+  Occurrences: "重复次数",
   Request: "请求",
   "Request ID": "请求 ID",
   Resource: "资源",
   "Start time": "开始时间",
   "Status code": "状态码",
   Succeeded: "成功",
-  "The file is not complete": "文件不完整",
-  "The file was made.": "文件已生成。",
-  "The newest records that fit the filters, {most} at most, with times in UTC. The command lines give them as JSON, {size} for each pageNo.":
+  "The export is incomplete": "文件不完整",
+  "The file was created.": "文件已生成。",
+  "Exports up to {most} of the newest matching records, with times in UTC. The commands return JSON, {size} records per pageNo.":
     "符合筛选条件的最新记录，最多 {most} 条，时间为 UTC。命令行以 JSON 返回这些记录，每个 pageNo {size} 条。",
-  "The whole name": "完整名称",
-  "There are older records than were searched. An earlier end time finds them.":
+  "Full name": "完整名称",
+  "Older records were not searched. Choose an earlier end time to find them.":
     "还有更早的记录未被搜索，选择更早的结束时间即可找到。",
   Time: "时间",
   "Trace ID": "Trace ID",
   Update: "更新",
-  "What came in through {node}; each node keeps a log of its own. Times are in {zone}.":
+  "Requests received by {node}; each node keeps its own audit log. Times are in {zone}.":
     "仅包含经由 {node} 的请求；每个节点各有自己的日志。时区：{zone}。",
 };

@@ -66,7 +66,7 @@ function warningFor(member, all) {
     h(
       "p",
       { class: "notice warn" },
-      t("Members that go on voting: {staying}. If one of them fails, writes stop.", { staying }),
+      t("Remaining voters: {staying}. If one of them fails, writes stop.", { staying }),
     )
   );
 }
@@ -94,13 +94,13 @@ export function add(all) {
   const oninput = (event) => showStart(event.target.value.trim());
   return {
     title: t("Add a node"),
-    confirm: t("Add the node"),
+    confirm: t("Add node"),
     about: [
       h(
         "p",
         {},
         t(
-          "Start the node, before or afterwards, with an empty data directory, the settings of the others (TLS between nodes, too) and a list of a member and itself:",
+          "Start the node before or after adding it. Use an empty data directory, the same settings as the other nodes (including TLS between nodes), and a member list with an existing member and the node itself:",
         ),
       ),
       h("p", {}, start),
@@ -108,7 +108,7 @@ export function add(all) {
         "p",
         {},
         t(
-          "It copies its share of the partitions, then votes and leads in them. Clients are served meanwhile.",
+          "The node copies its share of the partitions, then becomes a voter and can be elected leader. The cluster keeps serving clients.",
         ),
       ),
     ],
@@ -123,9 +123,9 @@ export function add(all) {
     ],
     ...change("add", ({ address }) => address.trim() || "HOST:PORT"),
     async perform(request) {
-      if (!(await call(request)).changed) throw new Error(t("It is a member already."));
+      if (!(await call(request)).changed) throw new Error(t("This node is already a member."));
     },
-    success: t("The cluster takes the node in."),
+    success: t("The node is being added to the cluster."),
   };
 }
 
@@ -142,14 +142,14 @@ export const drain = (member, all) => ({
       "p",
       {},
       t(
-        "It gives its votes ({votes}) and leaderships ({leads}) to the others, and stays a member. Then it can be stopped, or taken back.",
+        "The node hands over its voter roles ({votes}) and leader roles ({leads}) but remains a member. You can then stop or reactivate it.",
         { votes: member.votes, leads: member.leads },
       ),
     ),
     warningFor(member, all),
   ],
   ...change("drain", () => member.address),
-  success: t("Draining has begun."),
+  success: t("Draining has started."),
 });
 
 /**
@@ -157,17 +157,23 @@ export const drain = (member, all) => ({
  * @returns {Action}
  */
 export const takeBack = ({ address }) => ({
-  title: t("Take back {address}", { address }),
-  confirm: t("Take back"),
-  about: h("p", {}, t("It catches up, and gets its share of the votes and leaderships again.")),
+  title: t("Reactivate {address}", { address }),
+  confirm: t("Reactivate"),
+  about: h(
+    "p",
+    {},
+    t(
+      "The member catches up, then becomes a voter and leader in its share of the partitions again.",
+    ),
+  ),
   ...change("add", () => address),
-  success: t("The cluster takes the node in."),
+  success: t("The node is being added to the cluster."),
 });
 
 /** @param {Member[]} others */
 export const adviceToMove = (others) =>
   t(
-    "This page comes from the node that is removed, and is not up to date once that is out. Go on in the console of another member: {others}.",
+    "This page is served by the node being removed, and stops updating once the node has left. Continue in the console of another member: {others}.",
     { others: others.map((one) => one.address).join(", ") },
   );
 
@@ -185,7 +191,7 @@ export const remove = (member, all) => ({
       "p",
       {},
       t(
-        "Others take over its partitions ({held}); then it is forgotten and can be stopped. It cannot be taken back before that is over.",
+        "Other members take over its partitions ({held}). It then leaves the cluster and can be stopped. It cannot be added again until the removal is complete.",
         { held: member.held },
       ),
     ),
@@ -194,5 +200,5 @@ export const remove = (member, all) => ({
       h("p", { class: "notice warn" }, adviceToMove(othersThan(member, all))),
   ],
   ...change("remove", () => member.address),
-  success: t("The removal has begun."),
+  success: t("The removal has started."),
 });

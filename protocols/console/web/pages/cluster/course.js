@@ -19,19 +19,14 @@ import { adviceToMove, mayGo } from "./changes.js";
  */
 function courseOf({ address, wish, state, entered, drained, held, votes, leads }) {
   if (wish === "leaving")
-    return [
-      [
-        "",
-        t("{address} is being removed. Partitions that it is still in: {held}.", { address, held }),
-      ],
-    ];
+    return [["", t("{address} is being removed. Replicas left: {held}.", { address, held })]];
   if (drained)
-    return [["good", t("{address} is drained. It can be stopped, or taken back.", { address })]];
+    return [["good", t("{address} is drained. You can stop or reactivate it.", { address })]];
   if (wish === "draining")
     return [
       [
         "",
-        t("{address} is being drained. Votes left: {votes}; leaderships: {leads}.", {
+        t("{address} is being drained. Voter roles left: {votes}; leader roles left: {leads}.", {
           address,
           votes,
           leads,
@@ -42,16 +37,19 @@ function courseOf({ address, wish, state, entered, drained, held, votes, leads }
     return [
       [
         "",
-        t("{address} is expected. Start it with --members, naming a member and itself.", {
-          address,
-        }),
+        t(
+          "{address} has not joined yet. Start it with --members, listing an existing member and itself.",
+          {
+            address,
+          },
+        ),
       ],
     ];
   if (state === "STARTING" || (state === "UP" && votes === 0))
     return [
       [
         "",
-        t("{address} does not vote yet. Partitions that it holds so far: {held}.", {
+        t("{address} is not a voter yet. Replicas so far: {held}.", {
           address,
           held,
         }),
@@ -71,7 +69,7 @@ function troubleOf({ confirmed, leaderless, members }) {
     all.push([
       "bad",
       t(
-        "Partition 0 has no leader. This is what the node knew last; members cannot be changed now.",
+        "Partition 0 has no leader. This page shows the last known state, and membership cannot be changed.",
       ),
     ]);
   if (leaderless.length > 0) {
@@ -79,11 +77,13 @@ function troubleOf({ confirmed, leaderless, members }) {
     const times = leaderless.flatMap((one) => one.since ?? []);
     const said =
       times.length > 0
-        ? t("Partitions without a leader since {since}: {partitions}. They take no writes.", {
+        ? t("Partitions without a leader since {since}: {partitions}. They cannot accept writes.", {
             partitions,
             since: moment(Math.min(...times)),
           })
-        : t("Partitions without a leader: {partitions}. They take no writes.", { partitions });
+        : t("Partitions without a leader: {partitions}. They cannot accept writes.", {
+            partitions,
+          });
     all.push(["bad", said]);
   }
   const isStuck = (/** @type {Member} */ one) => one.wish === "active" && !mayGo(one, members);
@@ -91,7 +91,7 @@ function troubleOf({ confirmed, leaderless, members }) {
     all.push([
       "warn",
       t(
-        "A member can be drained or removed only while most of those that would stay can be reached.",
+        "A member can be drained or removed only while a majority of the remaining members is reachable.",
       ),
     ]);
   return all;
@@ -117,7 +117,7 @@ export function remarker() {
     if (!confirmed) return all;
     all.push(...members.flatMap(courseOf));
     for (const address of gone)
-      all.push(["good", t("{address} is no member any more. It can be stopped.", { address })]);
+      all.push(["good", t("{address} is no longer a member. You can stop it.", { address })]);
     return all;
   };
 }

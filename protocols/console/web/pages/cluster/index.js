@@ -12,7 +12,7 @@ import { remarker } from "./course.js";
 
 /** @param {Member} member */
 function stateOf({ state, wish, entered, since }) {
-  if (!entered) return badge(t("Expected"));
+  if (!entered) return badge(t("Not joined"));
   // It sends its clients away: as it was told to, or else because it is stopping.
   if (state === "UP" || (state === "ISOLATION" && wish !== "active")) return badge(t("Up"), "good");
   /** @type {Record<string, string>} */
@@ -30,7 +30,7 @@ function stateOf({ state, wish, entered, since }) {
 
 /** @param {Member} member */
 function wishOf({ wish, drained }) {
-  if (wish === "active") return badge(t("Takes part"));
+  if (wish === "active") return badge(t("Active"));
   if (wish === "leaving") return badge(t("Leaving"), "warn");
   return badge(drained ? t("Drained") : t("Draining"), "warn");
 }
@@ -44,7 +44,7 @@ function buttonsOf(row, all) {
   return h(
     "div",
     { class: "row" },
-    row.wish === "draining" && actionButton(t("Take back"), requests.add, () => takeBack(row)),
+    row.wish === "draining" && actionButton(t("Reactivate"), requests.add, () => takeBack(row)),
     row.wish === "active" &&
       row.entered &&
       row.mayGo &&
@@ -65,7 +65,7 @@ const nameOf = (row) => [
   h(
     "small",
     { class: "narrow" },
-    t("Holds {held}, votes in {votes}, leads {leads}", {
+    t("Replicas: {held}, voter: {votes}, leader: {leads}", {
       held: row.held,
       votes: row.votes,
       leads: row.leads,
@@ -85,10 +85,10 @@ const columns = (all) => [
     width: "15%",
     cell: (row) => h("div", { class: "row" }, stateOf(row)),
   },
-  { title: t("Wish"), isMinor: true, width: "12%", cell: wishOf },
-  { title: t("Holds"), isMinor: true, width: "8%", cell: (row) => count(row.held) },
-  { title: t("Votes in"), isMinor: true, width: "8%", cell: (row) => count(row.votes) },
-  { title: t("Leads"), isMinor: true, width: "8%", cell: (row) => count(row.leads) },
+  { title: t("Desired state"), isMinor: true, width: "12%", cell: wishOf },
+  { title: t("Replicas"), isMinor: true, width: "8%", cell: (row) => count(row.held) },
+  { title: t("Voter"), isMinor: true, width: "8%", cell: (row) => count(row.votes) },
+  { title: t("Leader"), isMinor: true, width: "8%", cell: (row) => count(row.leads) },
   { title: t("Actions"), cell: (row) => buttonsOf(row, all) },
 ];
 
@@ -97,12 +97,12 @@ function alone() {
   /** @type {(said: string, line: string) => HTMLElement} */
   const step = (said, line) => h("li", {}, h("p", {}, said), h("code", {}, line));
   return card(
-    t("This node stands alone"),
+    t("This node is standalone"),
     h(
       "p",
       {},
       t(
-        "It keeps its data as the first member of a cluster. All members need TLS between nodes (musterctl tls init), or cluster.plaintext=true in a trusted network.",
+        "It can become the first member of a cluster and keep its data. All members need TLS between nodes (musterctl tls init), or cluster.plaintext=true in a trusted network.",
       ),
     ),
     h(
@@ -110,16 +110,16 @@ function alone() {
       { class: "stack" },
       step(
         t(
-          "Restart it, without standalone, with a list that names only itself, as the others will reach it:",
+          "Restart it without standalone, with a member list that contains only its own address as other nodes reach it:",
         ),
         `musterd … --members ${own}`,
       ),
       step(
-        t("Start each further node with an empty data directory:"),
+        t("Start each additional node with an empty data directory:"),
         `musterd … --members ${own},HOST:PORT`,
       ),
       step(
-        t("Add it on this page, or from a shell:"),
+        t("Add it on this page or from the command line:"),
         `musterctl member add HOST:PORT --node ${own} --wait`,
       ),
     ),
@@ -152,7 +152,7 @@ export function show(page) {
     fill(
       summary,
       t(
-        "The data are in {groups} partitions. For each member: how many it holds, votes in and leads.",
+        "The data is split into {groups} partitions. The table shows in how many of them each member is a replica, a voter and the leader.",
         { groups: survey.groups },
       ),
     );

@@ -1,78 +1,78 @@
 export default {
-  "A member can be drained or removed only while most of those that would stay can be reached.":
+  "A member can be drained or removed only while a majority of the remaining members is reachable.":
     "只有留下的成员过半可达时，才能排空或移除成员。",
   Actions: "操作",
   "Add a node": "添加节点",
-  "Add it on this page, or from a shell:": "在本页面添加节点，或使用命令行：",
-  "Add the node": "添加",
+  "Add it on this page or from the command line:": "在本页面添加节点，或使用命令行：",
+  "Add node": "添加",
   Address: "地址",
   Down: "离线",
   Drain: "排空",
   "Drain {address}": "排空 {address}",
   Drained: "已排空",
   Draining: "排空中",
-  "Draining has begun.": "已开始排空。",
-  Expected: "等待加入",
+  "Draining has started.": "已开始排空。",
+  "Not joined": "等待加入",
   "HOST:PORT of its main port": "主端口的 HOST:PORT",
-  Holds: "持有",
-  "Holds {held}, votes in {votes}, leads {leads}": "持有 {held}，投票 {votes}，领导 {leads}",
+  Replicas: "副本",
+  "Replicas: {held}, voter: {votes}, leader: {leads}": "副本 {held}，投票 {votes}，Leader {leads}",
   Isolated: "已隔离",
-  "It catches up, and gets its share of the votes and leaderships again.":
+  "The member catches up, then becomes a voter and leader in its share of the partitions again.":
     "它会追上数据，并重新分得投票权和 Leader 身份。",
-  "It copies its share of the partitions, then votes and leads in them. Clients are served meanwhile.":
+  "The node copies its share of the partitions, then becomes a voter and can be elected leader. The cluster keeps serving clients.":
     "它会先复制分配给它的分区，然后参与投票并担任 Leader。期间客户端不受影响。",
-  "It gives its votes ({votes}) and leaderships ({leads}) to the others, and stays a member. Then it can be stopped, or taken back.":
+  "The node hands over its voter roles ({votes}) and leader roles ({leads}) but remains a member. You can then stop or reactivate it.":
     "它会把投票权（{votes} 个）和 Leader 身份（{leads} 个）交给其他成员，但仍是集群成员。之后可以停机，也可以恢复。",
-  "It is a member already.": "该节点已经是集群成员。",
-  "It keeps its data as the first member of a cluster. All members need TLS between nodes (musterctl tls init), or cluster.plaintext=true in a trusted network.":
+  "This node is already a member.": "该节点已经是集群成员。",
+  "It can become the first member of a cluster and keep its data. All members need TLS between nodes (musterctl tls init), or cluster.plaintext=true in a trusted network.":
     "它可以保留数据，成为集群的第一个成员。所有成员都需要节点间 TLS（musterctl tls init），或在可信网络中设置 cluster.plaintext=true。",
-  Leads: "领导",
+  Leader: "Leader",
   Leaving: "移除中",
   Member: "成员",
   Members: "成员",
-  "Members that go on voting: {staying}. If one of them fails, writes stop.":
+  "Remaining voters: {staying}. If one of them fails, writes stop.":
     "之后只剩 {staying} 个成员参与投票，其中任何一个故障都会导致无法写入。",
-  "Others take over its partitions ({held}); then it is forgotten and can be stopped. It cannot be taken back before that is over.":
+  "Other members take over its partitions ({held}). It then leaves the cluster and can be stopped. It cannot be added again until the removal is complete.":
     "其他成员会接管它的分区（{held} 个），随后它被移出集群，可以停机。完成之前不能重新加入。",
-  "Partition 0 has no leader. This is what the node knew last; members cannot be changed now.":
+  "Partition 0 has no leader. This page shows the last known state, and membership cannot be changed.":
     "分区 0 没有 Leader。这里显示的是本节点最后所知的情况，现在无法变更成员。",
-  "Partitions without a leader since {since}: {partitions}. They take no writes.":
+  "Partitions without a leader since {since}: {partitions}. They cannot accept writes.":
     "自 {since} 起没有 Leader 的分区：{partitions}。这些分区无法写入。",
-  "Partitions without a leader: {partitions}. They take no writes.":
+  "Partitions without a leader: {partitions}. They cannot accept writes.":
     "没有 Leader 的分区：{partitions}。这些分区无法写入。",
   Remove: "移除",
   "Remove {address}": "移除 {address}",
-  "Restart it, without standalone, with a list that names only itself, as the others will reach it:":
+  "Restart it without standalone, with a member list that contains only its own address as other nodes reach it:":
     "去掉 standalone 后重启它，成员列表只写它自己（使用其他节点能访问的地址）：",
   "Serves this page": "提供本页面",
-  "Start each further node with an empty data directory:": "用空的数据目录启动其余每个节点：",
-  "Start the node, before or afterwards, with an empty data directory, the settings of the others (TLS between nodes, too) and a list of a member and itself:":
+  "Start each additional node with an empty data directory:": "用空的数据目录启动其余每个节点：",
+  "Start the node before or after adding it. Use an empty data directory, the same settings as the other nodes (including TLS between nodes), and a member list with an existing member and the node itself:":
     "请在添加之前或之后启动该节点：数据目录为空，配置与其他节点相同（包括节点间 TLS），成员列表包含一个现有成员和它自己：",
   Starting: "启动中",
   State: "状态",
   Suspicious: "可疑",
-  "Take back": "恢复",
-  "Take back {address}": "恢复 {address}",
-  "Takes part": "参与中",
-  "The cluster takes the node in.": "集群正在接纳该节点。",
-  "The data are in {groups} partitions. For each member: how many it holds, votes in and leads.":
+  Reactivate: "恢复",
+  "Reactivate {address}": "恢复 {address}",
+  Active: "参与中",
+  "The node is being added to the cluster.": "集群正在接纳该节点。",
+  "The data is split into {groups} partitions. The table shows in how many of them each member is a replica, a voter and the leader.":
     "数据分为 {groups} 个分区。下表列出每个成员持有、参与投票和领导的分区数。",
-  "The removal has begun.": "已开始移除。",
-  "This node stands alone": "本节点以单机模式运行",
-  "This page comes from the node that is removed, and is not up to date once that is out. Go on in the console of another member: {others}.":
+  "The removal has started.": "已开始移除。",
+  "This node is standalone": "本节点以单机模式运行",
+  "This page is served by the node being removed, and stops updating once the node has left. Continue in the console of another member: {others}.":
     "当前页面正是由被移除的节点提供的，它退出集群后页面将不再更新。请改用其他成员的控制台：{others}。",
   Up: "在线",
-  "Votes in": "投票",
-  Wish: "目标状态",
+  Voter: "投票",
+  "Desired state": "目标状态",
   "since {since}": "自 {since}",
-  "{address} does not vote yet. Partitions that it holds so far: {held}.":
+  "{address} is not a voter yet. Replicas so far: {held}.":
     "{address} 尚未参与投票，目前持有 {held} 个分区。",
-  "{address} is being drained. Votes left: {votes}; leaderships: {leads}.":
+  "{address} is being drained. Voter roles left: {votes}; leader roles left: {leads}.":
     "正在排空 {address}，还剩 {votes} 个投票权、{leads} 个 Leader 身份。",
-  "{address} is being removed. Partitions that it is still in: {held}.":
+  "{address} is being removed. Replicas left: {held}.":
     "正在移除 {address}，它还在 {held} 个分区中。",
-  "{address} is drained. It can be stopped, or taken back.": "{address} 已排空，可以停机或恢复。",
-  "{address} is expected. Start it with --members, naming a member and itself.":
+  "{address} is drained. You can stop or reactivate it.": "{address} 已排空，可以停机或恢复。",
+  "{address} has not joined yet. Start it with --members, listing an existing member and itself.":
     "正在等待 {address}。请用 --members 启动它，列表包含一个现有成员和它自己。",
-  "{address} is no member any more. It can be stopped.": "{address} 已不是集群成员，可以停机。",
+  "{address} is no longer a member. You can stop it.": "{address} 已不是集群成员，可以停机。",
 };

@@ -104,7 +104,7 @@ export class Bench {
     if (asked[0] !== this.#editor.area.value || asked[1] !== this.#subject?.type) return;
     const { line = 0 } = verdict;
     const notice = noticeOf(verdict);
-    if (line) notice?.append(button(t("Go to the line"), () => this.#editor.goTo(line)));
+    if (line) notice?.append(button(t("Go to line"), () => this.#editor.goTo(line)));
     this.#editor.markFault(line);
     if (notice?.textContent !== this.#verdict.textContent) fill(this.#verdict, notice);
   }
@@ -113,7 +113,7 @@ export class Bench {
   async judgement() {
     if (!this.content.trim()) throw new Error(t("The content must not be empty."));
     const verdict = await this.#check();
-    const asTyped = t("The server does not encrypt: the content is stored as it stands here.");
+    const asTyped = t("The server does not encrypt this content. It is stored exactly as entered.");
     const notice = this.#subject?.isEncrypted
       ? h("p", { class: "notice warn" }, asTyped)
       : noticeOf(verdict);

@@ -48,7 +48,7 @@ function marksFor(a, b) {
     const end = endOf(line);
     return [
       line.startsWith("\ufeff") && "BOM",
-      end ? areEndsMixed && end : isOneOpen && t("no line end"),
+      end ? areEndsMixed && end : isOneOpen && t("no newline at end of file"),
     ];
   };
 }
@@ -97,7 +97,7 @@ function differences(before, after) {
     { class: "row" },
     badge(t("Lines added: {count}", { count: sum("+") }), "good"),
     badge(t("Lines removed: {count}", { count: sum("-") }), "bad"),
-    !isShortest && h("small", {}, t("They differ too much to be compared line by line.")),
+    !isShortest && h("small", {}, t("The versions differ too much for a line-by-line comparison.")),
     more,
   );
   return h("div", { class: "stack tight" }, summary, box);
@@ -111,8 +111,8 @@ export const veil = (reveal) =>
   h(
     "div",
     { class: "notice row veil" },
-    h("span", {}, t("This content is encrypted, and hidden.")),
-    button(t("Show it"), reveal),
+    h("span", {}, t("This content is hidden because it is encrypted.")),
+    button(t("Show content"), reveal),
   );
 
 /**

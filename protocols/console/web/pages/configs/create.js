@@ -63,7 +63,10 @@ export function show(page) {
     const allowed = await isAllowed(writing(asked));
     if (JSON.stringify(asked) !== JSON.stringify(key())) return;
     publish.hidden = !allowed;
-    fill(refusal, !allowed && t("To publish, choose a data ID and a group that you may write."));
+    fill(
+      refusal,
+      !allowed && t("To publish, choose a data ID and group that you have write permission for."),
+    );
   };
   const kept = keepDraft(page, () =>
     bench.content ? { values: valuesOf(form), content: bench.content } : null,

@@ -170,7 +170,9 @@ class Workplace {
     const state = isOvertaken ? `overtaken ${!live}` : this.#sheet.hidden ? "absent" : "";
     if (state === this.#alerted) return;
     this.#alerted = state;
-    const absent = t("There is no such config. If it was deleted, its history can bring it back.");
+    const absent = t(
+      "This config does not exist. If it was deleted, you can restore it from its history.",
+    );
     fill(
       this.#alert,
       isOvertaken ? this.#overtaken() : state !== "" && h("p", { class: "notice" }, absent),
@@ -179,12 +181,12 @@ class Workplace {
 
   #overtaken() {
     const words = this.#live
-      ? t("Somebody else has published another content while you were editing.")
-      : t("Somebody else has deleted this config while you were editing.");
+      ? t("Someone else published different content while you were editing.")
+      : t("Someone else deleted this config while you were editing.");
     const compare = () => {
       const theirs = changes(
         this.#key,
-        t("From the version that you began with to the present one"),
+        t("Version you started from → current version"),
         this.#base,
         this.#live,
       );
@@ -200,7 +202,7 @@ class Workplace {
       { class: "notice warn row" },
       h("span", {}, words),
       button(t("Their change"), compare),
-      button(t("Go on with my draft"), goOn),
+      button(t("Continue with my draft"), goOn),
     );
   }
 
@@ -217,7 +219,7 @@ class Workplace {
       about: [
         notice,
         changedRemarks(remarksOf(base), remarks),
-        changes(this.#key, t("From the present version to your draft"), base, version),
+        changes(this.#key, t("Current version → your draft"), base, version),
       ],
       onDone: () => {
         if (this.#live === base) this.#sent = { content: version.content, remarks };
@@ -249,7 +251,9 @@ export function show(page) {
     tools.hidden = !config;
     workplace.take(config);
   });
-  const withGrays = t("This config has gray releases. Their clients do not get the content below.");
+  const withGrays = t(
+    "This config has gray releases. Clients that match one do not receive the content below.",
+  );
   page.watch(graysOf(key), (all) => (fill(grays, withGrays).hidden = all.length === 0), {
     onRefusal: () => true,
   });

@@ -36,14 +36,14 @@ function ruleFields(gray) {
     }),
     field({
       name: "grayPriority",
-      label: t("Priority (the greatest first)"),
+      label: t("Priority (highest first)"),
       type: "number",
       value: String(rule?.priority ?? 0),
     }),
   ];
   const kind = field({
     name: "grayType",
-    label: t("Clients are chosen"),
+    label: t("Select clients"),
     value: rule?.type,
     options: Object.entries(kinds).map(([type, { label }]) => [type, label]),
     attributes: { disabled: !!gray },
@@ -76,20 +76,20 @@ async function releasing(key, origin, bench, entered) {
   ]);
   const replaces =
     running &&
-    t("This replaces the running gray release of that name, whose rule is {rule}.", {
+    t("This replaces the active gray release with the same name, whose rule is {rule}.", {
       rule: ruleOf(running).expr,
     });
   return {
     ...judged,
-    title: t("Publish the gray release {name}", { name: rule.grayName }),
+    title: t("Publish gray release {name}", { name: rule.grayName }),
     isWide: true,
     about: [
       notice,
       replaces && h("p", { class: "notice warn" }, replaces),
       facts([[ruleKinds()[rule.grayType].label, rule.grayRuleExp]]),
       running
-        ? changes(key, t("From the running gray version to your draft"), running, version)
-        : changes(key, t("From the formal version to the gray one"), formal, version),
+        ? changes(key, t("Current gray version → your draft"), running, version)
+        : changes(key, t("Formal version → gray version"), formal, version),
     ],
     request: () => ({
       method: "POST",
@@ -106,7 +106,8 @@ export async function show(page) {
   const key = keyOf(page);
   const name = page.param("name");
   page.head(text(key.dataId));
-  if (!(await isAllowed(writing(key)))) throw new Error(t("You may not do that."));
+  if (!(await isAllowed(writing(key))))
+    throw new Error(t("You do not have permission to do this."));
   const present = await call(name ? grayOf(key, name) : formalOf(key));
   if (page.signal.aborted) return;
   const { form, adapt } = ruleFields(name ? present : null);
@@ -129,7 +130,7 @@ export async function show(page) {
   };
   const make = async () => ({ ...(await releasing(key, origin, bench, valuesOf(form))), onDone });
   const overtaken = h("div", { role: "alert" });
-  const words = t("The version that this draft began with has changed meanwhile.");
+  const words = t("The config has changed since you started this draft.");
   page.watch(name ? grayOf(key, name) : formalOf(key), (now) =>
     fill(overtaken, now?.md5 !== origin?.md5 && h("p", { class: "notice warn" }, words)),
   );

@@ -14,9 +14,9 @@ export const ruleOf = (gray) => JSON.parse(gray.grayRule);
 
 /** @returns {Record<string, {label: string, example: string}>} */
 export const ruleKinds = () => ({
-  beta: { label: t("By addresses"), example: "10.0.0.1,10.0.0.2" },
+  beta: { label: t("By IP address"), example: "10.0.0.1,10.0.0.2" },
   tag: { label: t("By tag"), example: "blue" },
-  tagv2: { label: t("By labels"), example: "zone=a,b&&env=test||user=vip" },
+  tagv2: { label: t("By label"), example: "zone=a,b&&env=test||user=vip" },
 });
 
 /**

@@ -26,7 +26,7 @@ async function besideFormal(key, name) {
   return {
     formal,
     gray,
-    shown: changes(key, t("From the formal version to the gray one"), formal, gray),
+    shown: changes(key, t("Formal version → gray version"), formal, gray),
   };
 }
 
@@ -37,7 +37,7 @@ async function besideFormal(key, name) {
  * @returns {Action}
  */
 const stopping = (key, name, first = "") => ({
-  title: t("Stop the gray release {name}", { name }),
+  title: t("Stop gray release {name}", { name }),
   confirm: t("Stop"),
   isDangerous: true,
   about: h(
@@ -45,10 +45,10 @@ const stopping = (key, name, first = "") => ({
     {},
     first,
     " ",
-    t("Its clients get the next gray version that fits them, or the formal one."),
+    t("Its clients receive the next matching gray version, or the formal version."),
   ),
   request: () => ({ method: "DELETE", ...grayOf(key, name) }),
-  success: t("The gray release is stopped."),
+  success: t("The gray release was stopped."),
 });
 
 /**
@@ -61,14 +61,20 @@ async function promoting(key, name) {
   const { formal, gray, shown } = await besideFormal(key, name);
   return {
     ...publishing(key, formal, gray, remarksOf(formal ?? gray)),
-    title: t("Promote the gray release {name}", { name }),
+    title: t("Promote gray release {name}", { name }),
     confirm: t("Publish"),
     about: [
       h("p", {}, t("Step 1 of 2: its content becomes the formal version. Then you can stop it.")),
       shown,
     ],
     onDone: () =>
-      openAction(stopping(key, name, t("Step 2 of 2: the formal version has its content now."))),
+      openAction(
+        stopping(
+          key,
+          name,
+          t("Step 2 of 2: the formal version now has the gray release's content."),
+        ),
+      ),
   };
 }
 
@@ -108,7 +114,7 @@ export function show(page) {
   const key = keyOf(page);
   const grays = table({
     label: t("Gray releases"),
-    empty: t("There is no gray release: all clients get the formal version."),
+    empty: t("There are no gray releases. All clients receive the formal version."),
     /** @type {import("../../lib/table.js").Column<Gray & {place: number}>[]} */
     columns: [
       { title: t("Name"), cell: (gray) => `${gray.place}. ${gray.grayName}`, width: "22%" },
@@ -134,10 +140,12 @@ export function show(page) {
     h(
       "p",
       { class: "dim" },
-      t("A client gets the first version whose rule fits it, else the formal one."),
+      t(
+        "A client receives the first gray version whose rule matches it, or the formal version if none does.",
+      ),
     ),
     h("div", { class: "grays" }, grays.element),
-    h("h2", {}, t("Who gets what")),
+    h("h2", {}, t("Versions served to clients")),
     whoGetsWhat(page, key),
   );
   page.watch(graysOf(key), (/** @type {Gray[]} */ all) =>

@@ -67,7 +67,7 @@ const factsOf = (row, held) =>
   facts([
     [t("Time"), moment(row.modifyTime)],
     [t("Changed by"), row.srcUser ?? "–"],
-    [t("From the address"), row.srcIp],
+    [t("Source address"), row.srcIp],
     [t("Version"), held.grayName ? t("Gray {name}", { name: held.grayName }) : t("Formal")],
   ]);
 
@@ -79,14 +79,9 @@ async function comparison(key, row) {
   const held = await heldBy(key, row);
   const op = opOf(row);
   const after = op === "I" ? held : op === "U" ? await madeBy(key, row, held) : null;
-  const shown = changes(
-    key,
-    t("From before this change to after it"),
-    op === "I" ? null : held,
-    after,
-  );
+  const shown = changes(key, t("Before this change → after it"), op === "I" ? null : held, after);
   return () =>
-    inform(t("A change of {name}", { name: key.dataId }), factsOf(row, held), shown).classList.add(
+    inform(t("Change to {name}", { name: key.dataId }), factsOf(row, held), shown).classList.add(
       "wide",
     );
 }
@@ -104,8 +99,8 @@ async function rollingBack(key, row) {
       ? t("The version that was created here is published again.")
       : t("The version from before this change is published again.");
   const withIt = held.grayName
-    ? t("So is its gray rule.")
-    : t("So are its format, description, tags and application.");
+    ? t("Its gray rule is also restored.")
+    : t("Its format, description, tags and application are also restored.");
   return {
     title: t("Roll back {name}", { name: key.dataId }),
     confirm: t("Roll back"),
@@ -113,7 +108,7 @@ async function rollingBack(key, row) {
     about: [
       factsOf(row, held),
       h("p", {}, which, " ", withIt),
-      changes(key, t("From the present version to that one"), present, held),
+      changes(key, t("Current version → restored version"), present, held),
     ],
     request: () => ({
       method: "POST",
@@ -134,11 +129,11 @@ function kindOf(row) {
   const op = opOf(row);
   if (row.publishType === "gray")
     return badge(
-      op === "I" ? t("Gray begun") : op === "D" ? t("Gray stopped") : t("Gray changed"),
+      op === "I" ? t("Gray started") : op === "D" ? t("Gray stopped") : t("Gray updated"),
       "warn",
     );
   if (op === "I") return badge(t("First published"), "good");
-  return op === "D" ? badge(t("Config deleted"), "bad") : badge(t("Published anew"));
+  return op === "D" ? badge(t("Config deleted"), "bad") : badge(t("Updated"));
 }
 
 /** @param {import("../../lib/page.js").Page} page */
@@ -154,14 +149,14 @@ export function show(page) {
   /** @type {LongTable<Row>} */
   const rows = new LongTable(page, {
     label: t("History"),
-    empty: t("No change is on record."),
+    empty: t("No history found."),
     columns: [
       {
         title: t("Time"),
         cell: (row) => h("div", { class: "when" }, text(moment(row.modifyTime)), kindOf(row)),
       },
       { title: t("Changed by"), cell: (row) => row.srcUser ?? "–", width: "20%", isMinor: true },
-      { title: t("From the address"), cell: (row) => row.srcIp, width: "20%", isMinor: true },
+      { title: t("Source address"), cell: (row) => row.srcIp, width: "20%", isMinor: true },
       { title: t("Actions"), cell: buttonsOf, width: "204px" },
     ],
   });

@@ -11,5 +11,5 @@ export async function show(page) {
   if (page.sub === "grays") return (await import("./grays.js")).show(page);
   if (page.sub === "gray") return (await import("./gray_edit.js")).show(page);
   if (page.sub === "listeners") return (await import("./listeners.js")).show(page);
-  return page.head(t("No such page"));
+  return page.head(t("Page not found"));
 }

@@ -62,7 +62,7 @@ class Finder {
     this.#tree = new Tree(page, (namespace, group) => this.#choose(namespace, group));
     this.#table = new LongTable(page, {
       label: t("Configs"),
-      empty: t("No config fits."),
+      empty: t("No configs found."),
       columns: columns(),
     });
     this.#form = filters(page, searchFields(), (typed) => {
@@ -169,7 +169,7 @@ class Finder {
   #showGathered({ rows, cut, problems, isWhole }) {
     this.#table.show(rows);
     const more = t(
-      "Not all of {names} is shown. Choose a namespace or group, or narrow the search.",
+      "Some results from {names} are not shown. Choose a namespace or group, or narrow the search.",
       {
         names: cut.join(", "),
       },

@@ -15,7 +15,7 @@ import { around, formalOf, graysOf } from "./subject.js";
  * @returns {Holding}
  */
 function holdingOf(md5, formal, grays) {
-  if (!md5) return { label: t("Nothing yet"), tone: "plain" };
+  if (!md5) return { label: t("No version yet"), tone: "plain" };
   const names = grays
     .filter((one) => one.md5 === md5)
     .map((one) => t("Gray {name}", { name: one.grayName }));
@@ -23,7 +23,7 @@ function holdingOf(md5, formal, grays) {
   if (md5 === formal?.md5) return { label: [t("Formal"), ...names].join(" = "), tone: "good" };
   return names.length > 0
     ? { label: names.join(" = "), tone: "warn" }
-    : { label: t("Reported an older one"), tone: "plain" };
+    : { label: t("Older version"), tone: "plain" };
 }
 
 /**
@@ -34,7 +34,7 @@ export function whoGetsWhat(page, key) {
   /** @type {LongTable<Listener>} */
   const rows = new LongTable(page, {
     label: t("Listeners"),
-    empty: t("Nobody listens to this config."),
+    empty: t("No clients are listening to this config."),
     columns: [
       { title: t("Address"), cell: (row) => row.address },
       { title: t("Version"), cell: (row) => badge(row.label, row.tone) },
@@ -77,7 +77,7 @@ export function whoGetsWhat(page, key) {
       { onRefusal: () => name !== "listeners" },
     );
   const hint = t(
-    "The version is told by the MD5 that a client has last reported; Python's SDK reports a new one only after up to five minutes. Of several clients at one address one is shown.",
+    "The version is based on the MD5 that the client last reported, which can take the Python SDK up to five minutes. Only one client is shown per address.",
   );
   return [h("p", { class: "dim" }, hint), sums, rows.element];
 }

@@ -23,7 +23,7 @@ export function deleteButton(key) {
       "p",
       {},
       t(
-        "Its listeners are told that it is gone. Its gray releases go on, and its history can bring it back.",
+        "Listeners are notified of the deletion. Gray releases continue, and you can restore the config from its history.",
       ),
     ),
     request: () => request,
@@ -45,7 +45,7 @@ const cloning = (key, cfgId, targets) => ({
   fields: [
     {
       name: "target",
-      label: t("Into the namespace"),
+      label: t("Target namespace"),
       value: targets.find((one) => one.namespace !== key.namespaceId)?.namespace,
       options: targets.map(({ namespace: id, namespaceShowName: name }) => [
         id,
@@ -54,7 +54,11 @@ const cloning = (key, cfgId, targets) => ({
     },
     { name: "group", label: t("Group"), value: key.groupName, required: true },
     { name: "dataId", label: t("Data ID"), value: key.dataId, required: true },
-    { name: "overwrites", label: t("Overwrite a config of that name"), type: "checkbox" },
+    {
+      name: "overwrites",
+      label: t("Overwrite an existing config with this name"),
+      type: "checkbox",
+    },
   ],
   request: ({ target, group, dataId, overwrites }) => ({
     method: "POST",
@@ -70,7 +74,7 @@ const cloning = (key, cfgId, targets) => ({
   }),
   async perform(request) {
     if ((await call(request)).succCount !== 1)
-      throw new Error(t("A config of this name is there already. Nothing was overwritten."));
+      throw new Error(t("A config with this name already exists. Nothing was overwritten."));
   },
   success: t("Cloned."),
 });

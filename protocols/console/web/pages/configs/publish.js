@@ -18,7 +18,7 @@ export const remarkFields = () => [
   {
     name: "configTags",
     label: t("Tags"),
-    attributes: { placeholder: t("up to 5, between commas") },
+    attributes: { placeholder: t("up to 5, separated by commas") },
   },
   { name: "desc", label: t("Description"), attributes: { maxlength: 128 } },
 ];
@@ -43,8 +43,8 @@ export const callGuarded = (request) =>
     if (!why.message.includes("Cas publish fail")) throw why;
     throw new Error(
       request.headers?.casMd5 === nobodysMd5
-        ? t("A config of this name is there already. Nothing was overwritten.")
-        : t("Somebody else has changed this config meanwhile. Nothing was overwritten."),
+        ? t("A config with this name already exists. Nothing was overwritten.")
+        : t("Someone else has changed this config. Nothing was overwritten."),
     );
   });
 

@@ -31,7 +31,7 @@ export function around(key, current) {
     ["grays", t("Gray releases")],
     ["listeners", t("Listeners")],
   ].map(([sub, label]) => ({ label, href: linkTo(sub, key), isCurrent: sub === current }));
-  return [trail, tabs(t("Pages of this config"), parts)];
+  return [trail, tabs(t("Config pages"), parts)];
 }
 
 /**

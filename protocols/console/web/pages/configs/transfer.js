@@ -63,7 +63,7 @@ export function openExport(search) {
     title: t("Export configs"),
     confirm: t("Export"),
     about: [
-      h("p", {}, t("The formal versions of all configs that the search finds go into a ZIP.")),
+      h("p", {}, t("Exports the formal versions of all matching configs as a ZIP archive.")),
       facts(conditions.filter(([, value]) => value)),
       progress.element,
     ],
@@ -71,7 +71,7 @@ export function openExport(search) {
     musterctl: () =>
       configDetail || type ? undefined : { words: ["config", "export", saveAs, ...flags] },
     async perform(request) {
-      progress.show(t("The node packs the archive…"));
+      progress.show(t("Creating the archive…"));
       const { status, content } = await transfer(request, (direction, done, total) => {
         if (direction === "down")
           progress.show(
@@ -82,7 +82,7 @@ export function openExport(search) {
       if (status === 200 && (await content.slice(0, 2).text()) === "PK")
         return download(saveAs, content);
       unwrap(status, await content.text());
-      throw new Error(t("The answer is no archive."));
+      throw new Error(t("The response is not a ZIP archive."));
     },
     success: t("Exported."),
   });
@@ -126,7 +126,7 @@ const outcome = (receipt) => [
   ]),
   nameList(t("Stopped at"), receipt.failData),
   nameList(t("Skipped"), receipt.skipData),
-  nameList(t("Files that are no configs"), receipt.unrecognizedData),
+  nameList(t("Unrecognized files"), receipt.unrecognizedData),
 ];
 
 /**
@@ -138,39 +138,36 @@ const outcome = (receipt) => [
 async function upload(request, file, progress) {
   if (file.size > uploadMax)
     throw new Error(
-      t("The page takes archives of up to {size}. Use the line of musterctl for this one.", {
+      t("The console accepts archives of up to {size}. Use the musterctl command for this one.", {
         size: bytes(uploadMax),
       }),
     );
-  progress.show(t("Sending the archive…"), 0);
+  progress.show(t("Uploading the archive…"), 0);
   const whole = { ...request, upload: { name: file.name, base64: await base64Of(file) } };
   const { status, content } = await transfer(whole, (direction, done, total) => {
-    if (direction === "up" && done < total) progress.show(t("Sending the archive…"), done / total);
-    else progress.show(t("The node checks and publishes the configs…"));
+    if (direction === "up" && done < total)
+      progress.show(t("Uploading the archive…"), done / total);
+    else progress.show(t("Validating and publishing the configs…"));
   });
   const receipt = unwrap(status, await content.text());
   if (!receipt.failData) return receipt;
-  throw new Refusal(
-    status,
-    t("The import has stopped at a config that is there already."),
-    receipt,
-  );
+  throw new Refusal(status, t("The import stopped at a config that already exists."), receipt);
 }
 
 /** @returns {import("../../lib/form.js").Field[]} */
 const importChoices = () => [
   {
     name: "policy",
-    label: t("At a config that is there already"),
+    label: t("If a config already exists"),
     options: [
       ["ABORT", t("Stop the import")],
-      ["SKIP", t("Skip it")],
-      ["OVERWRITE", t("Overwrite it")],
+      ["SKIP", t("Skip")],
+      ["OVERWRITE", t("Overwrite")],
     ],
   },
   {
     name: "validate",
-    label: t("Import nothing if a content has a syntax error"),
+    label: t("Import nothing if any config has a syntax error"),
     type: "checkbox",
   },
 ];
@@ -229,7 +226,7 @@ export async function openImport({ namespaceId, groupName: group }) {
         })
         .finally(progress.hide);
     },
-    success: t("The import is done."),
-    onDone: (receipt) => inform(t("Result of the import"), outcome(receipt)),
+    success: t("The import is complete."),
+    onDone: (receipt) => inform(t("Import result"), outcome(receipt)),
   });
 }

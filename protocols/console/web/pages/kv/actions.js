@@ -54,10 +54,10 @@ export const createButton = (begun) =>
       fields: [{ name: "key", label: t("Name"), value: begun, required: true }, valueField("")],
       request({ key, value }) {
         if (!key || !isReachable(key))
-          throw new Error(t("No part of a key's name may be empty, a dot or two dots."));
+          throw new Error(t("A segment of a key name cannot be empty, a dot or two dots."));
         return { method: "PUT", path: pathOf(key), query: { cas: 0 }, body: value };
       },
-      perform: orElse(t("There is such a key already.")),
+      perform: orElse(t("This key already exists.")),
       success: t("The key was created."),
       onDone: (_, { key }) => location.assign(keyHref(key)),
     }),
@@ -76,7 +76,8 @@ export const editButton = (key, current) =>
       title: t("Edit {name}", { name: key }),
       confirm: t("Save"),
       isWide: true,
-      about: entry.Session && h("p", {}, t("A session holds this key's lock, and keeps it.")),
+      about:
+        entry.Session && h("p", {}, t("A session holds the lock on this key and will keep it.")),
       fields: [valueField(before)],
       request: ({ value }) => ({
         method: "PUT",
@@ -85,7 +86,9 @@ export const editButton = (key, current) =>
         query: { cas: entry.ModifyIndex, flags: entry.Flags || null },
         body: withLineEnds(value, before),
       }),
-      perform: orElse(t("The key was changed meanwhile. Copy what you typed, and open it anew.")),
+      perform: orElse(
+        t("Someone else has changed this key. Copy your edits, then open the key again."),
+      ),
       success: t("The key was saved."),
     };
   });
@@ -95,13 +98,13 @@ export const editButton = (key, current) =>
  * @param {() => Entry} current
  */
 export const deleteButton = (key, current) =>
-  actionButton(t("Delete the key"), needFor("DELETE", key), () => {
+  actionButton(t("Delete key"), needFor("DELETE", key), () => {
     const { ModifyIndex: cas, Session } = current();
     return {
       title: t("Delete {name}", { name: key }),
       confirm: t("Delete"),
       isDangerous: true,
-      about: Session && h("p", {}, t("A session holds this key's lock, and loses it.")),
+      about: Session && h("p", {}, t("A session holds the lock on this key and will lose it.")),
       request: () => ({ method: "DELETE", path: pathOf(key), query: { cas } }),
       success: t("The key was deleted."),
       onDone: () => location.assign(folderHref(folderOf(key))),
@@ -113,11 +116,17 @@ export function deleteFolderButton(folder) {
   /** @type {import("../../lib/api.js").Call} */
   const request = { method: "DELETE", path: pathOf(folder), query: { recurse: true } };
   const need = { ...request, acl: ruleFor(folder, "write-prefix") };
-  return actionButton(t("Delete the folder"), need, () => ({
+  return actionButton(t("Delete folder"), need, () => ({
     title: t("Delete {name}", { name: folder }),
     confirm: t("Delete"),
     isDangerous: true,
-    about: h("p", {}, t("All keys in it and in its folders go, also those that a search hides.")),
+    about: h(
+      "p",
+      {},
+      t(
+        "All keys in this folder and its subfolders are deleted, including those hidden by the search.",
+      ),
+    ),
     request: () => request,
     success: t("The folder was deleted."),
     onDone: () => location.assign(folderHref(folderOf(folder))),

@@ -25,7 +25,7 @@ function columns(folder) {
     );
   return [
     { title: t("Name"), cell: link },
-    { title: t("Kind"), cell: kindOf, width: "90px" },
+    { title: t("Type"), cell: kindOf, width: "90px" },
   ];
 }
 
@@ -42,8 +42,8 @@ function below(all, prefix) {
 /** @param {import("../../lib/page.js").Page} page */
 export function showFolder(page) {
   const folder = page.param("folder").replace(/[^/]$/, "$&/");
-  const empty = t("No key fits.");
-  const list = new LongTable(page, { label: t("Keys"), empty, columns: columns(folder) });
+  const empty = t("No keys found.");
+  const list = new LongTable(page, { label: t("Consul KV"), empty, columns: columns(folder) });
   const canDelete = folder !== "" && isReachable(folder) && !configOf(folder);
   const deletion = h("span", { hidden: true }, canDelete && deleteFolderButton(folder));
   let until = new AbortController();
@@ -58,7 +58,7 @@ export function showFolder(page) {
     const prefix = folder + values.search;
     const isPlain = isReachable(prefix);
     const canCreate = isPlain && (configOf(prefix)?.length ?? 3) === 3;
-    page.head(folder ? text(folder) : t("Keys"), deletion, canCreate && createButton(prefix));
+    page.head(folder ? text(folder) : t("Consul KV"), deletion, canCreate && createButton(prefix));
     until.abort();
     until = new AbortController();
     const isFlat = prefix.slice(reachOf(prefix).length).includes("/");
@@ -74,7 +74,7 @@ export function showFolder(page) {
       },
     );
   });
-  const ofConfigs = t("These keys are Nacos' configs, by namespace, group and data ID.");
+  const ofConfigs = t("These keys are Nacos configs, organized by namespace, group and data ID.");
   fill(
     page.body,
     folder && trail(folder),

@@ -41,8 +41,9 @@ function lockHolder(page) {
  */
 function valueView(value, isHidden) {
   const shown = textOf(value);
-  if (isHidden) return h("p", { class: "dim" }, t("This value is encrypted, and hidden."));
-  if (shown === null) return h("p", { class: "dim" }, t("This value is no text. Download it."));
+  if (isHidden) return h("p", { class: "dim" }, t("This value is hidden because it is encrypted."));
+  if (shown === null)
+    return h("p", { class: "dim" }, t("This value is binary. Download it to view it."));
   if (shown === "") return h("p", { class: "dim" }, t("This value is empty."));
   return h("pre", { dir: "auto", "data-value": true }, shown);
 }
@@ -58,7 +59,7 @@ export function showKey(page) {
   // With its own ending a spreadsheet or the system would act on what a user wrote.
   const file = `${key.split("/").findLast(Boolean) ?? "value"}.bin`;
   const [reveal, save, edit, deletion] = [
-    button(t("Show the value"), () => ((isHidden = false), take(entry), page.focus())),
+    button(t("Show value"), () => ((isHidden = false), take(entry), page.focus())),
     button(t("Download"), () => download(file, new Blob([bytesOf(current().Value)]))),
     canChange && editButton(key, current),
     canChange && deleteButton(key, current),
@@ -75,7 +76,7 @@ export function showKey(page) {
     edit.hidden = !entry || isEncrypted(key) || textOf(value) === null;
     deletion.hidden = !entry;
     lock.follow(entry?.Session ?? "");
-    if (!entry) return fill(about, h("p", { class: "notice warn" }, t("There is no such key.")));
+    if (!entry) return fill(about, h("p", { class: "notice warn" }, t("This key does not exist.")));
     const all = facts([
       [t("Size"), bytes(value.length)],
       [t("Flags"), String(entry.Flags)],
@@ -86,7 +87,7 @@ export function showKey(page) {
   }
 
   page.head(text(key), reveal, save, edit, deletion);
-  const odd = t("No path can name this key: only a transaction can change it.");
+  const odd = t("This key cannot be addressed by a URL path. Use a transaction to change it.");
   fill(
     page.body,
     trail(key),

@@ -62,8 +62,8 @@ export const keyHref = (key) => href("kv/key", { key });
 export const trail = (key) =>
   h(
     "nav",
-    { class: "row dim", "aria-label": t("Where you are") },
-    h("a", { href: folderHref("") }, t("Keys")),
+    { class: "row dim", "aria-label": t("Breadcrumb") },
+    h("a", { href: folderHref("") }, t("Consul KV")),
     [...key.matchAll(/[^/]*\//g)].flatMap(({ 0: name, index }) => [
       "›",
       h("a", { href: folderHref(key.slice(0, index) + name) }, text(name)),

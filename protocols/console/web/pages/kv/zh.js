@@ -1,14 +1,15 @@
 export default {
   "(the folder's own key)": "（与目录同名的键）",
-  "A session holds this key's lock, and keeps it.": "有会话持有此键的锁，保存后仍将持有。",
-  "A session holds this key's lock, and loses it.": "有会话持有此键的锁，删除后将失去该锁。",
-  "All keys in it and in its folders go, also those that a search hides.":
+  "A session holds the lock on this key and will keep it.": "有会话持有此键的锁，保存后仍将持有。",
+  "A session holds the lock on this key and will lose it.":
+    "有会话持有此键的锁，删除后将失去该锁。",
+  "All keys in this folder and its subfolders are deleted, including those hidden by the search.":
     "此目录及其子目录中的所有键都将被删除，包括被搜索条件隐藏的键。",
   Config: "配置",
   Create: "创建",
   Delete: "删除",
-  "Delete the folder": "删除目录",
-  "Delete the key": "删除键",
+  "Delete folder": "删除目录",
+  "Delete key": "删除键",
   "Delete {name}": "删除 {name}",
   Download: "下载",
   Edit: "编辑",
@@ -16,34 +17,34 @@ export default {
   Flags: "标志位",
   Folder: "目录",
   Key: "键",
-  Kind: "类型",
+  Type: "类型",
   "Lock held by": "锁持有者",
   "Modify index": "修改索引",
   Name: "名称",
   "Name begins with": "名称前缀",
   "New key": "创建键",
-  "No key fits.": "没有符合条件的键。",
-  "No part of a key's name may be empty, a dot or two dots.":
+  "No keys found.": "没有符合条件的键。",
+  "A segment of a key name cannot be empty, a dot or two dots.":
     "键名的各级不能为空，也不能是“.”或“..”。",
-  "No path can name this key: only a transaction can change it.":
+  "This key cannot be addressed by a URL path. Use a transaction to change it.":
     "此键无法用路径表示，只能通过事务修改。",
   "Not locked": "未加锁",
   Save: "保存",
-  "Show the value": "显示值",
+  "Show value": "显示值",
   Size: "大小",
   "The folder was deleted.": "目录已删除。",
-  "The key was changed meanwhile. Copy what you typed, and open it anew.":
+  "Someone else has changed this key. Copy your edits, then open the key again.":
     "此键已被他人修改。请复制您输入的内容，然后重新打开。",
   "The key was created.": "键已创建。",
   "The key was deleted.": "键已删除。",
   "The key was saved.": "键已保存。",
-  "There is no such key.": "该键不存在。",
-  "There is such a key already.": "该键已存在。",
-  "These keys are Nacos' configs, by namespace, group and data ID.":
+  "This key does not exist.": "该键不存在。",
+  "This key already exists.": "该键已存在。",
+  "These keys are Nacos configs, organized by namespace, group and data ID.":
     "这些键是 Nacos 的配置，按命名空间、分组和 Data ID 排列。",
   "This value is empty.": "此值为空。",
-  "This value is encrypted, and hidden.": "此值为加密配置，已隐藏。",
-  "This value is no text. Download it.": "此值不是文本，请下载查看。",
+  "This value is hidden because it is encrypted.": "此值为加密配置，已隐藏。",
+  "This value is binary. Download it to view it.": "此值不是文本，请下载查看。",
   Value: "值",
-  "Where you are": "当前位置",
+  Breadcrumb: "当前位置",
 };

@@ -34,7 +34,7 @@ const creating = () => ({
       name: "customNamespaceId",
       label: t("Namespace ID"),
       hint: t(
-        "Clients name it in their settings, and it cannot be changed. If it is empty, one is made up.",
+        "Clients use this ID in their settings, and it cannot be changed later. Leave it empty to generate one.",
       ),
     },
     ...fieldsOf(),
@@ -45,7 +45,7 @@ const creating = () => ({
     const description = namespaceDesc ? ["--description", namespaceDesc] : [];
     return { words: ["namespace", "add", id, "--name", namespaceName, ...description] };
   },
-  success: t("The namespace is created."),
+  success: t("The namespace was created."),
 });
 
 /**
@@ -53,7 +53,7 @@ const creating = () => ({
  * @returns {Action}
  */
 const editing = (space) => ({
-  title: t("Edit the namespace {id}", { id: space.namespace }),
+  title: t("Edit namespace {id}", { id: space.namespace }),
   confirm: t("Save"),
   fields: fieldsOf(space),
   request: (entered) => ({
@@ -61,7 +61,7 @@ const editing = (space) => ({
     path,
     form: { namespaceId: space.namespace, ...entered },
   }),
-  success: t("The namespace is changed."),
+  success: t("The namespace was updated."),
 });
 
 /**
@@ -69,7 +69,7 @@ const editing = (space) => ({
  * @returns {Action}
  */
 const deleting = ({ namespace: id, configCount }) => ({
-  title: t("Delete the namespace {id}", { id }),
+  title: t("Delete namespace {id}", { id }),
   confirm: t("Delete"),
   isDangerous: true,
   about: [
@@ -77,15 +77,19 @@ const deleting = ({ namespace: id, configCount }) => ({
       "p",
       {},
       t(
-        "It goes from the lists. Its configs and services are not deleted, and clients still get them.",
+        "The namespace is removed from the lists. Its configs and services are not deleted, and clients can still read them.",
       ),
     ),
     configCount > 0 &&
-      h("p", { class: "notice warn" }, t("Configs in it: {count}", { count: configCount })),
+      h(
+        "p",
+        { class: "notice warn" },
+        t("Configs in this namespace: {count}", { count: configCount }),
+      ),
   ],
   request: () => ({ method: "DELETE", path, query: { namespaceId: id } }),
   musterctl: () => (id.startsWith("-") ? undefined : { words: ["namespace", "remove", id] }),
-  success: t("The namespace is deleted."),
+  success: t("The namespace was deleted."),
 });
 
 /** @param {Namespace} space */

@@ -36,7 +36,7 @@ export function chart(title, format) {
         `${places[0][0]},${height} ${places.join(" ")} ${width},${height}`,
       );
       fill(newest, format(last.value));
-      picture.ariaLabel = t("{title}: at most {value} in the last two minutes", {
+      picture.ariaLabel = t("{title}: peak of {value} in the last two minutes", {
         title,
         value: format(highest),
       });

@@ -51,12 +51,12 @@ function charts() {
   return [
     { ...chart(t("HTTP requests"), perSecond), points: rates("httpRequests") },
     { ...chart(t("gRPC requests"), perSecond), points: rates("grpcRequests") },
-    { ...chart(t("DNS answers"), perSecond), points: rates("dnsAnswers") },
+    { ...chart(t("DNS responses"), perSecond), points: rates("dnsAnswers") },
     { ...chart(t("Pushes to SDKs"), perSecond), points: rates("pushes") },
     { ...chart(t("Log entries written"), perSecond), points: rates("logEntries") },
     { ...chart(t("Connected SDKs"), count), points: sums("clients") },
     {
-      ...chart(t("Processor, of one core"), (busy) => `${count(100 * busy)} %`),
+      ...chart(t("CPU (100% = one core)"), (busy) => `${count(100 * busy)} %`),
       points: rates("cpuSeconds"),
     },
     { ...chart(t("Memory in use"), bytes), points: sums("memoryBytes") },
@@ -131,7 +131,7 @@ export function show(page) {
   fill(
     page.body,
     problems,
-    card(t("What the cluster holds"), held),
+    card(t("Cluster data"), held),
     nodes.element,
     h(
       "div",
@@ -144,7 +144,7 @@ export function show(page) {
     const at = Date.now();
     samples = [...samples.filter((one) => at - one.at < spanMs), { at, figures: status.figures }];
     const found = problemsOf(status, failingShare());
-    const lines = found.length > 0 ? found : [{ tone: "good", text: t("Nothing is wrong.") }];
+    const lines = found.length > 0 ? found : [{ tone: "good", text: t("No problems detected.") }];
     // A screen reader would read the same out again every second.
     if (problems.textContent !== lines.map((one) => one.text).join(""))
       fill(

@@ -46,19 +46,20 @@ const warn = (text) => ({ tone: "warn", text });
  */
 function problemsOfNode({ address: node, state }, own) {
   if (state === "DOWN") return [bad(t("{node} is down.", { node }))];
-  if (!own) return [warn(t("{node} does not tell its figures.", { node }))];
+  if (!own) return [warn(t("{node} is not reporting metrics.", { node }))];
   return [
-    own.storageStopped > 0 && bad(t("{node} cannot store anything. Its log says why.", { node })),
+    own.storageStopped > 0 &&
+      bad(t("{node} cannot write to storage. See its log for the cause.", { node })),
     !own.serving && !own.storageStopped && warn(t("{node} is starting or stopping.", { node })),
     own.tablesUndecided > 0 &&
-      bad(t("{node} found members with different data, and no majority.", { node })),
-    own.rebuilding > 0 && warn(t("{node} learns partitions anew from the others.", { node })),
+      bad(t("{node} found replicas with different data, and no majority agrees.", { node })),
+    own.rebuilding > 0 && warn(t("{node} is rebuilding partitions from other members.", { node })),
     own.freeBytes < 2 ** 30 &&
-      warn(t("{node} has only {room} left for its data.", { node, room: bytes(own.freeBytes) })),
+      warn(t("{node} has only {room} of free disk space.", { node, room: bytes(own.freeBytes) })),
     own.memoryLimitBytes > 0 &&
       own.memoryBytes > 0.9 * own.memoryLimitBytes &&
-      warn(t("{node} uses over 90 % of its memory.", { node })),
-    own.auditLost > 0 && warn(t("{node} has lost records of its audit log.", { node })),
+      warn(t("{node} is using over 90% of its memory.", { node })),
+    own.auditLost > 0 && warn(t("{node} has lost audit log records.", { node })),
     own.mirrorLagSeconds > 60 &&
       warn(t("The SQL mirror is over a minute behind {node}.", { node })),
   ];
@@ -86,7 +87,7 @@ export function problemsOf(
         figures.find((own) => own.address === member.address),
       ),
     ),
-    failingShare > 0.05 && warn(t("Over 5 % of HTTP requests fail.")),
+    failingShare > 0.05 && warn(t("Over 5% of HTTP requests are failing.")),
     servicesDown > 0 &&
       warn(t("Services without a healthy instance: {count}", { count: servicesDown })),
     instancesUnhealthy > 0 &&

@@ -24,7 +24,9 @@ const definitionFields = (service) => [
     value: String(service.protectThreshold),
     required: true,
     attributes: { min: 0, max: 1, step: "any" },
-    hint: t("0 to 1. While no more than this share is healthy, clients get all instances."),
+    hint: t(
+      "0 to 1. If the share of healthy instances is at or below this value, clients receive all instances.",
+    ),
   },
   metadataField(service.metadata),
 ];
@@ -55,12 +57,12 @@ export function createButton(begun) {
       { name: "groupName", label: t("Group"), value: groupName, required: true },
       {
         name: "ephemeral",
-        label: t("Kind of its instances"),
+        label: t("Instance type"),
         options: [
           ["true", t("Ephemeral")],
           ["false", t("Persistent")],
         ],
-        hint: t("SDKs register ephemeral ones unless they are told otherwise."),
+        hint: t("SDKs register ephemeral instances by default."),
       },
       ...definitionFields({ protectThreshold: 0, metadata: {} }),
     ],
@@ -82,7 +84,7 @@ export function createButton(begun) {
 export function editServiceButton(key, current) {
   /** @type {Call} */
   const need = { method: "PUT", path: `${api}/service`, form: key };
-  return actionButton(t("Edit the service"), need, () => {
+  return actionButton(t("Edit service"), need, () => {
     const service = current();
     // An update resets what it does not send.
     const selector = service.selector.type === "none" ? null : JSON.stringify(service.selector);
@@ -100,11 +102,15 @@ export function editServiceButton(key, current) {
 export function deleteServiceButton(key) {
   /** @type {Call} */
   const request = { method: "DELETE", path: `${api}/service`, query: key };
-  return actionButton(t("Delete the service"), request, () => ({
+  return actionButton(t("Delete service"), request, () => ({
     title: t("Delete {name}", { name: key.serviceName }),
     confirm: t("Delete"),
     isDangerous: true,
-    about: h("p", {}, t("Its threshold, metadata and checkers go with it.")),
+    about: h(
+      "p",
+      {},
+      t("Its protect threshold, metadata and health check settings are also deleted."),
+    ),
     request: () => request,
     success: t("The service was deleted."),
     onDone: () => location.assign(listHref(key)),
@@ -151,7 +157,7 @@ function overlayFor({ registeredMetadata: registered }, wanted) {
   const name = Object.keys(registered).find((each) => !Object.hasOwn(wanted, each));
   if (name !== undefined)
     throw new Error(
-      t("The instance registered {name} itself: it can be changed, but not removed.", { name }),
+      t("{name} was set by the instance itself. You can override it, but not remove it.", { name }),
     );
   return Object.fromEntries(
     Object.entries(wanted).filter(([each, value]) => registered[each] !== value),
@@ -196,8 +202,8 @@ export const editInstanceButton = (key, current) =>
 export function trafficButton(key, current, enables) {
   const label = enables ? t("Bring online") : t("Take offline");
   const about = enables
-    ? t("Clients of Nacos, Consul and DNS get this instance again.")
-    : t("Clients of Nacos, Consul and DNS no longer get this instance. It stays registered.");
+    ? t("Nacos, Consul and DNS clients will receive this instance again.")
+    : t("Nacos, Consul and DNS clients will no longer receive this instance. It stays registered.");
   return actionButton(label, patchNeed(key), () => ({
     title: `${label}: ${addressOf(current())}`,
     confirm: label,
@@ -220,12 +226,12 @@ export const isRemovable = (one) => one.kind === "persistent" || one.kind === "b
 export function removeButton(key, current) {
   /** @type {Call} */
   const need = { method: "DELETE", path: `${api}/instance`, query: key };
-  return actionButton(t("Remove the instance"), need, () => {
+  return actionButton(t("Remove instance"), need, () => {
     const one = current();
     const ephemeral = one.kind === "beats";
     const about = ephemeral
       ? t("A client that still sends heartbeats will register it again.")
-      : t("It stays away until it is registered again.");
+      : t("The instance will not reappear unless it is registered again.");
     return {
       title: t("Remove {address}", { address: addressOf(one) }),
       confirm: t("Remove"),

@@ -18,16 +18,16 @@ function causeOf(probe) {
   const number = String(probe.number);
   /** @type {Record<string, string>} */
   const known = {
-    refused: t("The connection was refused: nothing listens at that port."),
-    timeout: t("There was no answer within 3 seconds."),
+    refused: t("The connection was refused: nothing is listening on that port."),
+    timeout: t("No response within 3 seconds."),
     unreachable: t("The address cannot be reached (system error {number}).", { number }),
-    closed: t("The connection was closed before an answer came."),
-    "not-http": t("The answer is not HTTP."),
-    status: t("The answer has the status {number}, which is not the expected one.", { number }),
-    mysql: t("Log-in or statement failed with MySQL's error {number}.", { number }),
+    closed: t("The connection was closed before a response arrived."),
+    "not-http": t("The response is not valid HTTP."),
+    status: t("The response has the unexpected status {number}.", { number }),
+    mysql: t("The login or query failed with MySQL error {number}.", { number }),
     replica: t("The database is read-only."),
-    "unknown-name": t("The host's name does not resolve."),
-    "slow-look-up": t("Not probed: looking up the host's name took too long."),
+    "unknown-name": t("The host name does not resolve."),
+    "slow-look-up": t("Not probed: the host name lookup timed out."),
     "not-allowed": t("Not probed: the address is outside of naming.healthcheck.networks."),
     shortage: t("Not probed: the node is short of sockets or memory."),
   };
@@ -39,15 +39,20 @@ function causeOf(probe) {
  * @returns {Child}
  */
 function probeView({ checker, last, silentMembers }) {
-  if (checker === "NONE") return note(t("It is not probed: its health is set by hand."));
+  if (checker === "NONE")
+    return note(t("This instance is not probed. Its health is set manually."));
   if (!last && silentMembers.length > 0)
-    return note(t("No result: {members} did not answer.", { members: silentMembers.join(", ") }));
+    return note(t("No result: {members} did not respond.", { members: silentMembers.join(", ") }));
   if (!last)
-    return note(t("No probe has ended yet, or probes are off or may not go to this address."));
+    return note(
+      t(
+        "No probe has completed yet. Health checks may be disabled, or this address may not be allowed.",
+      ),
+    );
   return [
     facts([
       [t("Last probe"), last.passed ? badge(t("Passing"), "good") : badge(t("Not passing"), "bad")],
-      [t("Checker"), last.type],
+      [t("Check type"), last.type],
       [t("Port"), String(last.port)],
       [t("Time"), moment(last.time)],
     ]),
@@ -61,7 +66,7 @@ function checkView(check) {
     check.Status === "passing"
       ? badge(t("Passing"), "good")
       : check.Status === "warning"
-        ? badge(t("Warns"), "warn")
+        ? badge(t("Warning"), "warn")
         : badge(t("Not passing"), "bad");
   const how = h("span", { class: "dim" }, `${check.Type} ${check.Interval}`);
   return h(
@@ -96,9 +101,9 @@ const filterFor = (id) =>
 /** @param {Instance} one */
 function whyUnlisted(one) {
   if (!one.enabled) return t("Consul does not list an instance that was taken offline.");
-  if (one.weight === 0) return t("Consul does not list an instance with the weight 0.");
+  if (one.weight === 0) return t("Consul does not list an instance with weight 0.");
   return session.consul?.hasAcl
-    ? t("To see its checks, give a Consul token that may read this service and its node.")
+    ? t("To see its checks, enter a Consul token with read access to this service and its node.")
     : t("Consul does not list this instance.");
 }
 
@@ -113,7 +118,7 @@ export function checksCard(page, key, one, signal) {
   /** @param {import("../../lib/api.js").Refusal} why */
   const onRefusal = (why) => {
     const lacksRight = why.status === 403 && one.door === "consul";
-    const needed = t("To see its checks, your account needs to read consul/health.");
+    const needed = t("To see its checks, your account needs read permission on consul/health.");
     fill(body, note(lacksRight ? needed : why.message));
     return true;
   };
@@ -121,17 +126,31 @@ export function checksCard(page, key, one, signal) {
     const probe = { path: `${api}/instance/probe`, query: placeOf(key, one) };
     page.watch(probe, (said) => fill(body, probeView(said)), { signal, onRefusal });
   } else if (one.kind === "beats") {
-    fill(body, note(t("It is not probed: it is healthy while its heartbeats come.")));
+    fill(
+      body,
+      note(t("This instance is not probed. It is healthy as long as it sends heartbeats.")),
+    );
   } else if (one.kind === "connection") {
-    fill(body, note(t("It is not probed: it lives as long as its SDK's connection.")));
+    fill(
+      body,
+      note(t("This instance is not probed. It stays registered as long as its SDK is connected.")),
+    );
   } else if (!session.consul) {
-    fill(body, note(t("Its checks are Consul's, which this node does not show here.")));
+    fill(
+      body,
+      note(
+        t(
+          "This instance has Consul health checks, but the console on this node does not show Consul data.",
+        ),
+      ),
+    );
   } else {
     const path = `/v1/health/service/${encodeURIComponent(one.consulService ?? "")}`;
     /** @param {{Checks: Check[]}[]} found */
     const onData = ([entry]) => {
       if (!entry) fill(body, note(whyUnlisted(one)));
-      else if (entry.Checks.length === 0) fill(body, note(t("It has no checks.")));
+      else if (entry.Checks.length === 0)
+        fill(body, note(t("This instance has no health checks.")));
       else fill(body, entry.Checks.map(checkView));
     };
     page.watch({ path, query: { filter: filterFor(one.clientId) } }, onData, { signal, onRefusal });

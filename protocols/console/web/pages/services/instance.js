@@ -15,8 +15,8 @@ function summary(one) {
     [t("State"), stateBadges(one)],
     [t("Weight"), String(one.weight)],
     [t("Cluster"), one.clusterName],
-    [t("Door"), doorBadges([one.door])],
-    [t("Kind"), kindOf(one)],
+    [t("Source"), doorBadges([one.door])],
+    [t("Type"), kindOf(one)],
   ];
   if (one.kind === "catalog") all.push([t("Node and service ID"), one.clientId]);
   if (one.kind === "connection") all.push([t("Client"), one.clientId]);
@@ -49,7 +49,7 @@ export function showInstance(page) {
     remove.hidden = !one || !isRemovable(one);
     fill(
       about,
-      one ? summary(one) : h("p", { class: "notice warn" }, t("There is no such instance.")),
+      one ? summary(one) : h("p", { class: "notice warn" }, t("This instance does not exist.")),
     );
     fill(metadata, one && metadataCard(one.metadata));
     const of = one ? `${one.kind} ${one.clientId} ${one.enabled} ${one.weight === 0}` : "";

@@ -31,7 +31,7 @@ const columns = () => [
       ),
     width: "clamp(100px, 15vw, 200px)",
   },
-  { title: t("Door"), cell: (row) => doorBadges(row.doors), width: "clamp(132px, 12vw, 160px)" },
+  { title: t("Source"), cell: (row) => doorBadges(row.doors), width: "clamp(132px, 12vw, 160px)" },
 ];
 
 /**
@@ -55,7 +55,7 @@ function offerNamespaces(page, choice) {
 
 /** @param {Page} page */
 export function showList(page) {
-  const empty = t("No service fits.");
+  const empty = t("No services found.");
   const list = new LongTable(page, { label: t("Services"), empty, columns: columns() });
   const first = page.param("namespace", "public");
   /** @type {import("../../lib/form.js").Field[]} */

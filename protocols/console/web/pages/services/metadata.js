@@ -46,7 +46,7 @@ function readJson(typed) {
   } catch {
     // Said below.
   }
-  throw new Error(t("Metadata that begin with a brace have to be a JSON object of texts."));
+  throw new Error(t("Metadata that begins with a brace must be a JSON object with string values."));
 }
 
 /**
@@ -62,8 +62,11 @@ export function readMetadata(typed) {
     if (!whole.trim()) return;
     const [, name, value] = linePattern.exec(whole.trim()) ?? [];
     if (!name)
-      throw new Error(t("Line {line} of the metadata is no name=value.", { line: at + 1 }));
-    if (all.has(unquoted(name))) throw new Error(t("The metadata have {name} twice.", { name }));
+      throw new Error(
+        t("Line {line} of the metadata is not in the form name=value.", { line: at + 1 }),
+      );
+    if (all.has(unquoted(name)))
+      throw new Error(t("{name} appears twice in the metadata.", { name }));
     all.set(unquoted(name), unquoted(value));
   });
   return Object.fromEntries(all);
@@ -78,7 +81,7 @@ export const metadataField = (metadata) => ({
   label: t("Metadata"),
   type: "textarea",
   value: linesOf(metadata),
-  hint: t('One name=value a line. A value in quotes may have line breaks: "a\\nb".'),
+  hint: t('One name=value per line. A quoted value can contain line breaks: "a\\nb".'),
 });
 
 /** @param {Metadata} metadata */

@@ -80,7 +80,7 @@ export const listHref = (key) => href("services", { namespace: key.namespaceId }
 export const trail = (key, withService) =>
   h(
     "nav",
-    { class: "row dim", "aria-label": t("Where you are") },
+    { class: "row dim", "aria-label": t("Breadcrumb") },
     h("a", { href: listHref(key) }, t("Services")),
     [key.namespaceId, key.groupName].flatMap((name) => ["›", text(name)]),
     withService && ["›", h("a", { href: hrefOf("service", key) }, text(key.serviceName))],

@@ -43,8 +43,8 @@ const instanceColumns = (key) => [
   { title: t("State"), cell: stateBadges, width: "clamp(150px, 13vw, 170px)" },
   { title: t("Weight"), cell: (one) => String(one.weight), width: "72px", isMinor: true },
   { title: t("Cluster"), cell: (one) => one.clusterName, width: "8vw", isMinor: true },
-  { title: t("Door"), cell: (one) => doorBadges([one.door]), width: "clamp(72px, 7vw, 90px)" },
-  { title: t("Kind"), cell: kindOf, width: "10vw", isMinor: true },
+  { title: t("Source"), cell: (one) => doorBadges([one.door]), width: "clamp(72px, 7vw, 90px)" },
+  { title: t("Type"), cell: kindOf, width: "10vw", isMinor: true },
   {
     title: t("Metadata"),
     cell: (one) => linesOf(one.metadata).replaceAll("\n", ", "),
@@ -67,12 +67,12 @@ const instanceColumns = (key) => [
  * @param {Key} key
  */
 function instances(page, key) {
-  const what = { label: t("Instances"), empty: t("No instance fits.") };
+  const what = { label: t("Instances"), empty: t("No instances found.") };
   const list = new LongTable(page, { ...what, columns: instanceColumns(key) });
   /** @type {import("../../lib/form.js").Field[]} */
   const fields = [
     { name: "search", label: t("Address or cluster"), type: "search" },
-    { name: "unhealthy", label: t("Only unhealthy ones"), type: "checkbox" },
+    { name: "unhealthy", label: t("Unhealthy only"), type: "checkbox" },
   ];
   const form = filters(page, fields, ({ search, unhealthy }) =>
     list.load({
@@ -95,7 +95,7 @@ function subscribers(page, key) {
   /** @type {LongTable<{ip: string, port: number, appName: string, agent: string}>} */
   const list = new LongTable(page, {
     label: t("Subscribers"),
-    empty: t("Nobody subscribes. Clients that only poll are not known."),
+    empty: t("No subscribers. Clients that only poll are not listed."),
     columns: [
       { title: t("Address"), cell: (one) => (one.port ? addressOf(one) : one.ip) },
       { title: t("Application"), cell: (one) => one.appName },
@@ -114,11 +114,13 @@ function subscribers(page, key) {
 
 /** @param {Service} service */
 function summary(service) {
-  const protects = t("The protect threshold is reached: clients get unhealthy instances, too.");
+  const protects = t(
+    "The protect threshold has been reached, so clients also receive unhealthy instances.",
+  );
   const all = facts([
     [t("Healthy"), healthBadge(service)],
-    [t("Door"), doorBadges(service.doors)],
-    [t("Kind of its instances"), service.ephemeral ? t("Ephemeral") : t("Persistent")],
+    [t("Source"), doorBadges(service.doors)],
+    [t("Instance type"), service.ephemeral ? t("Ephemeral") : t("Persistent")],
     [t("Protect threshold"), String(service.protectThreshold)],
   ]);
   return [
@@ -138,7 +140,7 @@ export function showService(page) {
   const about = h("div", { class: "stack" });
   const metadata = h("div");
   const ofInstances = page.sub === "service";
-  const links = tabs(t("Parts of the service"), [
+  const links = tabs(t("Service pages"), [
     { label: t("Instances"), href: hrefOf("service", key), isCurrent: ofInstances },
     { label: t("Subscribers"), href: hrefOf("subscribers", key), isCurrent: !ofInstances },
   ]);
@@ -166,7 +168,7 @@ export function showService(page) {
         fill(metadata);
         // Clients subscribe before there is anything to find.
         lists.hidden = ofInstances || !isGone;
-        fill(about, isGone && h("p", { class: "notice warn" }, t("There is no such service.")));
+        fill(about, isGone && h("p", { class: "notice warn" }, t("This service does not exist.")));
         return isGone;
       },
     },

@@ -1,5 +1,5 @@
 export default {
-  "0 to 1. While no more than this share is healthy, clients get all instances.":
+  "0 to 1. If the share of healthy instances is at or below this value, clients receive all instances.":
     "0 到 1。健康实例的比例不高于此值时，客户端会获得全部实例。",
   "A client that still sends heartbeats will register it again.":
     "仍在发送心跳的客户端会重新注册它。",
@@ -9,119 +9,118 @@ export default {
   Application: "应用",
   "Bring online": "上线",
   Catalog: "Consul 目录",
-  Checker: "检查方式",
+  "Check type": "检查方式",
   Checks: "健康检查",
   Client: "客户端",
-  "Clients of Nacos, Consul and DNS get this instance again.":
+  "Nacos, Consul and DNS clients will receive this instance again.":
     "Nacos、Consul 和 DNS 的客户端将重新获得此实例。",
-  "Clients of Nacos, Consul and DNS no longer get this instance. It stays registered.":
+  "Nacos, Consul and DNS clients will no longer receive this instance. It stays registered.":
     "Nacos、Consul 和 DNS 的客户端将不再获得此实例。实例仍保持注册。",
   Clusters: "集群数",
   "Consul does not list an instance that was taken offline.": "Consul 不会列出已下线的实例。",
-  "Consul does not list an instance with the weight 0.": "Consul 不会列出权重为 0 的实例。",
+  "Consul does not list an instance with weight 0.": "Consul 不会列出权重为 0 的实例。",
   "Consul does not list this instance.": "Consul 未列出此实例。",
   Create: "创建",
   Delete: "删除",
-  "Delete the service": "删除服务",
+  "Delete service": "删除服务",
   "Delete {name}": "删除 {name}",
-  Door: "来源",
+  Source: "来源",
   Edit: "编辑",
-  "Edit the service": "编辑服务",
+  "Edit service": "编辑服务",
   "Edit {name}": "编辑 {name}",
   Ephemeral: "临时",
   Group: "分组",
   Healthy: "健康",
   Heartbeats: "临时（心跳）",
   Instances: "实例",
-  "It has no checks.": "没有健康检查。",
-  "It is not probed: it is healthy while its heartbeats come.":
+  "This instance has no health checks.": "没有健康检查。",
+  "This instance is not probed. It is healthy as long as it sends heartbeats.":
     "不做探测：只要持续收到心跳即为健康。",
-  "It is not probed: it lives as long as its SDK's connection.":
+  "This instance is not probed. It stays registered as long as its SDK is connected.":
     "不做探测：实例随 SDK 的连接存续。",
-  "It is not probed: its health is set by hand.": "不做探测：健康状态由人工设置。",
-  "It stays away until it is registered again.": "重新注册之前，它不会再出现。",
-  "Its checks are Consul's, which this node does not show here.":
+  "This instance is not probed. Its health is set manually.": "不做探测：健康状态由人工设置。",
+  "The instance will not reappear unless it is registered again.": "重新注册之前，它不会再出现。",
+  "This instance has Consul health checks, but the console on this node does not show Consul data.":
     "其健康检查属于 Consul，本节点的控制台不提供 Consul 数据。",
-  "Its threshold, metadata and checkers go with it.":
+  "Its protect threshold, metadata and health check settings are also deleted.":
     "其保护阈值、元数据和健康检查配置将一并删除。",
-  Kind: "类型",
-  "Kind of its instances": "实例类型",
+  Type: "类型",
+  "Instance type": "实例类型",
   "Last probe": "最近一次探测",
-  "Line {line} of the metadata is no name=value.": "元数据第 {line} 行不是“名称=值”的格式。",
-  "Log-in or statement failed with MySQL's error {number}.":
+  "Line {line} of the metadata is not in the form name=value.":
+    "元数据第 {line} 行不是“名称=值”的格式。",
+  "The login or query failed with MySQL error {number}.":
     "登录或执行语句失败，MySQL 错误码 {number}。",
   Maintenance: "维护中",
   Metadata: "元数据",
-  "Metadata that begin with a brace have to be a JSON object of texts.":
+  "Metadata that begins with a brace must be a JSON object with string values.":
     "以花括号开头的元数据必须是值均为字符串的 JSON 对象。",
   Name: "名称",
   Namespace: "命名空间",
   "New service": "创建服务",
-  "No instance fits.": "没有符合条件的实例。",
+  "No instances found.": "没有符合条件的实例。",
   "No instances": "无实例",
   "No output.": "没有输出。",
-  "No probe has ended yet, or probes are off or may not go to this address.":
+  "No probe has completed yet. Health checks may be disabled, or this address may not be allowed.":
     "尚无已完成的探测；也可能探测已关闭，或不允许探测此地址。",
-  "No result: {members} did not answer.": "没有结果：{members} 未响应。",
-  "No service fits.": "没有符合条件的服务。",
-  "Nobody subscribes. Clients that only poll are not known.":
-    "没有订阅者。仅轮询的客户端不在此列。",
+  "No result: {members} did not respond.": "没有结果：{members} 未响应。",
+  "No services found.": "没有符合条件的服务。",
+  "No subscribers. Clients that only poll are not listed.": "没有订阅者。仅轮询的客户端不在此列。",
   "Node and service ID": "节点与服务 ID",
   "Not passing": "未通过",
-  "Not probed: looking up the host's name took too long.": "未探测：解析主机名超时。",
+  "Not probed: the host name lookup timed out.": "未探测：解析主机名超时。",
   "Not probed: the address is outside of naming.healthcheck.networks.":
     "未探测：地址不在 naming.healthcheck.networks 范围内。",
   "Not probed: the node is short of sockets or memory.": "未探测：节点的套接字或内存不足。",
   Offline: "已下线",
-  'One name=value a line. A value in quotes may have line breaks: "a\\nb".':
+  'One name=value per line. A quoted value can contain line breaks: "a\\nb".':
     '每行一个“名称=值”。带引号的值可以包含换行："a\\nb"。',
-  "Only unhealthy ones": "仅不健康的实例",
+  "Unhealthy only": "仅不健康的实例",
   "Only with unhealthy instances": "仅含不健康实例的服务",
-  "Parts of the service": "服务详情",
+  "Service pages": "服务详情",
   Passing: "通过",
   Persistent: "持久化",
   Port: "端口",
   "Protect threshold": "保护阈值",
   Protected: "已触发保护",
   Remove: "移除",
-  "Remove the instance": "注销实例",
+  "Remove instance": "注销实例",
   "Remove {address}": "移除 {address}",
   "SDK connection": "临时（长连接）",
-  "SDKs register ephemeral ones unless they are told otherwise.": "SDK 默认注册临时实例。",
+  "SDKs register ephemeral instances by default.": "SDK 默认注册临时实例。",
   Save: "保存",
   State: "状态",
   Subscribers: "订阅者",
   "Take offline": "下线",
   "The address cannot be reached (system error {number}).": "地址不可达（系统错误 {number}）。",
-  "The answer has the status {number}, which is not the expected one.":
-    "响应状态码为 {number}，与预期不符。",
-  "The answer is not HTTP.": "收到的不是 HTTP 响应。",
-  "The connection was closed before an answer came.": "连接在收到响应之前被关闭。",
-  "The connection was refused: nothing listens at that port.":
+  "The response has the unexpected status {number}.": "响应状态码为 {number}，与预期不符。",
+  "The response is not valid HTTP.": "收到的不是 HTTP 响应。",
+  "The connection was closed before a response arrived.": "连接在收到响应之前被关闭。",
+  "The connection was refused: nothing is listening on that port.":
     "连接被拒绝：该端口上没有程序在监听。",
   "The database is read-only.": "数据库处于只读状态。",
-  "The host's name does not resolve.": "主机名无法解析。",
-  "The instance registered {name} itself: it can be changed, but not removed.":
+  "The host name does not resolve.": "主机名无法解析。",
+  "{name} was set by the instance itself. You can override it, but not remove it.":
     "{name} 由实例自行注册：可以修改，但不能删除。",
   "The instance was changed.": "实例已更新。",
   "The instance was removed.": "实例已注销。",
-  "The metadata have {name} twice.": "元数据中的 {name} 重复。",
-  "The protect threshold is reached: clients get unhealthy instances, too.":
+  "{name} appears twice in the metadata.": "元数据中的 {name} 重复。",
+  "The protect threshold has been reached, so clients also receive unhealthy instances.":
     "已触发保护阈值：客户端也会获得不健康的实例。",
   "The service was changed.": "服务已更新。",
   "The service was created.": "服务已创建。",
   "The service was deleted.": "服务已删除。",
-  "There is no such instance.": "该实例不存在。",
-  "There is no such service.": "该服务不存在。",
-  "There was no answer within 3 seconds.": "3 秒内没有响应。",
+  "This instance does not exist.": "该实例不存在。",
+  "This service does not exist.": "该服务不存在。",
+  "No response within 3 seconds.": "3 秒内没有响应。",
   Time: "时间",
-  "To see its checks, give a Consul token that may read this service and its node.":
+  "To see its checks, enter a Consul token with read access to this service and its node.":
     "要查看其健康检查，请提供可读取此服务及其节点的 Consul 令牌。",
-  "To see its checks, your account needs to read consul/health.":
+  "To see its checks, your account needs read permission on consul/health.":
     "要查看其健康检查，您的账户需要 consul/health 的读权限。",
   Unhealthy: "不健康",
-  Warns: "警告",
+  Warning: "警告",
   Weight: "权重",
-  "Where you are": "当前位置",
+  Breadcrumb: "当前位置",
   "{healthy} of {all}": "{healthy} / {all}",
 };

@@ -43,12 +43,12 @@ function endButton(one, label) {
   const about =
     one.Behavior === "delete"
       ? t("The keys that it has locked are deleted.")
-      : t("Its locks are released; their keys stay.");
+      : t("Its locks are released, and the keys are kept.");
   const seconds = one.LockDelay / 1e9;
-  const delay = seconds > 0 && t("Nobody can take those locks for {seconds} s.", { seconds });
+  const delay = seconds > 0 && t("These locks cannot be acquired for {seconds} s.", { seconds });
   return actionButton(label, { ...request, acl }, () => ({
-    title: t("End the session {name}", { name: nameOf(one) }),
-    confirm: t("End the session"),
+    title: t("End session {name}", { name: nameOf(one) }),
+    confirm: t("End session"),
     isDangerous: true,
     about: h("p", {}, about, " ", delay),
     request: () => request,
@@ -64,15 +64,15 @@ const columns = () => [
   },
   { title: t("Node"), cell: (one) => one.Node },
   { title: "TTL", cell: (one) => one.TTL || "–", width: "72px" },
-  { title: t("When it ends"), cell: behaviourOf, width: "160px", isMinor: true },
+  { title: t("Behavior"), cell: behaviourOf, width: "160px", isMinor: true },
   { title: t("Checks"), cell: checksOf, isMinor: true },
   { title: t("Actions"), cell: (one) => endButton(one, t("End")), width: "76px" },
 ];
 
 /** @param {Page} page */
 function showAll(page) {
-  const empty = t("No session fits.");
-  const list = new LongTable(page, { label: t("Sessions"), empty, columns: columns() });
+  const empty = t("No sessions found.");
+  const list = new LongTable(page, { label: t("Consul sessions"), empty, columns: columns() });
   /** @type {Session[] | null} */
   let all = null;
   let wanted = "";
@@ -90,7 +90,7 @@ function showAll(page) {
     all = now;
     draw();
   };
-  page.head(t("Sessions"));
+  page.head(t("Consul sessions"));
   fill(page.body, consulTokenBar(), form, list.element);
   page.watch({ path: "/v1/session/list" }, take, { onRefusal: () => take([]) });
 }
@@ -103,15 +103,17 @@ function showOne(page) {
   function take([one]) {
     if (!one) {
       page.head(text(id));
-      const gone = t("There is no such session, or your token may not read it.");
+      const gone = t(
+        "This session does not exist, or your token does not have permission to read it.",
+      );
       return fill(about, h("p", { class: "notice warn" }, gone));
     }
-    page.head(text(nameOf(one)), endButton(one, t("End the session")));
+    page.head(text(nameOf(one)), endButton(one, t("End session")));
     const all = facts([
       ["ID", one.ID],
       [t("Node"), one.Node],
       ["TTL", one.TTL || "–"],
-      [t("When it ends"), behaviourOf(one)],
+      [t("Behavior"), behaviourOf(one)],
       [t("Lock delay"), `${count(one.LockDelay / 1e9)} s`],
       [t("Checks"), checksOf(one)],
     ]);
@@ -120,7 +122,7 @@ function showOne(page) {
   page.head(text(id));
   fill(
     page.body,
-    h("p", {}, h("a", { href: href("sessions") }, t("Sessions"))),
+    h("p", {}, h("a", { href: href("sessions") }, t("Consul sessions"))),
     consulTokenBar(),
     about,
   );
