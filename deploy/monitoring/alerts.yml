@@ -1,5 +1,5 @@
-# Alerts for Prometheus (rule_files). They find Muster's nodes by their metrics,
-# whatever the job is called. Those of features that are off stay silent.
+# Prometheus alerting rules (rule_files). They identify Muster nodes by their
+# metrics, so the job can have any name. Alerts for disabled features never fire.
 groups:
   - name: muster
     rules:
@@ -8,49 +8,49 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer."
+          summary: "{{ $labels.instance }} is not responding."
 
       - alert: MusterNotServing
         expr: muster_serving == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} runs, but is not ready."
+          summary: "{{ $labels.instance }} is running but not ready."
 
       - alert: MusterNoLeader
         expr: max by (job, instance) (muster_raft_leaderless_seconds) > 10
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} reaches no majority, so writes fail there."
+          summary: "{{ $labels.instance }} has a partition without a leader, so writes fail there. Check that a majority is reachable."
 
       - alert: MusterMemberDown
         expr: sum by (job, instance) (muster_cluster_members{state="DOWN"}) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} misses a member. See musterctl member list."
+          summary: "{{ $labels.instance }} reports a member as down. Run musterctl member list."
 
       - alert: MusterStorageStopped
         expr: muster_storage_stopped == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} cannot store anything. Its log says why."
+          summary: "{{ $labels.instance }} cannot write to storage. See its log for the cause."
 
       - alert: MusterDiskNearlyFull
         expr: muster_storage_free_bytes < 2 ^ 30
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has less than 1 GiB of room for its data."
+          summary: "{{ $labels.instance }} has less than 1 GiB of free space in its data directory."
 
       - alert: MusterMemoryNearlyFull
         expr: process_resident_memory_bytes / muster_memory_limit_bytes > 0.9
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} uses over 90 % of the memory it may have."
+          summary: "{{ $labels.instance }} is using over 90% of its memory limit."
 
       - alert: MusterTablesDiffer
         expr: >
@@ -58,7 +58,7 @@ groups:
           or sum by (job, instance) (increase(muster_table_comparisons_undecided_total[10m])) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} found members with different data. Check their disks and memory."
+          summary: "{{ $labels.instance }} found replicas with different data. Check their disks and memory."
 
       - alert: MusterHttpErrors
         expr: >
@@ -68,7 +68,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} fails over 5 % of HTTP requests."
+          summary: "{{ $labels.instance }} is failing more than 5% of HTTP requests."
 
       - alert: MusterGrpcErrors
         expr: >
@@ -78,7 +78,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} fails over 5 % of the requests of SDKs."
+          summary: "{{ $labels.instance }} is failing more than 5% of SDK gRPC requests."
 
       - alert: MusterPushesRepeated
         expr: >
@@ -87,20 +87,20 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Clients of {{ $labels.instance }} do not take over 10 % of their pushes."
+          summary: "Clients of {{ $labels.instance }} are not acknowledging more than 10% of pushes."
 
       - alert: MusterAuditRecordsLost
         expr: sum by (job, instance) (increase(muster_audit_lost_total[10m])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} loses records of its audit log."
+          summary: "{{ $labels.instance }} is losing audit log records."
 
       - alert: MusterAccessLogLost
         expr: sum by (job, instance) (increase(muster_access_log_lost_total[10m])) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} loses lines of its access log."
+          summary: "{{ $labels.instance }} is losing access log lines."
 
       - alert: MusterDatabaseBehind
         expr: max by (job, instance) (muster_db_lag_seconds) > 60
@@ -121,4 +121,4 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} drops spans. Is the collector away?"
+          summary: "{{ $labels.instance }} is dropping trace spans. Check the collector."

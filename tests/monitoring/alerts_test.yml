@@ -13,7 +13,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill does not answer."}
+            exp_annotations: {summary: "ill is not responding."}
 
   - interval: 1m
     input_series:
@@ -24,7 +24,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill runs, but is not ready."}
+            exp_annotations: {summary: "ill is running but not ready."}
 
   - interval: 1m
     input_series:
@@ -35,7 +35,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill reaches no majority, so writes fail there."}
+            exp_annotations: {summary: "ill has a partition without a leader, so writes fail there. Check that a majority is reachable."}
 
   - interval: 1m
     input_series:
@@ -48,7 +48,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill misses a member. See musterctl member list."}
+            exp_annotations: {summary: "ill reports a member as down. Run musterctl member list."}
 
   - interval: 1m
     input_series:
@@ -59,7 +59,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill cannot store anything. Its log says why."}
+            exp_annotations: {summary: "ill cannot write to storage. See its log for the cause."}
 
   - interval: 1m
     input_series:
@@ -70,7 +70,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill has less than 1 GiB of room for its data."}
+            exp_annotations: {summary: "ill has less than 1 GiB of free space in its data directory."}
 
   - interval: 1m
     input_series:
@@ -83,7 +83,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill uses over 90 % of the memory it may have."}
+            exp_annotations: {summary: "ill is using over 90% of its memory limit."}
 
   - interval: 1m
     input_series:
@@ -94,7 +94,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: critical}
-            exp_annotations: {summary: "ill found members with different data. Check their disks and memory."}
+            exp_annotations: {summary: "ill found replicas with different data. Check their disks and memory."}
 
   - interval: 1m
     input_series:
@@ -109,7 +109,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill fails over 5 % of HTTP requests."}
+            exp_annotations: {summary: "ill is failing more than 5% of HTTP requests."}
 
   - interval: 1m
     input_series:
@@ -124,7 +124,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill fails over 5 % of the requests of SDKs."}
+            exp_annotations: {summary: "ill is failing more than 5% of SDK gRPC requests."}
 
   - interval: 1m
     input_series:
@@ -137,7 +137,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "Clients of ill do not take over 10 % of their pushes."}
+            exp_annotations: {summary: "Clients of ill are not acknowledging more than 10% of pushes."}
 
   - interval: 1m
     input_series:
@@ -148,7 +148,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill loses records of its audit log."}
+            exp_annotations: {summary: "ill is losing audit log records."}
 
   - interval: 1m
     input_series:
@@ -159,7 +159,7 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill loses lines of its access log."}
+            exp_annotations: {summary: "ill is losing access log lines."}
 
   - interval: 1m
     input_series:
@@ -192,4 +192,4 @@ tests:
         eval_time: 20m
         exp_alerts:
           - exp_labels: {instance: ill, severity: warning}
-            exp_annotations: {summary: "ill drops spans. Is the collector away?"}
+            exp_annotations: {summary: "ill is dropping trace spans. Check the collector."}

@@ -28,7 +28,7 @@ set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME muster)
 set(CPACK_PACKAGE_CONTACT "Muster")
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY
-  "service registry and configuration centre for Nacos clients")
+  "service registry and configuration center for Nacos clients")
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
