@@ -76,7 +76,7 @@ result<void> password_checker::find_room(bool is_new) const {
   if (callers_ >= limits_.callers_max
       || (is_new && waiting_.size() >= limits_.questions_max))
     return fail(errc::resource_exhausted,
-                "too many passwords are being checked");
+                "too many password checks in progress; retry later");
   return {};
 }
 

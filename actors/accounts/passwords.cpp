@@ -58,11 +58,11 @@ result<void> check_bytes(std::string_view password) {
   if (password.empty())
     return fail(errc::invalid_argument, "the password is empty");
   if (password.size() > password_bytes_max)
-    return fail(errc::invalid_argument, "the password has more than "
+    return fail(errc::invalid_argument, "the password is longer than "
                                             + std::to_string(password_bytes_max)
                                             + " bytes");
   if (password.find('\0') != password.npos)
-    return fail(errc::invalid_argument, "the password has a zero byte");
+    return fail(errc::invalid_argument, "the password contains a NUL byte");
   return {};
 }
 
@@ -136,8 +136,10 @@ result<void> check_password(std::string_view password,
                                             + " characters");
   if (static_cast<int>(classes(password).count()) < policy.classes_min)
     return fail(errc::invalid_argument,
-                "the password needs " + std::to_string(policy.classes_min)
-                    + " of these: lower case, upper case, digits, others");
+                "the password must contain at least "
+                    + std::to_string(policy.classes_min)
+                    + " of these: lower case letters, upper case letters, "
+                      "digits, other characters");
   return {};
 }
 

@@ -67,7 +67,7 @@ std::unexpected<error> wrong(std::string_view setting,
                              const std::string& what) {
   return fail(errc::failed_precondition,
               std::string(setting) + ": " + what
-                  + "; `openssl rand -base64 32` makes a good key");
+                  + "; generate a key with `openssl rand -base64 32`");
 }
 
 const EVP_MD* digest_of(signature how) {
@@ -88,13 +88,15 @@ result<signing_key> signing_key::read(std::string_view setting,
                                       std::string_view text) {
   auto bytes = decode(base64::plain, letters_of(text));
   if (!bytes || bytes->empty())
-    return wrong(setting, "the key is no base64");
+    return wrong(setting, "the key is not valid base64");
   if (bytes->size() < bytes_min)
-    return wrong(setting, "the key has " + std::to_string(bytes->size())
-                              + " bytes when decoded, and 32 are the least");
+    return wrong(setting,
+                 "the key has " + std::to_string(bytes->size())
+                     + " bytes when decoded, but at least 32 are required");
   if (is_known(*bytes))
-    return wrong(setting, "the key is a published sample, with which anybody "
-                          "can make tokens");
+    return wrong(
+        setting,
+        "the key is a publicly known example, so anyone could forge tokens");
   return signing_key(std::move(*bytes));
 }
 

@@ -30,7 +30,7 @@ error from_caf(const caf::error& e) {
     return {static_cast<errc>(e.code()), std::move(text)};
   }
   if (e == caf::sec::request_timeout)
-    return {errc::deadline_exceeded, "no answer in time"};
+    return {errc::deadline_exceeded, "timed out waiting for a response"};
   if (e == caf::sec::request_receiver_down
       || e.category() == caf::atom("exit"))
     return {errc::unavailable,

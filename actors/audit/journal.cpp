@@ -54,7 +54,7 @@ void journal::read(reader then) {
     }
     if (!is_stopped_)
       refused = fail(errc::resource_exhausted,
-                     "too many are reading the audit log, try again later");
+                     "too many audit log queries in progress; retry later");
   }
   then(std::move(refused));
 }
@@ -100,9 +100,10 @@ void journal::work() {
     records.clear();
     look_after_table(is_last);
     if (next)
-      next(table_ ? result<table*>(table_.get())
-                  : fail(errc::failed_precondition,
-                         "the audit log keeps no records that can be read"));
+      next(table_
+               ? result<table*>(table_.get())
+               : fail(errc::failed_precondition,
+                      "the audit log has no searchable records on this node"));
   }
 }
 
@@ -143,15 +144,15 @@ void journal::put(outlet& to, std::size_t records, Write&& write) {
   const result<void> done = write();
   if (done) {
     if (std::exchange(to.is_broken, false))
-      spdlog::warn("the audit log's {} is written again; {} records are not "
-                   "in it",
-                   to.name, std::exchange(to.lost_now, 0U));
+      spdlog::warn(
+          "audit log: writing to the {} works again; {} records were lost",
+          to.name, std::exchange(to.lost_now, 0U));
     return;
   }
   if (!std::exchange(to.is_broken, true))
-    spdlog::error("the audit log's {} cannot be written, its records are lost: "
-                  "{}",
-                  to.name, done.error().message);
+    spdlog::error(
+        "audit log: cannot write to the {}, so records are being lost: {}",
+        to.name, done.error().message);
   lose(to, records);
   to.retry_at = now + limits_.retry_after;
 }
@@ -177,8 +178,8 @@ void journal::tell_lost(steady_time now) {
   if (lost == lost_told_ || now < tell_at_)
     return;
   tell_at_ = now + look_every;
-  spdlog::error("the audit log lost {} records: they came faster than they "
-                "could be written",
+  spdlog::error("audit log: dropped {} records because they arrived faster "
+                "than they could be written",
                 lost - std::exchange(lost_told_, lost));
 }
 

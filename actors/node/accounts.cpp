@@ -58,11 +58,11 @@ result<void> check_identity(const settings& s) {
   if (is_sample(s.auth.identity_key, value))
     return fail(errc::invalid_argument,
                 std::string(identity_setting)
-                    + ": everybody knows this value, which lets in whoever "
-                      "sends it");
+                    + ": this value is publicly known, so anyone could use it "
+                      "to bypass authentication; choose a random one");
   if (value.size() < identity_bytes_min)
     return fail(errc::invalid_argument,
-                std::string(identity_setting) + ": has less than "
+                std::string(identity_setting) + ": must have at least "
                     + std::to_string(identity_bytes_min) + " characters");
   return {};
 }
@@ -148,9 +148,10 @@ result<common::authenticator_settings> accounts_of(const settings& s) {
   if (!anonymous)
     return std::unexpected(anonymous.error());
   if (*previous && !*key)
-    return fail(errc::invalid_argument,
-                std::string(key_setting)
-                    + " is missing: there is only the one of before");
+    return fail(
+        errc::invalid_argument,
+        std::string(key_setting)
+            + " is missing; it is required when the previous key is set");
   auto directory = ldap_users_of(s);
   if (!directory)
     return std::unexpected(std::move(directory.error()));

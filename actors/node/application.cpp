@@ -141,7 +141,8 @@ journal_of(const settings& s, std::unique_ptr<storage::generations>& file) {
   } else if (auto opened = storage::generations::open(place)) {
     file = std::move(*opened);
   } else {
-    spdlog::warn("ephemeral instances are not kept for a restart: {}",
+    spdlog::warn("cannot save ephemeral instances, so they will not be "
+                 "restored after a restart: {}",
                  opened.error().message);
   }
   runtime::journal_settings out;
@@ -284,7 +285,7 @@ struct application::parts {
   /// Ends the process as an operator would.
   std::function<void(const error&)> end_without_stores() {
     return [this](const error& why) {
-      spdlog::critical("storage is lost to this process, which ends: {}",
+      spdlog::critical("exiting after an unrecoverable storage failure: {}",
                        why.message);
       stores_lost = true;
       ::kill(::getpid(), SIGTERM);
@@ -361,7 +362,7 @@ application::start(const settings& wanted,
   // alone opens its doors once everything stored is applied; one in a cluster
   // may wait long for others, and tells who asks that it is starting.
   if (!plan->self && !p->node->wait_serving(start_timeout))
-    return fail(errc::unavailable, "the stored data was not brought up in time");
+    return fail(errc::unavailable, "timed out loading the stored data");
   p->recognise_clients(*accounts, std::move(*oidc));
   p->pool = std::make_unique<common::io_pool>(
     common::io_pool::settings{.threads = s.http.workers}, p->node->system(),

@@ -29,12 +29,12 @@ public:
   std::vector<MetricFamily> Collect() const override {
     const auto& now = of_->figures();
     MetricFamily records{"muster_audit_records_total",
-                         "Records of the audit log",
+                         "Audit records created",
                          MetricType::Counter,
                          {counter(now.records)}};
     MetricFamily lost{"muster_audit_lost_total",
-                      "Records that did not fit into the queue, or that the "
-                      "table or the file does not have",
+                      "Audit records lost because the queue was full or a "
+                      "write to the table or file failed",
                       MetricType::Counter,
                       {}};
     for (const auto& [where, count] : {std::pair{"queue", &now.lost_full},

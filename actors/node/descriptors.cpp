@@ -17,7 +17,7 @@ namespace muster {
 result<int> fit_descriptors(settings& s) {
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
-    return fail(errc::internal, "cannot learn how many files may be open: "
+    return fail(errc::internal, "cannot read the open file limit: "
                                     + std::generic_category().message(errno));
   auto& http = s.http.connections_max;
   auto& grpc = s.grpc.connections_max;
@@ -45,12 +45,11 @@ result<int> fit_descriptors(settings& s) {
   shares->grpc_connections =
       (shares->grpc_connections + grpc_ports - 1) / grpc_ports;
   if (shares->http_connections != http || shares->grpc_connections != grpc)
-    spdlog::warn(
-        "this process may have {} open files (ulimit -n, "
-        "LimitNOFILE): it takes at most {} connections by HTTP instead "
-        "of {}, and {} by gRPC instead of {}",
-        limit.rlim_max, shares->http_connections, http,
-        shares->grpc_connections, grpc);
+    spdlog::warn("the open file limit is {} (ulimit -n, LimitNOFILE), so "
+                 "connections are limited to {} instead of {} for HTTP, and to "
+                 "{} instead of {} for gRPC",
+                 limit.rlim_max, shares->http_connections, http,
+                 shares->grpc_connections, grpc);
   http = shares->http_connections;
   grpc = shares->grpc_connections;
   if (const auto kept = storage::descriptor_reserve::keep(shares->reserved);

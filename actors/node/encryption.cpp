@@ -36,8 +36,8 @@ void report_outcome(const result<std::string>& only_key) {
                  "needs no other",
                  *only_key);
   else
-    spdlog::error("not all stored values could be encrypted anew; keep all "
-                  "keys, it is tried again: {}",
+    spdlog::error("cannot re-encrypt all stored values; keep all keys in the "
+                  "key file while this is retried: {}",
                   only_key.error().message);
 }
 
@@ -58,14 +58,15 @@ public:
     ClientMetric resealed;
     resealed.counter.value = static_cast<double>(of_.resealed.load());
     return {{"muster_encryption_key_needed",
-             "1 for each key without which this node does not start",
+             "1 for each encryption key that this node needs in order to start",
              MetricType::Gauge, std::move(needed)},
             {"muster_encryption_pending",
-             "1 while plain values or those of an older key may be on disk",
+             "1 while values that are unencrypted or use an older key may be "
+             "on disk",
              MetricType::Gauge,
              {pending}},
             {"muster_encryption_rewrapped_total",
-             "Stored values that were encrypted anew",
+             "Stored values that were re-encrypted",
              MetricType::Counter,
              {resealed}}};
   }
@@ -93,8 +94,8 @@ void report_keys(const storage::resealer& of) {
   if (in_use->is_settled())
     report_outcome(newest);
   else
-    spdlog::info("new values are encrypted with the key {}; those stored "
-                 "before follow in the background",
+    spdlog::info("new values are encrypted with the key {}; existing values "
+                 "are re-encrypted in the background",
                  newest);
 }
 
@@ -104,7 +105,7 @@ void renew_keys(const settings& s, storage::resealer& of) {
   if (done)
     report_keys(of);
   else
-    spdlog::error("the key file is not taken, the keys read before stay: {}",
+    spdlog::error("cannot reload the key file; keeping the previous keys: {}",
                   done.error().message);
 }
 

@@ -115,7 +115,7 @@ bool overlap(const std::string& one, const std::string& other) {
 void check_doors(const std::vector<door>& doors, findings& out) {
   for (auto each = doors.begin(); each != doors.end(); ++each) {
     if (each->port > UINT16_MAX) {
-      out.add(each->key, std::to_string(each->port) + " is not a port");
+      out.add(each->key, std::to_string(each->port) + " is not a valid port");
       continue;
     }
     for (auto other = doors.begin(); other != each; ++other)
@@ -126,7 +126,9 @@ void check_doors(const std::vector<door>& doors, findings& out) {
     const auto port = static_cast<std::uint16_t>(each->port);
     if (const int code = try_to_bind(each->address, 0); code != 0)
       out.add(each->address_key,
-              each->address + " cannot be listened on here: " + text_of(code));
+              each->address
+                  + " is not an address that this host can listen on: "
+                  + text_of(code));
     else if (port < first_free_port
              && try_to_bind(each->address, port) == EACCES)
       out.add(each->key,

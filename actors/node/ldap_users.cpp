@@ -71,8 +71,8 @@ private:
     if (who)
       return adoption_of(*who, managed_roles_);
     if (is_away)
-      return fail(errc::unavailable, "the company's directory cannot be asked "
-                                     "now, please try again later");
+      return fail(errc::unavailable,
+                  "the LDAP directory is unavailable; retry later");
     return std::unexpected(std::move(who.error()));
   }
 
@@ -82,11 +82,11 @@ private:
     const auto now = time_.steady();
     if (problem.empty()) {
       if (std::exchange(is_told_, false))
-        spdlog::info("users of the directory can log in again");
+        spdlog::info("LDAP logins work again");
     } else if (!is_told_ && quiet_until_ <= now) {
       is_told_ = true;
       quiet_until_ = now + told_every;
-      spdlog::warn("users of the directory cannot log in: {}", problem);
+      spdlog::warn("LDAP logins are failing: {}", problem);
     }
   }
 

@@ -61,7 +61,7 @@ result<Rule> read_file(const fs::path& file,
 }
 
 void complain(const error& why) {
-  spdlog::error("a rule of limits cannot be read, and stays as it was: {}",
+  spdlog::error("cannot read a rate limit rule; keeping its previous value: {}",
                 why.message);
 }
 
@@ -99,10 +99,10 @@ void limit_files::read() {
   for (const auto& [name, rule] : fresh.points)
     told += ", " + name + " " + std::to_string(rule.limit.count) + " in "
             + std::to_string(rule.limit.per.count() / 1000) + " s"
-            + (rule.only_counts ? " (only counted)" : "");
+            + (rule.only_counts ? " (monitor only)" : "");
   if (fresh.clients_max)
     told += ", clients " + std::to_string(*fresh.clients_max);
-  spdlog::info("limits by rules: {}",
+  spdlog::info("rate limit rules: {}",
                told.empty() ? "none" : std::string_view(told).substr(2));
   rules_ = fresh;
   into_->apply(std::move(fresh));
@@ -140,9 +140,9 @@ void limit_files::read_point(const fs::path& file,
                              common::traffic_rules& into) const {
   const auto name = file.filename().string();
   if (!into_->has_point(name))
-    return spdlog::warn("{}: limits nothing, for no requests are counted under "
-                        "that name",
-                        file.string());
+    return spdlog::warn(
+        "{}: this rule has no effect, because no limit point has that name",
+        file.string());
   const auto rule = read_file(file, nacos::read_point_rule);
   if (rule && *rule)
     into.points.emplace(name, **rule);

@@ -43,20 +43,20 @@ void refuse(const loaded_settings& running, std::string why) {
   (void)logging::reopen(running.values.log);
   for (std::size_t at = 0; (at = why.find('\n', at)) != std::string::npos;)
     why.replace(at, 1, "; ");
-  spdlog::error("the settings are not taken, all stays as it is: {}", why);
+  spdlog::error("reload failed; keeping the current settings: {}", why);
 }
 
 std::string report(const settings_difference& what, const settings& now,
                    bool uses_peer_tls, bool level_changed) {
-  std::string out = "settings were read again, log files opened again";
+  std::string out = "reloaded settings and reopened log files";
   if (uses_peer_tls && now.cluster.has_tls())
-    out += ", certificates between nodes read again";
+    out += ", reloaded cluster certificates";
   if (now.tls.is_on() || now.tls_of_sdk().is_on())
-    out += ", certificates for clients read again";
+    out += ", reloaded certificates of the client ports";
   if (!what.taken.empty())
     out += "; changed: " + joined(what.taken);
   if (level_changed)
-    out += "; the log's level is " + now.log.level;
+    out += "; log level: " + now.log.level;
   return out;
 }
 
@@ -109,11 +109,11 @@ settings_difference difference(const loaded_settings& running,
 void renew_certificates(application& app, const settings& running) {
   const auto commit = app.prepare_renewal(running);
   if (!commit)
-    return spdlog::error("the files of certificates were changed and cannot be "
-                         "used, those read before stay: {}",
+    return spdlog::error("the certificate files changed but cannot be used; "
+                         "keeping the previous certificates: {}",
                          commit.error().message);
   (*commit)();
-  spdlog::info("certificates were changed, and read again");
+  spdlog::info("reloaded the changed certificate files");
 }
 
 void reload(application& app, loaded_settings& running,
@@ -142,7 +142,7 @@ void reload(application& app, loaded_settings& running,
     if (std::ranges::find(running.warnings, each) == running.warnings.end())
       spdlog::warn("{}", each);
   if (!changes.waiting.empty())
-    spdlog::warn("changed, but obeyed only after a restart: {}",
+    spdlog::warn("these changed settings take effect only after a restart: {}",
                  joined(changes.waiting));
   (void)logging::set_level(log.level);
   if (!shown)

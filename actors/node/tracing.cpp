@@ -28,13 +28,13 @@ public:
   std::vector<prometheus::MetricFamily> Collect() const override {
     const auto& now = exporter_.figures();
     common::metric_list out;
-    out.counter("muster_otel_exported_total", "Spans that the receiver took",
+    out.counter("muster_otel_exported_total", "Spans accepted by the collector",
                 static_cast<double>(now.exported));
     for (const auto& [reason, count] :
          {std::pair{"queue_full", &now.queue_full},
           {"undelivered", &now.undelivered},
           {"rejected", &now.rejected}})
-      out.counter("muster_otel_dropped_total", "Spans that were lost",
+      out.counter("muster_otel_dropped_total", "Spans dropped, by reason",
                   static_cast<double>(*count), {{"reason", reason}});
     return out.take();
   }
@@ -57,7 +57,7 @@ struct prepared {
     if (auto opened = otlp::open_transport(how->to))
       by = std::move(*opened);
     else
-      warnings.push_back(opened.error().message + "; traces are off");
+      warnings.push_back(opened.error().message + "; tracing is disabled");
   }
 
   std::vector<std::string> warnings;
@@ -81,7 +81,7 @@ start_tracing(const settings& s, const std::string& host) {
                         cluster::address_text(host.empty() ? host_name() : host,
                                               s.server.port)},
                        {"host.name", host_name()}});
-  spdlog::info("traces go to {} by OTLP over {}{}, sampled at {}",
+  spdlog::info("exporting traces to {} with OTLP over {}{}, sampling ratio {}",
                how.to.authority(), how.to.is_grpc ? "gRPC" : "HTTP",
                how.to.uses_tls ? " with TLS" : "", how.rules.ratio);
   return std::make_shared<tracing>(how, std::move(ready.by));

@@ -56,8 +56,7 @@ result<ip_addresses> ask_system(const std::string& host) {
     return std::move(*found);
   const bool none = found.error() == EAI_NONAME || found.error() == EAI_NODATA;
   return fail(none ? errc::not_found : errc::unavailable,
-              "the name " + host
-                  + " cannot be looked up: " + why(found.error()));
+              "cannot resolve " + host + ": " + why(found.error()));
 }
 
 /// A thread that takes no signals: they are for the one that waits for them.
@@ -117,7 +116,7 @@ name_look_up::begin(const std::string& host, const answerer& by) {
   if (all.by_host.size() >= flights_max) {
     begun->land(
         fail(errc::unavailable,
-             "the name " + host + " cannot be looked up: too many others are"));
+             "cannot resolve " + host + ": too many lookups in progress"));
     return begun;
   }
   all.by_host.emplace(host, begun);
@@ -130,9 +129,8 @@ name_look_up::begin(const std::string& host, const answerer& by) {
     });
   } catch (const std::system_error& problem) {
     all.by_host.erase(host);
-    begun->land(
-        fail(errc::unavailable,
-             "the name " + host + " cannot be looked up: " + problem.what()));
+    begun->land(fail(errc::unavailable,
+                     "cannot resolve " + host + ": " + problem.what()));
   }
   return begun;
 }
@@ -156,8 +154,7 @@ result<ip_addresses> name_look_up::wait_until(steady_time latest) const {
           lock, latest, [this] { return flight_->answer.has_value(); }))
     return *flight_->answer;
   return fail(errc::deadline_exceeded,
-              "the name " + host_
-                  + " cannot be looked up: no name server answers in time");
+              "cannot resolve " + host_ + ": the DNS lookup timed out");
 }
 
 result<ip_addresses> look_up(const std::string& host, milliseconds at_most) {

@@ -65,7 +65,7 @@ void metric_list::timer(std::string_view name, std::string_view help,
   one.summary.sample_count = static_cast<std::uint64_t>(value.count);
   one.summary.sample_sum = value.sum;
   add(name, help, MetricType::Summary, std::move(one));
-  gauge(std::string(name) + "_max", "Longest of the last one to two minutes",
+  gauge(std::string(name) + "_max", "Maximum over the last one to two minutes",
         value.recent_max, std::move(labels));
 }
 

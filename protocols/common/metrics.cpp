@@ -213,18 +213,20 @@ request_metrics::totals_of(std::size_t row) const {
 }
 
 std::vector<MetricFamily> request_metrics::Collect() const {
-  MetricFamily times{"http_server_requests_seconds",
-                     "Time from the whole request read to its answer made",
-                     MetricType::Summary,
-                     {}};
+  MetricFamily times{
+      "http_server_requests_seconds",
+      "Time from reading a complete request to producing its response",
+      MetricType::Summary,
+      {}};
   MetricFamily longest{"http_server_requests_seconds_max",
-                       "Longest of the last one to two minutes",
+                       "Maximum over the last one to two minutes",
                        MetricType::Gauge,
                        {}};
-  MetricFamily buckets{"muster_http_request_seconds",
-                       "Time from the whole request read to its answer made",
-                       MetricType::Histogram,
-                       {}};
+  MetricFamily buckets{
+      "muster_http_request_seconds",
+      "Time from reading a complete request to producing its response",
+      MetricType::Histogram,
+      {}};
   for (std::size_t i = 0; i < rows_.size(); ++i)
     collect_row(i, times, longest, buckets);
   turn_window();

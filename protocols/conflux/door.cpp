@@ -28,7 +28,7 @@ awaitable<result<pb::Found>> read(api::node& node,
     co_return std::unexpected(answer.error());
   auto found = model::unpack<pb::Found>(domain_number, *answer->what);
   if (!found)
-    co_return fail(errc::internal, "what was read does not parse");
+    co_return fail(errc::internal, "cannot decode the result of the read");
   co_return std::move(*found);
 }
 
@@ -43,7 +43,7 @@ change(api::node& node, const api::request_meta& meta, pb::Change what) {
     co_return std::unexpected(done.error());
   pb::Changed out;
   if (!out.ParseFromString(done->data))
-    co_return fail(errc::internal, "what was changed does not parse");
+    co_return fail(errc::internal, "cannot decode the result of the write");
   co_return out;
 }
 

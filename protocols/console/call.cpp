@@ -26,7 +26,7 @@ result<std::string_view> string_member(const json_value& from,
                                        std::string_view name) {
   const auto* value = from.find(name);
   if (value != nullptr && !value->is(json_kind::text))
-    return wrong(std::string(name) + " is no text");
+    return wrong(std::string(name) + " must be a string");
   return value != nullptr ? value->text() : std::string_view{};
 }
 
@@ -39,7 +39,7 @@ result<fields> fields_in(const json_value& from, std::string_view name) {
     if (member.value.is(json_kind::text))
       out.emplace_back(member.name, member.value.text());
   if (!value->is(json_kind::object) || out.size() != value->members().size())
-    return wrong(std::string(name) + " is no object of texts");
+    return wrong(std::string(name) + " must be an object with string values");
   return out;
 }
 
@@ -47,7 +47,7 @@ result<void> set_upload(call& to, std::string_view text) {
   const auto bytes =
       decode(base64::plain, text.substr(0, text.find_last_not_of('=') + 1));
   if (!bytes)
-    return wrong("upload is no base64");
+    return wrong("upload is not valid base64");
   const auto boundary = common::draw_request_id();
   to.headers.emplace_back("Content-Type",
                           "multipart/form-data; boundary=" + boundary);
@@ -63,7 +63,7 @@ result<void> read_body(const json_value& from, call& into) {
     return from.find(name) != nullptr ? 1 : 0;
   };
   if (has("form") + has("body") + has("upload") > 1)
-    return wrong("a call has only one of form, body and upload");
+    return wrong("a call can have only one of form, body and upload");
   if (has("form") != 0) {
     const auto form = fields_in(from, "form");
     if (!form)
@@ -97,16 +97,16 @@ result<call> read_call(const json_value& from) {
   const auto* verb = std::ranges::find(
       verbs, string_member(from, "method").value_or(""), &http::to_string);
   if (verb == std::end(verbs))
-    return wrong("method is none of GET, POST, PUT and DELETE");
+    return wrong("method must be GET, POST, PUT or DELETE");
   call out{*verb, std::string(string_member(from, "target").value_or(""))};
   if (!out.target.starts_with('/') || out.target.size() > target_bytes_max)
-    return wrong("target is no path of up to 64 KiB");
+    return wrong("target must be a path of at most 64 KiB");
   const auto headers = fields_in(from, "headers");
   if (!headers)
     return std::unexpected(headers.error());
   for (const auto& [name, value] : *headers) {
     if (std::ranges::find(headers_taken, name) == std::end(headers_taken))
-      return wrong("a call has no headers but casMd5 and betaIps");
+      return wrong("only the headers casMd5 and betaIps are allowed");
     out.headers.emplace_back(name, value);
   }
   if (auto fine = read_body(from, out); !fine)
@@ -119,7 +119,8 @@ result<std::vector<call>> read_calls(const json_value& from,
   const auto* list = from.find("calls");
   if (list == nullptr || !list->is(json_kind::array)
       || list->items().size() > count_max)
-    return wrong("calls is no list of up to " + std::to_string(count_max));
+    return wrong("calls must be a list with a length of at most "
+                 + std::to_string(count_max));
   std::vector<call> out;
   for (const auto& item : list->items()) {
     auto one = read_call(item);

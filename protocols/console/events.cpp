@@ -174,10 +174,11 @@ awaitable<http::response> watch(common::context& c,
   if (std::ranges::any_of(*calls, [](const call& one) {
         return one.verb != http::method::get;
       }))
-    co_return refuse(400, "only GET can be watched");
+    co_return refuse(400, "only GET requests can be watched");
   const auto events = std::make_shared<event_stream>(c, std::move(*calls));
   if (!events->has_place())
-    co_return refuse(503, "too many consoles are open at this node");
+    co_return refuse(503, "too many console pages are open on this node; close "
+                          "some or use another node");
   auto answer =
       http::stream(200, "text/event-stream",
                    [events](http::body_writer& to) { return events->run(to); });

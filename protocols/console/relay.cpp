@@ -34,7 +34,7 @@ common::auth_switches all_or_none(bool asks_who) {
 
 answer told(http::response made) {
   if (made.live)
-    return {501, "the console does not pass on answers that last"};
+    return {501, "streaming responses are not available through the console"};
   if (!made.rendered)
     return {made.status, std::string(made.body_view())};
   const auto body = made.rendered->find("\r\n\r\n") + 4;
@@ -83,13 +83,15 @@ private:
     const auto found = by.unlimited_.find(request);
     if (found.route == nullptr
         || (request.has_encoded_slash && !found.owner->paths.slashes_in_values))
-      return no(refusal_kind::not_found, "the console has no way there");
+      return no(refusal_kind::not_found,
+                "this path is not available through the console");
     const auto& row = *found.route->row;
     if (row.long_poll && request.params().find("index"))
-      return no(refusal_kind::malformed, "a call does not wait");
+      return no(refusal_kind::malformed,
+                "blocking queries are not available through the console");
     const auto own = row.body_bytes_max;
     if (request.body.size() > (own != 0 ? own : by.limits_.body_bytes_default))
-      return no(refusal_kind::body_too_large, "the call's body is too large");
+      return no(refusal_kind::body_too_large, "the request body is too large");
     to = found.route;
     return std::nullopt;
   }

@@ -38,11 +38,11 @@ response unkept(response answer) {
 std::optional<response> refuse_stranger(const http::request& asked) {
   const auto from = asked.header("Sec-Fetch-Site");
   if (!from.empty() && from != "same-origin")
-    return refuse(403, "only the console's own page may ask this");
+    return refuse(403, "cross-origin requests to the console are not allowed");
   const auto type = asked.header("Content-Type");
   if (!http::equal_ignoring_case(type.substr(0, type.find(';')),
                                  "application/json"))
-    return refuse(415, "the console takes application/json only");
+    return refuse(415, "Content-Type must be application/json");
   return std::nullopt;
 }
 

@@ -119,7 +119,8 @@ std::string session_json(const context& c) {
 awaitable<http::response> log_in(context& c, const json_value& body) {
   const auto& to_apis = *parts_of(c).to_apis;
   if (!to_apis.asks_who())
-    co_return refuse(400, "this node asks nobody who they are");
+    co_return refuse(
+        400, "authentication is disabled on this node, so there is no login");
   call wanted{http::method::post, "/nacos/v3/auth/user/login"};
   wanted.set_form({{"username", text_in(body, "username")},
                    {"password", text_in(body, "password")}});
@@ -141,7 +142,7 @@ awaitable<http::response> keep_consul_token(context& c,
                                             const json_value& body) {
   const auto token = common::url_encode(text_in(body, "token"));
   if (token.empty() || token.size() > consul_token_bytes_max)
-    co_return refuse(400, "token is no text of up to 1,024 bytes");
+    co_return refuse(400, "token must be a string of 1 to 1,024 bytes");
   // It asks for no right, and refuses a token that nobody has.
   const call wanted{.verb = http::method::post,
                     .target = "/v1/internal/acl/authorize?token=" + token,

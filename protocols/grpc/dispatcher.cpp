@@ -54,7 +54,7 @@ begin_call(const std::shared_ptr<server_core>& core,
     return nullptr;
   };
   if (line.method != "POST")
-    return no(errc::internal, "gRPC calls are POST requests", "405");
+    return no(errc::internal, "gRPC calls must use POST", "405");
   if (!is_grpc(line.type))
     return no(errc::internal, "this port serves gRPC only", "415");
   const auto found = core->methods.find(line.path);
@@ -62,7 +62,8 @@ begin_call(const std::shared_ptr<server_core>& core,
     return no(errc::unimplemented, "no such method");
   const auto coded = coding_of(line.coding);
   if (coded == coding::unknown)
-    return no(errc::unimplemented, "this compression is not understood");
+    return no(errc::unimplemented,
+              "unsupported grpc-encoding; use gzip or identity");
   std::optional<milliseconds> time;
   if (line.timeout.data() != nullptr) {
     time = parse_timeout(line.timeout);

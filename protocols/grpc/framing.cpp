@@ -45,7 +45,8 @@ result<void> inflate_all(std::string_view in, std::size_t max,
   z_stream z{};
   constexpr int gzip_only = 16;
   if (inflateInit2(&z, MAX_WBITS + gzip_only) != Z_OK)
-    return fail(errc::resource_exhausted, "no memory to inflate a message");
+    return fail(errc::resource_exhausted,
+                "not enough memory to decompress the message");
   z.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(in.data()));
   z.avail_in = static_cast<uInt>(in.size());
   out.clear();
@@ -62,7 +63,7 @@ result<void> inflate_all(std::string_view in, std::size_t max,
   if (out.size() > max)
     return std::unexpected(too_large(out.size(), max));
   if (state != Z_STREAM_END)
-    return fail(errc::internal, "a compressed message is damaged");
+    return fail(errc::internal, "cannot decompress the message");
   return {};
 }
 
@@ -110,7 +111,8 @@ bool message_reader::read_head(std::string_view& in) {
 result<void> message_reader::hold(std::size_t bytes) {
   if ((share_ && !share_->grow(address_, bytes, permits_ + bytes))
       || !memory_.take(bytes))
-    return fail(errc::resource_exhausted, "too many bytes are being received");
+    return fail(errc::resource_exhausted,
+                "too much request data in flight; retry later");
   permits_ += bytes;
   return {};
 }
@@ -161,7 +163,9 @@ result<std::string_view> message_reader::decode(std::string_view whole) {
   if (head_[0] == 0)
     return whole;
   if (head_[0] != 1 || coding_ != coding::gzip)
-    return fail(errc::internal, "a message is compressed, but nobody said how");
+    return fail(
+        errc::internal,
+        "the message is compressed, but grpc-encoding is not set to gzip");
   if (leaves_compressed_)
     return whole;
   auto inflated = decompress(whole, inflated_in_stream_max);

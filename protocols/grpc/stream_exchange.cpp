@@ -53,7 +53,7 @@ void stream_exchange::on_expired() {
   {
     const std::lock_guard lock(mutex_);
     if (!closing_ || status_.code == errc::ok) // that waits for the client
-      begin_close({errc::deadline_exceeded, "the deadline has passed"});
+      begin_close({errc::deadline_exceeded, "deadline exceeded"});
   }
   finish();
 }
@@ -79,7 +79,8 @@ stream_exchange::written stream_exchange::enqueue(message& one) {
     return written::refused;
   if (sending_ && now - began_ >= limits.stalled_after) {
     stalled_ = true;
-    begin_close({errc::unavailable, "the client does not read"});
+    begin_close(
+        {errc::unavailable, "the client stopped reading from the stream"});
     return written::given_up;
   }
   const auto bytes = one.size();

@@ -36,7 +36,8 @@ void unary_exchange::on_data(std::string_view bytes) {
   while (to_ && !bytes.empty()) {
     if (has_request_)
       return stop_with(
-          {errc::unimplemented, "a unary call with several messages"});
+          {errc::unimplemented,
+           "a unary call must not have more than one request message"});
     auto found = reader_.next(bytes);
     if (found && !*found)
       return;
@@ -57,7 +58,8 @@ void unary_exchange::on_end() {
   if (!has_deadline_)
     to_->expire_never();
   if (!has_request_)
-    return stop_with({errc::unimplemented, "a unary call without a message"});
+    return stop_with(
+        {errc::unimplemented, "a unary call must have a request message"});
   if (!core_->calls.take())
     return stop_with({errc::resource_exhausted, "too many calls at a time"});
   if (is_small())
@@ -103,7 +105,7 @@ boost::asio::awaitable<void> unary_exchange::handle_large() {
 }
 
 void unary_exchange::on_expired() {
-  stop_with({errc::deadline_exceeded, "the deadline has passed"});
+  stop_with({errc::deadline_exceeded, "deadline exceeded"});
 }
 
 /// Answers in place of the product, which may not even know of the call.

@@ -63,22 +63,23 @@ void access_log::run() {
 void access_log::write(std::string_view lines) {
   const auto done = to_(lines);
   if (!done && !has_warned_)
-    spdlog::warn("the access log is not written: {}", done.error().message);
+    spdlog::warn("cannot write the access log: {}", done.error().message);
   if (done && has_warned_)
-    spdlog::info("the access log is written again");
+    spdlog::info("writing the access log works again");
   has_warned_ = !done;
   (done ? written_ : lost_by_file_).add(std::ranges::count(lines, '\n'));
 }
 
 std::vector<prometheus::MetricFamily> access_log::Collect() const {
   common::metric_list out;
-  out.counter("muster_access_log_lines_total", "Lines that were written",
-              written_.get());
+  out.counter("muster_access_log_lines_total",
+              "Lines written to the access log", written_.get());
   for (const auto& [where, lost] :
        {std::pair{"queue", &lost_by_queue_}, {"file", &lost_by_file_}})
-    out.counter("muster_access_log_lost_total",
-                "Lines that the queue or the file did not take", lost->get(),
-                {{"where", where}});
+    out.counter(
+        "muster_access_log_lost_total",
+        "Access log lines lost because the queue was full or a write failed",
+        lost->get(), {{"where", where}});
   return out.take();
 }
 

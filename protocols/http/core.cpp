@@ -69,9 +69,10 @@ std::vector<MetricFamily> server_core::Collect() const {
       {
           gauge("muster_http_connections", "Open connections",
                 guests->in_use()),
-          gauge("muster_http_requests_in_work", "Requests being worked on",
+          gauge("muster_http_requests_in_work", "Requests in progress",
                 in_work()),
-          gauge("muster_http_requests_held", "Long polls being held", held()),
+          gauge("muster_http_requests_held", "Long polls currently waiting",
+                held()),
           gauge("muster_http_body_bytes", "Bytes of request bodies in memory",
                 body_bytes.in_use()),
           std::move(refused),

@@ -287,7 +287,7 @@ void http2_exchange::on_sent() {
 
 void http2_exchange::on_expired() {
   if (phase_ == phase::reading) {
-    call_.refuse(refusal_kind::timed_out, "the request came too slowly");
+    call_.refuse(refusal_kind::timed_out, "timed out reading the request");
     reject();
   } else if (to_->body().size() < unsent_) {
     watch_progress();

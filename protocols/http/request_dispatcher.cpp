@@ -57,16 +57,16 @@ request_dispatcher::find_obstacle(const common::route& row) const {
                       && row.needs.where != common::scope::metrics)
                      || row.needs.recorded == common::audited::change;
   if (waits && api::is_closed(node_))
-    return refusal{refusal_kind::busy,
-                   node_.state() == api::node_state::impaired
-                       ? "this server cannot store anything now, please ask "
-                         "another one"
-                       : "server is STARTING now, please try again later!",
-                   &row,
-                   {}};
+    return refusal{
+        refusal_kind::busy,
+        node_.state() == api::node_state::impaired
+            ? "this node cannot write to storage; retry on another node"
+            : "server is STARTING now, please try again later!",
+        &row,
+        {}};
   if (!compat_switches_[static_cast<std::size_t>(row.switched_by)])
     return refusal{refusal_kind::switched_off,
-                   "this API is switched off by a compatibility setting",
+                   "this API is disabled by a core.api.compatibility setting",
                    &row,
                    {}};
   return std::nullopt;

@@ -26,7 +26,7 @@ void log_request(const request& asked, const response& answer,
   // An error's body may repeat the path.
   const auto refused =
       has_loggable_reason(status) && !answer.rendered && path == asked.path;
-  spdlog::debug("HTTP {} {} of {} ({}): {}{}{}", to_string(asked.verb),
+  spdlog::debug("HTTP {} {} from {} ({}): {}{}{}", to_string(asked.verb),
                 path.substr(0, logged_bytes_max), asked.source_ip(),
                 asked.header("User-Agent").substr(0, logged_bytes_max), status,
                 refused ? " " : "",
@@ -35,7 +35,7 @@ void log_request(const request& asked, const response& answer,
 }
 
 void log_cut_off(const request& asked, std::string_view why) {
-  spdlog::error("HTTP {}: the answer was cut off: {}",
+  spdlog::error("HTTP {}: the response was aborted: {}",
                 common::loggable_path(asked.path), why);
 }
 

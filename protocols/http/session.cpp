@@ -65,7 +65,7 @@ asio::awaitable<void> session::run() {
     } else if (!co_await fill()) {
       rejected = timed_out_ && (phase_ == phase::head || phase_ == phase::body);
       if (rejected)
-        refuse(refusal_kind::timed_out, "the request came too slowly");
+        refuse(refusal_kind::timed_out, "timed out reading the request");
       break;
     }
   }
@@ -91,7 +91,7 @@ asio::awaitable<bool> session::greet() {
   if (how == net::greeted::not_secure) {
     scratch_ = worker_->scratches().take();
     refuse(refusal_kind::malformed,
-           "this port speaks HTTPS only: the address begins with https://");
+           "this port accepts only HTTPS; use an https:// URL");
     co_await reject();
   }
   co_return false;
@@ -185,7 +185,7 @@ session::next session::on_body() {
       return next::refused;
     if (step == head_parser::step::more) {
       if (s.in.size() - head > chunk_line_max)
-        return refuse(refusal_kind::malformed, "chunk head is too long");
+        return refuse(refusal_kind::malformed, "chunk header is too long");
       views_stale_ = true;
       return next::more;
     }

@@ -167,9 +167,10 @@ std::string why(beast::error_code ec, plain_stream&) {
 
 std::string why(beast::error_code ec, tls_stream& at) {
   const auto verified = SSL_get_verify_result(at.native_handle());
-  return verified == X509_V_OK ? ec.message()
-                               : std::string("its certificate is refused: ")
-                                     + X509_verify_cert_error_string(verified);
+  return verified == X509_V_OK
+             ? ec.message()
+             : std::string("certificate verification failed: ")
+                   + X509_verify_cert_error_string(verified);
 }
 
 template <class Stream>
@@ -178,7 +179,7 @@ result<answer> finish(exchange<Stream>& one,
                       const std::stop_token& stop) {
   const auto ended = one.run(to, latest, stop);
   if (!ended)
-    return fail(errc::deadline_exceeded, "no answer in time");
+    return fail(errc::deadline_exceeded, "timed out waiting for a response");
   if (*ended)
     return fail(is_of_http(*ended) ? errc::data_loss : errc::unavailable,
                 why(*ended, one.stream()));
@@ -194,7 +195,8 @@ result<answer> send(const request& what, const bounds& within,
   }
   exchange<tls_stream> one(what, within, what.trusted->context());
   if (!expect(one.stream().native_handle(), what.host))
-    return fail(errc::unavailable, "no certificate can name this host");
+    return fail(errc::unavailable,
+                "the host name is not valid for certificate verification");
   return finish(one, to, latest, stop);
 }
 
@@ -205,7 +207,7 @@ result<answer> fetch(const request& what, const bounds& within,
   const auto latest = system_clock().steady() + within.at_most;
   const auto told = [&](errc code, const std::string& text) {
     return stop.stop_requested()
-               ? fail(errc::cancelled, authority_of(what) + ": called off")
+               ? fail(errc::cancelled, authority_of(what) + ": canceled")
                : fail(code, authority_of(what) + ": " + text);
   };
   const auto addresses = addresses_of(what.host, latest, stop);
@@ -219,12 +221,13 @@ result<answer> fetch(const request& what, const bounds& within,
     if (!within.may_connect || within.may_connect(each))
       to.emplace_back(asio::ip::make_address(each), what.port);
   if (to.empty() && within.may_connect)
-    return told(errc::permission_denied, "none of its addresses is allowed");
+    return told(errc::permission_denied,
+                "none of its addresses is in an allowed network");
   auto got = send(what, within, to, latest, stop);
   if (!got)
     return told(got.error().code,
                 got.error().code == errc::deadline_exceeded
-                    ? "no answer within "
+                    ? "no response within "
                           + std::to_string(within.at_most.count()) + " ms"
                     : got.error().message);
   return got;

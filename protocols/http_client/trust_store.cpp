@@ -24,10 +24,10 @@ result<trust_store_ptr> trust_store::read(std::string_view setting,
     return fail(errc::failed_precondition,
                 std::string(setting) + ": "
                     + (file.empty() ? "the system's certificates" : file)
-                    + " cannot be read as certificates in PEM form");
+                    + " cannot be read as PEM certificates");
   if (SSL_CTX_set_min_proto_version(context->native_handle(), TLS1_2_VERSION)
       != 1)
-    return fail(errc::internal, "OpenSSL has no TLS 1.2");
+    return fail(errc::internal, "OpenSSL does not support TLS 1.2");
   context->set_verify_mode(ssl::verify_peer);
   return std::make_shared<const trust_store>(std::move(context));
 }

@@ -45,7 +45,7 @@ result<std::vector<node_id>> wanted_leaders(const api::node& node,
   auto heirs = heirs_of(node, first_group);
   if (name.empty()) {
     if (heirs.empty())
-      return fail(errc::failed_precondition, "no other node is there to lead");
+      return fail(errc::failed_precondition, "no other node can become leader");
     return heirs;
   }
   const auto all = engines_of(node);
@@ -54,7 +54,8 @@ result<std::vector<node_id>> wanted_leaders(const api::node& node,
     return fail(errc::not_found, "no node has this nodeId");
   if (named->member != node.members()->self
       && std::ranges::find(heirs, named->member) == heirs.end())
-    return fail(errc::failed_precondition, "that node is down or has no vote");
+    return fail(errc::failed_precondition,
+                "that node is down or is not a voter");
   return std::vector{named->member};
 }
 
@@ -132,7 +133,7 @@ std::optional<std::string> trouble_of(const api::node& node) {
   case api::node_state::draining:
     return "the node is stopping";
   case api::node_state::impaired:
-    return "the node cannot store anything";
+    return "the node cannot write to storage";
   case api::node_state::serving:
     break;
   }
@@ -174,7 +175,8 @@ awaitable<result<node_id>> move_leadership(common::asker by, std::string to) {
     }
     co_await pause->wait(time.steady() + poll_interval);
   }
-  co_return fail(errc::unknown, "the node has not taken over yet");
+  co_return fail(errc::unknown,
+                 "the leadership transfer has not completed yet");
 }
 
 void add_raft_metrics(const api::node& node, common::metric_list& out) {
@@ -185,14 +187,16 @@ void add_raft_metrics(const api::node& node, common::metric_list& out) {
     const prometheus::ClientMetric::Label label{"group", group_name(group)};
     const auto* role = leader == self ? "leader" : "follower";
     // One series, not three: MemQuorum's alert counts series.
-    out.gauge("memquorum_raft_state", "What this node is in the group", 1,
+    out.gauge("memquorum_raft_state",
+              "1 for this node's role in the Raft group", 1,
               {label, {"state", leader.value == 0 ? "candidate" : role}});
     out.counter("memquorum_raft_leader_elections_total",
-                "Elections that the group has held: its term",
+                "Elections in the Raft group, counted by its current term",
                 static_cast<double>(facts.term), {label});
-    out.gauge("memquorum_raft_applied_index",
-              "How far this node has applied the group's log",
-              static_cast<double>(facts.applied), {label});
+    out.gauge(
+        "memquorum_raft_applied_index",
+        "Index of the last log entry of the Raft group that this node applied",
+        static_cast<double>(facts.applied), {label});
   }
 }
 

@@ -39,8 +39,8 @@ result<void> grpc_guard::decide(const access::caller& who) const {
                                      [this] { return std::array{resource_}; });
   if (allowed || (who.who && !who.who->name.empty()))
     return allowed;
-  return fail(errc::unauthenticated,
-              "a valid token is needed, as 'authorization: Bearer TOKEN'");
+  return fail(errc::unauthenticated, "missing or invalid token; send the "
+                                     "metadata 'authorization: Bearer TOKEN'");
 }
 
 result<void> grpc_guard::admit(std::string_view authorization,
@@ -49,7 +49,8 @@ result<void> grpc_guard::admit(std::string_view authorization,
   if (needs_.where == common::scope::always)
     return {};
   if (api::is_closed(node_))
-    return fail(errc::unavailable, "this node does not serve now");
+    return fail(errc::unavailable,
+                "this node is not serving requests; retry on another node");
   const bool limits = shared_.traffic && shared_.traffic->limits_requests();
   if (limits)
     if (auto fine = unless(shared_.traffic->arrive({}, needs_, address_));

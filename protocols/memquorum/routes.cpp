@@ -74,7 +74,7 @@ response succeed(std::string_view message) {
 result<void> check_site(const http::request& asked) {
   if (!common::is_from_other_site(asked))
     return {};
-  return fail(errc::permission_denied, "pages of other sites may not ask this");
+  return fail(errc::permission_denied, "cross-site requests are not allowed");
 }
 
 /// No body is an object without members.
@@ -300,7 +300,9 @@ awaitable<response> shards(context& c) {
 /// No page at all: one whose name was bound to this host anew is of this site.
 result<common::json_document> order_of(const http::request& asked) {
   if (asked.has_header("Origin"))
-    return fail(errc::permission_denied, "web pages may not ask this");
+    return fail(
+        errc::permission_denied,
+        "requests from web pages (with an Origin header) are not allowed");
   return body_of(asked);
 }
 
@@ -321,8 +323,8 @@ awaitable<response> shut_down(context& c) {
     co_return refuse(order.error());
   if (c.request.caller.who == access::anybody() && !is_from_here(c.request))
     co_return refuse({errc::permission_denied,
-                      "without an administrator's token a node is stopped "
-                      "from its own machine only"});
+                      "shutdown requires an administrator's token "
+                      "or a request from the node's own host"});
   door_of(c).process.end();
   co_return succeed("Shutting down");
 }
@@ -349,7 +351,7 @@ result<void> check_logger(const http::request& asked) {
   if (common::same_letters(name, "root") || name == "muster"
       || name.starts_with("com.github.sydowma"))
     return {};
-  return fail(errc::not_found, "this server has one log, ROOT");
+  return fail(errc::not_found, "unknown logger; the only logger is ROOT");
 }
 
 awaitable<response> show_logger(context& c) {

@@ -108,7 +108,8 @@ awaitable<result<wire::ProduceResponse>> produce(asker by,
 
 awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
   if (asked.offset() < 0 || asked.count() < 0)
-    co_return fail(errc::invalid_argument, "offset or count is below zero");
+    co_return fail(errc::invalid_argument,
+                   "offset and count must not be negative");
   const auto shard = shard_named(by.node, asked.partition(), asked.topic());
   if (!shard)
     co_return std::unexpected(shard.error());
@@ -124,7 +125,8 @@ awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
     co_return std::unexpected(std::move(found.error()));
   if (const auto first = found->stream().first(); from < first)
     co_return fail(errc::out_of_range,
-                   "the first offset that is kept is " + std::to_string(first));
+                   "offset out of range; the oldest retained offset is "
+                       + std::to_string(first));
   wire::ReadResponse out;
   for (auto& each : *found->mutable_entries())
     *out.add_entries() = to_wire(std::move(each));
@@ -135,7 +137,7 @@ awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
 awaitable<result<wire::SyncResponse>> sync(asker by, wire::SyncRequest& asked) {
   if (!asked.has_entry() || asked.offset() < 0)
     co_return fail(errc::invalid_argument,
-                   "an entry and an offset from zero on are required");
+                   "an entry and a non-negative offset are required");
   const auto shard =
       shard_of(by.node, rules::split_key(asked.entry().key()).user);
   auto change = appending({}, *asked.mutable_entry());
@@ -233,7 +235,7 @@ awaitable<void> unary(api::node& node, const door& shared, const grpc_row& row,
   if (asked.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
     fine = guard.admit(call.header("authorization"), resource_of(asked));
   else
-    fine = fail(errc::invalid_argument, "the request does not parse");
+    fine = fail(errc::invalid_argument, "cannot parse the request");
   if (fine) {
     const api::request_meta meta{{}, node.time().steady() + call_timeout};
     const asker by{node, meta};

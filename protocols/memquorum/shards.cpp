@@ -37,7 +37,7 @@ awaitable<result<stored::Found>> read_shard(common::asker by,
   auto found =
       model::unpack<stored::Found>(rules::domain_number, *answer->what);
   if (!found)
-    co_return fail(errc::internal, "what was read does not parse");
+    co_return fail(errc::internal, "cannot decode the result of the read");
   co_return std::move(*found);
 }
 

@@ -56,7 +56,7 @@ public:
 
   bool on_half_close() override {
     if (!is_asked_)
-      end_with({errc::invalid_argument, "no request came"});
+      end_with({errc::invalid_argument, "no request was received"});
     return true;
   }
 
@@ -77,7 +77,7 @@ private:
   result<void> begin(std::string_view message) {
     wire::SubscribeRequest asked;
     if (!asked.ParseFromArray(message.data(), static_cast<int>(message.size())))
-      return fail(errc::invalid_argument, "the request does not parse");
+      return fail(errc::invalid_argument, "cannot parse the request");
     if (auto fine = guard_.admit(authorization_, topic_resource(asked.topic()));
         !fine)
       return fine;
@@ -141,7 +141,8 @@ private:
     if (is_over_)
       return false;
     if (node_.state() == api::node_state::draining)
-      end_with({errc::unavailable, "this node stops"});
+      end_with({errc::unavailable,
+                "this node is stopping; subscribe on another node"});
     else if (auto still = guard_.still_admits(); !still)
       end_with(std::move(still.error()));
     return !is_over_;
@@ -238,8 +239,8 @@ stream_news::add(name stream, std::function<void()> wake) {
   const std::lock_guard lock(mutex_);
   if (wakers_.size() >= subscriptions_max)
     return fail(errc::resource_exhausted,
-                "this node has " + std::to_string(subscriptions_max)
-                    + " subscriptions already");
+                "this node has reached its limit of "
+                    + std::to_string(subscriptions_max) + " subscriptions");
   return wakers_.emplace(std::move(stream), std::move(wake));
 }
 
@@ -271,7 +272,8 @@ result<std::uint32_t> shard_named(const api::node& node, std::int32_t partition,
   if (shard < shard_count(node))
     return shard;
   return fail(errc::not_found, "Partition not found for shard "
-                                   + std::to_string(shard) + ": there are "
+                                   + std::to_string(shard)
+                                   + ": the number of shards is "
                                    + std::to_string(shard_count(node)));
 }
 

@@ -34,7 +34,7 @@ bool peek(const api::node& node, const raft::quick_reader& tables,
 error of_write(error why) {
   if (why.code != errc::unknown && why.code != errc::deadline_exceeded)
     return why;
-  return {errc::unknown, "it is not known whether it was done: " + why.message};
+  return {errc::unknown, "the outcome of the write is unknown: " + why.message};
 }
 
 awaitable<result<bool>> write_value(common::asker by, std::string_view user,
@@ -100,14 +100,15 @@ list_keys(common::asker by, std::string_view user, std::string_view pattern) {
     }
     if (bytes > list_bytes_max)
       co_return fail(errc::out_of_range,
-                     "more than 3 MiB of keys match: narrow the pattern");
+                     "the matching keys exceed 3 MiB; use a narrower pattern");
     if (page->next_key().empty())
       co_return keys;
     wanted.set_from(page->next_key());
     how = freshness::here;
   }
-  co_return fail(errc::deadline_exceeded,
-                 "too many keys to look at: begin the pattern with a text");
+  co_return fail(
+      errc::deadline_exceeded,
+      "too many keys to scan; begin the pattern with a literal prefix");
 }
 
 } // namespace muster::memquorum

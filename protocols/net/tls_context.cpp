@@ -51,9 +51,7 @@ result<void> set_versions(SSL_CTX* of, const tls_settings& wanted) {
         known, word, &std::pair<std::string_view, int>::first);
     if (found == known.end())
       return wrong(wanted.names.versions,
-                   word
-                       + " is none of the versions spoken here, TLSv1.2 and "
-                         "TLSv1.3");
+                   word + " is not supported; use TLSv1.2 or TLSv1.3");
     lowest = std::min(lowest, found->second);
     highest = std::max(highest, found->second);
   }
@@ -61,7 +59,8 @@ result<void> set_versions(SSL_CTX* of, const tls_settings& wanted) {
     std::swap(lowest, highest); // none named: both
   if (SSL_CTX_set_min_proto_version(of, lowest) != 1
       || SSL_CTX_set_max_proto_version(of, highest) != 1)
-    return wrong(wanted.names.versions, "OpenSSL does not have them");
+    return wrong(wanted.names.versions,
+                 "OpenSSL does not support these protocol versions");
   return {};
 }
 
@@ -82,13 +81,13 @@ result<void> set_ciphers(SSL_CTX* of, const tls_settings& wanted) {
                               : SSL_CTX_set_cipher_list(of, word.c_str()) == 1
                                     || word.find_first_of("!-+@") == 0;
     if (!known)
-      return wrong(wanted.names.ciphers, "OpenSSL knows no cipher " + word);
+      return wrong(wanted.names.ciphers, "unknown cipher " + word);
     auto& list = is_new ? newer : older;
     list += (list.empty() ? "" : ":") + word;
   }
   if ((!newer.empty() && SSL_CTX_set_ciphersuites(of, newer.c_str()) != 1)
       || (!older.empty() && SSL_CTX_set_cipher_list(of, older.c_str()) != 1))
-    return wrong(wanted.names.ciphers, "no cipher is left");
+    return wrong(wanted.names.ciphers, "the list selects no usable cipher");
   ERR_clear_error();
   return {};
 }
@@ -97,8 +96,7 @@ result<void> set_clients(SSL_CTX* of, const tls_settings& wanted) {
   if (wanted.clients == client_certificates::unasked)
     return {};
   if (wanted.files.ca.empty())
-    return wrong(wanted.names.ca,
-                 "is needed to judge the certificates of clients");
+    return wrong(wanted.names.ca, "is required to verify client certificates");
   const bool must = wanted.clients == client_certificates::required;
   SSL_CTX_set_verify(
       of, SSL_VERIFY_PEER | (must ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0),
@@ -130,7 +128,7 @@ result<std::shared_ptr<tls_context>>
 tls_context::load(const tls_settings& wanted) {
   context_ptr made{SSL_CTX_new(TLS_server_method()), SSL_CTX_free};
   if (!made)
-    return fail(errc::internal, "OpenSSL gives no TLS");
+    return fail(errc::internal, "cannot create an OpenSSL TLS context");
   for (auto* step : {set_versions, set_ciphers, set_clients})
     if (auto fine = step(made.get(), wanted); !fine)
       return std::unexpected(fine.error());

@@ -54,7 +54,7 @@ public:
     std::string all;
     for (const auto each : known)
       all.append(all.empty() ? "" : ", ").append(each);
-    warn(name, "ignored; wanted is one of " + all);
+    warn(name, "ignored; expected one of " + all);
     return {};
   }
 
@@ -73,7 +73,7 @@ public:
       into = Number(value);
     else if (!text(name).empty())
       warn(name,
-           "ignored; wanted is a number from 1 to " + std::to_string(most));
+           "ignored; expected a number from 1 to " + std::to_string(most));
   }
 
   /// `a=b,c=d`, percent-encoded.
@@ -90,7 +90,8 @@ public:
         out[to_utf8(key)] =
             to_utf8(encoded ? encoded->decode() : std::string(value));
       else if (!trim(one).empty())
-        warn(name, "a part is ignored; wanted is name=value between commas");
+        warn(name,
+             "an entry is ignored; expected comma-separated name=value pairs");
     }
     return out;
   }
@@ -110,7 +111,7 @@ bool is_wanted(const reader& in) {
   // Jaeger takes OTLP.
   if (exporter.empty() || exporter.contains("otlp") || exporter == "jaeger")
     return true;
-  in.warn("traces.exporter", "traces are off; wanted is otlp or none");
+  in.warn("traces.exporter", "tracing is disabled; expected otlp or none");
   return false;
 }
 
@@ -126,8 +127,9 @@ texts headers_of(const reader& in) {
                                [](char c) { return c >= ' ' && c <= '~'; }))
       out[lower(name)] = value;
     else
-      in.warn(setting, "a header is ignored; wanted are a name of letters, "
-                       "digits and - _ . and a value of printable ASCII");
+      in.warn(setting,
+              "a header is ignored; its name must consist of letters, digits, "
+              "'-', '_' and '.', and its value of printable ASCII");
   return out;
 }
 
@@ -155,8 +157,8 @@ std::optional<receiver> receiver_of(const reader& in) {
       || url->encoded_host().empty()
       // port_number() lets 99999 wrap around.
       || (url->has_port() && !parse_number<std::uint16_t>(url->port()))) {
-    in.warn(setting, "traces are off; wanted is http://host:port or "
-                     "https://host:port, without a user");
+    in.warn(setting, "tracing is disabled; expected http://host:port or "
+                     "https://host:port, without credentials");
     return std::nullopt;
   }
   out.host = url->host_address();
@@ -204,13 +206,14 @@ trace::rules rules_of(const reader& in) {
     out.ratio = ratio;
   else if (!argument.empty())
     in.warn("traces.sampler.arg",
-            "ignored; wanted is a number from 0 to 1, such as 0.01");
+            "ignored; expected a number from 0 to 1, such as 0.01");
   const auto propagators = lower(in.text("propagators"));
   out.reads_parent =
       propagators.empty() || propagators.contains("tracecontext");
   if (!out.reads_parent && propagators != "none")
-    in.warn("propagators", "callers' traces are not continued; only "
-                           "tracecontext is known");
+    in.warn(
+        "propagators",
+        "incoming trace context is ignored; only tracecontext is supported");
   out.has_sensitive = in.flag("record-names").value_or(false);
   return out;
 }

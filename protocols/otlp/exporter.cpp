@@ -128,7 +128,7 @@ void exporter::complain(const std::string& reason) {
   if (quiet_until_ != steady_time{} && now() < quiet_until_)
     return;
   quiet_until_ = now() + complain_every;
-  spdlog::warn("the receiver of traces does not take them: {}",
+  spdlog::warn("cannot export traces to the collector: {}",
                reason.substr(0, reason_bytes_max));
 }
 

@@ -125,7 +125,7 @@ def cli_logs_in_and_administers() -> None:
 
     assert len(root.json("admin cluster status")["nodes"]) == 1
     assert root.node.server.address in root.does("admin cluster status")
-    root.fails("admin cluster node add 127.0.0.1:1", "stands alone")
+    root.fails("admin cluster node add 127.0.0.1:1", "is standalone")
 
 
 def cli_releases_and_rolls_back() -> None:

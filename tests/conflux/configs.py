@@ -90,14 +90,15 @@ def bad_contents_change_nothing() -> None:
     bodies: list[tuple[Any, int, str]] = [
         ({"content": "n = "}, 400, ""), ({"content": "n = 'one'"}, 400, "schema"),
         ({"content": "m = 1", "validate_only": True}, 400, "schema"),
-        ({"content": 5}, 400, "must be a text"), ({"contnet": "n = 2"}, 400, "is missing"),
+        ({"content": 5}, 400, "must be a string"), ({"contnet": "n = 2"}, 400, "is missing"),
         ({"content": "n = 2", "validateonly": True}, 400, "validateonly"),
         ({"content": "n = 2", "validate_only": "perhaps"}, 400, "true or false"),
         ({"content": "n = 2", "format": "hcl"}, 400, "format"),
         ({"content": "n = 2", "description": "x" * 5000}, 400, "description"),
         ({"content": "n = 2!", "content_encoding": "base64"}, 400, "base64"),
-        (b'{"content": "n = 2",}', 400, "no JSON"), (b'{"content": "\xe9"}', 400, "UTF-8"),
-        (b'{"a":' * 1000, 400, "no JSON"), (b"", 400, "is missing"), (b"n = '\xe9'", 400, "UTF-8"),
+        (b'{"content": "n = 2",}', 400, "not valid JSON"), (b'{"content": "\xe9"}', 400, "UTF-8"),
+        (b'{"a":' * 1000, 400, "not valid JSON"), (b"", 400, "is missing"),
+        (b"n = '\xe9'", 400, "UTF-8"),
         (b'{"content": [' + b"0," * 2_000_000 + b"0]}", 400, "too many values"),
         (b"#" * (10 * 2**20 + 1), 413, "limit")]
     for body, status, cause in bodies:

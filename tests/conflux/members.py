@@ -21,7 +21,7 @@ def one_node_leads_itself() -> None:
     create(node)
     wait_until(lambda: ok(node.ask("GET", "/_cluster/status"))["last_applied_log"]
                > before["last_applied_log"], PATIENCE_S, "the log has grown")
-    refused(node.ask("POST", "/_cluster/leader/transfer"), 409, "stands alone")
+    refused(node.ask("POST", "/_cluster/leader/transfer"), 409, "is standalone")
     for path, way in (("initialize", "--members"), ("backup", "musterctl backup"),
                       ("restore", "musterctl restore")):
         refused(node.ask("POST", f"/_cluster/{path}"), 501, way)

@@ -139,7 +139,7 @@ def a_slow_target_holds_up_no_other_and_tries_end() -> None:
         outside.await_calls("/slow", 3)
         broken = hook(config, outside.url + "/broken", retry_policy={**QUICK, "max_attempts": 2})
         await_log(config.node, f"webhook {broken}: PROPOSAL_CREATED of {propose(config)} was not "
-                               "delivered, and is given up")
+                               "delivered, giving up")
         assert len(outside.at("/broken")) == 2
 
 
@@ -151,7 +151,7 @@ def calls_stay_within_the_networks() -> None:
         refused(node.ask("POST", HOOKS, {"target_url": outside.url}), 400, "webhooks.networks")
         hook(config, f"http://localhost:{outside.port}", retry_policy={"max_attempts": 1})
         propose(config)
-        await_log(node, "none of its addresses is allowed")
+        await_log(node, "none of its addresses is in an allowed network")
         assert not outside.calls
 
 

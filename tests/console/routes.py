@@ -119,13 +119,13 @@ def bad_calls_are_told_why() -> None:
             ("call", {**good, "form": dict.fromkeys(map(str, range(1001)), "")}, 400, "too many"),
             ("call", {**good, "headers": {"Authorization": "x"}}, 400, "headers"),
             ("call", {"method": "POST", "target": CONFIG, "upload": "*"}, 400, "base64"),
-            ("call", {"method": "GET", "target": "/v1/kv/a?index=9"}, 400, "does not wait"),
+            ("call", {"method": "GET", "target": "/v1/kv/a?index=9"}, 400, "blocking queries"),
             ("call", {"method": "PUT", "target": "/v1/session/create", "body": "x" * (2 << 20)},
              413, "too large"),
             ("may", {"calls": [good] * 257}, 400, "256"),
             ("watch", {"calls": [good]}, 400, "only GET"),
             ("watch", {"calls": [reading("a")] * 33}, 400, "32"),
-            ("session", {"username": "nacos", "password": "x"}, 400, "asks nobody")):
+            ("session", {"username": "nacos", "password": "x"}, 400, "authentication is disabled")):
         answer = ask(node, name, body)
         assert answer.status == status and cause in answer.text, f"{str(body)[:99]}: {answer}"
     assert ask(node, "call", reading("never")).json["data"] is None

@@ -44,7 +44,7 @@ def check_source(source: Database) -> None:
               "kept config public/G/twin: was deleted in Muster",
               "kept role ROLE_ADMIN of bob: depends on what was not taken",
               "kept user bob: differs in Muster",
-              "refused permission readers x all: action is none of r, w, rw",
+              "refused permission readers x all: action must be r, w or rw",
               "updated config dev/G/app"])
         same((read(node, "app"), read(node, "app", tenant="dev")),
              ("changed here", "changed there"))

@@ -172,7 +172,7 @@ def a_take_over_outlives_its_node() -> None:
             for node in cluster.nodes:
                 becomes(partial(read, node, "app"), 503)
                 same(answer(node, "POST", "/v3/auth/user/admin", password=USER_PASSWORD), 503)
-            next(node for node in cluster.nodes if "taking over" in node.log_text()).kill9()
+            next(node for node in cluster.nodes if "database: importing" in node.log_text()).kill9()
             holder.stdin.close()
             for node in sorted(cluster.nodes, key=Server.running, reverse=True):
                 (node.wait_ready if node.running() else node.start)()

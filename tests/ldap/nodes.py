@@ -133,12 +133,12 @@ class Nodes:
             assert "127.0.0.1" not in text, f"a client is told too much: {text}"
         assert self._log_in(node, ADMIN)[0] == 200
         log = node.log_text()
-        assert log.count("users of the directory cannot log in") == 1, log
+        assert log.count("LDAP logins are failing") == 1, log
         assert "Connection refused" in log, log
         self._directory.start()
         assert self._log_in(node, ANN)[0] == 200
         log = node.log_text()
-        assert "users of the directory can log in again" in log, log
+        assert "LDAP logins work again" in log, log
         assert SERVICE_PASSWORD not in log, "the log shows a password"
 
     def wrong_settings(self) -> None:

@@ -151,7 +151,7 @@ class Suite:
 
     def old_tls(self) -> None:
         old = self._with_certificate("old", tls_versions="NORMAL:-VERS-ALL:+VERS-TLS1.1")
-        no_answer("old version", url=old.secure, ca=self.authority.file)
+        no_answer("does not support TLS 1.2", url=old.secure, ca=self.authority.file)
 
     def no_way_back(self) -> None:
         """A server without TLS is not told a password."""
@@ -173,7 +173,7 @@ class Suite:
 
     def endless_answer(self) -> None:
         with Dripping() as dripping:
-            no_answer("no answer in time", url=dripping.url, timeout=300)
+            no_answer("timed out waiting for a response", url=dripping.url, timeout=300)
 
     def cut_off(self) -> None:
         """libldap would go on with a new connection, without TLS."""

@@ -70,7 +70,7 @@ def bad_input_changes_nothing() -> None:
     refused(node.ask("GET", f"{MEMORY}/users/u/keys?pattern={'*' * 257}"), 400, "pattern")
     refused(node.ask("GET", f"{MEMORY}/users/u/keys?{'a&' * 1001}"), 400, "too many parameters")
     refused(node.ask("POST", path, {"value": ""}, headers={"Origin": "http://other.test"}),
-            403, "other sites")
+            403, "cross-site")
     said = rpc(node, "Set", userId="careless", value="v")
     assert (said.success, said.message) == (False, "Error: key is required")
     assert status_of(lambda: rpc(node, "Get", key="k")) == "INVALID_ARGUMENT"
@@ -80,7 +80,7 @@ def bad_input_changes_nothing() -> None:
 
 def strangers_do_not_stop_a_node() -> None:
     for headers, cause in (({"Origin": single().url}, "web pages"),
-                           ({"X-Forwarded-For": "192.0.2.1"}, "its own machine")):
+                           ({"X-Forwarded-For": "192.0.2.1"}, "own host")):
         refused(single().ask("POST", "/api/v1/admin/shutdown", headers=headers), 403, cause)
     assert ok(single().ask("GET", "/actuator/health/readiness")) == {"status": "UP"}
 
@@ -89,8 +89,9 @@ def the_log_level_changes() -> None:
     node, path = single(), "/actuator/loggers/ROOT"
     quick_start.says(node, quick_start.LOG_LEVEL, None)
     assert ok(node.ask("GET", path))["effectiveLevel"] == "DEBUG"
-    refused(node.ask("POST", path, {"configuredLevel": "LOUD"}), 400, "wanted is")
-    refused(node.ask("POST", "/actuator/loggers/io.grpc", {"configuredLevel": "OFF"}), 404, "one")
+    refused(node.ask("POST", path, {"configuredLevel": "LOUD"}), 400, "invalid log level 'loud'")
+    refused(node.ask("POST", "/actuator/loggers/io.grpc", {"configuredLevel": "OFF"}), 404,
+            "only logger is ROOT")
     assert node.ask("POST", path, {"configuredLevel": None}).status == 204
     assert ok(node.ask("GET", path))["effectiveLevel"] == "INFO"
 

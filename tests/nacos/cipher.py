@@ -180,7 +180,7 @@ def keys_change_under_load_and_across_a_kill() -> None:
         node = shell.node(keys.argument).start()
         with load(node) as written:
             keys.write("two")
-            reload(node, "the keys read before stay: the data directory needs the key one")
+            reload(node, "keeping the previous keys: the data directory needs the key one")
             keys.write("two", "one")
             reload(node, "the key two; this node needs no other")
         assert figure(node, "muster_encryption_rewrapped_total") > 10

@@ -85,7 +85,7 @@ def archives_in_and_out() -> None:
         at.does("config", "put", "c7", "-g", "G", "-n", "prod", typed="new\n")
         assert at.does("config", "diff", "c7", "-g", "G", "--to-namespace", "prod").endswith(
             "+++ prod/G/c7\n@@ -1,1 +1,1 @@\n-7\0\n\\ No newline at end of file\n+new\n")
-        at.fails("config", "import", "-", typed="some text", says="no ZIP")
+        at.fails("config", "import", "-", typed="some text", says="not a ZIP")
         remarks = {"use": "u", "effect": "e", "schema": "s"}
         ask(at.node, "POST", "/v1/cs/configs", dataId="r", group="G", content="1", **remarks)
         at.does("config", "put", "r", "-g", "G", typed="2")

@@ -204,7 +204,7 @@ def bad_archives_change_nothing() -> None:
     bomb = beside("G/b", bytes(size))
     stored = zipped({"G/a": "fine", "G/b": "intact"}, method=zipfile.ZIP_STORED)
     cases = [
-        (stored[:-30], 100004, "no ZIP"),
+        (stored[:-30], 100004, "not a ZIP"),
         (stored.replace(b"intact", b"broken"), 100004, "G/b: CRC"),
         (beside("G\\a.yml", "x"), 100004, "twice"),
         (bomb, 100004, "unpacks to more"),
@@ -292,7 +292,7 @@ WELL_FORMED = {
 LAUGHS = "".join(f'<!ENTITY e{n + 1} "{f"&e{n};" * 10}">' for n in range(9))
 MALFORMED = [
     ("json", '{\n"a": 1,\n}', 3, "at '}'"), ("json", "{}\n{}", 2, "extra"),
-    ("json", "[\n1", 2, "ends"), ("json", "[" * 50_000, 1, "levels"),
+    ("json", "[\n1", 2, "end of input"), ("json", "[" * 50_000, 1, "levels"),
     ("yaml", "a:\n\tb: 1", 2, "cannot start any token"), ("yaml", 'a: "x\nb: 1', 2, "from line 1"),
     ("yaml", "a: 1\nb: [a]\na: 2", 3, "duplicate key 'a'"), ("yaml", "a: 1\nb: *c", 2, "anchor"),
     ("yaml", "- x\n" * 9_000 + "- \1", 9_001, "control"),

@@ -166,7 +166,7 @@ def side_ports_serve_only_their_routes() -> None:
         assert (status(registry, "/v0/servers"), status(console, "/v0/servers")) == (200, 404)
         assert status(registry, "/v3/console/server/state") == 404
         with CheckedServer(settings=settings) as second:
-            wait_until(lambda: f"console.port {free.port} stays closed" in second.log_text(),
+            wait_until(lambda: f"cannot open console.port {free.port};" in second.log_text(),
                        PATIENCE_S, "the log tells of the port that is taken")
     free.release()
 

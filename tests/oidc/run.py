@@ -127,7 +127,7 @@ class Suite:
         back = self._visit(browser, "ann")
         self._visit(other, "boss")
         self._refused(other.get(back), "(state)")
-        self._refused(self._browser().get(back), "shows no log-in")
+        self._refused(self._browser().get(back), "no valid login cookie")
         self._refused(browser.get(back.replace("state=", "state=x")), "(state)")
         assert browser.get(back).status == 200
 
@@ -151,7 +151,7 @@ class Suite:
         self._start(ca=self.other.file)
         answer = self._browser().get(self.node.url("/v3/auth/oauth/login/corp"))
         assert answer.status == 503, answer
-        assert "certificate is refused" in self.node.log_tail(1), self.node.log_tail(1)
+        assert "certificate verification failed" in self.node.log_tail(1), self.node.log_tail(1)
 
     def no_secrets(self) -> None:
         log = self.node.log_text()

@@ -160,12 +160,12 @@ def reloads() -> None:
             said_after(node, 0, "config publish public/operations/key")
             assert "secret-words" not in node.log_text(), "contents are in the log"
             log.rename(at / "muster.log.2")
-            hup("muster: [", "all stays as it is")
-            wait_until(lambda: log.exists() and "all stays as it is" in log.read_text(), SAID_S,
-                       "the log file is opened again")
+            hup("muster: [", "keeping the current settings")
+            wait_until(lambda: log.exists() and "keeping the current settings" in log.read_text(),
+                       SAID_S, "the log file is opened again")
             said = hup("muster:\n  log:\n    level: debug\n  cluster.tls:\n    ca: a\n"
                        "    certificate: b\n    key: c\n", "only after a restart")
-            assert "certificates between nodes" not in said, said
+            assert "cluster certificates" not in said, said
             said = hup("muster:\n  log:\n    level: info\n  server.http.workers: 3\n",
                        "only after a restart")
             assert "restart: muster.server.http.workers" in said, said
@@ -199,12 +199,12 @@ def renews_certificates() -> None:
                 (at / name).rename(at / f"{name}.old")
             begin = len(node.log_text())
             node.process.send_signal(signal.SIGHUP)
-            said_after(node, begin, "all stays as it is: cluster.tls.certificate")
+            said_after(node, begin, "keeping the current settings: cluster.tls.certificate")
             assert certificate_of(node, at) == first
             renewed = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1")
             assert renewed.returncode == 0, renewed.stderr
             node.process.send_signal(signal.SIGHUP)
-            said_after(node, begin, "certificates between nodes read again")
+            said_after(node, begin, "reloaded cluster certificates")
             assert certificate_of(node, at) != first
     family.release()
 
@@ -260,7 +260,7 @@ def alone_without_certificates() -> None:
                                                "--cluster.tls.key=c"]) as node:
         begin = len(node.log_text())
         node.process.send_signal(signal.SIGHUP)
-        said_after(node, begin, "settings were read again")
+        said_after(node, begin, "reloaded settings")
         assert "certificates" not in node.log_text()[begin:], node.log_tail(5)
 
 
@@ -314,7 +314,7 @@ def outlives_its_shell() -> None:
         os.close(terminal)
         node = int((at / "id").read_text())
         os.kill(node, signal.SIGHUP)
-        wait_until(lambda: "settings were read again" in (at / "log").read_text(), SAID_S,
+        wait_until(lambda: "reloaded settings" in (at / "log").read_text(), SAID_S,
                    "the node reads its settings again")
         os.kill(node, signal.SIGTERM)
 
@@ -429,7 +429,7 @@ def limits_by_files() -> None:
             b"\xef\xbb\xbf" + one_an_hour().replace("\n", "\r\n").encode())
         (rules / "ConfigQuary").write_text(one_an_hour())
         with Server(name="operations-limits", data=at / "data") as node:
-            said_after(node, 0, "tps/ConfigQuary: limits nothing")
+            said_after(node, 0, "tps/ConfigQuary: this rule has no effect")
             assert (answers(node), answers(node)) == (404, 503)
             refused = 'muster_limits_refused_total{point="ConfigQuery",kind="point"}'
             assert metric(node, refused) == 1
@@ -442,13 +442,13 @@ def limits_by_files() -> None:
 
             hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is not a whole")
             assert answers(node) == 503
-            hup(one_an_hour("monitor"), "ConfigQuery 1 in 3600 s (only counted)")
+            hup(one_an_hour("monitor"), "ConfigQuery 1 in 3600 s (monitor only)")
             assert (answers(node), answers(node)) == (404, 404)
             hup(one_an_hour(), "ConfigQuery 1 in 3600 s")
             assert (answers(node), answers(node)) == (404, 503)
             begin = len(node.log_text())
             (rules / "ConfigQuery").write_text(" \n")
-            said_after(node, begin, "limits by rules: none")  # without a signal
+            said_after(node, begin, "rate limit rules: none")  # without a signal
             assert answers(node) == 404
 
 

@@ -174,7 +174,7 @@ def no_descriptors() -> str:
     sockets: list[socket.socket] = []
     try:
         server.start()
-        assert f"may have {DESCRIPTORS} open files" in server.log_text(), server.log_tail()
+        assert f"open file limit is {DESCRIPTORS} " in server.log_text(), server.log_tail()
         with Load(server) as load:
             load.wait_for(load.acked, 100, "writes are taken")
             for port in (server.port, server.sdk_port):

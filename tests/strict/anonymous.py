@@ -154,7 +154,8 @@ def console_forwards_nothing_without_a_login() -> None:
                            {"method": method, "target": target_of(path)})
         refused += is_refusal(answer)
         if has_mark(answer.body) or not (
-                is_refusal(answer) or is_public(route) or "no way there" in answer.text):
+                is_refusal(answer) or is_public(route)
+                or "not available through the console" in answer.text):
             wrong.append(f"{' '.join(route)}: {answer}")
     assert not wrong and refused > 100, "\n  ".join([f"{refused} were refused", *wrong])
     call = {"method": "GET", "target": target_of("/nacos/v3/console/cs/config")}

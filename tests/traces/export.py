@@ -35,7 +35,7 @@ def counts(node: Server) -> dict[str, int]:
 
 
 def complains(node: Server) -> None:
-    wait_until(lambda: "does not take them" in node.log_text(), PATIENCE_S, node.log_tail)
+    wait_until(lambda: "cannot export traces" in node.log_text(), PATIENCE_S, node.log_tail)
 
 
 def a_collector_that_comes_late_gets_all() -> None:
@@ -105,7 +105,7 @@ def _papers(folder: Path, musterd: str) -> tuple[str, str, str]:
 def both_sides_show_certificates() -> None:
     with tempfile.TemporaryDirectory() as folder:
         with exporting(GRPC, 1, "https", CERTIFICATE=f"{folder}/none") as node:
-            assert "cannot be read as certificates in PEM form; traces are off" in node.log_text()
+            assert "cannot be read as PEM certificates; tracing is disabled" in node.log_text()
         ca, certificate, key = _papers(Path(folder) / "own", node.binary)
         strange, *_ = _papers(Path(folder) / "other", node.binary)
         own = {"CERTIFICATE": ca, "CLIENT_CERTIFICATE": certificate, "CLIENT_KEY": key}

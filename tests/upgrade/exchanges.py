@@ -130,7 +130,8 @@ class Client:
         change of leader, or that timed out because a busy machine hashes passwords slowly."""
         call = self.call(method, path, body, **query)
         answer = self._until(call, lambda answer: answer.status not in (503, 504)
-                             and "no answer in time" not in answer.text)
+                             and "no answer in time" not in answer.text  # released versions
+                             and "timed out waiting for a response" not in answer.text)
         assert answer.status < 300, f"{call}: {answer}"
         return _body(answer)
 

@@ -58,8 +58,8 @@ result<void> read_servers(configuration& into) {
   for (const auto url : parts_of(into.values.urls, blanks)) {
     auto server = parse_url(url);
     if (!server)
-      return wrong("url", "wanted are addresses like ldap://HOST:389 or "
-                          "ldaps://HOST:636, separated by blanks");
+      return wrong("url", "expected URLs such as ldap://HOST:389 or "
+                          "ldaps://HOST:636, separated by spaces");
     into.servers.push_back(std::move(*server));
   }
   if (into.servers.empty())
@@ -69,11 +69,12 @@ result<void> read_servers(configuration& into) {
       into.servers, [](const auto& each) { return each.is_ldaps; });
   if (secured != 0 && secured != std::ssize(into.servers)
       && !into.values.start_tls)
-    return wrong("url", "ldaps:// and ldap:// stand together only with "
+    return wrong("url", "mixing ldaps:// and ldap:// servers requires "
                         "core.auth.ldap.start-tls=true");
   if (!into.values.ca.empty() && secured == 0 && !into.values.start_tls)
-    return wrong("ca", "is set, but passwords go to the directory without TLS: "
-                       "use ldaps://, or core.auth.ldap.start-tls=true");
+    return wrong(
+        "ca", "is set, but passwords would be sent to the LDAP server without "
+              "TLS; use ldaps:// or set core.auth.ldap.start-tls=true");
   return {};
 }
 
@@ -84,9 +85,9 @@ result<void> read_roles(configuration& into) {
     const auto group = normal_dn(std::string(rule.substr(0, colon)));
     const auto role = parts_of(rule.substr(colon), ":");
     if (!group || role.size() != 1)
-      return wrong("role-mapping", "wanted is GROUP:ROLE, or several of them "
-                                   "separated by ';', like "
-                                   "cn=ops,dc=example,dc=org:ROLE_ADMIN");
+      return wrong("role-mapping",
+                   "expected GROUP:ROLE pairs separated by ';', such as "
+                   "cn=ops,dc=example,dc=org:ROLE_ADMIN");
     into.roles.push_back({*group, std::string(role.front())});
   }
   return {};
@@ -131,19 +132,22 @@ result<configuration> check(ldap_settings values) {
   if (auto fine = read_servers(out); !fine)
     return std::unexpected(std::move(fine.error()));
   if (!normal_dn(v.base))
-    return wrong("basedc", "wanted is a name like dc=example,dc=org");
+    return wrong("basedc", "expected a DN such as dc=example,dc=org");
   if (v.account.empty())
-    return wrong("userDn", "is missing: who searches for users");
+    return wrong(
+        "userDn",
+        "is missing; set it to the DN of the account that searches for users");
   // Directories take such a log-in for one of nobody, and let it pass.
   if (v.password.text.empty())
-    return wrong("password", "is missing: of core.auth.ldap.userDn");
+    return wrong("password",
+                 "is missing; set it to the password of core.auth.ldap.userDn");
   if (!is_attribute(v.attribute))
-    return wrong("filter.prefix", "wanted is the name of an attribute");
+    return wrong("filter.prefix", "expected an attribute name such as uid");
   if (v.timeout <= milliseconds::zero())
-    return wrong("timeout", "wanted is a number of milliseconds");
+    return wrong("timeout", "expected a positive number of milliseconds");
   if (!v.ca.empty() && !has_certificate(v.ca))
-    return wrong("ca", "the file cannot be read, or has no certificate in PEM "
-                       "form");
+    return wrong("ca",
+                 "the file cannot be read or contains no PEM certificate");
   if (auto fine = read_roles(out); !fine)
     return std::unexpected(std::move(fine.error()));
   return out;

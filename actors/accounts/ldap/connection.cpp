@@ -117,7 +117,7 @@ result<bool> connection::bind(const std::string& dn,
   if (const int sent = ldap_sasl_bind(handle_, dn.c_str(), LDAP_SASL_SIMPLE,
                                       &secret, nullptr, nullptr, &request);
       sent != LDAP_SUCCESS)
-    return failed("a log-in", {sent, {}});
+    return failed("bind", {sent, {}});
   const auto message = receive(request);
   if (!message)
     return std::unexpected(message.error());
@@ -126,7 +126,7 @@ result<bool> connection::bind(const std::string& dn,
     return true;
   if (std::ranges::find(refusals, said.code) != refusals.end())
     return false;
-  return failed("a log-in", said);
+  return failed("bind", said);
 }
 
 result<std::vector<entry>> connection::find(std::string_view name) {
@@ -142,7 +142,7 @@ result<std::vector<entry>> connection::find(std::string_view name) {
           handle_, v.base.c_str(), LDAP_SCOPE_SUBTREE, filter.c_str(),
           wanted.data(), 0, nullptr, nullptr, &time, entries_max, &request);
       sent != LDAP_SUCCESS)
-    return failed("a search", {sent, {}});
+    return failed("search", {sent, {}});
 
   std::vector<entry> out;
   bool refers = false;
@@ -155,12 +155,14 @@ result<std::vector<entry>> connection::find(std::string_view name) {
       const auto said = read_answer(*message);
       refers = refers || said.code == LDAP_PARTIAL_RESULTS;
       if (refers && !v.ignore_references)
-        return fail(errc::unavailable,
-                    "it refers to other servers, which are not asked "
-                    "(core.auth.ldap.ignore.partial.result.exception)");
+        return fail(
+            errc::unavailable,
+            "the search returned referrals to other servers, which are not "
+            "followed; set core.auth.ldap.ignore.partial.result.exception=true "
+            "to ignore them");
       if (said.code != LDAP_SUCCESS && said.code != LDAP_PARTIAL_RESULTS
           && said.code != LDAP_SIZELIMIT_EXCEEDED)
-        return failed("a search", said);
+        return failed("search", said);
       return out;
     }
     refers = refers || kind == LDAP_RES_SEARCH_REFERENCE;
@@ -175,7 +177,7 @@ std::unexpected<error> connection::failed(std::string_view doing,
                                           const answer& with) const {
   const int expired = socket_.expired();
   if (expired == ETIMEDOUT || with.code == LDAP_TIMEOUT)
-    return fail(errc::unavailable, "no answer in time");
+    return fail(errc::unavailable, "timed out waiting for a response");
   if (expired != 0)
     return fail(errc::unavailable, "this node is stopping");
   std::string text(doing);
@@ -191,12 +193,12 @@ std::unexpected<error> connection::failed(std::string_view doing,
 
 result<void> connection::prepare(const server_address& to) {
   if (!begin_with_libldap(socket_.left()))
-    return failed("a connection", {LDAP_TIMEOUT, {}});
+    return failed("connection", {LDAP_TIMEOUT, {}});
   // The URL is for the name that the certificate has to have.
   if (const int done = ldap_init_fd(socket_.descriptor(), LDAP_PROTO_EXT,
                                     to.text().c_str(), &handle_);
       done != LDAP_SUCCESS)
-    return failed("a connection", {done, {}});
+    return failed("connection", {done, {}});
   Sockbuf* buffer = nullptr;
   ldap_get_option(handle_, LDAP_OPT_SOCKBUF, &buffer);
   ber_sockbuf_add_io(buffer, &timed, LBER_SBIOD_LEVEL_PROVIDER, &socket_);
@@ -236,16 +238,17 @@ result<void> connection::secure() {
   ldap_set_option(handle_, LDAP_OPT_X_TLS_CACERTFILE,
                   ca.empty() ? system_authorities : ca.c_str());
   if (ldap_set_option(handle_, LDAP_OPT_X_TLS_NEWCTX, &as_client) != 0)
-    return fail(errc::unavailable,
-                "the certificates to trust cannot be read (core.auth.ldap.ca)");
+    return fail(
+        errc::unavailable,
+        "cannot read the trusted CA certificates; check core.auth.ldap.ca");
   if (const int done = ldap_install_tls(handle_); done != LDAP_SUCCESS) {
     char* why = nullptr;
     ldap_get_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE, &why);
     // Of a certificate it does not like, libldap only says "unknown error".
     const std::string text =
         std::string(why != nullptr ? why : "")
-        + " (the server's certificate has to be valid, for this host name, and "
-          "signed by core.auth.ldap.ca)";
+        + " (the server's certificate must be valid, match the host name and "
+          "be signed by core.auth.ldap.ca)";
     ldap_memfree(why);
     return failed("TLS", {done, text});
   }
@@ -257,7 +260,8 @@ result<void> connection::secure() {
   const bool is_safe = spoken == "TLS1.2" || spoken == "TLS1.3";
   ldap_memfree(version);
   if (!is_safe)
-    return fail(errc::unavailable, "it speaks only an old version of TLS");
+    return fail(errc::unavailable,
+                "the server does not support TLS 1.2 or later");
   return {};
 }
 
@@ -268,7 +272,7 @@ result<LDAPMessage*> connection::receive(int request) {
     return out;
   int code = LDAP_SERVER_DOWN;
   ldap_get_option(handle_, LDAP_OPT_RESULT_CODE, &code);
-  return failed("an answer", {code, {}});
+  return failed("reading the response", {code, {}});
 }
 
 connection::answer connection::read_answer(LDAPMessage* from) {

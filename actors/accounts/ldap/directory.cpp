@@ -53,7 +53,7 @@ result<identity> directory::log_in(const std::string& name,
     problems += (problems.empty() ? "" : "; ") + from_.servers[at].text() + ": "
                 + answer.error().message;
   }
-  return fail(errc::unavailable, "the directory does not answer: " + problems);
+  return fail(errc::unavailable, "no LDAP server is available: " + problems);
 }
 
 result<identity> directory::ask(const server_address& server,
@@ -68,8 +68,9 @@ result<identity> directory::ask(const server_address& server,
   if (!may_search)
     return std::unexpected(may_search.error());
   if (!*may_search)
-    return fail(errc::unavailable, "it refuses core.auth.ldap.userDn, or its "
-                                   "password");
+    return fail(
+        errc::unavailable,
+        "the server rejected core.auth.ldap.userDn or core.auth.ldap.password");
   const auto found = to.find(name);
   if (!found)
     return std::unexpected(found.error());

@@ -38,7 +38,8 @@ void log_in_queue::log_in(std::string name, std::string password, answer then) {
     if (is_stopped_)
       return stopping();
     if (waiting_.size() >= waiting_max_)
-      return fail(errc::resource_exhausted, "too many users are logging in");
+      return fail(errc::resource_exhausted,
+                  "too many logins in progress; retry later");
     waiting_.push_back({std::move(name), std::move(password), std::move(then)});
     return {};
   }();

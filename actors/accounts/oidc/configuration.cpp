@@ -49,15 +49,14 @@ bool is_name(std::string_view text) {
 result<void> read_issuer(configuration& into) {
   const auto parsed = parse_url(into.values.issuer);
   if (!parsed || !parsed->query.empty())
-    return invalid_setting("issuer-uri",
-                           "wanted is an address like "
-                           "https://login.example.com/realms/main");
+    return invalid_setting(
+        "issuer-uri",
+        "expected a URL such as https://login.example.com/realms/main");
   if (!parsed->is_secure && !parsed->is_loopback() && !into.values.plaintext)
-    return invalid_setting("issuer-uri",
-                           "a provider on another host needs https://, or "
-                           "core.auth.plugin.oidc.plaintext=true, with "
-                           "which whoever is on the way can log in as "
-                           "anybody");
+    return invalid_setting(
+        "issuer-uri", "a provider on another host must use https://; "
+                      "core.auth.plugin.oidc.plaintext=true allows http://, "
+                      "but lets anyone on the network path log in as any user");
   into.issuer = *parsed;
   return {};
 }
@@ -69,9 +68,8 @@ result<void> read_redirect(configuration& into) {
   if (!parsed || !parsed->query.empty() || !parsed->path.ends_with(end)
       || parsed->path.contains(';'))
     return invalid_setting("redirect-uri",
-                           "wanted is the address at which browsers "
-                           "reach this cluster, like "
-                           "https://muster.example.com/nacos"
+                           "expected the callback URL as browsers reach it, "
+                           "such as https://muster.example.com/nacos"
                                + end);
   into.redirect = *parsed;
   return {};
@@ -85,16 +83,17 @@ result<void> read_roles(configuration& into) {
     const auto value = trimmed(rule.substr(0, colon));
     const auto role = trimmed(rule.substr(std::min(colon + 1, rule.size())));
     if (value.empty() || role.empty())
-      return invalid_setting("role-mapping",
-                             "wanted is VALUE:ROLE, or several of them "
-                             "separated by ';', like ops:operators");
+      return invalid_setting(
+          "role-mapping",
+          "expected VALUE:ROLE pairs separated by ';', such as ops:operators");
     into.roles.push_back({std::string(value), std::string(role)});
   }
   if (!v.admin_role.empty())
     into.roles.push_back({v.admin_role, std::string(admin_role)});
   if (!into.roles.empty() && v.roles_claim.empty())
-    return invalid_setting("roles-claim",
-                           "is missing: where the provider's roles are");
+    return invalid_setting(
+        "roles-claim",
+        "is missing; set it to the ID token claim that holds the user's roles");
   return {};
 }
 
@@ -133,24 +132,23 @@ result<configuration> check(oidc_settings values) {
   out.values = std::move(values);
   const auto& v = out.values;
   if (!is_name(v.name))
-    return invalid_setting("name",
-                           "wanted are at most 32 letters, digits and '-'");
+    return invalid_setting("name", "expected 1 to 32 letters, digits and '-'");
   if (auto fine = read_issuer(out); !fine)
     return std::unexpected(std::move(fine.error()));
   if (v.client_id.empty())
-    return invalid_setting("client-id",
-                           "is missing: how the provider knows this server");
+    return invalid_setting(
+        "client-id",
+        "is missing; set it to the client ID that the provider issued");
   if (v.client_secret.text.empty())
-    return invalid_setting("client-secret",
-                           "is missing: the provider gives one along "
-                           "with the client's id");
+    return invalid_setting(
+        "client-secret",
+        "is missing; set it to the client secret that the provider issued");
   if (auto fine = read_redirect(out); !fine)
     return std::unexpected(std::move(fine.error()));
   if (const auto scopes = parts_of(v.scope, ' ');
       std::ranges::find(scopes, "openid") == scopes.end())
-    return invalid_setting("scope",
-                           "wanted are words separated by blanks, openid among "
-                           "them");
+    return invalid_setting(
+        "scope", "expected scopes separated by spaces, including openid");
   if (v.username_claim.empty())
     return invalid_setting("username-claim", "is missing");
   if (auto fine = read_roles(out); !fine)

@@ -14,7 +14,8 @@ namespace json = boost::json;
 
 std::unexpected<error> invalid_metadata(std::string_view what) {
   return fail(errc::unavailable,
-              "in the provider's openid-configuration " + std::string(what));
+              "invalid openid-configuration from the provider: "
+                  + std::string(what));
 }
 
 std::string_view metadata_text(const json::object& in, std::string_view name) {
@@ -65,13 +66,12 @@ result<provider_metadata> read_metadata(std::string_view text,
   boost::system::error_code broken;
   const auto parsed = json::parse(text, broken);
   if (broken || !parsed.is_object())
-    return invalid_metadata("there is no JSON object");
+    return invalid_metadata("not a JSON object");
   const auto& in = parsed.get_object();
   // Else one provider could speak for another.
   if (metadata_text(in, "issuer") != of.values.issuer)
     return invalid_metadata(
-        "`issuer` is not what core.auth.plugin.oidc.issuer-uri says, "
-        "letter by letter");
+        "`issuer` does not exactly match core.auth.plugin.oidc.issuer-uri");
   provider_metadata out;
   for (const auto& [name, into] :
        {std::pair{"token_endpoint", &out.token_endpoint},
@@ -79,12 +79,12 @@ result<provider_metadata> read_metadata(std::string_view text,
     auto found = endpoint_of(in, name, of);
     if (!found)
       return invalid_metadata('`' + std::string(name)
-                              + "` is no address, or one without TLS");
+                              + "` is not a valid URL or does not use TLS");
     *into = std::move(*found);
   }
   if (!endpoint_of(in, "authorization_endpoint", of))
     return invalid_metadata(
-        "`authorization_endpoint` is no address, or one without TLS");
+        "`authorization_endpoint` is not a valid URL or does not use TLS");
   out.authorization_endpoint = metadata_text(in, "authorization_endpoint");
   const auto basic = takes_basic(in);
   if (!basic)

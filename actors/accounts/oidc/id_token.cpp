@@ -80,7 +80,7 @@ result<void> check_audience(const json::object& claims,
   const bool has_party = claims.contains("azp");
   if ((several && several->size() > 1 && !has_party)
       || (has_party && claim_text(claims, "azp") != client))
-    return refuse("was asked for by another client (azp)");
+    return refuse("was issued to another client (azp)");
   return {};
 }
 
@@ -89,12 +89,13 @@ result<void> check_times(const json::object& claims, const pending_log_in& what,
   const auto end = time_of(claims, "exp");
   const auto made = time_of(claims, "iat");
   if (!end || !made)
-    return refuse("does not tell its time (exp, iat)");
+    return refuse("has no valid expiry or issue time (exp, iat)");
   if (now >= *end + clock_skew)
-    return refuse("has ended (exp): are the clocks right?");
+    return refuse(
+        "has expired (exp); check the clocks of this node and the provider");
   if (*made > now + clock_skew || *made < what.begun - backdating_max)
-    return refuse("was not made during this log-in (iat): are the clocks "
-                  "right?");
+    return refuse("was not issued during this login (iat); check the clocks of "
+                  "this node and the provider");
   return {};
 }
 
@@ -104,16 +105,17 @@ result<void> check_signature(std::string_view token, const key_set& keys) {
   const auto head = read_part(token.substr(0, token.find('.')));
   const auto signature = decode(base64::url, token.substr(last + 1));
   if (!head || !signature || head->contains("crit"))
-    return refuse("cannot be read");
+    return refuse("is malformed");
   const auto how = algorithm_of(claim_text(*head, "alg"));
   if (!how)
-    return refuse("is signed otherwise than by RS256, ES256 or EdDSA");
+    return refuse("uses an unsupported signature algorithm; expected RS256, "
+                  "ES256 or EdDSA");
   const auto* key = keys.find(*how, claim_text(*head, "kid"));
   if (!key)
     return fail(errc::not_found, "the ID token is signed by a key that the "
                                  "provider does not publish");
   if (!key->has_signed(token.substr(0, last), *signature))
-    return refuse("has a wrong signature");
+    return refuse("has an invalid signature");
   return {};
 }
 
@@ -123,21 +125,22 @@ result<json::object> check_id_token(std::string_view token, const key_set& keys,
                                     const configuration& of,
                                     const pending_log_in& what, wall_time now) {
   if (token.size() > token_bytes_max || std::ranges::count(token, '.') != 2)
-    return refuse("is none that is only signed");
+    return refuse("is too large or is not a signed JWT (encrypted tokens are "
+                  "not supported)");
   if (auto fine = check_signature(token, keys); !fine)
     return std::unexpected(std::move(fine.error()));
   const auto first = token.find('.') + 1;
   auto claims = read_part(token.substr(first, token.rfind('.') - first));
   if (!claims)
-    return refuse("cannot be read");
+    return refuse("is malformed");
   if (claim_text(*claims, "iss") != of.values.issuer)
-    return refuse("is of another issuer (iss)");
+    return refuse("is from another issuer (iss)");
   if (auto fine = check_audience(*claims, of.values.client_id); !fine)
     return std::unexpected(std::move(fine.error()));
   if (auto fine = check_times(*claims, what, now); !fine)
     return std::unexpected(std::move(fine.error()));
   if (!is_same(claim_text(*claims, "nonce"), what.nonce))
-    return refuse("is for another log-in (nonce)");
+    return refuse("is for another login (nonce)");
   return std::move(*claims);
 }
 
@@ -163,7 +166,8 @@ result<identity> identity_of(const json::object& claims,
   const auto* text = found ? found->if_string() : nullptr;
   const auto name = text ? std::string_view(*text) : std::string_view{};
   if (name.empty() || std::ranges::any_of(name, is_control))
-    return refuse("has no text for core.auth.plugin.oidc.username-claim");
+    return refuse("has no valid user name in the claim set by "
+                  "core.auth.plugin.oidc.username-claim");
   identity out;
   out.name = "oauth_" + v.name + '_' + std::string(name);
   const auto* roles =

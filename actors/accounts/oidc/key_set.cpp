@@ -198,7 +198,8 @@ result<key_set> key_set::read(std::string_view text) {
                         ? parsed.get_object().if_contains("keys")
                         : nullptr;
   if (!all || !all->is_array() || all->get_array().size() > keys_max)
-    return fail(errc::unavailable, "the provider's jwks_uri gives no keys");
+    return fail(errc::unavailable,
+                "the provider's jwks_uri did not return a valid key set");
   key_set out;
   for (const auto& each : all->get_array())
     if (const auto* key = each.if_object())

@@ -121,7 +121,8 @@ pending_log_in pending_log_in::begin(wall_time now) {
 std::string seal(const pending_log_in& what, std::string_view key,
                  std::string_view provider) {
   const auto plain = to_bytes(what);
-  MUSTER_INVARIANT(plain.size() == plain_bytes, "a log-in has drawn texts");
+  MUSTER_INVARIANT(plain.size() == plain_bytes,
+                   "a pending login has random values of the expected size");
   const auto iv = draw<iv_bytes>();
   const auto with = start(true, key, iv, provider);
   std::string hidden(plain_bytes, '\0');
@@ -147,16 +148,17 @@ result<pending_log_in> unseal(std::string_view text,
   const auto sealed =
       text.size() == sealed_chars ? decode(base64::url, text) : std::nullopt;
   if (!sealed || sealed->size() != sealed_bytes)
-    return fail(errc::unauthenticated, "the browser shows no log-in");
+    return fail(errc::unauthenticated,
+                "the browser sent no valid login cookie");
   for (const auto& key : keys)
     if (const auto plain = decrypt(*sealed, key, provider)) {
       auto out = from_bytes(*plain);
       if (now - out.begun > log_in_time)
-        return fail(errc::unauthenticated, "the log-in took too long");
+        return fail(errc::unauthenticated, "the login took too long");
       return out;
     }
   return fail(errc::unauthenticated,
-              "the browser shows a log-in that was not begun here");
+              "the login cookie was not issued by this cluster");
 }
 
 bool is_same(std::string_view a, std::string_view b) noexcept {

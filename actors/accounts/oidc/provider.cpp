@@ -28,18 +28,18 @@ result<identity> provider::finish(const pending_log_in& what,
                                   const callback& with,
                                   const std::stop_token& stop) {
   if (!is_same(with.state, what.state))
-    return fail(errc::unauthenticated, "the browser comes back from another "
-                                       "log-in than it began last (state)");
+    return fail(errc::unauthenticated, "the callback does not belong to the "
+                                       "browser's most recent login (state)");
   if (!with.error.empty() || with.code.empty())
     return fail(errc::unauthenticated,
-                "the provider ended the log-in " + shown_error(with.error));
+                "the provider rejected the login " + shown_error(with.error));
   const auto at = metadata(stop);
   if (!at)
     return std::unexpected(at.error());
   if (with.issuer != from_.values.issuer
       && (!with.issuer.empty() || (*at)->names_issuer))
     return fail(errc::unauthenticated,
-                "the browser comes back from another provider (iss)");
+                "the callback is from another provider (iss)");
   const auto answer = by_(token_request(from_, **at, what, with.code), stop);
   if (!answer)
     return std::unexpected(answer.error());
@@ -111,7 +111,7 @@ result<std::string> provider::get(const url& from,
   if (!answer)
     return std::unexpected(std::move(answer.error()));
   if (answer->status != http_ok)
-    return fail(errc::unavailable, "the provider answers "
+    return fail(errc::unavailable, "the provider returned HTTP "
                                        + std::to_string(answer->status)
                                        + " for " + from.path);
   return std::move(answer->body);

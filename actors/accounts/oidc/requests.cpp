@@ -99,18 +99,20 @@ result<std::string> read_token_answer(const http_answer& from) {
   const auto answer = json::parse(from.body, broken);
   const auto status = std::to_string(from.status);
   if (broken || !answer.is_object())
-    return fail(errc::unavailable, "the provider's token endpoint answers "
-                                       + status + " without JSON");
+    return fail(errc::unavailable,
+                "the provider's token endpoint returned HTTP " + status
+                    + " without JSON");
   if (from.status != status_ok) {
     const auto code = field_text(answer, "error");
     return fail(code.empty() ? errc::unavailable : errc::unauthenticated,
-                "the provider's token endpoint answers " + status + ' '
+                "the provider's token endpoint returned HTTP " + status + ' '
                     + shown_error(code));
   }
   auto token = field_text(answer, "id_token");
   if (token.empty())
-    return fail(errc::unavailable,
-                "the provider gives no ID token; the scope has to have openid");
+    return fail(
+        errc::unavailable,
+        "the provider returned no ID token; the scope must include openid");
   return token;
 }
 
@@ -122,7 +124,7 @@ std::string shown_error(std::string_view code) {
   return code.size() <= chars_max
                  && code.find_first_not_of(allowed) == code.npos
              ? std::string(code)
-             : "with a reason that is no word";
+             : "with a malformed error code";
 }
 
 } // namespace muster::oidc

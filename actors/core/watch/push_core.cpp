@@ -39,7 +39,7 @@ push_core::output push_core::enqueue(std::string_view key, push_kind kind,
   const bool fresh = found == entries_.end();
   if (fresh && entries_.size() >= limits_.keys_max) {
     out.disconnect = "more than " + std::to_string(limits_.keys_max)
-                     + " pushes wait for an answer";
+                     + " pushes are waiting for a response";
     return out;
   }
   if (fresh)
@@ -142,7 +142,7 @@ void push_core::fail(node& n, output& out, steady_time now) {
   const auto& rules = policy(n);
   if (rules.tries_max > 0 && e.tries >= rules.tries_max) {
     if (rules.at_limit == push_policy::limit::disconnect)
-      out.disconnect = "no good answer to " + std::to_string(e.tries)
+      out.disconnect = "no successful response to " + std::to_string(e.tries)
                        + " pushes of " + n.first;
     out.given_up.push_back(n.first);
     erase(n);

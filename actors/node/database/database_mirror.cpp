@@ -39,7 +39,7 @@ std::optional<database_url> url_of(const settings& s) {
         other && other->kind == url->kind)
       std::ranges::copy(other->hosts, std::back_inserter(url->hosts));
     else if (!further->text.empty())
-      spdlog::warn("db.url.1 or db.url.2 is no URL of PostgreSQL: ignored");
+      spdlog::warn("ignoring db.url.1 or db.url.2: not a PostgreSQL URL");
   if (url->user.empty())
     url->user = s.database.user;
   if (url->password.text.empty())
@@ -81,25 +81,29 @@ public:
     for (const auto now = standing_.load();
          const auto& [state, name] : standing_names)
       out.gauge("muster_db_state",
-                "1 for how this node stands with the database; "
-                "foreign: it is not this cluster's mirror",
+                "1 for the current state of the SQL mirror; foreign means that "
+                "the database is not this cluster's mirror",
                 state == now ? 1 : 0, {{"state", name}});
     out.gauge("muster_db_lag_seconds",
-              "How far the database is behind the partitions led here",
+              "Seconds that the SQL mirror lags behind the partitions that "
+              "this node leads",
               std::chrono::duration<double>(rounds_.lag()).count());
     const auto count = [&out](const char* name, const char* help,
                               const runtime::figure& of) {
       out.counter(name, help, static_cast<double>(of.get()));
     };
     const auto& counts = rounds_.counts();
-    count("muster_db_errors_total", "Attempts that failed", errors_);
-    count("muster_db_transactions_total", "Transactions committed",
-          counts.transactions);
+    count("muster_db_errors_total", "Failed attempts to update the SQL mirror",
+          errors_);
+    count("muster_db_transactions_total",
+          "Transactions committed to the SQL mirror", counts.transactions);
     count("muster_db_reconciliations_total",
-          "Partitions compared as a whole, since the log was cut",
+          "Full comparisons of a partition with the SQL mirror, needed after "
+          "log compaction",
           counts.reconciliations);
     count("muster_db_rows_skipped_total",
-          "Rows that the database could not hold", counts.skipped);
+          "Rows skipped because the database could not store them",
+          counts.skipped);
     return out.take();
   }
 
@@ -131,7 +135,7 @@ private:
     auto done = rounds_.run(cluster_);
     if (done
         && standing_.exchange(standing::mirroring) != standing::mirroring) {
-      spdlog::info("database: is this cluster's mirror, and is written");
+      spdlog::info("database: mirroring this cluster's data");
       last_warning_.clear();
     }
     return done;
@@ -143,7 +147,7 @@ private:
         why.message != last_warning_
         || now - warned_at_ >= repeat_warning_after) {
       spdlog::warn("database: {}{}",
-                   cluster_.empty() ? "the take-over waits: " : "",
+                   cluster_.empty() ? "the initial import is waiting: " : "",
                    why.message);
       last_warning_ = why.message;
       warned_at_ = now;

@@ -39,7 +39,7 @@ public:
         rows_.read({table, before}, [&](table_id in, std::string_view key,
                                         std::string_view value) {
           if (stop_.stop_requested())
-            throw state_error{{errc::cancelled, "the node stops"}};
+            throw state_error{{errc::cancelled, "the node is stopping"}};
           return in == table && (key < from || visit(key, value));
         }));
   }
@@ -152,8 +152,9 @@ result<void> mirror_rounds::write(const std::string& cluster, std::size_t p) {
     return std::unexpected(skipped.error());
   }
   if (skipped->count > 0)
-    spdlog::warn("database: {} rows are left out, the first is {}",
-                 skipped->count, skipped->first);
+    spdlog::warn(
+        "database: skipped {} rows that it cannot store; the first is {}",
+        skipped->count, skipped->first);
   counts_.skipped.add(skipped->count);
   counts_.reconciliations.add(found.is_log_cut ? 1 : 0);
   counts_.transactions.add();

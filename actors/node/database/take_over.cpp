@@ -104,7 +104,7 @@ T on_pool(const take_over_parts& with,
   while (answer.wait_for(look_every) != std::future_status::ready)
     if (with.stop.stop_requested()
         || node.time().steady() > meta.deadline + ask_timeout)
-      return fail(errc::cancelled, "the cluster did not answer");
+      return fail(errc::cancelled, "the cluster did not respond");
   return answer.get();
 }
 
@@ -141,7 +141,7 @@ public:
 
   result<void> add(imports::record one) {
     if (read_ % tell_every == 0)
-      spdlog::info("database: taking over, {} rows so far", read_);
+      spdlog::info("database: importing, {} rows so far", read_);
     ++read_;
     bytes_ += one.ByteSizeLong();
     *batch_.add_records() = std::move(one);
@@ -154,7 +154,8 @@ public:
   result<cursors> finish() {
     if (const auto done = flush(); !done)
       return std::unexpected(done.error());
-    spdlog::info("database: {} rows taken over, {} not", read_ - left_, left_);
+    spdlog::info("database: imported {} rows, skipped {}", read_ - left_,
+                 left_);
     return on_pool(with_, &catch_up);
   }
 
@@ -162,14 +163,14 @@ private:
   result<void> flush() {
     // After a long pause: clients may have deleted what this would bring back.
     if (!marker(with_.node, done_marker).empty())
-      return fail(errc::aborted, "another node has finished it");
+      return fail(errc::aborted, "another node has completed the import");
     const auto answer = on_pool(with_, &admin::import_batch, batch_);
     if (!answer)
       return std::unexpected(answer.error());
     for (int i = 0; i < batch_.records_size(); ++i)
       if (const auto& why = answer->verdicts(i).reason(); !why.empty()) {
         const auto& one = batch_.records(i);
-        spdlog::warn("database: {} {} is not taken over: {}",
+        spdlog::warn("database: {} {} was not imported: {}",
                      imports::name_of(one.what_case()), imports::name_of(one),
                      why);
         ++left_;

@@ -72,7 +72,9 @@ public:
   result<void> open(std::vector<common::product>& products,
                     rpc::method_table& /*methods*/) override {
     if (door_->envs.empty())
-      return fail(errc::invalid_argument, "apollo.envs names no environment");
+      return fail(
+          errc::invalid_argument,
+          "apollo.envs is empty; list at least one environment, such as DEV");
     const auto& s = parts_.chosen;
     if (door_->auth.open && !s.security.is_strict())
       spdlog::warn("accounts do not protect Apollo's client API: anyone who "

@@ -48,14 +48,14 @@ std::string scrape(const common::metrics_registry& metrics) {
   common::metric_list all(metrics.collect());
   nacos::add_nacos_names(all);
   for (auto& one : all.find("http_server_requests_seconds"))
-    all.counter("http_requests_total", "Requests that were answered",
+    all.counter("http_requests_total", "HTTP requests handled",
                 static_cast<double>(one.summary.sample_count),
                 std::move(one.label));
   return all.text();
 }
 
 void end_process() {
-  spdlog::info("asked to shut down by MemQuorum's API");
+  spdlog::info("shutdown requested through the MemQuorum API");
   ::kill(::getpid(), SIGTERM);
 }
 

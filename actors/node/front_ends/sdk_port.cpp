@@ -66,8 +66,8 @@ public:
     const auto tls = s.tls_of_sdk();
     return std::string("SDK gRPC")
            + (!tls.is_on()    ? ""
-              : tls.plain_too ? ", also by TLS,"
-                              : " by TLS")
+              : tls.plain_too ? " with optional TLS"
+                              : " with TLS")
            + " on " + s.grpc_address() + ":" + std::to_string(s.sdk_port());
   }
 

@@ -68,14 +68,16 @@ void side_port::open(const front_end_parts& parts,
     products_.emplace_back(std::move(*own)).context_path = plan_.context_path;
   auto server = std::make_unique<http::server>(wanted, parts.node, parts.pool,
                                                products_, parts.metrics);
-  const auto started = is_another_doors(wanted.port, s)
-                           ? fail(errc::failed_precondition,
-                                  "this node needs it for another door")
-                           : server->start();
+  const auto started =
+      is_another_doors(wanted.port, s)
+          ? fail(errc::failed_precondition,
+                 "the port is used by another API of this node")
+          : server->start();
   if (started)
     http_ = std::move(server);
   else
-    spdlog::warn("{} {} stays closed, the main port has its routes: {}",
+    spdlog::warn("cannot open {} {}; its API routes remain available on the "
+                 "main port: {}",
                  plan_.setting, wanted.port, started.error().message);
 }
 

@@ -92,9 +92,9 @@ std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s) {
       s.access_log.pattern.empty() ? nacos_pattern : s.access_log.pattern,
       {shown_params, s.auth.identity_key});
   if (!pattern.unknown().empty())
-    spdlog::warn("server.http.access-log.pattern: not known, and written as "
-                 "'-': {}",
-                 pattern.unknown());
+    spdlog::warn(
+        "server.http.access-log.pattern: unknown fields are written as '-': {}",
+        pattern.unknown());
   const auto files = std::make_shared<daily_files>(
       s.access_log.directory.empty() ? s.log.directory : s.access_log.directory,
       std::chrono::days(s.access_log.retention_days));

@@ -79,13 +79,15 @@ processor_times read_times() {
 
 void add_pushes(metric_list& out, const char* kind, api::push_tallies& of) {
   const common::metric_labels labels{{"kind", kind}};
-  out.counter("muster_pushes_total", "Pushes to SDKs", of.sent.get(), labels);
-  out.counter("muster_pushes_repeated_total",
-              "Pushes sent again for want of a good answer", of.repeated.get(),
+  out.counter("muster_pushes_total", "Pushes sent to SDKs", of.sent.get(),
               labels);
-  out.gauge("muster_pushes_pending", "Pushes that wait for their answers",
+  out.counter("muster_pushes_repeated_total",
+              "Pushes retried because the SDK did not acknowledge them",
+              of.repeated.get(), labels);
+  out.gauge("muster_pushes_pending", "Pushes waiting for an acknowledgment",
             of.pending.get(), labels);
-  out.timer("muster_push_seconds", "Time from a push to the SDK's answer",
+  out.timer("muster_push_seconds",
+            "Time from sending a push to its acknowledgment",
             of.acknowledged.read(), labels);
 }
 
@@ -100,7 +102,7 @@ void add_tallies(metric_list& out) {
   out.gauge("muster_grpc_subscriptions", "Services that SDKs subscribe to",
             all.subscriptions.get());
   out.counter("muster_storage_stops_total",
-              "Times that a store stopped taking writes",
+              "Times that storage stopped accepting writes",
               all.store_stops.get());
 }
 
@@ -111,7 +113,8 @@ public:
 
   metric_list::families Collect() const override {
     metric_list out;
-    out.gauge("muster_build_info", "1, with the version as a label", 1,
+    out.gauge("muster_build_info",
+              "Always 1; the version label holds the server version", 1,
               {{"version", std::string(version())}});
     add_times(out);
     add_room(out);
@@ -132,31 +135,43 @@ private:
   void add_times(metric_list& out) const {
     const auto now = read_times();
     const auto before = earlier_than(now);
-    out.gauge("process_start_time_seconds", "Since 1970", started_);
-    out.gauge("process_uptime_seconds", "Since the start", now.at - first_.at);
-    out.counter("process_cpu_seconds_total", "User and system time", now.own);
-    out.gauge("system_cpu_count", "Cores of the machine", cores_);
+    out.gauge("process_start_time_seconds",
+              "Start time of the process in seconds since the Unix epoch",
+              started_);
+    out.gauge("process_uptime_seconds", "Seconds since the process started",
+              now.at - first_.at);
+    out.counter("process_cpu_seconds_total",
+                "User and system CPU time of the process in seconds", now.own);
+    out.gauge("system_cpu_count", "Number of CPU cores", cores_);
     if (now.at > before.at)
-      out.gauge("process_cpu_usage", "Share of all cores that Muster used",
+      out.gauge("process_cpu_usage",
+                "CPU usage of the process as a fraction of all cores",
                 (now.own - before.own) / (now.at - before.at) / cores_);
     if (now.all > before.all)
-      out.gauge("system_cpu_usage", "Share of all cores that had work",
+      out.gauge("system_cpu_usage",
+                "CPU usage of the host as a fraction of all cores",
                 1 - (now.idle - before.idle) / (now.all - before.all));
     if (const auto load = number_in("/proc/loadavg"))
-      out.gauge("system_load_average_1m", "Load of the machine", *load);
+      out.gauge("system_load_average_1m", "One-minute load average of the host",
+                *load);
   }
 
   void add_room(metric_list& out) const {
     if (const auto used = number_in("/proc/self/status", "VmRSS:"))
-      out.gauge("process_resident_memory_bytes", "Memory in use", *used * kib);
+      out.gauge("process_resident_memory_bytes",
+                "Resident memory of the process in bytes", *used * kib);
     if (const auto threads = number_in("/proc/self/status", "Threads:"))
-      out.gauge("process_threads", "Threads of the process", *threads);
+      out.gauge("process_threads", "Number of threads in the process",
+                *threads);
     if (const auto limit = memory_limit(); limit > 0)
       out.gauge("muster_memory_limit_bytes",
-                "Memory of the control group, or else of the machine", limit);
+                "Memory limit of the cgroup in bytes, or the host's memory if "
+                "there is no limit",
+                limit);
     std::error_code ec;
     if (const auto room = fs::space(data_dir_, ec); !ec)
-      out.gauge("muster_storage_free_bytes", "Room for the data directory",
+      out.gauge("muster_storage_free_bytes",
+                "Free bytes on the file system of the data directory",
                 static_cast<double>(room.available));
   }
 

@@ -32,9 +32,9 @@ result<descriptor_shares> divide_descriptors(std::uint64_t allowed,
       not_stored + written_files + 2 * table_files_min + clients_min;
   if (allowed < least)
     return fail(errc::resource_exhausted,
-                "this process may have " + std::to_string(allowed)
-                    + " open files (ulimit -n, LimitNOFILE); it needs "
-                    + std::to_string(least) + " at least");
+                "the open file limit is " + std::to_string(allowed)
+                    + " (ulimit -n, LimitNOFILE); raise it to "
+                    + std::to_string(least) + " or more");
   descriptor_shares out;
   const auto table_files =
       std::clamp(allowed / 16, table_files_min, table_files_max);

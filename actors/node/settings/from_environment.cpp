@@ -96,7 +96,7 @@ void warn_missing_prefix(const std::string& variable,
   if (key != nullptr && keys::is_protection(*key)
       && !key->names.starts_with("tls."))
     warnings.push_back("environment " + variable
-                       + ": not read; did you mean MUSTER_" + variable + "?");
+                       + ": ignored; did you mean MUSTER_" + variable + "?");
 }
 
 rank rank_of(std::string_view variable) {
@@ -147,10 +147,10 @@ candidate translate(const std::string& variable, const std::string& value) {
 void warn_rnacos(const std::string& variable,
                  std::vector<std::string>& warnings) {
   const auto ours = find_renamed(rnacos_names, variable);
-  warnings.push_back("environment " + variable + ": not read"
-                     + (ours.empty() ? std::string()
-                                     : "; Muster's name is "
-                                         + std::string(ours)));
+  warnings.push_back(
+      "environment " + variable + ": ignored"
+      + (ours.empty() ? std::string()
+                      : "; the Muster equivalent is " + std::string(ours)));
 }
 
 } // namespace

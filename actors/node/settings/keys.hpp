@@ -86,7 +86,7 @@ bool same_value(const row& key, std::string_view one, std::string_view other);
 
 /// `row::missing` of all settings of a database.
 inline constexpr std::string_view no_database =
-    "no SQL database is read or written unless db.url is like "
-    "postgresql://HOST/DATABASE: all data are in data.dir";
+    "no SQL database is used unless db.url has the form "
+    "postgresql://HOST/DATABASE; all data is stored in data.dir";
 
 } // namespace muster::keys

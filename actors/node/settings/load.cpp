@@ -45,7 +45,7 @@ void warn_unread_files(loaded_settings& out) {
        {"conf/application.yaml", "conf/application.properties"})
     if (std::error_code failed;
         out.file != other && std::filesystem::is_regular_file(other, failed))
-      out.warnings.push_back(std::string(other) + ": not read, because "
+      out.warnings.push_back(std::string(other) + ": ignored, because "
                              + out.file
                              + " exists; remove one, or choose with --config");
 }
@@ -85,7 +85,7 @@ public:
     const auto value = values::trim(each.value);
     // Beside what is said of the key itself.
     if (!is_utf8(value))
-      warn_once(each, "is not UTF-8, and taken byte for byte",
+      warn_once(each, "is not valid UTF-8; its bytes are used unchanged",
                 keys::flatten(each.key) + " as text");
     // Files written for containers set what is not set to an empty text; only
     // two prefixes have a meaning when empty.
@@ -96,7 +96,7 @@ public:
     if (const auto wanted = keys::assign(*key, value, out_.values)) {
       refuse(each, *key,
              "'" + (key->hidden ? "(hidden)" : std::string(value))
-               + "' is wrong: wanted is " + *wanted);
+                 + "' is invalid: expected " + *wanted);
       return;
     }
     if (key->set != nullptr) {
@@ -108,10 +108,13 @@ public:
     if (!key->missing.empty())
       warn_once(each, key->missing, key->missing);
     else if (key->does == keys::effect::later)
-      warn_once(each, "known setting, but this version does not act on it"
-                          + similar_setting(each));
+      warn_once(each,
+                "this setting is recognized but has no effect in this version"
+                    + similar_setting(each));
     else if (key->does == keys::effect::refused)
-      warn_once(each, "is never obeyed, on purpose");
+      warn_once(
+          each,
+          "this setting is intentionally not supported and has no effect");
   }
 
   /// After the last `take`.
@@ -183,16 +186,17 @@ void check_members(loaded_settings& out, assigner& to) {
   else if (!*members && !asks_address_server(values)
            && !values.server.standalone.value_or(true))
     out.warnings.emplace_back(
-      "standalone=false, but nothing names members (member.list, "
-      + values.cluster.members_file
-      + "): only a data directory that is there already will do");
+        "standalone=false, but no members are listed (member.list, "
+        + values.cluster.members_file
+        + "); the node can start only from an existing data directory");
   else if ((*members || asks_address_server(values))
            && exposes_cluster_port(values))
     to.complain({"cluster.plaintext", "", "settings"},
-                "members on other hosts are to be talked to by TLS "
-                "(cluster.tls.ca and the two beside it); true lets whoever "
-                "reaches port "
-                  + std::to_string(values.cluster_port()) + " change all data");
+                "members on other hosts require TLS: set cluster.tls.ca, "
+                "cluster.tls.certificate and cluster.tls.key. Setting this to "
+                "true instead lets anyone who reaches port "
+                    + std::to_string(values.cluster_port())
+                    + " change all data");
 }
 
 /// A node that is meant to have TLS never starts without it.
@@ -209,11 +213,12 @@ void check_tls(const settings& values, assigner& to) {
   for (const auto& [key, file] : files)
     if (file->empty())
       to.complain({key, "", "settings"},
-                  "is missing: cluster.tls.ca, cluster.tls.certificate and "
-                  "cluster.tls.key are set together");
+                  "is missing; cluster.tls.ca, cluster.tls.certificate and "
+                  "cluster.tls.key must be set together");
   if (c.plaintext)
     to.complain({"cluster.plaintext", "", "settings"},
-                "is true, but cluster.tls.* says that nodes use TLS");
+                "is true, but cluster.tls.* enables TLS between nodes; remove "
+                "one of them");
 }
 
 /// Clients that were told to use TLS are not to find a server without it.
@@ -222,11 +227,12 @@ void check_client_tls(const settings& values, assigner& to) {
   if (t.enabled && t.certificate.empty()
       && (!t.key.empty() || !t.ca.empty() || t.clients != "none"))
     to.complain({"tls.cert", "", "settings"},
-                "is missing: without it there is no TLS, and certificates of "
-                "clients are not looked at");
+                "is missing; without it TLS is off and client certificates are "
+                "not verified");
   if (values.sdk_tls.enabled.value_or(false) && !values.tls_of_sdk().is_on())
-    to.complain({"remote.server.rpc.tls.certChainFile", "", "settings"},
-                "is missing: the SDK port was told to use TLS");
+    to.complain(
+        {"remote.server.rpc.tls.certChainFile", "", "settings"},
+        "is missing; it is required because TLS is enabled for the SDK port");
   const auto sdk = values.tls_of_sdk();
   if (t.enabled && !t.plain_too && !t.is_on() && !sdk.is_on())
     to.complain({"tls.compatibility", "", "settings"},
@@ -254,8 +260,8 @@ void check_together(loaded_settings& out, assigner& to) {
   if (last > 65535)
     to.complain({"server.grpc.port.offset", "", "settings"},
                 "port " + std::to_string(values.server.port) + " + "
-                  + std::to_string(values.grpc.port_offset)
-                  + " is not a port");
+                    + std::to_string(values.grpc.port_offset)
+                    + " is not a valid port");
   for (const auto& conflict : apply_security_mode(out))
     to.complain({conflict.key, "", "settings"}, conflict.message);
   check_members(out, to);

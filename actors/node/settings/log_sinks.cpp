@@ -136,7 +136,7 @@ private:
   void sink_it_(const log_msg& line) override {
     if (lost_ != 0) {
       const auto note =
-          std::to_string(lost_) + " lines did not reach the journal";
+          std::to_string(lost_) + " log lines could not be sent to the journal";
       if (send({"", spdlog::level::warn, note}))
         lost_ = 0;
     }

@@ -145,7 +145,7 @@ private:
       return;
     const auto text =
         std::to_string(std::exchange(left_out_, 0U))
-        + " lines of this level were left out: too many in one second";
+        + " log lines of this level were dropped: too many in one second";
     dist_sink::sink_it_({"", spdlog::level::debug, text});
   }
 
@@ -179,8 +179,7 @@ result<void> open_sinks(outlet& of, const settings::log_group& options) {
     if (sink)
       sinks.emplace_back(*sink)->set_formatter(std::move(form));
     else
-      warnings.push_back("the log is not written there: "
-                         + sink.error().message);
+      warnings.push_back("skipping a log destination: " + sink.error().message);
   };
   if (const bool named = !options.file.empty(); named || options.to_directory) {
     const auto file =
@@ -229,7 +228,7 @@ void listen(std::weak_ptr<const listener> who) {
 result<void> reopen(const settings::log_group& options) {
   const auto all = current_outlet();
   if (!all)
-    return fail(errc::failed_precondition, "the log was not started");
+    return fail(errc::failed_precondition, "logging has not been started");
   return open_sinks(*all, options);
 }
 
@@ -237,8 +236,8 @@ result<void> set_level(std::string_view name) {
   const auto* found = find_level(name);
   if (found == nullptr)
     return fail(errc::invalid_argument,
-                "log level '" + std::string(name)
-                  + "': wanted is trace, debug, info, warn, error or off");
+                "invalid log level '" + std::string(name)
+                    + "': expected trace, debug, info, warn, error or off");
   spdlog::set_level(found->value);
   // No flushing thread: it would exist before main has blocked the signals.
   spdlog::flush_on(std::min(found->value, spdlog::level::info));

@@ -48,7 +48,8 @@ private:
       const auto open = text.find("${");
       out += text.substr(0, open);
       if (out.size() > value_bytes_max)
-        return fail(errc::invalid_argument, "placeholders grow too large");
+        return fail(errc::invalid_argument,
+                    "the value is too large after expanding placeholders");
       if (open == text.npos)
         return out;
       const auto close = closing_brace(text, open + 2);
@@ -68,7 +69,7 @@ private:
     const std::string name(body.substr(0, colon));
     if (depth == nesting_max)
       return fail(errc::invalid_argument,
-                  "placeholder ${" + name + "} needs itself");
+                  "placeholder ${" + name + "} refers to itself");
     // A variable that is set but empty counts as not set, as the scripts of
     // Nacos' Docker image have it.
     if (const auto at = variables_.find(name);
@@ -89,7 +90,9 @@ private:
       return expand(body.substr(colon + 1), depth + 1);
     return fail(errc::invalid_argument,
                 "placeholder ${" + name + "} "
-                    + (is_open ? "needs itself" : "is set nowhere"));
+                    + (is_open ? "refers to itself"
+                               : "is not defined; set it, or give a default as "
+                                 "${NAME:default}"));
   }
 
   std::unordered_map<std::string, std::string> variables_;

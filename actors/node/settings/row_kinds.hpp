@@ -64,7 +64,7 @@ constexpr row size(std::string_view names, std::uint64_t low,
           .set = set,
           .low = low,
           .high = high,
-          .shape = "a size (bytes, or like 512KB, 10MB)"};
+          .shape = "a size (in bytes, or with a unit: 512KB, 10MB)"};
 }
 
 /// A number of MiB for a member in bytes.
@@ -157,7 +157,7 @@ constexpr row some_or_all(std::string_view names) {
   return {.names = names,
           .does = effect::effective,
           .set = set,
-          .shape = "names between commas, true or false"};
+          .shape = "comma-separated names, true or false"};
 }
 
 template <auto Group, auto Member>
@@ -180,8 +180,10 @@ constexpr row text(std::string_view names) {
     into.*Group.*Member = std::string(value);
     return true;
   };
-  return {
-      .names = names, .does = effect::effective, .set = set, .shape = "a text"};
+  return {.names = names,
+          .does = effect::effective,
+          .set = set,
+          .shape = "a string"};
 }
 
 /// A text that `Parse` accepts. If the result is a text, that is kept instead.
@@ -215,7 +217,7 @@ constexpr row file(std::string_view names) {
   return {.names = names,
           .does = effect::effective,
           .set = set,
-          .shape = "the path of a file"};
+          .shape = "a file path"};
 }
 
 template <auto Group, auto Member>
@@ -227,7 +229,7 @@ constexpr row hidden_text(std::string_view names) {
   return {.names = names,
           .does = effect::effective,
           .set = set,
-          .shape = "a text",
+          .shape = "a string",
           .hidden = true};
 }
 
@@ -239,7 +241,7 @@ constexpr row otel(std::string_view names) {
   return {.names = names,
           .does = effect::effective,
           .set = set,
-          .shape = "a text",
+          .shape = "a string",
           .hidden = true};
 }
 
@@ -252,8 +254,10 @@ constexpr row account(std::string_view names) {
       into.*Group.*Member = std::string(value);
     return true;
   };
-  return {
-      .names = names, .does = effect::effective, .set = set, .shape = "a text"};
+  return {.names = names,
+          .does = effect::effective,
+          .set = set,
+          .shape = "a string"};
 }
 
 /// Texts between commas, each of which `Good` takes.

@@ -165,10 +165,10 @@ constexpr row rows[] = {
   address<&s::dns, &s::dns_group::address>("dns.address"),
   number<&s::dns, &s::dns_group::port>("dns.port", 1, 65535),
   list<&s::dns, &s::dns_group::suffixes, is_domain>(
-    "dns.suffix", "names of domains between commas"),
+    "dns.suffix", "comma-separated domain names"),
   number<&s::dns, &s::dns_group::ttl>("dns.ttl", 0, second_max),
   list<&s::dns, &s::dns_group::upstream, is_resolver>(
-    "dns.upstream", "IP addresses, maybe with ports, between commas"),
+    "dns.upstream", "comma-separated IP addresses with optional ports"),
   number<&s::dns, &s::dns_group::upstream_timeout>(
     "dns.upstream-timeout", 10, 60'000),
   number<&s::dns, &s::dns_group::requests_per_address>(
@@ -177,7 +177,7 @@ constexpr row rows[] = {
   list<&s::dns, &s::dns_group::other_domain, is_domain>(
     "dns.alt-domain", "a domain"),
   list<&s::dns, &s::dns_group::service_ttl, is_time_of_service>(
-    "dns.service-ttl", "NAME=SECONDS between commas"),
+    "dns.service-ttl", "comma-separated NAME=SECONDS pairs"),
   number<&s::dns, &s::dns_group::node_ttl>("dns.node-ttl", 0, second_max),
   number<&s::dns, &s::dns_group::negative_ttl>(
     "dns.soa.min-ttl", 0, second_max),
@@ -199,7 +199,7 @@ constexpr row rows[] = {
   parsed<&s::consul, &s::consul_group::socket_mode, values::file_mode>(
     "consul.unix-socket.mode", "an octal file mode such as 0660"),
   list<&s::consul, &s::consul_group::datacenter, is_domain>(
-    "consul.datacenter", "a name that DNS can hold"),
+    "consul.datacenter", "a valid DNS name"),
   text<&s::consul, &s::consul_group::node_name>(
     "consul.node-name"),
   parsed<&s::consul, &s::consul_group::node_id, values::uuid>(
@@ -210,9 +210,9 @@ constexpr row rows[] = {
     "at most 128 letters, digits, - and _ that do not start with consul-, and "
     "values of at most 512 bytes"),
   list<&s::consul, &s::consul_group::trusted_proxies, is_network>(
-    "consul.trusted-proxies", "networks such as 10.0.0.0/8 between commas"),
+    "consul.trusted-proxies", "comma-separated networks such as 10.0.0.0/8"),
   list<&s::consul, &s::consul_group::check_networks, is_network>(
-    "consul.check-networks", "networks such as 10.0.0.0/8 between commas"),
+    "consul.check-networks", "comma-separated networks such as 10.0.0.0/8"),
   flag<&s::consul, &s::consul_group::share_services>(
     "consul.share-services"),
   some_or_all<&s::consul, &s::consul_group::namespaces>(
@@ -253,7 +253,7 @@ constexpr row rows[] = {
     "shared.max-connections", 0, many),
   flag<&s::apollo, &s::apollo_group::enabled>("apollo.enabled"),
   list<&s::apollo, &s::apollo_group::envs, is_env_name>(
-    "apollo.envs", "names such as DEV and PRO between commas"),
+    "apollo.envs", "comma-separated names such as DEV,PRO"),
   hidden_text<&s::apollo, &s::apollo_group::admin_token>("apollo.admin-token"),
   text<&s::apollo, &s::apollo_group::mirror_namespace>(
     "apollo.mirror-namespace"),
@@ -262,7 +262,7 @@ constexpr row rows[] = {
   number<&s::conflux, &s::conflux_group::collect_every>(
     "conflux.gc.interval", 0, 365 * second_max),
   list<&s::conflux, &s::conflux_group::webhook_networks, is_network>(
-    "conflux.webhooks.networks", "networks such as 10.0.0.0/8 between commas"),
+    "conflux.webhooks.networks", "comma-separated networks such as 10.0.0.0/8"),
   file<&s::conflux, &s::conflux_group::webhook_ca>("conflux.webhooks.ca"),
   file<&s::conflux, &s::conflux_group::key_file>("conflux.encryption.key-file"),
   text<&s::conflux, &s::conflux_group::default_kek>(
@@ -300,7 +300,8 @@ constexpr row rows[] = {
   flag<&s::naming, &s::naming_group::checks_enabled>(
     "naming.healthcheck.enabled"),
   list<&s::naming, &s::naming_group::check_networks, is_network>(
-    "naming.healthcheck.networks", "networks such as 10.0.0.0/8 between commas"),
+    "naming.healthcheck.networks",
+    "comma-separated networks such as 10.0.0.0/8"),
   number<&s::naming, &s::naming_group::restore_within>(
     "naming.restore-within", 0, 365ULL * day_ms / 1000),
   number<&s::naming, &s::naming_group::metadata_chars_max>(

@@ -64,7 +64,8 @@ result<std::string> decode_bytes(std::string bytes) {
   // bytes is zero.
   if (zero <= 1 && text.size() % 2 == 0)
     return from_utf16(text, zero == 0 ? byte_order::big : byte_order::little);
-  return fail(errc::invalid_argument, "holds zero bytes: it is no text file");
+  return fail(errc::invalid_argument,
+              "contains NUL bytes, so it is not a text file");
 }
 
 } // namespace

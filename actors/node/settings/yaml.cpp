@@ -84,7 +84,7 @@ private:
   void add(const std::string& key, const std::string& value, int line) {
     if (key.empty())
       throw error{errc::invalid_argument,
-                  place(line) + ": keys with values expected"};
+                  place(line) + ": expected \"key: value\" lines"};
     if (out_.size() == entries_max)
       throw error{errc::invalid_argument, place(line) + ": too many keys"};
     if (value.contains(end_marker) || key.contains(end_marker))
@@ -160,7 +160,7 @@ std::string cause(std::string_view text, const YAML::Exception& problem) {
   const auto indent = text.substr(0, text.find_first_not_of(" \t"));
   return indent.find('\t') == indent.npos
              ? problem.msg
-             : "a tab stands in front: YAML is indented by blanks";
+             : "the line is indented with a tab; YAML requires spaces";
 }
 
 } // namespace

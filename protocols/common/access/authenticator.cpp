@@ -80,8 +80,7 @@ std::string throttle_name(std::string_view user, bool has_directory) {
 }
 
 std::unexpected<error> too_many_attempts() {
-  return fail(errc::resource_exhausted,
-              "too many attempts to log in, try again later");
+  return fail(errc::resource_exhausted, "too many login attempts; retry later");
 }
 
 } // namespace
@@ -203,7 +202,8 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
   const wiped_at_the_end wiped{password};
   const auto book = node_.account_book();
   if (!book)
-    co_return fail(errc::unavailable, "the accounts are not read yet");
+    co_return fail(errc::unavailable,
+                   "accounts are not loaded yet; retry later");
   if (user.empty() || password.empty())
     co_return refuse(unknown_user);
   if (is_throttled(user, from))
@@ -291,7 +291,8 @@ authenticator::ask_directory(const std::string& user,
 awaitable<result<identity>> authenticator::adopt(pb::UserAdopt who) {
   auto book = node_.account_book();
   if (!book)
-    co_return fail(errc::unavailable, "the accounts are not read yet");
+    co_return fail(errc::unavailable,
+                   "accounts are not loaded yet; retry later");
   const auto known = accounts::is_adopted(*book, who);
   if (!known)
     co_return std::unexpected(known.error());
@@ -305,7 +306,7 @@ awaitable<result<identity>> authenticator::adopt(pb::UserAdopt who) {
   }
   const auto user = book->users().find(who.name());
   if (!user)
-    co_return fail(errc::unavailable, "the user is gone again");
+    co_return fail(errc::unavailable, "the user was deleted during the login");
   co_return identity_of(*book, user->name, user->credentials);
 }
 
@@ -353,7 +354,8 @@ awaitable<result<authenticator::tokens_ptr>> authenticator::tokens_with_key() {
     with = tokens();
   }
   if (!with)
-    co_return fail(errc::unavailable, "the key of tokens is not known yet");
+    co_return fail(errc::unavailable,
+                   "the token signing key is not available yet; retry later");
   co_return with;
 }
 

@@ -96,10 +96,11 @@ bool authorizer::may_all(const access::caller& who, action what,
 
 result<void> authorizer::refuse() const {
   // With accounts it says what Nacos says.
-  return fail(errc::permission_denied,
-              node_.accounts() ? "authorization failed!"
-                               : "authorization is on, but this server has no "
-                                 "accounts yet");
+  return fail(
+      errc::permission_denied,
+      node_.accounts()
+          ? "authorization failed!"
+          : "authentication is enabled, but this server has no accounts yet");
 }
 
 } // namespace muster::common

@@ -54,7 +54,8 @@ result<bool> directory_log_ins::enter(const password_digest& id,
                                       company_directory::answer& then) {
   const std::lock_guard lock(mutex_);
   if (callers_ >= callers_max_)
-    return fail(errc::resource_exhausted, "too many users are logging in");
+    return fail(errc::resource_exhausted,
+                "too many logins in progress; retry later");
   ++callers_;
   auto& waiting = open_[id];
   waiting.push_back(std::move(then));

@@ -66,7 +66,8 @@ awaitable<result<T>> oidc_log_in::apart(Work work) {
   if (stop_.stop_requested())
     co_return fail(errc::unavailable, "this node is stopping");
   if (!under_way_.take())
-    co_return fail(errc::resource_exhausted, "too many users are logging in");
+    co_return fail(errc::resource_exhausted,
+                   "too many logins in progress; retry later");
   auto there = [this, work = std::move(work)]() -> awaitable<result<T>> {
     const given_back at_the_end{under_way_};
     co_return work(stop_.get_token());
@@ -86,7 +87,8 @@ awaitable<result<oidc_log_in::redirection>> oidc_log_in::begin() {
   const auto location = co_await apart<std::string>(std::move(ask));
   if (!location) {
     note(location.error());
-    co_return fail(errc::unavailable, "the provider cannot be reached");
+    co_return fail(errc::unavailable,
+                   "the OpenID Connect provider is unreachable");
   }
   const auto sealed = oidc::seal(what, keys->front(), settings().values.name);
   co_return redirection{*location, cookie_with(sealed, oidc::log_in_time)};
@@ -100,9 +102,9 @@ awaitable<result<identity>> oidc_log_in::finish(oidc::callback with,
   note(who.error());
   if (is_outage(who.error().code))
     co_return fail(errc::unavailable,
-                   "nobody can log in at the moment, please try again");
+                   "login is temporarily unavailable; retry later");
   co_return fail(errc::permission_denied,
-                 "the log-in failed; it can be begun again");
+                 "login failed; start the login again");
 }
 
 awaitable<result<identity>> oidc_log_in::recognise(oidc::callback with,
@@ -159,8 +161,8 @@ void oidc_log_in::note(const error& why) {
     ++noted_;
   }
   if (before != 0)
-    spdlog::warn("{} more log-ins failed before", before);
-  spdlog::warn("log-in by the provider {} failed: {}", settings().values.name,
+    spdlog::warn("{} more failed logins were not logged", before);
+  spdlog::warn("login through provider {} failed: {}", settings().values.name,
                why.message);
 }
 

@@ -308,9 +308,9 @@ actor_bridge::impl::enter(std::unique_ptr<pending_ask> ask,
                           steady_time deadline) {
   if (closed || open >= conf.asks_max) {
     fail_later(std::move(ask),
-               closed
-                   ? error{errc::unavailable, "this node is shutting down"}
-                   : error{errc::resource_exhausted, "too many open requests"});
+               closed ? error{errc::unavailable, "this node is shutting down"}
+                      : error{errc::resource_exhausted,
+                              "too many requests in progress; retry later"});
     return std::nullopt;
   }
   if (free_slots.empty()) {
@@ -369,7 +369,7 @@ void actor_bridge::impl::sweep() {
       earliest = std::min(earliest, slots[i].deadline);
   }
   for (auto& ask : expired)
-    ask->fail({errc::deadline_exceeded, "no answer in time"});
+    ask->fail({errc::deadline_exceeded, "timed out waiting for a response"});
 }
 
 void actor_bridge::impl::fail_all(error why) {

@@ -45,7 +45,7 @@ boost::asio::awaitable<result<T>> aside(std::function<result<T>()> job) {
   const held_permit turn(side.jobs);
   if (!turn)
     co_return fail(errc::resource_exhausted,
-                   "too many long contents are being worked on");
+                   "too many large documents are being processed; retry later");
   const auto guarded = [&job]() -> result<T> {
     try {
       return job();

@@ -48,7 +48,7 @@ result<Answer> take_answer(caf::mailbox_element& element) {
   if (content.template match_elements<caf::error>())
     return std::unexpected(
         api::from_caf(content.template get_as<caf::error>(0)));
-  return fail(errc::internal, "answer of another type than agreed");
+  return fail(errc::internal, "internal error: unexpected response type");
 }
 
 template <class Answer, class Handler>
@@ -89,7 +89,8 @@ void start_ask(const Handle& target, Message&& message, Handler handler) {
                                                    std::move(traced));
   if (!target) {
     here.fail_later(std::move(ask),
-                    {errc::unavailable, "the actor to ask is not there now"});
+                    {errc::unavailable,
+                     "an internal component is not running; retry later"});
     return;
   }
   const auto id = here.enter(std::move(ask), deadline);

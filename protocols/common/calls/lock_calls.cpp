@@ -128,7 +128,7 @@ awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change) {
   if (!done)
     co_return std::unexpected(done.error());
   if (!done->data.empty() && !out.holder.emplace().ParseFromString(done->data))
-    co_return fail(errc::internal, "the holder of a lock does not parse");
+    co_return fail(errc::internal, "cannot decode the stored lock holder");
   co_return out;
 }
 
@@ -141,7 +141,7 @@ awaitable<result<pb::Locks>> read_locks(asker by, pb::LocksRead what) {
     co_return std::unexpected(answer.error());
   auto locks = model::unpack<pb::Locks>(lock_domain::number, *answer->what);
   if (!locks)
-    co_return fail(errc::internal, "the list of locks does not parse");
+    co_return fail(errc::internal, "cannot decode the stored lock list");
   co_return std::move(*locks);
 }
 
@@ -154,11 +154,13 @@ std::shared_ptr<const void> keep_locks(api::node& node, io_pool& pool,
                       [&value] { return value.get(); });
   };
   const auto& all = counted();
-  show("muster_locks", "Locks that are held in the cluster", all.held);
-  show("muster_lock_acquires_total", "Tries to take a lock", all.acquires);
-  show("muster_lock_acquired_total", "Locks that were granted", all.acquired);
-  show("muster_lock_releases_total", "Tries to release a lock", all.releases);
-  show("muster_lock_released_total", "Locks that were released", all.released);
+  show("muster_locks", "Locks currently held in the cluster", all.held);
+  show("muster_lock_acquires_total", "Attempts to acquire a lock",
+       all.acquires);
+  show("muster_lock_acquired_total", "Locks acquired", all.acquired);
+  show("muster_lock_releases_total", "Attempts to release a lock",
+       all.releases);
+  show("muster_lock_released_total", "Locks released", all.released);
   auto wanted = std::make_shared<const bool>();
   pool.spawn(
       [&node, weak = std::weak_ptr(wanted)] { return keep(node, weak); });

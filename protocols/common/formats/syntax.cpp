@@ -38,7 +38,7 @@ syntax_fault fault_at(std::string_view text, std::size_t offset,
 }
 
 std::string too_deep() {
-  return "more than " + std::to_string(nesting_max) + " levels";
+  return "more than " + std::to_string(nesting_max) + " levels of nesting";
 }
 
 /// The beginning of a text, for a message.
@@ -64,7 +64,7 @@ verdict check_json(std::string_view text) {
                     problem.message() + " at " + excerpt(text.substr(read)));
   parser.finish(problem);
   if (problem)
-    return fault_at(text, read, "the text ends before its value does");
+    return fault_at(text, read, "unexpected end of input");
   return std::nullopt;
 }
 
@@ -259,7 +259,7 @@ verdict bound_dotted_keys(std::string_view text) {
     if (most.size() > nesting_max)
       sum -= most.extract(most.begin()).value();
     if (sum > dots_max)
-      return fault_at(text, at, "keys have too many parts");
+      return fault_at(text, at, "dotted keys have too many parts");
     at += line.size() + 1;
   }
   return std::nullopt;
@@ -269,7 +269,8 @@ verdict check_toml(std::string_view text) {
   // The parser's time grows with the square of the number of tables.
   constexpr std::size_t bytes_max = 512U << 10U;
   if (text.size() > bytes_max)
-    return fault_at(text, bytes_max, "TOML is checked up to 512 KiB only");
+    return fault_at(text, bytes_max,
+                    "TOML larger than 512 KiB cannot be validated");
   if (auto fault = bound_dotted_keys(text))
     return fault;
   try {
@@ -286,7 +287,7 @@ verdict check_properties(std::string_view text) {
   if (!line)
     return std::nullopt;
   return syntax_fault{static_cast<std::size_t>(*line),
-                      "malformed \\u escape; a backslash is written \\\\"};
+                      "malformed \\u escape; write a backslash as \\\\"};
 }
 
 } // namespace

@@ -46,7 +46,7 @@ result<owned<zip_t>> open_archive(zip_source_t* source, int flags) {
   const std::string cause = zip_error_strerror(&problem);
   zip_error_fini(&problem);
   if (!archive)
-    return bad("the file is no ZIP, or not all of one (" + cause + ")");
+    return bad("the file is not a ZIP archive or is truncated (" + cause + ")");
   // The archive has taken the caller's reference.
   zip_source_keep(source);
   return archive;
@@ -121,7 +121,7 @@ bool is_link(zip_t* archive, std::size_t index) {
 result<std::string> content_of(zip_t* archive, std::size_t index,
                                std::size_t bytes_max) {
   if (is_link(archive, index))
-    return bad("is a link; pack the file itself");
+    return bad("is a symbolic link; archive the file itself");
   const owned<zip_file_t> file(zip_fopen_index(archive, index, 0));
   if (!file)
     return bad(zip_strerror(archive));
@@ -196,7 +196,7 @@ result<std::vector<zip_entry>> read_zip(std::string_view bytes,
   if (count > limits.entries_max)
     return bad("more than " + std::to_string(limits.entries_max) + " entries");
   if (overlaps(archive, count, bytes.size()))
-    return bad("the entries are longer than the archive");
+    return bad("the archive's entries overlap or exceed its size");
   const auto names = names_in(archive, count);
   if (!names)
     return std::unexpected(names.error());
@@ -208,7 +208,7 @@ result<std::vector<zip_entry>> read_zip(std::string_view bytes,
     if (name.empty() || name.ends_with('/'))
       continue;
     if (!seen.insert(name).second)
-      return bad(name + ": is in the archive twice");
+      return bad(name + ": appears twice in the archive");
     auto content = content_of(archive, i, room);
     if (!content)
       return bad(name + ": " + content.error().message);

@@ -210,15 +210,16 @@ bool traffic_control::lets_exceed(std::string_view address) {
 // -- figures ------------------------------------------------------------------
 
 std::vector<MetricFamily> traffic_control::Collect() const {
-  MetricFamily refused{"muster_limits_refused_total",
-                       "Requests and connections refused by a limit, by point "
-                       "and by whose limit it is",
-                       MetricType::Counter,
-                       {}};
-  MetricFamily counted{"muster_limits_monitored_total",
-                       "What was over a limit that only counts",
-                       MetricType::Counter,
-                       {}};
+  MetricFamily refused{
+      "muster_limits_refused_total",
+      "Requests and connections rejected by a limit, by limit point and scope",
+      MetricType::Counter,
+      {}};
+  MetricFamily counted{
+      "muster_limits_monitored_total",
+      "Requests and connections that exceeded a monitor-only limit",
+      MetricType::Counter,
+      {}};
   constexpr std::array<const char*, kinds> names{"point", "address", "user"};
   for (const auto& [name, point] : points_) {
     const auto shown = name.empty() ? no_point : std::string_view(name);

@@ -156,7 +156,7 @@ response talk(const request& asked,
               std::function<asio::awaitable<void>(websocket&)> with) {
   if (!equal_ignoring_case(asked.header("Upgrade"), "websocket")) {
     auto r = reply(426, "text/plain;charset=UTF-8",
-                   "this path speaks WebSocket only, over HTTP/1.1\n");
+                   "this path requires a WebSocket upgrade over HTTP/1.1\n");
     r.headers.emplace_back("Upgrade", "websocket");
     return r;
   }

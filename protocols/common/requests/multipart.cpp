@@ -113,10 +113,10 @@ public:
     rest_.remove_prefix(
         std::min(rest_.find_first_not_of(blanks), rest_.size()));
     if (!rest_.starts_with(line_end))
-      return "a boundary is not at the end of its line";
+      return "unexpected characters after a boundary";
     const auto end = rest_.substr(0, part_head_bytes_max).find(head_end);
     if (end == rest_.npos)
-      return "the head of a part does not end, or is too long";
+      return "the headers of a part are unterminated or too long";
     // With no headers the line of the boundary is followed by an empty one.
     head = end == 0 ? std::string_view{}
                     : rest_.substr(line_end.size(), end - line_end.size());
@@ -124,7 +124,7 @@ public:
     rest_.remove_prefix(end + line_end.size());
     const auto found = skip_to_delimiter();
     if (!found)
-      return "the body ends within a part";
+      return "the body ends in the middle of a part";
     content = found->substr(std::min(line_end.size(), found->size()));
     return {};
   }
@@ -158,11 +158,11 @@ result<void> parse_multipart(std::string_view content_type,
                              std::string_view body, params& into) {
   const auto boundary = parameter(content_type, "boundary");
   if (!boundary || boundary->empty())
-    return broken("Content-Type names no boundary; leave that header to the "
-                  "HTTP client");
+    return broken(
+        "Content-Type has no boundary; let the HTTP client set this header");
   part_reader parts(body, *boundary);
   if (!parts.begin())
-    return broken("the boundary of Content-Type is not in the body");
+    return broken("the boundary from Content-Type does not occur in the body");
   for (auto left = params::count_max - into.all().size(); !parts.ended();
        --left) {
     if (left == 0)

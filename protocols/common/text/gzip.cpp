@@ -65,8 +65,8 @@ result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max) {
   }
   inflateEnd(&stream);
   if (out.size() > bytes_max)
-    return fail(errc::data_loss,
-                "it holds more than " + std::to_string(bytes_max) + " bytes");
+    return fail(errc::data_loss, "the decompressed data exceeds "
+                                     + std::to_string(bytes_max) + " bytes");
   if (state != Z_STREAM_END)
     return fail(errc::data_loss,
                 state == Z_BUF_ERROR ? "unexpected EOF" : "gzip: invalid data");

@@ -226,7 +226,7 @@ result<json_document> parse_json(std::string_view text,
     return out;
   } catch (const std::exception&) {
     // bad_alloc of the bound, length_error of a container.
-    return fail(errc::invalid_argument, "JSON holds too many values");
+    return fail(errc::invalid_argument, "JSON contains too many values");
   }
 }
 

@@ -50,20 +50,20 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
   if (!is_allowed)
     return fail(errc::permission_denied, std::string("no permission to ")
                                              .append(name_of(wants))
-                                             .append(" that"));
+                                             .append(" this resource"));
   if (tenant == nullptr)
     return {};
   if (tenant->is_suspended())
     return fail(errc::permission_denied,
-                "the tenant " + tenant->name() + " is suspended");
+                "tenant " + tenant->name() + " is suspended");
   const auto quota = tenant->quotas().requests_per_minute();
   const auto here = quota == 0 ? 0 : share_of(quota, *by.node.members());
   if (rates.take(tenant->name(), minute_of(by.node), here))
     return {};
   std::string why(too_often);
-  why.append(": the tenant ").append(tenant->name()).append(" may send ");
-  why.append(std::to_string(quota)).append(" a minute, ");
-  why.append(std::to_string(here)).append(" of them to this node");
+  why.append(": tenant ").append(tenant->name()).append(" is limited to ");
+  why.append(std::to_string(quota)).append(" requests per minute, ");
+  why.append(std::to_string(here)).append(" of them on this node");
   return fail(errc::resource_exhausted, std::move(why));
 }
 

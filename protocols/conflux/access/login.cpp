@@ -29,7 +29,8 @@ awaitable<result<accounts::tokens>> refresh_tokens(const door& shared) {
   const auto before =
       accounts::signing_key::read({}, encode(base64::plain, keys->back()));
   if (!now || !before)
-    co_return fail(errc::internal, "no key for refresh tokens");
+    co_return fail(errc::internal,
+                   "the signing key for refresh tokens is not available");
   co_return accounts::tokens(*now, *before, refresh_ttl);
 }
 
@@ -78,8 +79,8 @@ http::response nobody_is_asked(const common::context& c,
 
 http::response login_error(const error& why) {
   return why.code == errc::unauthenticated
-             ? respond(error{why.code, "Authentication failed: wrong name, "
-                                       "password or refresh token"})
+             ? respond(error{why.code, "Authentication failed: invalid "
+                                       "username, password or refresh token"})
              : respond(why);
 }
 
@@ -123,8 +124,9 @@ awaitable<http::response> log_in(common::context& request) {
   auto user = text_in(*given, "username");
   auto password = text_in(*given, "password");
   if (user.empty() || password.empty())
-    co_return respond(error{errc::invalid_argument,
-                            "the body needs the texts username and password"});
+    co_return respond(
+        error{errc::invalid_argument,
+              "the body must contain the strings username and password"});
   if (!asks_who(shared))
     co_return nobody_is_asked(request, user);
   request.request.caller.who = claimed(user);
@@ -157,8 +159,8 @@ awaitable<http::response> refresh(common::context& request) {
   if (shown.empty())
     shown = common::read_bearer(request.request).token;
   if (shown.empty())
-    co_return respond(
-        error{errc::invalid_argument, "the body needs the text refresh_token"});
+    co_return respond(error{errc::invalid_argument,
+                            "the body must contain the string refresh_token"});
   if (!asks_who(shared))
     co_return nobody_is_asked(request, {});
   const auto with = co_await refresh_tokens(shared);

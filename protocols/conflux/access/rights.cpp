@@ -124,7 +124,8 @@ result<std::string_view> stored_segment(std::string_view one) {
     return one;
   return fail(errc::invalid_argument,
               "resource: '" + std::string(one)
-                  + "' is no name, no :name and nothing that begins with *");
+                  + "' must be a name, a :name placeholder or a pattern that "
+                    "begins with *");
 }
 
 template <class Enum, std::size_t Size>
@@ -174,8 +175,9 @@ result<std::string> role_name(std::string_view tenant, std::string_view role) {
   if (is_door_role(role))
     return roles_front({}).append(role);
   if (!is_plain_name(tenant) || !is_plain_name(role, role_bytes_max))
-    return fail(errc::invalid_argument,
-                "a role's name has 1 to 64 letters, digits, '_', '-' and '.'");
+    return fail(
+        errc::invalid_argument,
+        "a role name must have 1 to 64 letters, digits, '_', '-' and '.'");
   return roles_front(tenant).append(role == "tenant_admin" ? "admin" : role);
 }
 
@@ -201,8 +203,8 @@ result<pb::Name> name_of_object(std::string_view object) {
   }
   if (!is_good)
     return fail(errc::invalid_argument,
-                "resource is not /tenants/T/apps/A/envs/E/configs/N or a front "
-                "of that");
+                "resource must be /tenants/T/apps/A/envs/E/configs/N or a "
+                "prefix of that path");
   pb::Name out;
   out.set_tenant(std::string(found[0]));
   out.set_app(std::string(found[1]));
@@ -222,8 +224,8 @@ result<accounts::permission> permission_of(std::string_view tenant,
   if (!is_plain_name(tenant) || pattern.size() > rule_bytes_max
       || all.size() < 3 || all[0] != "tenants"
       || (all[1] != tenant && !all[1].starts_with(':')))
-    return fail(errc::invalid_argument, "resource has to begin with " + object
-                                            + "/ and has at most 400 bytes");
+    return fail(errc::invalid_argument, "resource must begin with " + object
+                                            + "/ and have at most 400 bytes");
   bool has_star = false;
   for (std::size_t n = 2; n < all.size(); ++n) {
     const auto one = stored_segment(all[n]);
@@ -232,13 +234,14 @@ result<accounts::permission> permission_of(std::string_view tenant,
     has_star = has_star || one->starts_with('*');
     if (!has_star
         && (n >= 2 * levels.size() || (n % 2 == 0 && *one != levels[n / 2])))
-      return fail(errc::invalid_argument, "resource fits nothing: objects are "
-                                          "/tenants/T/apps/A/envs/E/configs/N");
+      return fail(errc::invalid_argument,
+                  "resource matches nothing: paths have the form "
+                  "/tenants/T/apps/A/envs/E/configs/N");
     object.append("/").append(*one);
   }
   if (!has_star && all.size() != 2 * levels.size())
-    return fail(errc::invalid_argument,
-                "resource fits no config: end it with /* for all below it");
+    return fail(errc::invalid_argument, "resource matches no config: end it "
+                                        "with /* to match everything below it");
   return accounts::permission{resource_of(does, object),
                               only_looks(does) ? "r" : "w"};
 }

@@ -2,6 +2,7 @@
 #include <set>
 #include <utility>
 
+#include "actors/core/audit/text.hpp"
 #include "actors/core/model/releases/numbers.hpp"
 #include "muster/command.pb.h"
 #include "protocols/common/calls/ask.hpp"
@@ -28,7 +29,7 @@ constexpr std::size_t user_bytes_max = 64;
 result<accounts::book_ptr> book_of(const call& by) {
   auto book = by.node.account_book();
   if (!book)
-    return fail(errc::unavailable, "the accounts are not read yet");
+    return fail(errc::unavailable, "accounts are not loaded yet; retry later");
   return book;
 }
 
@@ -88,7 +89,7 @@ result<void> check_assignments(const call& by, const std::string& tenant) {
   if (count >= assignments_max)
     return fail(errc::resource_exhausted,
                 "the quota of " + std::to_string(assignments_max)
-                    + " assignments of roles in a tenant is used up");
+                    + " role assignments per tenant is used up");
   return {};
 }
 
@@ -109,7 +110,8 @@ result<void> check_new_name(std::string name) {
   // Whoever had such a name would lock the real one out.
   if (name.starts_with("LDAP_") || name.starts_with("oauth_"))
     return fail(errc::invalid_argument,
-                "names that begin with LDAP_ or oauth_ are made by a log-in");
+                "names that begin with LDAP_ or oauth_ are reserved for LDAP "
+                "and OpenID Connect users");
   std::ranges::replace(name, '@', '-');
   if (!is_plain_name(name, user_bytes_max))
     return fail(errc::invalid_argument, "username must have 1 to 64 letters, "
@@ -170,7 +172,8 @@ result<act> act_in(const json::object& given) {
   if (const auto found = act_named(text_in(given, "action")))
     return *found;
   return fail(errc::invalid_argument,
-              "action is none of read, write, delete, list, publish, admin");
+              "invalid action '" + audit::clip(text_in(given, "action"))
+                  + "': expected read, write, delete, list, publish or admin");
 }
 
 awaitable<result<grant>> grant_of(const call& by, json::object given) {
@@ -183,7 +186,8 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
   const auto word = text_in(given, "role");
   if (is_door_role(word))
     co_return fail(errc::invalid_argument,
-                   "the rights of " + word + " cannot be changed");
+                   "the permissions of the built-in role " + word
+                       + " cannot be changed");
   auto role = role_name(tenant->name(), word);
   const auto does = act_in(given);
   if (!role || !does)
@@ -205,7 +209,7 @@ result<void> check_room(const call& by, const std::string& tenant) {
   if (count >= permissions_max)
     return fail(errc::resource_exhausted,
                 "the quota of " + std::to_string(permissions_max)
-                    + " permissions in a tenant is used up");
+                    + " permissions per tenant is used up");
   return check_assignments(by, tenant);
 }
 
@@ -237,8 +241,9 @@ result<bool> is_allowed(const access::caller& who, const std::string& tenant,
     const auto wants = cluster_act_named(text_in(given, "action"));
     if (!wants)
       return fail(errc::invalid_argument,
-                  "action is none of add_node, remove_node, view_metrics, "
-                  "change_config, admin");
+                  "invalid action '" + audit::clip(text_in(given, "action"))
+                      + "': expected add_node, remove_node, view_metrics, "
+                        "change_config or admin");
     return may(who, *wants);
   }
   const auto wants = act_in(given);
@@ -269,15 +274,16 @@ awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
   if ((*book)->users().find(out.name)) {
     if (has_password)
       co_return fail(errc::already_exists,
-                     "the user " + out.name
-                         + " already exists: leave the password out to give "
-                           "that user the role");
+                     "user " + out.name
+                         + " already exists; omit the password to assign the "
+                           "role to the existing user");
     co_return out;
   }
   if (const auto fine = check_new_name(out.name); !fine)
     co_return std::unexpected(fine.error());
   if (!by.shared.who_is)
-    co_return fail(errc::failed_precondition, "this node has no accounts");
+    co_return fail(errc::failed_precondition,
+                   "accounts are not enabled on this node");
   if (!has_password)
     out.drawn = common::authenticator::draw_password();
   auto password = has_password ? text_in(given, "password") : out.drawn;
@@ -323,7 +329,9 @@ awaitable<result<answer>> add_user(const call& by, json::object given) {
   if (!tenant)
     co_return std::unexpected(tenant.error());
   if (given.contains("roles"))
-    co_return fail(errc::invalid_argument, "a new user gets one role: `role`");
+    co_return fail(
+        errc::invalid_argument,
+        "`roles` is not supported for a new user; set a single `role`");
   auto role =
       given["role"].is_null() ? std::string("viewer") : text_in(given, "role");
   auto who = co_await check_newcomer(by, std::move(given));
@@ -395,7 +403,7 @@ awaitable<result<answer>> give_role(const call& by, json::object given) {
                                     std::move(*role));
   if (!is_new)
     co_return std::unexpected(is_new.error());
-  co_return verdict(*is_new, "the role was given",
+  co_return verdict(*is_new, "the role was assigned",
                     "that assignment already exists");
 }
 
@@ -416,7 +424,7 @@ awaitable<result<answer>> take_role(const call& by, json::object given) {
                                         std::move(detail));
   if (!existed)
     co_return std::unexpected(existed.error());
-  co_return verdict(*existed, "the role was taken",
+  co_return verdict(*existed, "the role was revoked",
                     "the user does not have that role");
 }
 
@@ -479,7 +487,7 @@ awaitable<result<answer>> check_permission(const call& by, json::object given) {
   const auto tenant = tenant_named(given);
   if (user.empty() || tenant.empty())
     co_return fail(errc::invalid_argument,
-                   "the body needs the texts user_id and tenant");
+                   "the body must contain the strings user_id and tenant");
   const auto let_in = co_await may_ask_about(by, user, tenant);
   const auto book = book_of(by);
   if (!let_in || !book)
@@ -508,8 +516,8 @@ awaitable<result<answer>> reload_permissions(const call& by,
   if (!caught_up)
     co_return std::unexpected(caught_up.error());
   co_return verdict(true,
-                    "this node has applied all changes; every node does so "
-                    "without being asked",
+                    "this node is up to date; all nodes apply permission "
+                    "changes automatically",
                     {});
 }
 

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <utility>
 
+#include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/text/words.hpp"
@@ -51,12 +52,13 @@ result<pb::Quotas> quotas_of(const json::value& given) {
     if (one == quotas.end())
       return fail(errc::invalid_argument,
                   "'" + name
-                      + "' is none of max_configs, max_config_size_bytes, "
-                        "max_versions_per_config, max_api_requests_per_minute");
+                      + "' is not a quota; expected max_configs, "
+                        "max_config_size_bytes, max_versions_per_config or "
+                        "max_api_requests_per_minute");
     const auto count = count_in(member.value());
     if (!count)
       return fail(errc::invalid_argument,
-                  name + " must be a whole number; 0 is no limit");
+                  name + " must be a whole number (0 means no limit)");
     (out.*one->set)(*count);
   }
   return out;
@@ -100,7 +102,8 @@ result<std::uint64_t> count_or(const json::object& given, std::string_view name,
 result<void> check_name(std::string_view name) {
   if (!is_plain_name(name))
     return fail(errc::invalid_argument,
-                "name must have 1 to 128 letters, digits, '_', '-' and '.'");
+                "invalid name '" + audit::clip(name)
+                    + "': expected 1 to 128 letters, digits, '_', '-' and '.'");
   return {};
 }
 
@@ -287,9 +290,10 @@ awaitable<result<answer>> create_tenant(const call& by, json::object given) {
     auto user =
         co_await welcome(by, std::move(*admin), made->name(), std::move(role));
     if (!user)
-      co_return fail(user.error().code,
-                     "the tenant was made; as to its admin_user: "
-                         + user.error().message);
+      co_return fail(
+          user.error().code,
+          "the tenant was created, but creating its admin_user failed: "
+              + user.error().message);
     view["admin_user"] = std::move(*user);
   }
   co_return answer{201, std::move(view)};
@@ -303,7 +307,8 @@ awaitable<result<answer>> list_tenants(const call& by, json::object given) {
     co_return std::unexpected(size.error());
   auto from = decode(base64::url, text_in(given, "cursor"));
   if (!from)
-    co_return fail(errc::invalid_argument, "cursor is no next_cursor");
+    co_return fail(errc::invalid_argument,
+                   "invalid cursor; use the next_cursor of the previous page");
   pb::Read what;
   what.set_tenants(true);
   what.set_limit(static_cast<std::uint32_t>(*size));
@@ -396,8 +401,9 @@ awaitable<result<answer>> read_audit(const call& by, json::object given) {
   if (!tenant)
     co_return std::unexpected(tenant.error());
   if (!by.shared.audit)
-    co_return fail(errc::failed_precondition,
-                   "this node keeps no audit log (audit.enabled)");
+    co_return fail(
+        errc::failed_precondition,
+        "the audit log is disabled on this node; set audit.enabled=true");
   const auto size = count_or(given, "limit", 100, page_size_max);
   const auto before = count_or(given, "cursor", id_max, id_max);
   if (!size || !before)

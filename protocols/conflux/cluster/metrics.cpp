@@ -28,7 +28,8 @@ void add_requests(metric_list& all) {
     const std::string path(label_of(one, "uri"));
     ours.emplace(verb, path);
     one.label = {{"method", verb}, {"path", path}};
-    all.add("conflux_http_requests_duration_seconds", "Time until the answer",
+    all.add("conflux_http_requests_duration_seconds",
+            "HTTP request duration in seconds",
             prometheus::MetricType::Histogram, std::move(one));
   }
   for (const auto& one :
@@ -50,8 +51,10 @@ void add_raft(metric_list& all) {
   };
   repeat("conflux_raft_is_leader", "1 if this node leads partition 0",
          "muster_raft_leader");
-  repeat("conflux_raft_current_term", "Of partition 0", "muster_raft_term");
-  repeat("conflux_raft_last_applied_log_index", "Of partition 0",
+  repeat("conflux_raft_current_term", "Current Raft term of partition 0",
+         "muster_raft_term");
+  repeat("conflux_raft_last_applied_log_index",
+         "Index of the last applied log entry of partition 0",
          "muster_raft_applied_index");
 }
 
@@ -65,14 +68,15 @@ std::string text_of(const common::context& request,
   for (const auto& [verdict, count] :
        {std::pair{"allowed", shared.rates->allowed.load()},
         {"denied", shared.rates->denied.load()}})
-    all.counter("conflux_authz_checks_total", "Decisions about rights",
+    all.counter("conflux_authz_checks_total", "Authorization checks by result",
                 static_cast<double>(count), {{"result", verdict}});
   if (shared.watchers)
-    all.gauge("conflux_watch_subscribers_total", "Watchers at this node",
+    all.gauge("conflux_watch_subscribers_total",
+              "Watch subscribers on this node",
               static_cast<double>(shared.watchers->watchers()));
   if (tenants)
     for (const auto& one : tenants->tenants())
-      all.gauge("conflux_configs_total", "Configs of the whole cluster",
+      all.gauge("conflux_configs_total", "Configs in the cluster, by tenant",
                 static_cast<double>(one.configs()), {{"tenant", one.name()}});
   return all.text();
 }

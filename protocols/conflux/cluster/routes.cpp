@@ -32,7 +32,8 @@ constexpr milliseconds hand_over_max{5'000};
 result<void> admit(const call& by, cluster_act wants) {
   if (may(by.caller, wants))
     return {};
-  return fail(errc::permission_denied, "no permission for that in the cluster");
+  return fail(errc::permission_denied,
+              "no permission for this cluster operation");
 }
 
 node_id leader_of(const api::node& node) {
@@ -135,8 +136,8 @@ result<api::member> member_named(const api::node& node,
       id = at->id.value;
   if (const auto* found = members->find(node_id{id.value_or(0)}))
     return *found;
-  return fail(errc::not_found, "no member has that id or address: "
-                               "GET /_cluster/nodes shows them");
+  return fail(errc::not_found, "no member has that ID or address; list the "
+                               "members with GET /_cluster/nodes");
 }
 
 /// A member is named by its main port, from which the others follow.
@@ -150,8 +151,8 @@ result<api::member> newcomer_of(const api::node& node,
   const auto at = parse_host_port(text_in(given, "raft_address"));
   if (!at || at->port <= offset)
     return fail(errc::invalid_argument,
-                "raft_address must be host:port, with the port that members "
-                "talk on: this node's is "
+                "raft_address must be host:port with the member's cluster "
+                "port; this node's cluster port is "
                     + std::to_string(own.cluster_port));
   const auto port = static_cast<std::uint32_t>(at->port - offset);
   return cluster::member_like(cluster::address_text(at->host, port), own);
@@ -161,9 +162,9 @@ result<void> admit_change(const call& by, cluster_act wants) {
   if (auto let_in = admit(by, wants); !let_in)
     return let_in;
   if (by.node.facts().standalone)
-    return fail(errc::failed_precondition,
-                "this node stands alone: start it with --members to make it a "
-                "cluster");
+    return fail(
+        errc::failed_precondition,
+        "this node is standalone; restart it with --members to form a cluster");
   return {};
 }
 
@@ -206,14 +207,14 @@ result<api::member> successor(const api::node& node, const json::value& name) {
     auto named = member_named(node, name);
     if (named && !can_lead(*named))
       return fail(errc::failed_precondition,
-                  "that member is not up, or has no vote");
+                  "that member is not up or is not a voter");
     return named;
   }
   const auto members = node.members();
   for (const auto& one : members->all)
     if (one.id != leader_of(node) && can_lead(one))
       return one;
-  return fail(errc::failed_precondition, "no other member can lead");
+  return fail(errc::failed_precondition, "no other member can become leader");
 }
 
 awaitable<result<answer>> transfer(const call& by, json::object given) {
@@ -227,8 +228,9 @@ awaitable<result<answer>> transfer(const call& by, json::object given) {
   boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
   while (leader_of(by.node) != next->id) {
     if (by.node.time().steady() > end)
-      co_return fail(errc::unknown,
-                     "the leader was told to hand over, and has not yet");
+      co_return fail(
+          errc::unknown,
+          "the leadership transfer was requested but has not completed yet");
     pause.expires_after(milliseconds{20});
     co_await pause.async_wait(boost::asio::use_awaitable);
   }
@@ -242,19 +244,19 @@ awaitable<result<answer>> done_otherwise(const call& by, const char* how) {
 }
 
 awaitable<result<answer>> initialize(const call& by, json::object /*given*/) {
-  return done_otherwise(by, "a cluster forms by itself: start its first nodes "
-                            "with the same --members");
+  return done_otherwise(by, "clusters are not initialized through this API; "
+                            "start the first nodes with the same --members");
 }
 
 awaitable<result<answer>> backup(const call& by, json::object /*given*/) {
-  return done_otherwise(by, "nodes store nothing at a URI: `musterctl backup "
-                            "FILE` saves the whole cluster");
+  return done_otherwise(by,
+                        "nodes cannot write backups to a URI; use `musterctl "
+                        "backup FILE` to back up the whole cluster");
 }
 
 awaitable<result<answer>> restore(const call& by, json::object /*given*/) {
-  return done_otherwise(by,
-                        "a node that runs is not restored: `musterctl "
-                        "restore FILE --data DIR` fills an empty directory");
+  return done_otherwise(by, "a running node cannot be restored; use `musterctl "
+                            "restore FILE --data DIR` with an empty directory");
 }
 
 /// Empty: nothing.
@@ -264,10 +266,10 @@ std::string_view trouble_of(const api::node& node) {
   if (node.state() == api::node_state::draining)
     return "the node is stopping";
   if (node.state() == api::node_state::impaired)
-    return "nothing can be stored";
+    return "the node cannot write to storage";
   if (!node.facts().standalone
       && node.group(home).last_contact > leaderless_max)
-    return "no leader is heard";
+    return "no contact with a leader";
   return {};
 }
 

@@ -66,7 +66,8 @@ public:
 
   void validate() {
     if (all_.size() > definitions_max)
-      return refuse("a query has at most " + std::to_string(definitions_max)
+      return refuse("a query can have at most "
+                        + std::to_string(definitions_max)
                         + " operations and fragments",
                     {});
     name_set operations;
@@ -75,10 +76,10 @@ public:
                                     : !operations.insert(one.name).second)
         refuse("there are two definitions named " + quote(one.name), one.at);
       if (!one.directives.empty())
-        refuse("no directive may stand here", one.directives.front().at);
+        refuse("directives are not allowed here", one.directives.front().at);
     }
     if (operations.size() > 1 && operations.contains(""))
-      refuse("an operation without a name must be the only one", {});
+      refuse("an anonymous operation must be the only operation", {});
     for (const auto& one : all_)
       if (one.keyword != "fragment")
         follow_spreads(one.below);
@@ -103,7 +104,7 @@ public:
       } else if (one.fallback) {
         values_[one.name] = coerce(*one.fallback, type, what);
       } else if (type.is_required()) {
-        refuse(what + " of type " + type.text() + " was not given", one.at);
+        refuse(what + " of type " + type.text() + " was not provided", one.at);
       }
     }
     return {operation.keyword == "mutation", roots_of(operation)};
@@ -126,7 +127,7 @@ private:
   bool may_step(std::size_t bytes, position at) {
     bytes_ += bytes;
     if (++steps_ > steps_max || bytes_ > bytes_max)
-      refuse("the query is too large with its fragments and variables put in",
+      refuse("the query is too large after expanding fragments and variables",
              at);
     return !failure_;
   }
@@ -143,7 +144,7 @@ private:
       if (is_new)
         follow_spreads(found->second->below);
       else if (!state->second)
-        return refuse("fragment " + quote(one.name) + " is within itself",
+        return refuse("fragment " + quote(one.name) + " refers to itself",
                       one.at);
       state->second = true;
     }
@@ -151,7 +152,7 @@ private:
 
   void validate(const definition& operation) {
     if (operation.keyword == "subscription")
-      return refuse("there are no subscriptions: use /api/v1/watch",
+      return refuse("subscriptions are not supported; use /api/v1/watch",
                     operation.at);
     declared_.clear();
     used_.clear();
@@ -159,15 +160,14 @@ private:
       const auto what = "variable " + quote("$" + one.name);
       const auto* type = find_type(one.type.name);
       if (!declared_.emplace(one.name, &one).second)
-        refuse(what + " is there twice", one.at);
+        refuse(what + " appears twice", one.at);
       else if (type == nullptr || type->keyword == "type")
-        refuse(what + ": no input has the type " + quote(one.type.name),
-               one.at);
+        refuse(what + ": unknown input type " + quote(one.type.name), one.at);
       else if (one.fallback)
         coerce(*one.fallback, type_view::of(one.type), what);
     }
     if (roots_of(operation).size() > root_fields_max)
-      refuse("an operation has at most " + std::to_string(root_fields_max)
+      refuse("an operation can have at most " + std::to_string(root_fields_max)
                  + " root fields",
              operation.at);
     for (const auto& one : operation.members)
@@ -231,7 +231,7 @@ private:
     const bool may_be_absent = has_fallback || (own && own->is != kind::null);
     if (!place.name.empty()
         && !fits(type, may_be_absent ? place.nullable() : place))
-      refuse(what + " of type " + type.text() + " stands where " + place.text()
+      refuse(what + " of type " + type.text() + " is used where " + place.text()
                  + " is expected",
              use.at);
     return {};
@@ -247,7 +247,8 @@ private:
       else if (one.is == kind::variable)
         out[one.name] = variable(one, {"", "!"}, false);
       else if (one.is == kind::null || one.is >= kind::list)
-        refuse(what + ": label " + quote(one.name) + " is no text", one.at);
+        refuse(what + ": label " + quote(one.name) + " must be a string",
+               one.at);
       else
         out[one.name] = one.text;
     }
@@ -302,7 +303,7 @@ private:
     auto out = named(value, *find_type(type.name), what);
     if (out)
       return std::move(*out);
-    refuse(what + " takes a value of type " + type.text(), value.at);
+    refuse(what + " expects a value of type " + type.text(), value.at);
     return {};
   }
 
@@ -315,7 +316,7 @@ private:
     for (const auto& one : given) {
       const auto found = std::ranges::find(known, one.name, &declaration::name);
       if (found == known.end())
-        refuse(owner + " takes no " + quote(one.name), one.at);
+        refuse(owner + " does not accept " + quote(one.name), one.at);
       else if (!seen.insert(one.name).second)
         refuse(owner + " has " + quote(one.name) + " twice", one.at);
       if (failure_)
@@ -335,7 +336,8 @@ private:
       if (one.fallback)
         out[member_name(one.name)] = coerce(*one.fallback, type, owner);
       else
-        refuse(owner + " needs " + quote(one.name) + " of type " + type.text(),
+        refuse(owner + " requires " + quote(one.name) + " of type "
+                   + type.text(),
                at);
     }
     return out;
@@ -350,7 +352,7 @@ private:
       const auto called = "directive " + quote("@" + one.name);
       const auto* known = find_directive(one.name);
       if (known == nullptr || !seen.insert(one.name).second) {
-        refuse(called + (known == nullptr ? " is unknown" : " is there twice"),
+        refuse(called + (known == nullptr ? " is unknown" : " appears twice"),
                one.at);
         return false;
       }
@@ -381,7 +383,7 @@ private:
       const auto& on = fragment != nullptr ? fragment->on : one.name;
       // The schema has neither interfaces nor unions.
       if (!on.empty() && on != type.name)
-        refuse("a fragment on " + quote(on) + " cannot stand in "
+        refuse("a fragment on " + quote(on) + " cannot be spread in "
                    + quote(type.name),
                one.at);
       else if (fragment == nullptr)
@@ -408,12 +410,15 @@ private:
       if (one != &first && !failure_
           && (one->name != first.name
               || spell_each(one->arguments) != spell_each(first.arguments)))
-        refuse(quote(first.key) + " stands for different things: use aliases",
+        refuse(quote(first.key)
+                   + " refers to conflicting fields or arguments; use aliases",
                one->at);
       out.given =
           members(one->arguments, out.declared->arguments, what, one->at);
       if (is_object == one->below.empty())
-        refuse(what + (is_object ? " needs a selection" : " has no fields"),
+        refuse(what
+                   + (is_object ? " requires a selection of subfields"
+                                : " has no subfields"),
                one->at);
       collect(type, one->below, below);
     }
@@ -455,11 +460,12 @@ std::expected<const definition*, fault> choose(const document& all,
     if (one.keyword == "fragment" || (!name.empty() && one.name != name))
       continue;
     if (out != nullptr)
-      return std::unexpected(fault{"operationName has to say which one runs"});
+      return std::unexpected(fault{
+          "operationName is required when the query has several operations"});
     out = &one;
   }
   if (out == nullptr)
-    return std::unexpected(fault{"there is no operation " + quote(name)});
+    return std::unexpected(fault{"unknown operation " + quote(name)});
   return out;
 }
 
@@ -501,8 +507,9 @@ void answer_maker::add(const field& root, const json::value& found) {
   auto value = complete(root, root.declared->type.wrappers, found);
   path_.clear();
   if (is_full())
-    return add_failure(root, "ANSWER_TOO_LARGE",
-                       "it was carried out, but its answer is too large");
+    return add_failure(
+        root, "ANSWER_TOO_LARGE",
+        "the operation was executed, but its response is too large");
   data_[root.key] = value ? std::move(*value) : json::value();
 }
 
@@ -541,7 +548,7 @@ std::optional<json::value> answer_maker::complete(const field& asked,
   wrappers.remove_prefix(is_required ? 1 : 0);
   std::optional<json::value> out;
   if (found.is_null() && is_required)
-    complain(asked, "INTERNAL", "a field that cannot be null is null");
+    complain(asked, "INTERNAL", "a non-nullable field is null");
   else if (found.is_null())
     return json::value();
   else if (!wrappers.empty())

@@ -82,7 +82,7 @@ result<void> split_key(json::object& given) {
   if (!has("key"))
     return {};
   if (has("id"))
-    return fail(errc::invalid_argument, "give an id or a key, not both");
+    return fail(errc::invalid_argument, "specify either id or key, not both");
   const auto name = name_of_key(text_of(given["key"]));
   if (!name)
     return std::unexpected(name.error());
@@ -123,7 +123,8 @@ awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
     auto* does = operation_of(root.declared->name);
     if (out.is_full()) {
       out.add_failure(root, "RESOURCE_EXHAUSTED",
-                      "it was not carried out: the answer is too large");
+                      "the operation was not executed because the response is "
+                      "already too large");
     } else if (does == nullptr) {
       std::function<void()> describe = [&] {
         add_introspection(out, root, wanted.is_mutation);
@@ -186,7 +187,7 @@ plan_of(const http::request& request) {
   if (const auto* text = variables.if_string()) {
     auto read = read_json(common::blank(*text) ? "{}" : text->subview());
     if (!read)
-      return bad("'variables' is no JSON");
+      return bad("'variables' is not valid JSON");
     variables = std::move(*read);
   }
   if (variables.is_null())
@@ -195,8 +196,8 @@ plan_of(const http::request& request) {
   const auto* query = given["query"].if_string();
   if (query == nullptr || !variables.is_object()
       || !(name.is_null() || name.is_string()))
-    return bad("a request has the text 'query', and may have the object "
-               "'variables' and the text 'operationName'");
+    return bad("a request must have the string 'query', and can have the "
+               "object 'variables' and the string 'operationName'");
   return graphql::make_plan(*query, name.is_null() ? "" : text_of(name),
                             variables.get_object());
 }
@@ -206,8 +207,8 @@ awaitable<http::response> serve_graphql(common::context& c) {
   // Pages of other origins can send the other types without being asked.
   if (is_post && !has_type(c.request, "application/json")
       && !has_type(c.request, "application/graphql"))
-    co_return refuse_with(415, {"the Content-Type has to be application/json "
-                                "or application/graphql"});
+    co_return refuse_with(
+        415, {"Content-Type must be application/json or application/graphql"});
   std::expected<graphql::plan, graphql::fault> wanted;
   std::function<void()> parse = [&] { wanted = plan_of(c.request); };
   const auto ran = co_await common::offload_if_large(c.request.body.size(),
@@ -217,7 +218,7 @@ awaitable<http::response> serve_graphql(common::context& c) {
   if (!wanted)
     co_return refuse_with(400, wanted.error());
   if (wanted->is_mutation && !is_post) {
-    auto out = refuse_with(405, {"a mutation has to be sent by POST"});
+    auto out = refuse_with(405, {"mutations must be sent with POST"});
     out.headers.emplace_back("Allow", "POST");
     co_return out;
   }

@@ -177,14 +177,14 @@ private:
       is_good = keep_digits();
     }
     if (!is_good || peek() == '.' || is_digit(peek()) || begins_name(peek()))
-      refuse("a number is malformed");
+      refuse("invalid number");
   }
 
   void read_block() {
     now_.is = token::kind::text;
     while (!skip(block_quote)) {
       if (rest_.empty())
-        return refuse("a string has no end");
+        return refuse("unterminated block string");
       if (skip(R"(\""")"))
         now_.text += block_quote;
       else
@@ -197,11 +197,11 @@ private:
     now_.is = token::kind::text;
     while (!skip("\"")) {
       if (rest_.empty() || peek() == '\n' || peek() == '\r')
-        return refuse("a string has no end in its line");
+        return refuse("unterminated string");
       if (!skip("\\"))
         now_.text += next();
       else if (!read_escape())
-        return refuse("a string has an escape that is malformed");
+        return refuse("invalid escape sequence in a string");
     }
   }
 
@@ -267,7 +267,7 @@ public:
     if (skip("fragment")) {
       out.keyword = "fragment";
       if (sees("on"))
-        expected("the fragment's name");
+        expected("a fragment name");
       out.name = name();
       expect("on");
       out.on = name();
@@ -320,7 +320,7 @@ private:
     constexpr std::size_t shown_max = 40;
     std::string found = "'" + in_.now().text.substr(0, shown_max) + "'";
     if (is(token::kind::end) || is(token::kind::text))
-      found = is(token::kind::end) ? "the end" : "a string";
+      found = is(token::kind::end) ? "the end of the query" : "a string";
     in_.refuse("expected " + what + ", found " + found);
   }
   void expect(std::string_view word) {

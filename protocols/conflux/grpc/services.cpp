@@ -72,15 +72,17 @@ void audit_stranger(const door& shared, const arrival& what) {
 result<common::admitted> let_in(const service_parts& parts,
                                 const arrival& what) {
   if (api::is_closed(parts.node))
-    return fail(errc::unavailable, "this node does not serve now");
+    return fail(errc::unavailable,
+                "this node is not serving requests; retry on another node");
   const bool is_limited = parts.traffic && parts.traffic->limits_requests();
   if (is_limited)
     if (auto over = parts.traffic->arrive({}, what.needs, what.address))
       return fail(errc::resource_exhausted, std::move(over->message));
   const auto& shared = *parts.shared;
   const common::authorizer auth(shared.auth, parts.node, shared.who_is);
-  const auto stranger = fail(errc::unauthenticated,
-                             "send the metadata 'authorization: Bearer TOKEN'");
+  const auto stranger =
+      fail(errc::unauthenticated, "missing or invalid token; send the metadata "
+                                  "'authorization: Bearer TOKEN'");
   const auto no_names = [] { return std::vector<std::string>{}; };
   auto who = auth.recognise(what.needs.where, access::door::grpc, what.address,
                             {.token = common::bearer_token(what.authorization)})
@@ -99,7 +101,8 @@ template <class Message>
 result<Message> parse(std::string_view bytes) {
   Message out;
   if (!out.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    return fail(errc::invalid_argument, "this is no " + out.GetTypeName());
+    return fail(errc::invalid_argument,
+                "cannot parse the request as " + out.GetTypeName());
   return out;
 }
 
@@ -111,7 +114,7 @@ using method = awaitable<result<std::string>>(const call& by,
 result<std::vector<pb::Label>> labels_of(const v1::FetchConfigRequest& wanted,
                                          const rpc::unary_call& asked) {
   if (wanted.labels().size() > common::params::count_max)
-    return fail(errc::invalid_argument, "there are too many labels");
+    return fail(errc::invalid_argument, "too many labels");
   json::object all;
   auto& by_name = all["labels"].emplace_object();
   const auto add = [&](std::string_view name, std::string_view value) {
@@ -222,7 +225,7 @@ public:
   unary_job(const unary_job&) = delete;
   ~unary_job() {
     if (asked_ != nullptr)
-      asked_->fail({errc::unknown, "it is not known what came of the call"});
+      asked_->fail({errc::unknown, "the outcome of the call is unknown"});
   }
 
   awaitable<void> run(std::string_view name, const common::permission& needs,
@@ -322,7 +325,8 @@ public:
 private:
   void on_message(std::string_view message) override {
     if (std::exchange(has_request_, true))
-      return to_->close({errc::invalid_argument, "Watch takes one request"});
+      return to_->close(
+          {errc::invalid_argument, "Watch accepts only one request"});
     request_ = message;
     wake();
   }
@@ -370,7 +374,7 @@ private:
     const auto& time = parts_->node.time();
     for (const auto last = time.steady() + request_patience; !has_request_;) {
       if (is_over_ || time.steady() >= last)
-        co_return error{errc::invalid_argument, "no WatchRequest has come"};
+        co_return error{errc::invalid_argument, "no WatchRequest was received"};
       if (const auto allowed = watches_->may_go_on(); !allowed)
         co_return allowed.error();
       co_await watches_->wait(last - time.steady(), nullptr);

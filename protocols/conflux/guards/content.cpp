@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/audit/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/text/words.hpp"
@@ -70,7 +71,8 @@ result<std::vector<json::value>> documents_of(std::string_view format,
   if (format == "properties")
     return only(properties_as_value(text));
   return fail(errc::invalid_argument,
-              "a JSON Schema does not apply to " + std::string(format));
+              "a JSON Schema cannot be used with the format "
+                  + std::string(format));
 }
 
 result<void> check_form(std::string_view format, std::string_view content) {
@@ -104,9 +106,10 @@ result<std::string> format_named(std::string_view word) {
     if (last == each.name
         || (!last.contains(' ') && each.also.contains(' ' + last + ' ')))
       return std::string(each.name);
-  return fail(errc::invalid_argument,
-              "the format must be json, yaml, toml, xml, ini, properties or "
-              "text");
+  return fail(
+      errc::invalid_argument,
+      "invalid format '" + audit::clip(word)
+          + "': expected json, yaml, toml, xml, ini, properties or text");
 }
 
 std::string_view media_type_of(std::string_view format) {
@@ -139,7 +142,7 @@ result<void> check_content(std::string_view format, std::string_view content,
       documents_of(*name, common::without_byte_order_mark(content));
   if (!documents)
     return fail(errc::invalid_argument,
-                "the content cannot be checked: " + documents.error().message);
+                "cannot validate the content: " + documents.error().message);
   return fit_schema(*rules, *documents);
 }
 

@@ -116,7 +116,7 @@ public:
 private:
   static constexpr std::size_t node_bytes = 64;
   static constexpr std::size_t copied_bytes_max = std::size_t{32} << 20U;
-  static constexpr const char* too_much = "aliases stand for more than 32 MiB";
+  static constexpr const char* too_much = "aliases expand to more than 32 MiB";
 
   struct node {
     json::value value;
@@ -152,9 +152,9 @@ private:
   std::string repeat(const std::string& anchor) {
     const auto found = anchors_.find(anchor);
     if (found == anchors_.end())
-      return "an alias stands for what it is part of";
+      return "an alias refers to a node that contains it";
     if (open_.size() + found->second.levels > nesting_max)
-      return "aliases lead to too many levels";
+      return "aliases expand to too many levels of nesting";
     return may_copy(found->second) ? close(found->second, {}) : too_much;
   }
 
@@ -177,7 +177,7 @@ private:
     }
     if (!into.key) {
       if (!made.value.is_string())
-        return "a key that is no text cannot be checked against a schema";
+        return "keys that are not strings cannot be validated against a schema";
       into.key.emplace(made.value.get_string().subview());
       return {};
     }
@@ -282,13 +282,13 @@ private:
   std::string_view begin_section(std::string_view said) {
     const auto end = said.find(']');
     if (end == said.npos)
-      return "a section's name lacks its ]";
+      return "missing ] after the section name";
     const auto name = trim(said.substr(1, end - 1));
     const auto rest = trim(said.substr(end + 1));
     if (name.empty())
-      return "a section has no name";
+      return "the section name is empty";
     if (!rest.empty() && rest[0] != ';' && rest[0] != '#')
-      return "only a comment may follow a section's name";
+      return "only a comment can follow a section name";
     auto& found = all[name];
     section_ =
         found.is_object() ? &found.get_object() : &found.emplace_object();
@@ -326,8 +326,9 @@ result<std::vector<json::value>> yaml_as_values(std::string_view text) {
 result<json::value> toml_as_value(std::string_view text) {
   json::value out;
   if (!convert(toml::parse(text), out, 0))
-    return fail(errc::invalid_argument,
-                "more than " + std::to_string(nesting_max) + " levels");
+    return fail(errc::invalid_argument, "more than "
+                                            + std::to_string(nesting_max)
+                                            + " levels of nesting");
   return out;
 }
 

@@ -32,7 +32,7 @@ result<sealing::key_ring> read_keys(const std::string& path) {
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
   if (!file.eof())
     return fail(errc::invalid_argument,
-                about + (file ? "longer than 64 KiB" : "cannot be read"));
+                about + (file ? "larger than 64 KiB" : "cannot be read"));
   text.resize(static_cast<std::size_t>(file.gcount()));
   auto keys = sealing::parse_key_ring(common::without_byte_order_mark(text));
   if (!keys)
@@ -70,14 +70,14 @@ result<std::string> ask(const transit_engine& engine, const std::string& path,
   const auto answer = common::parse_json(got->body);
   if (got->status != 200)
     return fail(got->status == 400 ? errc::invalid_argument : errc::unavailable,
-                "the KMS answered " + std::to_string(got->status)
+                "the KMS returned HTTP " + std::to_string(got->status)
                     + (answer ? first_error_of(**answer) : ""));
   const auto* data = answer ? (*answer)->find("data") : nullptr;
   const auto* found = data ? data->find(wanted) : nullptr;
   if (found == nullptr || !found->is(common::json_kind::text)
       || found->text().empty() || found->text().size() > wrapped_bytes_max)
     return fail(errc::unavailable,
-                "the answer of the KMS has no " + std::string(wanted));
+                "the KMS response has no valid " + std::string(wanted));
   return std::string(found->text());
 }
 
@@ -98,7 +98,7 @@ const sealing::key_ring& key_file::keys() {
   if (read)
     keys_ = std::move(*read);
   else if (!is_broken_)
-    spdlog::error("the key file is not taken, the keys read before stay: {}",
+    spdlog::error("cannot reload the key file; keeping the previous keys: {}",
                   read.error().message);
   is_broken_ = !read;
   return keys_;
@@ -128,8 +128,8 @@ result<std::string> key_file::unwrap(std::string_view name,
   std::string out;
   if (!sealing::sealing_key(*key, purpose).open(out, {}, wrapped))
     return fail(errc::unavailable, "the key " + std::string(name)
-                                       + " of this node's key file is not the "
-                                         "one that was used");
+                                       + " in this node's key file is not the "
+                                         "one that encrypted this version");
   return out;
 }
 
@@ -151,7 +151,8 @@ result<std::string> transit_engine::unwrap(std::string_view name,
     return fail(errc::unavailable, text.error().message);
   auto key = decode(base64::plain, text->substr(0, text->find('=')));
   if (!key || key->size() != data_key_bytes)
-    return fail(errc::unavailable, "the answer of the KMS is no data key");
+    return fail(errc::unavailable,
+                "the KMS response does not contain a valid data key");
   return std::move(*key);
 }
 

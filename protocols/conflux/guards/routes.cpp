@@ -34,8 +34,9 @@ struct mark {
       return out;
     std::istringstream in(decode(base64::url, cursor).value_or(""));
     if (!(in >> out.config >> out.version) || in.get() != ' ')
-      return fail(errc::invalid_argument,
-                  "\"cursor\" is not the next_cursor of a page");
+      return fail(
+          errc::invalid_argument,
+          "invalid \"cursor\"; use the next_cursor of the previous page");
     out.from.assign(std::istreambuf_iterator<char>(in), {});
     return out;
   }
@@ -55,8 +56,8 @@ result<order> order_of(const json::object& all) {
       !known)
     return std::unexpected(known.error());
   if (all.contains("id"))
-    return fail(errc::invalid_argument,
-                "configs are named by tenant, app, env and name here");
+    return fail(errc::invalid_argument, "\"id\" is not supported here; select "
+                                        "configs by tenant, app, env and name");
   auto below = given::name_parts(all);
   if (!below)
     return std::unexpected(below.error());

@@ -49,7 +49,7 @@ using faults = std::vector<fault>;
 std::size_t prepare_schema(json::value& value) {
   const auto length = [](std::string_view text) {
     if (text.contains('\0'))
-      throw refusal{"texts with U+0000 cannot be checked"};
+      throw refusal{"strings that contain U+0000 cannot be validated"};
     return text.size();
   };
   constexpr double exact_max = 9e15;
@@ -143,7 +143,7 @@ public:
     if (piece.is_false)
       return {{"", "is not allowed"}};
     if (++depth_ > schema_depth_max)
-      throw refusal{"it has too many levels for this schema"};
+      throw refusal{"nested too deeply to validate against this schema"};
     auto found = ask_library(number, value);
     if (piece.reference)
       add(found, {}, check(*piece.reference, value));
@@ -152,11 +152,11 @@ public:
     if (value.isObject())
       check_members(piece, value, found);
     if (value.isArray() && piece.has_unique_items && has_doubles(value))
-      found.push_back({"", "has equal items"});
+      found.push_back({"", "has duplicate items"});
     if (value.isNumber() && piece.multiple_of > 0
         && !is_multiple(value, piece.multiple_of))
       found.push_back(
-          {"", "is no multiple of " + std::to_string(piece.multiple_of)});
+          {"", "is not a multiple of " + std::to_string(piece.multiple_of)});
     --depth_;
     return found;
   }
@@ -165,7 +165,7 @@ private:
   void spend(std::size_t steps) {
     spent_ += steps;
     if (spent_ > steps_max)
-      throw refusal{"checking it against this schema takes too long"};
+      throw refusal{"validation against this schema takes too long"};
   }
 
   static std::size_t steps_of(const adapter& value) {
@@ -199,12 +199,12 @@ private:
         continue;
       auto cause = each.description;
       if (cause.starts_with("Value type not permitted"))
-        cause = "must be of the type "
+        cause = "must be of type "
                 + json::serialize(pieces_[number].for_library.at("type"));
       add(out, {}, {{json_path(each.context), shortened(cause)}});
     }
     if (out.empty())
-      out.push_back({"", "does not fit"});
+      out.push_back({"", "does not match the schema"});
     return out;
   }
 
@@ -224,7 +224,7 @@ private:
       return;
     spend(text.size());
     if (!has_format(piece.format, text))
-      found.push_back({"", "is not of the format " + piece.format});
+      found.push_back({"", "does not have the format " + piece.format});
   }
 
   void check_members(const schema_piece& piece, const adapter& value,
@@ -237,7 +237,7 @@ private:
       const auto step = '/' + shortened(name);
       if (piece.property_names) {
         const json::value text = json::string(name);
-        add(found, step + " (its name)",
+        add(found, step + " (property name)",
             check(*piece.property_names, adapter(text)));
       }
       bool is_other = !named || !named->get_object().contains(name);
@@ -348,7 +348,7 @@ result<void> fit_schema(json::value& schema, std::span<json::value> documents) {
     if (!pieces)
       return fail(errc::invalid_argument, about + pieces.error().message);
     if (!documents.empty())
-      about = "the content does not fit the schema: ";
+      about = "the content does not match the schema: ";
     std::size_t longest_text = 0;
     for (auto& each : documents)
       longest_text = std::max(longest_text, prepare_schema(each));

@@ -69,13 +69,13 @@ const json::array& array_of(const json::value& value) {
 }
 
 std::string as_text(const json::value& value) {
-  require(value.is_string(), "must be a text");
+  require(value.is_string(), "must be a string");
   return std::string(value.get_string().subview());
 }
 
 const json::value& names_of(const json::value& value) {
   require(std::ranges::all_of(array_of(value), &json::value::is_string),
-          "must be an array of texts");
+          "must be an array of strings");
   return value;
 }
 
@@ -96,7 +96,7 @@ void require_known_draft(const std::string& uri) {
   static const RE2 known(R"(https?://json-schema\.org/)"
                          "(draft-0[467]/|draft/(2019-09|2020-12)/)?schema#?");
   require(RE2::FullMatch(uri, known),
-          "only the drafts 4, 6, 7, 2019-09 and 2020-12 are known");
+          "only drafts 4, 6, 7, 2019-09 and 2020-12 are supported");
 }
 
 class cutter {
@@ -156,12 +156,12 @@ private:
       pieces_[now_].is_false = !schema.get_bool();
       return;
     }
-    require(schema.is_object(), "a schema is an object, true or false");
+    require(schema.is_object(), "a schema must be an object, true or false");
     for (const auto& [word, value] : schema.get_object()) {
       place = sources_[now_].place + '/' + shortened(word);
       if (!take_note(word, value) && !take_bound(word, value)
           && !take_own(word, value) && !take_parts(word, value))
-        throw unsupported{"this keyword is not supported; names of your own "
+        throw unsupported{"this keyword is not supported; custom keywords must "
                           "begin with x-"};
     }
     // Draft 4 says by a flag that the bound itself is out.
@@ -171,7 +171,8 @@ private:
       if (const auto* said = schema.get_object().if_contains(flag);
           said != nullptr && *said == true) {
         place = sources_[now_].place + '/' + flag;
-        require(out.contains(bound), "is true without a bound");
+        require(out.contains(bound),
+                "is true, but the corresponding minimum or maximum is missing");
         out[flag] = out.at(bound).to_number<double>();
       }
   }
@@ -180,7 +181,7 @@ private:
     if (word == "$schema") {
       require_known_draft(as_text(value));
     } else if (word == "$id" || word == "id") {
-      require(now_ == 0, "is supported at the top only");
+      require(now_ == 0, "is supported only at the top level");
     } else if (word == "definitions" || word == "$defs") {
       for (const auto& [name, schema] : as_object(value))
         part(schema, name);
@@ -197,7 +198,7 @@ private:
     if (is_among(word, " minLength maxLength minItems maxItems minProperties "
                        "maxProperties ")) {
       require(value.is_int64() && value.get_int64() >= 0,
-              "must be a whole number from 0");
+              "must be a non-negative integer");
     } else if (is_among(word, " minimum maximum exclusiveMinimum "
                               "exclusiveMaximum ")) {
       if (value.is_bool() && word.starts_with("exclusive"))
@@ -240,7 +241,7 @@ private:
       piece.property_names = part(value);
     } else if (word == "multipleOf") {
       require(value.is_number() && value.to_number<double>() > 0,
-              "must be a number above 0");
+              "must be a number greater than 0");
       piece.multiple_of = value.to_number<double>();
     } else if (word == "uniqueItems") {
       require(value.is_bool(), "must be true or false");
@@ -283,12 +284,12 @@ private:
 
   std::size_t referred_to(const std::string& reference) {
     require(reference == "#" || reference.starts_with("#/"),
-            "must point into this schema, as #/definitions/port does; nothing "
-            "is fetched");
+            "must point into this schema, such as #/definitions/port; external "
+            "references are not supported");
     json::error_code problem;
     const auto pointer = common::path_decode(reference).substr(1);
     const auto* found = whole_.find_pointer(pointer, problem);
-    require(found != nullptr, "points to nothing");
+    require(found != nullptr, "refers to a location that does not exist");
     return number_of(*found, shortened(reference));
   }
 
@@ -299,7 +300,7 @@ private:
     require(patterns_.size() <= patterns_max, "more than 200 patterns");
     pattern_bytes_ += pattern.size();
     require(pattern_bytes_ <= pattern_bytes_max,
-            "the patterns are longer than 16 KiB together");
+            "the patterns exceed 16 KiB in total");
     // JavaScript writes a code point otherwise.
     static const RE2 code_point(R"(\\u([[:xdigit:]]{4}))");
     RE2::GlobalReplace(&pattern, code_point, R"(\\x{\1})");
@@ -308,12 +309,12 @@ private:
     options.set_never_capture(true);
     out = std::make_shared<const RE2>(pattern, options);
     if (!out->ok())
-      throw unsupported{"no pattern of RE2, which has no look-around and no "
-                        "back-references: "
+      throw unsupported{"invalid RE2 pattern (lookaround and backreferences "
+                        "are not supported): "
                         + shortened(out->error())};
     instructions_ += out->ProgramSize();
     require(instructions_ <= instructions_max,
-            "the patterns are too involved together");
+            "the patterns are too complex in total");
     return out;
   }
 
@@ -323,7 +324,7 @@ private:
     if (from.ends)
       return;
     place = from.place;
-    require(depth < depth_max, "$ref leads in a circle, or too far");
+    require(depth < depth_max, "$ref is circular or nested too deeply");
     for (const auto next : from.beside)
       refuse_circles(next, depth + 1);
     from.ends = true;

@@ -118,12 +118,12 @@ public:
   result<std::string> kek_named(std::string_view said) const {
     if (!file_ && !kms_)
       return fail(errc::invalid_argument,
-                  "encryption needs conflux.encryption.key-file or "
+                  "encryption requires conflux.encryption.key-file or "
                   "conflux.kms.url, and neither is set");
     if (said.empty() && default_kek_.empty())
-      return fail(
-          errc::invalid_argument,
-          "kek_id is needed: conflux.encryption.default-kek is not set");
+      return fail(errc::invalid_argument,
+                  "kek_id is required because conflux.encryption.default-kek "
+                  "is not set");
     if (said.empty())
       return default_kek_;
     std::string kek(said);
@@ -131,8 +131,8 @@ public:
       kek.insert(0, kms_ ? of_kms : of_file);
     if (!is_key_name(name_in(kek)))
       return fail(errc::invalid_argument,
-                  "a kek_id is file:NAME, kms:NAME or NAME, with up to 128 of "
-                  "a-z A-Z 0-9 - _ .");
+                  "kek_id must be file:NAME, kms:NAME or NAME, where NAME has "
+                  "up to 128 letters, digits, '-', '_' and '.'");
     if (auto there = has_holder(kek); !there)
       return fail(errc::invalid_argument, there.error().message);
     return kek;
@@ -196,15 +196,15 @@ private:
     auto where = oidc::parse_url(from.kms_url);
     if (!where || !where->query.empty())
       return fail(errc::invalid_argument,
-                  "conflux.kms.url: expected an address such as "
+                  "conflux.kms.url: expected a URL such as "
                   "https://vault:8200/v1/transit");
     if (!where->is_secure && !where->is_loopback())
       return fail(errc::invalid_argument,
-                  "conflux.kms.url: keys leave this machine by https only");
+                  "conflux.kms.url: a KMS on another host must use https://");
     if (!std::ranges::all_of(from.kms_token,
                              [](char c) { return c > ' ' && c <= '~'; }))
       return fail(errc::invalid_argument,
-                  "conflux.kms.token: has blanks or what is not ASCII");
+                  "conflux.kms.token: must be printable ASCII without spaces");
     where->path.erase(where->path.find_last_not_of('/') + 1);
     if (where->path.empty())
       where->path = "/v1/transit";
@@ -241,7 +241,9 @@ private:
     if (stop_.stop_requested() || !on.threads)
       return fail(errc::unavailable, "the node is stopping");
     if (on.jobs >= jobs_max)
-      return fail(errc::unavailable, "too many wait for a key");
+      return fail(
+          errc::unavailable,
+          "too many requests are waiting for an encryption key; retry later");
     ++on.jobs;
     const auto latest = system_clock().steady() + patience;
     asio::post(*on.threads, [&on, latest, job = std::move(job)] {
@@ -277,7 +279,7 @@ private:
       return file_->unwrap(name, stored.wrapped_dek());
     if (kms_ && is_key_name(name))
       return kms_->unwrap(name, stored.wrapped_dek(), left);
-    return fail(errc::data_loss, "the version names no key");
+    return fail(errc::data_loss, "the encrypted version has no valid key ID");
   }
 
   void unwrapped(const std::string& id, const result<std::string>& key) {
@@ -362,7 +364,7 @@ awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
   std::string clear;
   if (!cipher_of(std::move(*data_key))
            .open(clear, place_of(of), stored.content()))
-    co_return fail(errc::data_loss, "the version does not open with its key");
+    co_return fail(errc::data_loss, "cannot decrypt the version with its key");
   stored.set_hash(hash_of(clear));
   stored.set_content(std::move(clear));
   co_return stored;

@@ -163,7 +163,7 @@ result<json::value> read_json(std::string_view text) {
     json::error_code problem;
     const auto taken = reader.write(text, problem);
     if (problem)
-      return fail(errc::invalid_argument, "the body is no JSON at byte "
+      return fail(errc::invalid_argument, "the body is not valid JSON at byte "
                                               + std::to_string(taken + 1) + ": "
                                               + problem.message());
     return json::value(reader.release(), json::storage_ptr());

@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "actors/core/audit/text.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/text/words.hpp"
@@ -62,14 +63,17 @@ result<fetch_request> fetch_request_of(const http::request& request) {
   for (const auto& [name, value] : query.all()) {
     if (name == "format") {
       if (value != "json" && value != "raw")
-        return fail(errc::invalid_argument, "format must be json or raw");
+        return fail(errc::invalid_argument, "invalid format '"
+                                                + audit::clip(value)
+                                                + "': expected json or raw");
       out.form = value;
     } else if (name == "consistency") {
       if (value == "linearizable" || value == "strong")
         out.how = freshness::latest;
       else if (value != "stale")
         return fail(errc::invalid_argument,
-                    "consistency must be stale, strong or linearizable");
+                    "invalid consistency '" + audit::clip(value)
+                        + "': expected stale, strong or linearizable");
     } else {
       set_label(out.labels,
                 name.substr(name.starts_with(in_query) ? in_query.size() : 0),
@@ -216,8 +220,8 @@ bool may_have_lost_line_ends(const http::request& request) {
 awaitable<http::response> run_with_content(operation& what, context& request,
                                            other_json is) {
   constexpr std::string_view hint =
-      "the body is one line: curl's -d drops the line ends of a file, "
-      "--data-binary keeps them";
+      "the body is a single line; curl -d removes the line breaks of a file, "
+      "so use --data-binary";
   const auto& sent = request.request;
   body_read parsed;
   std::function<void()> parse = [&] { parsed = read_body(sent, is); };
@@ -272,9 +276,9 @@ awaitable<http::response> put_rules(context& request) {
 }
 
 awaitable<http::response> refuse_percentage(context& /*request*/) {
-  co_return respond(
-      error{errc::unimplemented,
-            "there is no canary by percentage: publish one by labels"});
+  co_return respond(error{errc::unimplemented,
+                          "canary releases by percentage are not "
+                          "supported; publish a canary with labels"});
 }
 
 // -- tables -------------------------------------------------------------------

@@ -78,7 +78,8 @@ awaitable<result<pb::Mirrors>> read_owed(api::node& node, std::string from) {
     co_return std::unexpected(answer.error());
   auto owed = model::unpack<pb::Mirrors>(mirror_domain::number, *answer->what);
   if (!owed)
-    co_return fail(errc::internal, "the mirrors that are owed do not parse");
+    co_return fail(errc::internal,
+                   "cannot decode the list of pending Nacos mirror updates");
   co_return std::move(*owed);
 }
 
@@ -103,7 +104,7 @@ void note_mirrored(const pb::Mirror& mirror, const std::string& note,
   one.set_mirror_note(note);
   // Of all notes this one needs somebody to decide.
   if (note == releases::name_is_taken && !mirror.is_deleted())
-    spdlog::warn("config {}/{}/{}/{} of Conflux is not shown to Nacos: {}",
+    spdlog::warn("Conflux config {}/{}/{}/{} is not mirrored to Nacos: {}",
                  mirror.tenant(), mirror.app(), mirror.env(), mirror.name(),
                  note);
 }
@@ -251,8 +252,8 @@ awaitable<bool> collect(api::node& node, const common::leader_job& job) {
   sum.set_duration_ms(static_cast<std::uint64_t>((node.time().steady() - began)
                                                  / milliseconds{1}));
   if (sum.versions() > 0)
-    spdlog::info("Conflux: {} old versions with {} bytes were deleted",
-                 sum.versions(), sum.bytes());
+    spdlog::info("Conflux: deleted {} old versions ({} bytes)", sum.versions(),
+                 sum.bytes());
   const auto noted = co_await change_now(node, std::move(report));
   co_return noted.has_value();
 }

@@ -249,7 +249,7 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
     co_return fail(errc::not_found, "there is no config " + path_text(name));
   if (found->versions().empty())
     co_return fail(errc::not_found, "no release rule of " + path_text(name)
-                                        + " fits these labels");
+                                        + " matches these labels");
   fetched out{std::move(*found->mutable_configs(0)),
               std::move(*found->mutable_rule()),
               std::move(*found->mutable_versions(0))};
@@ -402,7 +402,8 @@ awaitable<result<answer>> create_version(const call& by, json::object asked) {
       co_await change(by, act::write, config.name(), std::move(what));
   if (!done)
     co_return why(done);
-  auto out = done_with(201, "stored; nobody gets it until it is released");
+  auto out = done_with(
+      201, "version stored; clients do not receive it until it is released");
   json::object data;
   for (auto* to : {&data, &out.body.get_object()}) {
     (*to)["config_id"] = done->config().id();

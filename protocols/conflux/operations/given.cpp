@@ -100,7 +100,7 @@ public:
     if (found == nullptr)
       return {};
     if (found->is_structured())
-      refuse(quoted(name) + " must be a text");
+      refuse(quoted(name) + " must be a string");
     auto out = found->is_string() ? std::string(found->get_string())
                                   : json::serialize(*found);
     if (out.size() > text_bytes_max)
@@ -150,8 +150,8 @@ public:
     }
     for (const auto& one : from->get_object())
       if (!known.empty() && !is_among(one.key(), known))
-        refuse(joined(
-            {name, " has no member ", quoted(one.key()), ", only: ", known}));
+        refuse(joined({name, " has no field ", quoted(one.key()),
+                       "; allowed fields: ", known}));
     return from->get_object();
   }
 
@@ -200,7 +200,7 @@ std::string read_bytes(reader& in, const json::object& all) {
   const auto* found = member(all, "content");
   if (found == nullptr || !found->is_string()) {
     in.refuse(found == nullptr ? "\"content\" is missing"
-                               : "\"content\" must be a text");
+                               : "\"content\" must be a string");
     return {};
   }
   const auto encoding = lower(
@@ -208,7 +208,8 @@ std::string read_bytes(reader& in, const json::object& all) {
   if (encoding.empty() || is_among(encoding, "text utf-8 utf8"))
     return std::string(found->get_string());
   if (encoding != "base64")
-    in.refuse("\"content_encoding\" must be text or base64");
+    in.refuse("\"content_encoding\" must be text or base64, not "
+              + quoted(encoding));
   auto bytes = from_base64(found->get_string());
   if (!bytes)
     in.refuse("\"content\" is not base64");
@@ -250,12 +251,11 @@ pb::Retention read_retention(reader& in, const json::value* from) {
   out.set_needs_all(strategy == "and");
   for (const auto& one :
        in.list(member(policy, "rules"), "the rules of retention_policy")) {
-    const auto& rule = in.object(&one, "a rule of retention", "type keep");
+    const auto& rule = in.object(&one, "a retention rule", "type keep");
     const auto type = lower(in.text(rule, "type"));
     const auto keep = in.number(rule, "keep", 1, 1'000'000);
     if (!is_among(type, "count days") || !keep)
-      in.refuse("a rule of retention needs \"type\" (count or days) and "
-                "\"keep\"");
+      in.refuse("a retention rule needs \"type\" (count or days) and \"keep\"");
     auto& added = *out.add_rules();
     added.set_is_days(type == "days");
     added.set_amount(static_cast<std::uint32_t>(keep.value_or(0)));
@@ -316,7 +316,8 @@ void read_strategy(reader& in, const json::object& all,
       in.refuse("a canary needs \"canary_labels\"");
   } else if (is_among(type, "stable blue_green blue-green")) {
     if (!wanted.empty())
-      in.refuse("a stable release is for all: it has no \"canary_labels\"");
+      in.refuse("a stable release applies to all clients and cannot have "
+                "\"canary_labels\"");
   } else if (!type.empty()) {
     in.refuse("the strategy must be stable or canary, not " + quoted(type));
   }
@@ -353,7 +354,7 @@ result<void> check_words(const json::object& all, std::string_view known) {
     if (!one.value().is_null() && !is_among(word, always)
         && !is_among(is_label ? label_front : word, known))
       return fail(errc::invalid_argument,
-                  "this request takes no " + quoted(word));
+                  "this request does not accept " + quoted(word));
   }
   return {};
 }
@@ -381,10 +382,11 @@ result<void> check_name(const pb::Name& name, bool is_whole) {
     if (!part.empty() && !is_plain_name(part, most))
       return fail(errc::invalid_argument,
                   quoted(word) + " must be at most " + std::to_string(most)
-                      + " letters, digits and _ - . but is " + quoted(part));
+                      + " letters, digits, '_', '-' and '.', but is "
+                      + quoted(part));
   }
   if (name.env().contains('.'))
-    return fail(errc::invalid_argument, "\"env\" must not have a dot");
+    return fail(errc::invalid_argument, "\"env\" must not contain a dot");
   return {};
 }
 
@@ -399,7 +401,7 @@ result<pb::Name> name_parts(const json::object& all) {
         if (auto one = in.text(*from, name); found.empty())
           found = std::move(one);
         else if (!one.empty() && one != found)
-          in.refuse(quoted(word) + " is given twice, and differs");
+          in.refuse(quoted(word) + " is given twice with different values");
     return found;
   };
   pb::Name out;
@@ -435,7 +437,8 @@ result<std::uint64_t> proposal_id(const json::object& all) {
     word.erase(0, 5);
   const auto id = whole_number(json::value(word)).value_or(0);
   if (id <= 0)
-    in.refuse("the id of a proposal is like prop-7");
+    in.refuse("invalid proposal ID " + quoted(in.text(all, "id"))
+              + ": expected an ID such as prop-7");
   return in.finish(static_cast<std::uint64_t>(id));
 }
 
@@ -443,7 +446,7 @@ result<void> page(const json::object& all, pb::Read& into) {
   reader in;
   auto from = decode(base64::url, in.text(all, "cursor"));
   if (!from)
-    in.refuse("\"cursor\" is not the next_cursor of a page");
+    in.refuse("invalid \"cursor\"; use the next_cursor of the previous page");
   into.set_from(std::move(from).value_or(""));
   into.set_limit(static_cast<std::uint32_t>(
       in.number(all, "limit", 1, 1000).value_or(100)));
@@ -503,7 +506,7 @@ result<pb::Change::Act> rules(const json::object& all) {
   const auto* releases = member(all, "releases");
   const auto* others = member(all, "rules");
   if (releases != nullptr && others != nullptr)
-    in.refuse("there are both \"releases\" and \"rules\"");
+    in.refuse("specify either \"releases\" or \"rules\", not both");
   auto& into = *out.mutable_plan()->mutable_rules();
   for (const auto& one :
        in.list(releases != nullptr ? releases : others, "\"releases\""))
@@ -517,18 +520,18 @@ result<pb::Change::Act> publish(const json::object& all) {
   auto& plan = *out.mutable_plan()->mutable_publish();
   const auto version = in.id(all, "version_id");
   if (has_content(all) == (version != 0))
-    in.refuse("either \"content\" or \"version_id\" is needed");
+    in.refuse("specify exactly one of \"content\" and \"version_id\"");
   if (version != 0) {
     plan.set_version(version);
     for (const auto* word : {"validate_only", "encryption"})
       if (const auto* found = member(all, word); found && *found != false)
-        in.refuse(quoted(word) + " goes only with \"content\"");
+        in.refuse(quoted(word) + " can only be used with \"content\"");
   }
   read_strategy(in, all, plan);
   plan.set_make_default_after_mins(static_cast<std::uint32_t>(
       in.number(all, "make_default_after_mins", 0, 525'600).value_or(0)));
   if (plan.make_default_after_mins() != 0 && plan.canary_labels().empty())
-    in.refuse("\"make_default_after_mins\" goes only with a canary");
+    in.refuse("\"make_default_after_mins\" can only be used with a canary");
   return in.finish(std::move(out));
 }
 
@@ -538,10 +541,11 @@ result<pb::Change::Act> rollback(const json::object& all) {
   const auto stable = in.id(all, "version_id");
   const auto target = in.id(all, "target_version_id");
   if ((stable == 0) == (target == 0))
-    in.refuse("either \"version_id\" or \"target_version_id\" is needed");
+    in.refuse(
+        "specify exactly one of \"version_id\" and \"target_version_id\"");
   const auto mode = lower(in.text(all, "mode"));
   if (!mode.empty() && !is_among(mode, "emergency stable_only"))
-    in.refuse("\"mode\" must be emergency or stable_only");
+    in.refuse("\"mode\" must be emergency or stable_only, not " + quoted(mode));
   auto& plan = *out.mutable_plan()->mutable_rollback();
   plan.set_version(std::max(stable, target));
   plan.set_is_emergency(mode.empty() ? target != 0 : mode == "emergency");

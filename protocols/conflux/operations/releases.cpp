@@ -186,7 +186,8 @@ awaitable<result<answer>> rollback(const call& by, json::object asked) {
 awaitable<result<answer>> resolve(const call& by, json::object asked) {
   if (const auto known = given::check_words(asked, "labels label."); !known)
     co_return fail(errc::invalid_argument,
-                   known.error().message + ": a label is label.<name>=<value>");
+                   known.error().message
+                       + "; pass labels as label.<name>=<value>");
   const auto labels = given::labels(asked);
   if (!labels)
     co_return why(labels);
@@ -199,7 +200,7 @@ awaitable<result<answer>> resolve(const call& by, json::object asked) {
   if (rule == nullptr)
     co_return fail(errc::not_found, "no release rule of "
                                         + path_text(config.name())
-                                        + " fits these labels");
+                                        + " matches these labels");
   json::object out;
   out["config_id"] = config.id();
   out["version_id"] = rule->version();

@@ -35,7 +35,7 @@ result<void> check_same_name(const json::object& asked, const pb::Name& is) {
   if (fits(named->tenant(), is.tenant()) && fits(named->app(), is.app())
       && fits(named->env(), is.env()) && fits(named->name(), is.name()))
     return {};
-  return fail(errc::invalid_argument, "the config with that id is "
+  return fail(errc::invalid_argument, "the config with that ID is "
                                           + path_text(is)
                                           + ", and cannot be renamed");
 }
@@ -213,9 +213,10 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
 }
 
 answer valid() {
-  return {200, json::object{{"success", true},
-                            {"valid", true},
-                            {"message", "it is valid; nothing was stored"}}};
+  return {200,
+          json::object{{"success", true},
+                       {"valid", true},
+                       {"message", "validation passed; nothing was stored"}}};
 }
 
 answer released(const pb::Changed& done) {
@@ -228,7 +229,7 @@ answer released(const pb::Changed& done) {
     if (!plan.has_rules())
       out["version_id"] =
           std::max(plan.publish().version(), plan.rollback().version());
-    out["message"] = "it needs approval";
+    out["message"] = "the release is waiting for approval";
     out["proposal_id"] = id;
     out["approval_status"] = "PENDING";
     out["approval_dashboard_url"] = "/api/v1/proposals/" + id;

@@ -82,11 +82,12 @@ result<void> hub::watcher::add(std::span<const std::string> keys) {
   std::erase_if(fresh, [&](const auto& key) { return keys_.contains(key); });
   const auto& limits = at_->limits_;
   if (keys_.size() + fresh.size() > limits.keys)
-    return fail(errc::resource_exhausted, "one stream watches at most "
+    return fail(errc::resource_exhausted, "a stream can watch at most "
                                               + std::to_string(limits.keys)
                                               + " configs");
   if (at_->keys_ + fresh.size() > limits.keys_in_all)
-    return fail(errc::unavailable, "this node has too many watches");
+    return fail(errc::unavailable,
+                "this node has too many watches; retry on another node");
   if (keys_.empty() && !fresh.empty())
     ++at_->watchers_;
   at_->keys_ += fresh.size();

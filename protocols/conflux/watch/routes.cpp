@@ -237,7 +237,8 @@ result<common::admitted> caller_of(const common::context& c) {
   return common::authorizer(shared.auth, c.node, shared.who_is)
       .recognise(reads.where, access::door::http, c.request.peer_ip,
                  read_token(c.request))
-      .value_or(fail(errc::unauthenticated, "a watch needs a token"));
+      .value_or(
+          fail(errc::unauthenticated, "a token is required to watch configs"));
 }
 
 http::response answer_of(const http::request& request, bool talks,
@@ -262,7 +263,7 @@ awaitable<http::response> watch(common::context& c) {
       common::same_letters(c.request.header("Upgrade"), "websocket");
   if (talks && common::is_from_other_site(c.request))
     co_return respond(error{errc::permission_denied,
-                            "pages of another origin may not watch"});
+                            "cross-origin watch requests are not allowed"});
   auto who = caller_of(c);
   if (!who)
     co_return respond(who.error());
@@ -271,8 +272,9 @@ awaitable<http::response> watch(common::context& c) {
     if (name == "key")
       keys.emplace_back(value);
   if (keys.empty() && !talks)
-    co_return respond(error{errc::invalid_argument,
-                            "name what to watch: ?key=tenant/app/env/name"});
+    co_return respond(
+        error{errc::invalid_argument,
+              "specify the configs to watch with ?key=tenant/app/env/name"});
   const auto one =
       std::make_shared<http_watch>(c, std::move(*who), std::move(keys));
   if (one->has_keys()) {

@@ -122,7 +122,8 @@ std::shared_ptr<const void> feed_hub(std::shared_ptr<hub> to, api::node& node,
 result<pb::Name> name_of_key(std::string_view key) {
   if (std::ranges::count(key, '/') != 3)
     return fail(errc::invalid_argument,
-                "a key is tenant/app/env/name, not '" + audit::clip(key) + "'");
+                "a key must have the form tenant/app/env/name, not '"
+                    + audit::clip(key) + "'");
   pb::Name out;
   for (auto* part : {out.mutable_tenant(), out.mutable_app(), out.mutable_env(),
                      out.mutable_name()}) {
@@ -143,7 +144,7 @@ subscription::subscription(api::node& node, const door& shared,
 awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
   if (const auto most = shared_.watchers->limits().keys;
       keys.empty() || keys.size() > most)
-    co_return fail(errc::invalid_argument, "name from 1 to "
+    co_return fail(errc::invalid_argument, "specify 1 to "
                                                + std::to_string(most)
                                                + " configs to watch");
   const auto meta = meta_of(node_);
@@ -177,22 +178,23 @@ result<void> subscription::look_at_rights() {
   if (renewed.who == now_.who)
     return {};
   if (!renewed.who)
-    return fail(errc::unauthenticated, "the token does not count any more");
+    return fail(errc::unauthenticated, "token expired or revoked");
   for (const auto& key : place_.keys())
     if (const auto name = name_of_key(key);
         !name || !may(renewed, act::read, *name))
       return fail(errc::permission_denied,
-                  "the right to read " + key + " was taken away");
+                  "the permission to read " + key + " was revoked");
   now_ = std::move(renewed);
   return {};
 }
 
 result<void> subscription::may_go_on() {
   if (shared_.watchers->is_stopped())
-    return fail(errc::unavailable, "this node stops: watch at another one");
+    return fail(errc::unavailable,
+                "this node is stopping; watch on another node");
   if (api::is_closed(node_))
     return fail(errc::unavailable,
-                "this node hears of no changes now: watch at another one");
+                "watch unavailable on this node; retry on another node");
   return look_at_rights();
 }
 

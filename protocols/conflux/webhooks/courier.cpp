@@ -40,7 +40,8 @@ struct reach {
                     const std::stop_token& stop) const {
     const auto to = oidc::parse_url(hook.url());
     if (!to)
-      return fail(errc::invalid_argument, "its URL is none");
+      return fail(errc::invalid_argument,
+                  "invalid webhook URL: expected http:// or https://");
     if (to->is_secure && !trusted)
       return std::unexpected(trusted.error());
     http_client::request what{.host = to->host,
@@ -65,7 +66,7 @@ struct reach {
       return std::unexpected(got.error());
     if (got->status / 100 != 2)
       return fail(errc::unavailable,
-                  to->host + " answered " + std::to_string(got->status));
+                  to->host + " returned HTTP " + std::to_string(got->status));
     return {};
   }
 };
@@ -184,8 +185,7 @@ private:
       end.set_again_at_ms(pause ? now_ms() + *pause : 0);
       spdlog::warn("webhook {}: {} of {} was not delivered, {}: {}", hook.id(),
                    owed.event_type(), proposal_text(owed.proposal().id()),
-                   pause ? "it is tried again" : "and is given up",
-                   sent.error().message);
+                   pause ? "will retry" : "giving up", sent.error().message);
     }
     {
       const std::lock_guard alone(mutex_);
@@ -259,8 +259,8 @@ result<void> check_target(const courier& by, std::string_view url) {
   const auto to = oidc::parse_url(url);
   if (!to)
     return fail(errc::invalid_argument,
-                "\"target_url\" must be an address of http or https, without "
-                "user, fragment and blanks");
+                "\"target_url\" must be an http or https URL without "
+                "credentials, a fragment or spaces");
   if (probing::is_address(to->host)
       && !probing::may_be_checked(by.allowed(), to->host))
     return fail(errc::invalid_argument,

@@ -52,9 +52,9 @@ result<void> take_events(const json::value* all, pb::Webhook& into) {
     return {};
   const auto refused =
       fail(errc::invalid_argument,
-           "\"event_types\" is a list of PROPOSAL_CREATED, PROPOSAL_APPROVED, "
-           "PROPOSAL_REJECTED, PROPOSAL_CANCELED, PROPOSAL_EXECUTED and "
-           "PROPOSAL_FAILED");
+           "\"event_types\" must be a list with any of PROPOSAL_CREATED, "
+           "PROPOSAL_APPROVED, PROPOSAL_REJECTED, PROPOSAL_CANCELED, "
+           "PROPOSAL_EXECUTED and PROPOSAL_FAILED");
   if (!all->is_array())
     return refused;
   for (const auto& each : all->get_array()) {
@@ -79,8 +79,8 @@ result<void> take_retries(const json::value* policy, pb::Webhook& into) {
     return {};
   const auto refused =
       fail(errc::invalid_argument,
-           "\"retry_policy\" has max_attempts (1 to 100) and initial_delay_ms "
-           "(10 to 3600000)");
+           "\"retry_policy\" must be an object with max_attempts (1 to 100) "
+           "and initial_delay_ms (10 to 3600000)");
   if (!policy->is_object())
     return refused;
   for (const auto& each : policy->get_object()) {
@@ -116,7 +116,8 @@ result<pb::Webhook> webhook_of(const json::object& all, const door& shared) {
           std::array{"app", "application", "env", "environment", "namespace"},
           [&all](const char* word) { return all.contains(word); }))
     return fail(errc::invalid_argument,
-                "a webhook is for a whole \"tenant\", or for all of them");
+                "a webhook applies to one \"tenant\" or to all tenants; it "
+                "cannot be limited further");
   for (const auto& step : {given::check_name(tenant_named(out.tenant()), false),
                            check_target(*shared.webhooks, out.url()),
                            take_events(all.if_contains("event_types"), out),
@@ -228,9 +229,10 @@ constexpr common::route rows[] = {{.verb = http::method::post,
 
 /// One text for all causes: who cannot sign learns nothing about proposals.
 std::unexpected<error> not_signed() {
-  return fail(errc::unauthenticated,
-              "X-Conflux-Signature-256 is missing, or is not that of this body "
-              "by a webhook that was asked about this proposal");
+  return fail(
+      errc::unauthenticated,
+      "X-Conflux-Signature-256 is missing or invalid; sign the body with the "
+      "secret of a webhook that was notified of this proposal");
 }
 
 /// Those that only hear of outcomes have no say.
@@ -282,8 +284,9 @@ result<pb::Change> signed_decision(std::string_view body, std::uint64_t signer,
   if (!approver || !comment)
     return std::unexpected((approver ? comment : approver).error());
   if (approves && !approver->empty() && *approver == about.proposer())
-    return fail(errc::permission_denied,
-                "a proposal is approved by somebody else than its proposer");
+    return fail(
+        errc::permission_denied,
+        "a proposal must be approved by someone other than its proposer");
   pb::Change out;
   const auto hook = "webhook " + std::to_string(signer);
   out.set_actor(approver->empty() ? hook : *approver + " (" + hook + ")");

@@ -184,7 +184,7 @@ result<properties> checked_properties(std::string_view text) {
   };
   if (const auto bad = read_properties(
           text, [&lines](property one) { lines.push_back(std::move(one)); }))
-    return refuse(*bad, "a malformed \\u escape");
+    return refuse(*bad, "malformed \\u escape");
   properties out;
   const conf_ptr trial(rd_kafka_conf_new());
   for (auto& [name, value, line] : lines) {
@@ -227,8 +227,9 @@ void complaints::add(std::string_view what) {
     return;
   last_ = what;
   spdlog::warn("input from Kafka: {}{}", what,
-               ++lines_ == lines_a_minute ? " (no more of it for a minute)"
-                                          : "");
+               ++lines_ == lines_a_minute
+                   ? " (suppressing further messages for a minute)"
+                   : "");
 }
 
 void complaints::silence() {
@@ -308,8 +309,7 @@ void consumer::hear(rd_kafka_op_s* event, news& into) {
     if (code == RD_KAFKA_RESP_ERR_NO_ERROR)
       return;
     into.commit_failed = true;
-    told_->add(std::string("offsets are not committed: ")
-               + rd_kafka_err2str(code));
+    told_->add(std::string("cannot commit offsets: ") + rd_kafka_err2str(code));
   } else if (kind == RD_KAFKA_EVENT_ERROR
              && code != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN) {
     told_->add(rd_kafka_event_error_string(event));
@@ -400,7 +400,7 @@ result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
                                 const std::stop_token& stop) {
   if (rd_kafka_consume_start(topic_, partition, offset) != 0)
     return fail(errc::unavailable, rd_kafka_err2str(rd_kafka_last_error()));
-  result<bool> verdict = fail(errc::unavailable, "no broker answers for it");
+  result<bool> verdict = fail(errc::unavailable, "no broker responded");
   auto end = steady_clock::now() + look_within;
   bool is_skipped = false;
   while (steady_clock::now() < end && !stop.stop_requested()) {
@@ -426,7 +426,7 @@ result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
   }
   rd_kafka_consume_stop(topic_, partition);
   if (stop.stop_requested())
-    return fail(errc::cancelled, "the node stops");
+    return fail(errc::cancelled, "the node is stopping");
   // Either the record was removed, or another topic has a marker in its place.
   return is_skipped ? is_marker(partition, offset, stop) : verdict;
 }
@@ -444,7 +444,7 @@ result<bool> prober::is_marker(std::int32_t partition, std::int64_t offset,
         message->err == RD_KAFKA_RESP_ERR_NO_ERROR
         || message->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
   };
-  result<bool> verdict = fail(errc::unavailable, "no broker responds");
+  result<bool> verdict = fail(errc::unavailable, "no broker responded");
   const auto end = steady_clock::now() + look_within;
   while (!verdict && steady_clock::now() < end && !stop.stop_requested()) {
     bool has_message = false;

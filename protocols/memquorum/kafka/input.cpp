@@ -118,7 +118,7 @@ struct shard_access {
         return std::unexpected(*why);
       std::erase_if(all->answers, [](const auto& one) { return !one.second; });
     } while (pause(try_again_after));
-    return fail(errc::unavailable, "the shards do not answer");
+    return fail(errc::unavailable, "the shards did not respond");
   }
 
   result<std::vector<stored::Found>> positions(const std::string& topic) const {
@@ -171,7 +171,7 @@ public:
       if (news.share)
         fine = take_share(fine, *news.share);
       if (fine && news.is_broken)
-        fine = fail(errc::unavailable, "librdkafka has given up");
+        fine = fail(errc::unavailable, "librdkafka reported a fatal error");
       if (fine)
         fine = keep_house();
     }
@@ -196,9 +196,8 @@ private:
     shared_.partitions = mine_.size();
     const auto assigned = member_.assign(from);
     if (!from.empty())
-      spdlog::info(
-          "input from Kafka: this node reads {} of the partitions of {}",
-          from.size(), topic_);
+      spdlog::info("input from Kafka: this node reads {} partitions of {}",
+                   from.size(), topic_);
     return fine ? assigned : fine;
   }
 
@@ -236,7 +235,7 @@ private:
       if (*anew)
         continue;
       if (its_runs.size() > 1)
-        return fail(errc::aborted, "offsets have begun again");
+        return fail(errc::aborted, "the partition's offsets were reset");
       its.heard(came);
       all.emplace_back(&its, its.plan_for(run));
     }
@@ -272,11 +271,10 @@ private:
     if (!*verdict)
       return false;
     ++shared_.beginnings;
-    spdlog::warn(
-        "input from Kafka: {} of {} has not the record that was read at "
-        "offset {}: the topic was made anew, or has lost records. The "
-        "partition is read from its beginning.",
-        which, topic_, at.offset());
+    spdlog::warn("input from Kafka: {} of {} no longer has the record that was "
+                 "read at offset {}: the topic was recreated or has lost "
+                 "records. Reading the partition from the beginning.",
+                 which, topic_, at.offset());
     its.begin_anew();
     auto done = level(its);
     if (done)
@@ -361,7 +359,7 @@ void read_topic(const shard_access& shards, shared_state& shared,
         joined ? membership(shards, shared, topic, *member, *looks).run()
                : std::unexpected(joined.error());
     if (!ended && !shards.stop.stop_requested())
-      shared.told->add("this node leaves the group, and joins it again: "
+      shared.told->add("leaving and rejoining the consumer group: "
                        + ended.error().message);
     wait = milliseconds{1'000};
   }
@@ -396,8 +394,8 @@ result<properties> properties_of(const input_settings& wanted) {
   if (wanted.topic.empty() || wanted.topic.size() > 249
       || wanted.topic.find_first_not_of(topic_letters) != std::string::npos)
     return fail(errc::invalid_argument,
-                "memquorum.kafka.topic is one name of 1 to 249 letters, "
-                "digits, '.', '_' and '-'");
+                "memquorum.kafka.topic must be a single name of 1 to 249 "
+                "letters, digits, '.', '_' and '-'");
   if (wanted.group.empty() || wanted.servers.empty())
     return fail(errc::invalid_argument, "memquorum.kafka.group and "
                                         "bootstrap-servers must not be empty");
@@ -429,14 +427,21 @@ void show(const std::shared_ptr<shared_state>& shared,
         [shared, value] { return static_cast<double>((*shared).*value); });
   };
   using s = shared_state;
-  add("read_total", "Records that were fetched", &s::read);
-  add("applied_total", "Records that were new to their shards", &s::applied);
-  add("refused_total", "Records that cannot be stored", &s::refused);
-  add("new_beginnings_total", "Partitions found made anew", &s::beginnings);
-  add("partitions", "Partitions that this node reads", &s::partitions);
-  add("lag", "Offsets from what is applied to the ends of these", &s::lag);
+  add("read_total", "Records fetched from Kafka", &s::read);
+  add("applied_total", "Records applied to shards, excluding duplicates",
+      &s::applied);
+  add("refused_total", "Records skipped because they cannot be stored",
+      &s::refused);
+  add("new_beginnings_total",
+      "Times that a Kafka partition was recreated and read from the beginning",
+      &s::beginnings);
+  add("partitions", "Kafka partitions assigned to this node", &s::partitions);
+  add("lag",
+      "Offsets not yet applied in the Kafka partitions assigned to this node",
+      &s::lag);
   metrics.add_value(
-      "memquorum_kafka_problems_total", "Failures and warnings", "counter",
+      "memquorum_kafka_problems_total",
+      "Errors and warnings of the Kafka consumer", "counter",
       [shared] { return static_cast<double>(shared->told->count()); });
 }
 

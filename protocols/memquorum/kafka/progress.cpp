@@ -97,7 +97,7 @@ progress::plan progress::plan_for(std::span<const record> records) const {
         out.refusals.push_back("offset " + std::to_string(one.offset)
                                + " of partition "
                                + std::to_string(one.partition)
-                               + " is passed over: " + fine.error().message);
+                               + " was skipped: " + fine.error().message);
     } else if (one.offset > shards_[shard]) {
       add(*parts[shard].mutable_consumed(), whose, one);
     }

@@ -79,7 +79,7 @@ def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
           contextlib.closing(Desk(browser, Cluster([node], WITH_ACCOUNTS), Look(), "")) as desk):
         desk.open()
         told = desk.main.get_by_role("alert").last
-        for first, second, said in ((PASSWORD, "other", "differ"), ("short", "short", "8")):
+        for first, second, said in ((PASSWORD, "other", "do not match"), ("short", "short", "8")):
             desk.field("Password").fill(first)
             desk.field("Confirm password").fill(second)
             desk.button("Create administrator").click()

@@ -104,7 +104,7 @@ def _kinds_of_records(node: Node, topic: Topic) -> None:
     same(value(node, "bob", "a:b"), "größer")
     same(value(node, "default", "unknown"), "no key")
     same([metric(node, name) for name in ("applied_total", "refused_total", "lag")], [7, 2, 0])
-    assert "offset 6 of partition 0 is passed over: key is not UTF-8" in node.server.log_text()
+    assert "offset 6 of partition 0 was skipped: key is not UTF-8" in node.server.log_text()
 
 
 def failures_of_brokers_lose_and_repeat_nothing() -> None:
@@ -174,8 +174,8 @@ def a_topic_made_anew_is_read_from_its_beginning() -> None:
             node.server.start()
             expect(node, "k", beginning, range(count))
             same(metric(node, "new_beginnings_total"), 1)
-        assert "leaves the group" not in node.server.log_text(), node.server.log_tail()
-        assert "the topic was made anew" in node.server.log_text()
+        assert "rejoining the consumer group" not in node.server.log_text(), node.server.log_tail()
+        assert "the topic was recreated" in node.server.log_text()
         assert PASSWORD not in node.server.log_text()
 
 
@@ -225,7 +225,7 @@ def a_consumer_of_a_deleted_topic_is_replaced() -> None:
         # Without a majority the node cannot write, so it leaves the group.
         os.kill(peer.server.pid, signal.SIGSTOP)
         topic.produce(sets("k", "later", range(4), 2))
-        becomes(lambda: "leaves the group" in node.server.log_text(), True)
+        becomes(lambda: "rejoining the consumer group" in node.server.log_text(), True)
         os.kill(peer.server.pid, signal.SIGCONT)
         becomes(shares, [1, 1])
         expect(node, "k", "later", range(4))

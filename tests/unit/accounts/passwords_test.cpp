@@ -109,7 +109,8 @@ TEST_CASE("passwords: a new one obeys the policy") {
   CHECK(refusal("Passw0rd", usual).empty());
   CHECK(refusal("passw0rd!", usual).empty());
   CHECK(refusal("Aa1", usual).find("8 characters") != std::string::npos);
-  CHECK(refusal("password1", usual).find("needs 3") != std::string::npos);
+  CHECK(refusal("password1", usual).find("must contain at least 3")
+        != std::string::npos);
   // Characters count, not bytes; those of no alphabet here are "others".
   CHECK(refusal("密码A1", usual).find("8 characters") != std::string::npos);
   CHECK(refusal("密码密码密码A1", usual).empty());

@@ -96,7 +96,7 @@ TEST_CASE("signing key: bad ones are refused by the setting's name") {
         "AQIDBAUGBwgJCgsMDQ4PEBESExQVFhcYGRobHB0eHyA==",
         "AQIDBAUGBwgJCgsMDQ4P=BESExQVFhcYGRobHB0eHyA="}) {
     CAPTURE(text);
-    CHECK(says(refusal(text), "no base64"));
+    CHECK(says(refusal(text), "not valid base64"));
   }
 }
 
@@ -108,7 +108,7 @@ TEST_CASE("signing key: samples that everybody knows are refused") {
         encode(base64::plain, "ThisIsMyCustomSecretKey012345678"),
         std::string("VGhpc0lzTXlDdXN0b21TZWNyZXRLZXkwMTIzNDU2Nzg")}) {
     CAPTURE(text);
-    CHECK(says(refusal(text), "published sample"));
+    CHECK(says(refusal(text), "publicly known example"));
   }
 }
 

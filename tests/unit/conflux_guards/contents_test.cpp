@@ -81,11 +81,11 @@ TEST_CASE("one schema judges JSON, YAML and TOML, and names the place") {
   CHECK(fault("toml", "[db]\npool = 2", pool) == "");
   check_says(fault("json", R"({"db": {"pool": 0}})", pool), "at /db/pool: ");
   check_says(fault("yaml", "db: {pool: '2'}", pool),
-             R"(at /db/pool: must be of the type "integer")");
+             R"(at /db/pool: must be of type "integer")");
   check_says(fault("yaml", "db: {}\n---\na: 1", pool), "document 2, at /: ");
   check_says(fault("yaml", "", R"({"type": "object"})"), "at /: ");
   check_says(fault("toml", "db.poll = 2", pool), "at /db/poll: is not allowed");
-  check_says(fault("xml", "<a/>", pool), "does not apply to xml");
+  check_says(fault("xml", "<a/>", pool), "cannot be used with the format xml");
   CHECK(fault("toml", "d = 2026-01-31", R"({"const": {"d": "2026-01-31"}})")
         == "");
   CHECK(fault("properties", "a.b = 1", R"({"const": {"a.b": "1"}})") == "");
@@ -133,7 +133,7 @@ TEST_CASE("each keyword tells what fits from what does not") {
   for (const auto& each : all) {
     CAPTURE(std::string(each.schema));
     CHECK(fault("json", each.good, each.schema) == "");
-    check_says(fault("json", each.bad, each.schema), "fit the schema: at /");
+    check_says(fault("json", each.bad, each.schema), "match the schema: at /");
   }
 }
 
@@ -143,12 +143,13 @@ TEST_CASE("a schema is refused for what would not be checked") {
         {R"({"items": {"prefixItems": []}})", "#/items/prefixItems"},
         {R"({"$schema": "http://json-schema.org/draft-03/schema#"})", "drafts"},
         {R"({"format": "phone"})", "#/format"},
-        {R"({"$ref": "http://127.0.0.1:1/a"})", "nothing is fetched"},
-        {R"({"$ref": "#/a"})", "points to nothing"},
-        {R"({"$ref": "#"})", "circle"},
-        {R"({"$defs": {"a": {"not": {"$ref": "#/$defs/a"}}}})", "circle"},
+        {R"({"$ref": "http://127.0.0.1:1/a"})",
+         "external references are not supported"},
+        {R"({"$ref": "#/a"})", "does not exist"},
+        {R"({"$ref": "#"})", "circular"},
+        {R"({"$defs": {"a": {"not": {"$ref": "#/$defs/a"}}}})", "circular"},
         {R"-({"pattern": "(?=a)"})-", "RE2"},
-        {R"({"multipleOf": 0})", "above 0"},
+        {R"({"multipleOf": 0})", "greater than 0"},
         {R"({"type": "int"})", "#/type"},
         {R"({"minLength": -1})", "#/minLength"},
         {R"({"required": true})", "#/required"},
@@ -169,7 +170,7 @@ TEST_CASE("no schema and no content takes unbounded stack, time or memory") {
   std::string involved = R"({"allOf": [true)";
   for (int each = 0; each < 100; ++each)
     involved += R"(, {"pattern": "\\pL{20})" + std::to_string(each) + "\"}";
-  check_says(fault("json", "1", involved + "]}"), "too involved");
+  check_says(fault("json", "1", involved + "]}"), "too complex");
 
   std::string twice = R"({"$ref": "#/$defs/0", "$defs": {"40": {"items": []})";
   for (int level = 0; level < 40; ++level) {
@@ -183,7 +184,7 @@ TEST_CASE("no schema and no content takes unbounded stack, time or memory") {
     check_says(fault("json", content, twice + "}}"), "too long");
   check_says(fault("json", repeated("[", 250) + repeated("]", 250),
                    R"({"items": {"allOf": [{"$ref": "#"}]}})"),
-             "too many levels");
+             "nested too deeply");
 
   std::string wide = "a0: &a0 x\n";
   std::string deep = wide;
@@ -195,8 +196,8 @@ TEST_CASE("no schema and no content takes unbounded stack, time or memory") {
     deep.append(name).append(": &").append(name).append(" [");
     deep.append(before).append("]\n");
   }
-  check_says(fault("yaml", wide, "{}"), "aliases stand for more");
+  check_says(fault("yaml", wide, "{}"), "aliases expand to more");
   check_says(fault("yaml", deep, "{}"), "too many levels");
-  check_says(fault("yaml", "&a [*a]", "{}"), "what it is part of");
+  check_says(fault("yaml", "&a [*a]", "{}"), "a node that contains it");
   check_says(fault("toml", repeated("a.", 300) + "a = 1", "{}"), "levels");
 }

@@ -133,13 +133,13 @@ TEST_CASE("variables are put in; absent is not null") {
   const auto* update = "mutation($s:String){updateConfig(id:1,schema:$s){id}}";
   CHECK(planned(update) == R"({"id":"1"})");
   CHECK(planned(update, R"({"s":null})") == R"({"id":"1","schema":null})");
-  CHECK(planned(update, R"({"s":1})").contains("takes a value of type"));
+  CHECK(planned(update, R"({"s":1})").contains("expects a value of type"));
   const auto* rules =
       "mutation($r:[RuleInput!]!){setReleases(releases:$r){message}}";
   CHECK(planned(rules, R"({"r":{"versionId":2.0,"labels":{"a-B":true}}})")
         == R"({"releases":[{"version_id":2,"labels":{"a-B":"true"}}]})");
-  CHECK(planned(rules, R"({"r":[{}]})").contains("needs 'versionId'"));
-  CHECK(planned(rules).contains("was not given"));
+  CHECK(planned(rules, R"({"r":[{}]})").contains("requires 'versionId'"));
+  CHECK(planned(rules).contains("was not provided"));
   const auto* back = "mutation($v:Int=3){rollback(versionId:$v){message}}";
   CHECK(planned(back) == R"({"version_id":3,"mode":"STABLE_ONLY"})");
   CHECK(planned(back, R"({"v":null})").contains("must not be null"));
@@ -147,7 +147,7 @@ TEST_CASE("variables are put in; absent is not null") {
   const auto* two = "query a{config(id:1){id}} query b{config(id:2){id}}";
   CHECK(planned(two, "{}", "b") == R"({"id":"2"})");
   CHECK(planned(two).contains("operationName"));
-  CHECK(planned(two, "{}", "c").contains("no operation"));
+  CHECK(planned(two, "{}", "c").contains("unknown operation"));
 }
 
 TEST_CASE("queries are bounded") {

@@ -311,7 +311,7 @@ TEST_CASE("accounts: names have a length, and actions are three") {
   CHECK(fault(permission_put("x", "", "rw")) == "resource is missing");
   for (const auto* action : {"", "wr", "x", "rww"})
     CHECK(fault(permission_put("x", "*", action))
-          == "action is none of r, w, rw");
+          == "action must be r, w or rw");
   CHECK(fault(secret_draw("x", "")) == "secret is missing");
   CHECK(fault(user_adopt("", "ldap")) == "username is missing");
   CHECK(fault(user_adopt("x", "")) == "source is missing");

@@ -104,10 +104,10 @@ TEST_CASE("compressed messages: whole, damaged, too large, undeclared") {
             .at(0)
             .starts_with("gRPC message exceeds maximum size 40000: "));
   CHECK(read_all(body, 100).at(0)
-        == "a message is compressed, but nobody said how");
+        == "the message is compressed, but grpc-encoding is not set to gzip");
   const auto cut = framed(packed.substr(0, packed.size() / 2), 1);
   CHECK(read_all(cut, 100, coding::gzip).at(0)
-        == "a compressed message is damaged");
+        == "cannot decompress the message");
   CHECK(read_all(framed("x", 2), 100, coding::gzip).size() == 1);
 }
 

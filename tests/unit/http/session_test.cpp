@@ -166,9 +166,9 @@ TEST_CASE("forms as multipart, whole or broken") {
   CHECK(c.read().body == "q=1;a=1&2;");
   CHECK(c.read().body == "fixed body");
   for (const auto& [sent, head, why] :
-       {std::tuple{body.substr(0, 60), type, "ends within a part"},
+       {std::tuple{body.substr(0, 60), type, "ends in the middle of a part"},
         std::tuple{body, std::string{"Content-Type: multipart/form-data\r\n"},
-                   "names no boundary"}}) {
+                   "has no boundary"}}) {
     auto other = s.client();
     other.send(post_request("/echo", sent, head));
     const auto r = other.read();

@@ -133,8 +133,9 @@ TEST_CASE("tls: nothing is told to a server that cannot prove who it is") {
       const auto got = fetch(post_to(server.port(), trusted), {});
       REQUIRE_FALSE(got);
       CHECK(got.error().code == errc::unavailable);
-      CHECK_MESSAGE(got.error().message.contains("certificate is refused"),
-                    got.error().message);
+      CHECK_MESSAGE(
+          got.error().message.contains("certificate verification failed"),
+          got.error().message);
       told = server.request;
     }
     CHECK(told.empty());

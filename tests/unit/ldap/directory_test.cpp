@@ -44,9 +44,9 @@ TEST_CASE("a directory that takes the connection and says nothing") {
     const auto answer = asked.log_in("ann", "secret");
     REQUIRE(!answer);
     CHECK(answer.error()
-          == error{errc::unavailable, "the directory does not answer: " + scheme
-                                          + silent.address()
-                                          + ": no answer in time"});
+          == error{errc::unavailable,
+                   "no LDAP server is available: " + scheme + silent.address()
+                       + ": timed out waiting for a response"});
   }
 }
 
@@ -62,7 +62,7 @@ TEST_CASE("no directory there") {
   REQUIRE(!answer);
   CHECK(answer.error().code == errc::unavailable);
   CHECK(answer.error().message
-        == "the directory does not answer: ldap://" + closed
+        == "no LDAP server is available: ldap://" + closed
                + ": Connection refused; ldap://" + closed
                + ": Connection refused");
 }

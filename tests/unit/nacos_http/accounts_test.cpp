@@ -152,7 +152,7 @@ TEST_CASE("accounts: roles and permissions") {
     CHECK(f.post("/v3/auth/permission", right)
           == v3_ok("\"add permission ok!\""));
   CHECK(f.post("/v3/auth/permission", "role=dev&resource=a:*:*&action=x")
-        == v3_bad("action is none of r, w, rw"));
+        == v3_bad("action must be r, w or rw"));
   CHECK(f.get("/v3/auth/permission?" + right) == v3_ok("true"));
   CHECK(f.get("/v1/auth/permissions?" + right) == v3_ok("true"));
   CHECK(f.get("/v3/auth/permission?role=dev&resource=a:*:*&action=w")

@@ -82,7 +82,7 @@ std::string refusal(std::string_view status, std::string_view why) {
          + std::string(why) + R"(","data":null})";
 }
 const std::string not_logged_in =
-    refusal("403", "the log-in failed; it can be begun again");
+    refusal("403", "login failed; start the login again");
 
 } // namespace
 
@@ -187,5 +187,6 @@ TEST_CASE("oauth: a provider that is away is no fault of who logs in") {
   unprepared.provider.is_down = true;
   const auto answer = (*unprepared.first.run)({method::get, login_path});
   CHECK(answer.status == 503);
-  CHECK(body_of(answer) == refusal("503", "the provider cannot be reached"));
+  CHECK(body_of(answer)
+        == refusal("503", "the OpenID Connect provider is unreachable"));
 }

@@ -31,9 +31,10 @@ TEST_CASE("accounts: what lets everybody in ends the start") {
   CHECK(fault_of(s).empty());
   s.auth.identity_key = "serverIdentity";
   s.auth.identity_value.text = "security";
-  CHECK(fault_of(s).starts_with("core.auth.server.identity.value: everybody"));
+  CHECK(fault_of(s).starts_with(
+      "core.auth.server.identity.value: this value is publicly known"));
   s.auth.identity_value.text = "short";
-  CHECK(fault_of(s).contains("less than 8 characters"));
+  CHECK(fault_of(s).contains("at least 8 characters"));
   s.auth.enabled = false;
   CHECK(fault_of(s).empty()); // nobody is asked
 }

@@ -69,7 +69,7 @@ TEST_CASE("ID token: signed in each of the three ways") {
     const oidc_key other(how);
     const auto token = key.token(good_claims());
     CHECK(fault(token, {key.jwk()}).empty());
-    CHECK(fault(token, {other.jwk()}).contains("wrong signature"));
+    CHECK(fault(token, {other.jwk()}).contains("invalid signature"));
     auto changed = token;
     changed[changed.find('.') + 5] ^= 1;
     CHECK_FALSE(fault(changed, {key.jwk()}).empty());
@@ -85,15 +85,15 @@ TEST_CASE("ID token: it cannot choose how it is signed") {
     return fault(key.token(good_claims(), head));
   };
   CHECK(with(key.head()).empty());
-  CHECK(
-      with({{"alg", "none"}, {"kid", "one"}}).contains("is signed otherwise"));
-  CHECK(
-      with({{"alg", "HS256"}, {"kid", "one"}}).contains("is signed otherwise"));
-  CHECK(with({{"kid", "one"}}).contains("is signed otherwise"));
+  CHECK(with({{"alg", "none"}, {"kid", "one"}})
+            .contains("unsupported signature algorithm"));
+  CHECK(with({{"alg", "HS256"}, {"kid", "one"}})
+            .contains("unsupported signature algorithm"));
+  CHECK(with({{"kid", "one"}}).contains("unsupported signature algorithm"));
   // There is no key of that kind with this name.
   CHECK(with({{"alg", "RS256"}, {"kid", "one"}}).starts_with("not_found"));
   CHECK(with({{"alg", "ES256"}, {"kid", "one"}, {"crit", {"x"}}})
-            .contains("cannot be read"));
+            .contains("is malformed"));
   const auto token = key.token(good_claims());
   CHECK_FALSE(fault(token.substr(0, token.rfind('.') + 1)).empty());
   CHECK_FALSE(fault(token + ".a.b").empty());

@@ -139,7 +139,7 @@ TEST_CASE("oidc: what the provider answers to a code") {
   CHECK(refused.error().message.ends_with("400 invalid_grant"));
   CHECK(told(400, R"({"error":"a\nfaked line"})")
             .error()
-            .message.ends_with("with a reason that is no word"));
+            .message.ends_with("with a malformed error code"));
   for (const auto& [status, body] : {std::pair{200U, "{}"},
                                      {200U, "<html>"},
                                      {200U, R"({"id_token":1})"},

@@ -254,7 +254,9 @@ TEST_CASE("authenticator: attempts count while the checker is overloaded") {
   fixture f(settings);
   for (const auto* user : {"ann", "unknown"}) {
     for (const auto* guess : {"guess 1", "guess 2"})
-      CHECK(f.log_in(user, guess).error().message.contains("being checked"));
+      CHECK(f.log_in(user, guess)
+                .error()
+                .message.contains("password checks in progress"));
     CHECK(f.log_in(user, "guess 3").error().message.contains("attempts"));
   }
 }

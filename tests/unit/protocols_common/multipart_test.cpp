@@ -91,22 +91,24 @@ TEST_CASE("multipart: what is broken is named") {
     std::string body, why;
   };
   for (const auto& [body, why] : {
-           row{"a=1", "the boundary of Content-Type is not in the body"},
-           row{named("a", "1"), "the body ends within a part"},
-           row{named("a", "1") + "--x", "the body ends within a part"},
+           row{"a=1",
+               "the boundary from Content-Type does not occur in the body"},
+           row{named("a", "1"), "the body ends in the middle of a part"},
+           row{named("a", "1") + "--x",
+               "the body ends in the middle of a part"},
            row{"--xxy\r\n\r\n\r\n--xx--",
-               "a boundary is not at the end of its line"},
+               "unexpected characters after a boundary"},
            row{"--xx\r\nContent-Disposition: form-data",
-               "the head of a part does not end, or is too long"},
+               "the headers of a part are unterminated or too long"},
            row{part("X: " + std::string(part_head_bytes_max, 'x'), "")
                    + "--xx--",
-               "the head of a part does not end, or is too long"},
+               "the headers of a part are unterminated or too long"},
        })
     CHECK(read(body) == "error: multipart/form-data: " + why);
   for (const auto* bad :
        {"multipart/form-data", "multipart/form-data; boundary=",
         "multipart/form-data; x=\"; boundary=xx\""})
-    CHECK(read("--xx--", bad).contains("names no boundary"));
+    CHECK(read("--xx--", bad).contains("has no boundary"));
   std::string many;
   for (std::size_t i = 0; i < params::count_max; ++i)
     many += named("a", "");

@@ -38,10 +38,11 @@ TEST_CASE("descriptors: connections get what the others leave") {
     const auto shares = divide_descriptors(100, cores, many, many);
     REQUIRE(!shares.has_value());
     CHECK(shares.error().code == errc::resource_exhausted);
-    CHECK(shares.error().message.find("100 open files") != std::string::npos);
-    const auto at = shares.error().message.find("it needs ");
+    CHECK(shares.error().message.find("open file limit is 100 ")
+          != std::string::npos);
+    const auto at = shares.error().message.find("raise it to ");
     REQUIRE(at != std::string::npos);
-    const auto least = std::stoull(shares.error().message.substr(at + 9));
+    const auto least = std::stoull(shares.error().message.substr(at + 12));
     CHECK(divide_descriptors(least, cores, many, many).has_value());
     CHECK(!divide_descriptors(least - 1, cores, many, many).has_value());
   }

@@ -124,17 +124,17 @@ TEST_CASE("wrong values are named with key, value and line") {
   CHECK(loaded.error().code == errc::invalid_argument);
   const auto at = file.path() + ":";
   CHECK(loaded.error().message
-        == at + "1: server.main.port: 'many' is wrong: wanted is a number from 1"
+        == at + "1: server.main.port: 'many' is invalid: expected a number from 1"
                 " to 64534\n"
-             + at + "2: naming.push.pushTaskDelay: '60001' is wrong: wanted is a"
+             + at + "2: naming.push.pushTaskDelay: '60001' is invalid: expected a"
                     " number from 0 to 60000\n"
-             + at + "3: log.level: 'loud' is wrong: wanted is one of trace debug"
+             + at + "3: log.level: 'loud' is invalid: expected one of trace debug"
                     " info warn error off warning fatal\n"
-             + at + "4: nacos.naming.expireInstance: 'perhaps' is wrong: wanted"
-                    " is true or false\n"
+             + at + "4: nacos.naming.expireInstance: 'perhaps' is invalid:"
+                    " expected true or false\n"
              + at + "5: core.auth.plugin.nacos.token.expire.seconds: '0' is"
-                    " wrong: wanted is a number from 1 to 315360000\n"
-             + at + "6: config.retention.days: '-1' is wrong: wanted is a number"
+                    " invalid: expected a number from 1 to 315360000\n"
+             + at + "6: config.retention.days: '-1' is invalid: expected a number"
                     " from 1 to 36500");
 }
 
@@ -288,7 +288,8 @@ TEST_CASE("a file of nothing but placeholders") {
   REQUIRE(loaded->warnings.size() == 1);
   CHECK(loaded->warnings[0]
         == file.path() + ":6: db.user.0: placeholder ${MYSQL_SERVICE_USER} is"
-                         " set nowhere");
+                         " not defined; set it, or give a default as "
+                         "${NAME:default}");
 }
 
 TEST_CASE("a placeholder that is named like its own key") {
@@ -305,8 +306,9 @@ TEST_CASE("a placeholder that is nowhere is an error where it matters") {
   const auto loaded = load({"--config", file.path()});
   REQUIRE(!loaded);
   CHECK(loaded.error().message
-        == file.path() + ":1: server.port: placeholder ${NO_SUCH_PORT} is set"
-                         " nowhere");
+        == file.path() + ":1: server.port: placeholder ${NO_SUCH_PORT} is"
+                         " not defined; set it, or give a default as "
+                         "${NAME:default}");
 }
 
 TEST_CASE("-c is a file or a list of members") {

@@ -233,7 +233,7 @@ TEST_CASE("other wrong names are warnings with the nearest key") {
   check_warned(report_of("", {}, {{"MUSTER_LOG_LEVL", "warn"}}),
                "did you mean MUSTER_LOG_LEVEL?");
   check_warned(report_of("", {}, {{"CORE_AUTH_ENABLED", "true"}}),
-               "not read; did you mean MUSTER_CORE_AUTH_ENABLED?");
+               "ignored; did you mean MUSTER_CORE_AUTH_ENABLED?");
   check_refused(report_of("", {"--prot=1"}), "did you mean --port?");
   check_refused(report_of("", {"--consul-enabled"}),
                 "did you mean --muster.consul.enabled=VALUE?");
@@ -284,7 +284,8 @@ TEST_CASE("a second default file is reported") {
   fs::current_path(before);
   fs::remove_all(home);
   REQUIRE(loaded.value().warnings.size() == 1);
-  CHECK(loaded->warnings[0].starts_with("conf/application.properties: not"));
+  CHECK(
+      loaded->warnings[0].starts_with("conf/application.properties: ignored"));
 }
 
 TEST_CASE("strict mode under a wrong name stops the start") {

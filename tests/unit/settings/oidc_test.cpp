@@ -47,5 +47,5 @@ TEST_CASE("the OpenID Connect provider's tokens are always looked at") {
       {"--nacos.core.auth.plugin.oidc.strict-nonce-validation=false"});
   REQUIRE(loaded);
   REQUIRE(loaded->warnings.size() == 1);
-  CHECK(loaded->warnings.front().contains("never obeyed"));
+  CHECK(loaded->warnings.front().contains("intentionally not supported"));
 }

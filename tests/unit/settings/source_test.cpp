@@ -63,7 +63,7 @@ TEST_CASE("YAML files") {
     {"list", "a: [1, x]\nb:\n  - y\n", "f:1 a=1,x\nf:2 b=y\n"},
     {"list of maps", "a:\n  - b: 1\n  - b: 2\n", "f:2 a.0.b=1\nf:3 a.1.b=2\n"},
     {"null", "a:\nb: ~\n", "f:1 a=\nf:2 b=\n"},
-    {"not a map", "just text\n", "error: f:1: keys with values expected"},
+    {"not a map", "just text\n", "error: f:1: expected \"key: value\" lines"},
     {"two documents", "a: 1\n---\na: 2\n", "error: f: more than one YAML document"},
   };
   for (const auto& row : rows) {
@@ -113,9 +113,10 @@ TEST_CASE("placeholders") {
     {"${chained}", "one"},
     {"${NONE:${A}}", "one"},
     {"${NONE:${NOR:x}}y", "xy"},
-    {"${NONE}", "problem: placeholder ${NONE} is set nowhere"},
+    {"${NONE}", "problem: placeholder ${NONE} is not defined; set it, or "
+                "give a default as ${NAME:default}"},
     {"${A", "problem: '${' without '}'"},
-    {"${k}", "problem: placeholder ${k} needs itself"},
+    {"${k}", "problem: placeholder ${k} refers to itself"},
     {"${K:own}", "own"},
     {"<${NACOS_K:own}>", "<own>"},
     {"${OTHER_KEY:d}", "two"},

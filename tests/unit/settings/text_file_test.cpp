@@ -51,7 +51,7 @@ TEST_CASE("text files: each encoding gives the same text") {
   CHECK(source::decode_text("\xFF\xFE\0\0a\0\0\0"s).error().message
         == "is UTF-32; save it as UTF-8");
   CHECK(source::decode_text("PK\x03\x04\0\0"s).error().message
-        == "holds zero bytes: it is no text file");
+        == "contains NUL bytes, so it is not a text file");
 }
 
 TEST_CASE("settings: encodings and letter case of names") {
@@ -79,7 +79,7 @@ TEST_CASE("settings: a tab in front of YAML is named") {
     const auto loaded = load({"--config", file.path()});
     REQUIRE_FALSE(loaded);
     CHECK(loaded.error().message.contains(
-        ": a tab stands in front: YAML is indented by blanks"));
+        ": the line is indented with a tab; YAML requires spaces"));
   }
 }
 
@@ -89,16 +89,16 @@ TEST_CASE("settings: a value that is no UTF-8 is used, but said") {
   REQUIRE(loaded);
   CHECK(loaded->values.storage.data_dir == "/tmp/\xD6\xD0");
   REQUIRE(loaded->warnings.size() == 1);
-  CHECK(loaded->warnings[0].contains(":1: data.dir: is not UTF-8"));
+  CHECK(loaded->warnings[0].contains(":1: data.dir: is not valid UTF-8"));
   const temp_file later(".properties", "console.title=\xD6\n");
   const auto both = load({"--config", later.path()});
   REQUIRE(both);
   REQUIRE(both->warnings.size() == 2);
-  CHECK(both->warnings[0].contains("is not UTF-8"));
-  CHECK(both->warnings[1].contains("this version does not act on it"));
+  CHECK(both->warnings[0].contains("is not valid UTF-8"));
+  CHECK(both->warnings[1].contains("has no effect in this version"));
   const auto wrong = load({"--server.port=\xD6"});
   REQUIRE_FALSE(wrong);
-  CHECK(wrong.error().message.contains("'\uFFFD' is wrong"));
+  CHECK(wrong.error().message.contains("'\uFFFD' is invalid"));
 }
 
 TEST_CASE("settings: a SQL database is spoken of once") {
@@ -109,7 +109,7 @@ TEST_CASE("settings: a SQL database is spoken of once") {
   const auto loaded = load({"--config", file.path()});
   REQUIRE(loaded);
   REQUIRE(loaded->warnings.size() == 1);
-  CHECK(loaded->warnings[0].contains("no SQL database is read or written"));
+  CHECK(loaded->warnings[0].contains("no SQL database is used"));
   const temp_file embedded(".properties", "spring.sql.init.platform=derby\n");
   CHECK(load({"--config", embedded.path()})->warnings.empty());
 }

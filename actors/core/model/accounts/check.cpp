@@ -43,7 +43,7 @@ result<void> check_permission(const Command& command) {
       !fine)
     return fine;
   if (std::ranges::find(actions, command.action()) == actions.end())
-    return fail(errc::invalid_argument, "action is none of r, w, rw");
+    return fail(errc::invalid_argument, "action must be r, w or rw");
   return {};
 }
 

@@ -24,7 +24,8 @@ result<void> cluster_domain::check(const pb::MemberAdd& command) {
     return missing("host");
   for (const auto port : {at.http_port(), at.sdk_port(), at.cluster_port()})
     if (port == 0 || port > 65535)
-      return fail(errc::invalid_argument, std::to_string(port) + " is no port");
+      return fail(errc::invalid_argument,
+                  std::to_string(port) + " is not a valid port");
   return {};
 }
 

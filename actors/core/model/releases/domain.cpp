@@ -77,14 +77,14 @@ result<void> check_settings(std::string_view schema,
 
 result<void> check_plan(const cx::Plan& plan) {
   const auto& publish = plan.publish();
-  return all({require(plan.what_case() != cx::Plan::WHAT_NOT_SET,
-                      "the plan is missing"),
-              check_text("comment", plan.comment()),
-              check_rules(plan.rules().rules()), check_version(publish.fresh()),
-              check_labels(publish.canary_labels()),
-              require(publish.make_default_after_mins() == 0
-                          || !publish.canary_labels().empty(),
-                      "make_default_after_mins is for a canary with labels")});
+  return all(
+      {require(plan.what_case() != cx::Plan::WHAT_NOT_SET,
+               "the plan is missing"),
+       check_text("comment", plan.comment()), check_rules(plan.rules().rules()),
+       check_version(publish.fresh()), check_labels(publish.canary_labels()),
+       require(publish.make_default_after_mins() == 0
+                   || !publish.canary_labels().empty(),
+               "make_default_after_mins requires a canary with labels")});
 }
 
 result<void> check_part_if_any(const char* what, std::string_view text) {
@@ -96,7 +96,7 @@ result<void> check_webhook_change(const cx::Webhook& hook) {
               require(!hook.url().empty(), "the webhook's URL is missing"),
               check_text("name", hook.name()), check_text("URL", hook.url()),
               require(hook.ByteSizeLong() <= 2 * limits::text_bytes_max,
-                      "a webhook has at most 8192 bytes")});
+                      "a webhook definition must not exceed 8192 bytes")});
 }
 
 result<void> check_body(const Change& change) {
@@ -119,7 +119,7 @@ result<void> check_body(const Change& change) {
     return all({check_text("comment", change.decide().comment()),
                 require(change.decide().to() >= cx::Proposal::APPROVED
                             && change.decide().to() <= cx::Proposal::EXECUTED,
-                        "no such decision")});
+                        "invalid proposal decision")});
   case Change::kPutTenant:
     return all({check_part("tenant", change.put_tenant().name()),
                 check_part_if_any("app", change.put_tenant().application())});

@@ -26,8 +26,9 @@ result<void> check_word(std::string_view what, std::string_view text,
     return fail(errc::invalid_argument, std::string(what) + " is missing");
   if (text.size() > bytes_max || !std::ranges::all_of(text, is_allowed))
     return fail(errc::invalid_argument,
-                std::string(what) + " has at most " + std::to_string(bytes_max)
-                    + " of letters, digits and the signs "
+                std::string(what) + " must have at most "
+                    + std::to_string(bytes_max)
+                    + " characters, using only letters, digits and "
                     + std::string(signs));
   if (text == "." || text == "..")
     return fail(errc::invalid_argument,
