@@ -278,8 +278,8 @@ void membership_state::let_groups_begin() {
       || !write_founders(*members))
     return;
   if (!parts_->context.cluster.load())
-    spdlog::warn(
-        "{}", beginning_->explain_founding(configured_members(parts_->options)));
+    spdlog::warn("{}", beginning_->explain_founding(
+                           configured_members(parts_->options)));
   parts_->context.first_members =
       std::make_shared<const raft::configuration>(*members);
   parts_->groups_may_begin();

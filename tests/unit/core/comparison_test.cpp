@@ -271,7 +271,8 @@ TEST_CASE("tables' sum: any other row, or place of a byte, is seen") {
   }
 }
 
-TEST_CASE("tables' sum: the wording of a remembered response is no difference") {
+TEST_CASE(
+    "tables' sum: the wording of a remembered response is no difference") {
   const auto sum = add_up({{{table_id::dedupe, "a"}, "it is not there"}});
   CHECK(add_up({{{table_id::dedupe, "a"}, "it does not exist"}}) == sum);
   CHECK(add_up({{{table_id::dedupe, "b"}, "it is not there"}}) != sum);
