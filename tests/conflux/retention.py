@@ -41,7 +41,7 @@ def a_collection_deletes_what_the_preview_names() -> None:
     assert preview == ok(node.ask("GET", path))
     assert preview["versions_to_be_deleted"] == [4, 2], preview
     assert {one["id"]: one["reason"] for one in preview["versions_to_be_kept"]} == {
-        6: "the latest version", 5: "within the count kept", 3: "in an open proposal",
+        6: "the latest version", 5: "within the retention count", 3: "in an open proposal",
         1: "in use by a release rule"}, preview
     cursor = ok(node.ask("GET", f"{path}?limit=3"))["pagination"]["next_cursor"]
     assert ok(node.ask("GET", f"{path}?cursor={cursor}"))["versions_to_be_deleted"] == [2]

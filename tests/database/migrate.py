@@ -42,7 +42,7 @@ def check_source(source: Database) -> None:
              ["extra config public/G/own: is only in Muster",
               "kept config public/G/app: is newer in Muster",
               "kept config public/G/twin: was deleted in Muster",
-              "kept role ROLE_ADMIN of bob: depends on what was not taken",
+              "kept role ROLE_ADMIN of bob: depends on a record that was not imported",
               "kept user bob: differs in Muster",
               "refused permission readers x all: action must be r, w or rw",
               "updated config dev/G/app"])

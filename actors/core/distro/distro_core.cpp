@@ -265,7 +265,7 @@ void distro_core::tick(steady_time now) {
     if (c.deadline <= now)
       late.push_back(id);
   for (const auto id : late)
-    end_call(id, {errc::unavailable, "the responsible node does not answer"});
+    end_call(id, {errc::unavailable, "the responsible node does not respond"});
   for (auto& [id, p] : peers_) {
     const auto lost = p.asks.expire(now);
     p.lost += lost;

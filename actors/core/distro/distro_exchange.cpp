@@ -63,7 +63,7 @@ void distro_core::unsent(node_id to, steady_time now) {
     if (c.to == to)
       lost.push_back(id);
   for (const auto id : lost)
-    end_call(id, {errc::unavailable, "the responsible node is not reached"});
+    end_call(id, {errc::unavailable, "the responsible node is unreachable"});
 }
 
 // -- comparison ---------------------------------------------------------------
@@ -332,7 +332,9 @@ std::uint64_t distro_core::call(node_id to, const client_call& call,
   const auto id = ++last_call_;
   if (calls_.size() >= settings_.calls_max) {
     output_.answers.push_back(
-        {id, {{errc::unavailable, "too many calls wait for other nodes"}}});
+        {id,
+         {{errc::unavailable,
+           "too many requests are waiting for other nodes"}}});
     return id;
   }
   calls_[id] = {to, now + settings_.call_timeout};
@@ -361,8 +363,8 @@ void distro_core::on_call(node_id from, const pb::DistroCall& m) {
     auto& out = *out_.direct(from, small).add_answers();
     out.set_id(m.id());
     out.set_code(static_cast<std::uint32_t>(errc::unavailable));
-    out.set_message(fits ? "the node cannot take calls now"
-                         : "a call that this version does not know");
+    out.set_message(fits ? "the node cannot accept requests now"
+                         : "this node's version does not support the request");
     return;
   }
   ++incoming_;

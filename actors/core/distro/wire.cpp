@@ -81,7 +81,7 @@ result<naming::publication_ptr> from_wire(const pb::DistroPublication& in) {
       || in.service().space().empty() || in.revision() == 0
       || in.revision() > revision_max || in.owner() == 0
       || in.health() > static_cast<std::uint32_t>(naming::beat_health::healed))
-    return fail(errc::invalid_argument, "no publication");
+    return fail(errc::invalid_argument, "malformed instance registration");
   auto out = std::make_shared<naming::publication>();
   out->service = std::make_shared<const service_key>(from_wire(in.service()));
   out->client_id = in.client_id();
@@ -93,7 +93,8 @@ result<naming::publication_ptr> from_wire(const pb::DistroPublication& in) {
   out->asked = in.asked();
   for (const auto& i : in.instances()) {
     if (i.port() > std::numeric_limits<std::uint16_t>::max())
-      return fail(errc::invalid_argument, "an instance's port is no port");
+      return fail(errc::invalid_argument,
+                  "an instance's port is greater than 65535");
     out->instances.push_back(from_wire(i));
   }
   return out;

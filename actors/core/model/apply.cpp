@@ -58,7 +58,8 @@ void remember(const std::string& key, const outcome& result,
 applied dispatch(const apply_step& step, const pb::Command& command) {
   if (auto done = domains::apply(step, command))
     return std::move(*done);
-  return step.refuse(errc::unimplemented, "command of an unknown kind");
+  return step.refuse(errc::unimplemented,
+                     "unknown command type; this node may need an upgrade");
 }
 
 } // namespace

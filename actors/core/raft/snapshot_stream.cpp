@@ -80,7 +80,8 @@ result<void> snapshot_sink::fill(state_store::importer& to) {
     return {};
   for (const auto& row : rows->rows()) {
     if (row.table() > std::numeric_limits<std::uint8_t>::max())
-      return fail(errc::invalid_argument, "a row of a table that cannot be");
+      return fail(errc::invalid_argument,
+                  "a snapshot row has an invalid table ID");
     const auto table = table_id{static_cast<std::uint8_t>(row.table())};
     if (auto added = to.add(table, row.key(), row.value()); !added)
       return added;

@@ -15,42 +15,42 @@ namespace {
 constexpr std::string_view own_types =
     R"sdl("A config is named by its id, or by its key: tenant/app/env/name."
 type Query {
-  "What a client with these labels gets."
+  "Returns the version that a client with these labels receives."
   fetch(key: String!, labels: Labels): Fetched
   config(id: ID, key: String): Config
   configs(tenant: String, app: String, env: String, cursor: String, limit: Int): ConfigPage
   version(id: ID, key: String, versionId: Int!): Version
-  "The newest first, without content."
+  "Lists versions, newest first, without content."
   versions(id: ID, key: String, cursor: String, limit: Int): VersionPage
   releases(id: ID, key: String): Releases
-  "Which rule and version a client with these labels gets."
+  "Returns the rule and version that apply to a client with these labels."
   resolve(id: ID, key: String, labels: Labels): Resolved
   proposal(id: ID!): Proposal
   proposals(tenant: String, status: ProposalStatus, configId: ID, cursor: String, limit: Int): ProposalPage
 }
 
-"They run in order, each on its own: one that fails does not stop the next."
+"Mutations run in order and independently: a failure does not stop the next."
 type Mutation {
-  "Makes version 1 and releases it."
+  "Creates version 1 and releases it."
   createConfig(
     key: String!, content: String!, contentEncoding: String, format: String,
     description: String, encryption: EncryptionInput, schema: String,
     retentionPolicy: RetentionInput, approvalSettings: ApprovalInput
   ): Config
-  "What is left out stays; null removes it."
+  "Omitted fields are unchanged; null removes a field."
   updateConfig(
     id: ID, key: String, schema: String, retentionPolicy: RetentionInput,
     approvalSettings: ApprovalInput
   ): Config
   deleteConfig(id: ID, key: String): Done
-  "Releases nothing."
+  "Creates a version without releasing it."
   createVersion(
     id: ID, key: String, content: String!, contentEncoding: String, format: String,
     description: String, encryption: EncryptionInput, validateOnly: Boolean
   ): VersionMade
   "Replaces all rules."
   setReleases(id: ID, key: String, releases: [RuleInput!]!, comment: String, ifRevision: ID): Released
-  "Releases a new content, or a version that is there."
+  "Releases new content or an existing version."
   publish(
     id: ID, key: String, content: String, contentEncoding: String, format: String,
     description: String, encryption: EncryptionInput, versionId: Int,
@@ -65,7 +65,7 @@ type Mutation {
   cancel(id: ID!, comment: String): Proposal
 }
 
-"An object of names and texts. Names with a dash or a dot need a variable."
+"An object with string values. Names with a dash or a dot need a variable."
 scalar Labels
 
 enum StrategyType { STABLE CANARY }
@@ -87,7 +87,7 @@ type Fetched {
   versionId: Int!
   format: String!
   content: String!
-  "text, or base64 for bytes that are no UTF-8"
+  "text, or base64 for content that is not UTF-8"
   contentEncoding: String!
   contentHash: String!
   rule: Rule!
@@ -126,7 +126,7 @@ type Version {
   createdAt: String!
 }
 
-"With a proposalId nothing was released: it waits for approval."
+"If proposalId is set, the release is waiting for approval."
 type Released {
   message: String
   configId: ID

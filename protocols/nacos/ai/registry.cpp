@@ -266,7 +266,7 @@ awaitable<void> put_agent(const session& s, agent::release given,
   for (attempts tries;; tries.next()) {
     const auto found = co_await find_agent(s, action::write, name);
     if (mode == put_mode::create && !found.index.empty())
-      reject(fault::conflict, "agent " + ticked(name) + " exists already");
+      reject(fault::conflict, "agent " + ticked(name) + " already exists");
     if (mode == put_mode::update && found.index.empty())
       reject_agent(name);
     if (mode == put_mode::release && has_version(found, version))

@@ -117,7 +117,7 @@ TEST_CASE_FIXTURE(guarded_door, "what was decided by an old book is not done") {
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})").status == 200);
   book = before;
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})")
-            .body.contains("changed meanwhile"));
+            .body.contains("was modified concurrently"));
   CHECK(changed.rows().empty());
 }
 

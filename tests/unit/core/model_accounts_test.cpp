@@ -225,7 +225,8 @@ TEST_CASE_FIXTURE(account_tables, "accounts: whose password is kept elsewhere "
   apply(user_adopt("bob", "ldap"));
   const auto done = apply(user_put("bob", update));
   CHECK(done.result.code == errc::failed_precondition);
-  CHECK(done.result.message == "the password of user 'bob' is kept by 'ldap'!");
+  CHECK(done.result.message
+        == "the password of user 'bob' is managed by 'ldap'!");
   CHECK(user("bob").password_hash().empty());
   // That ends the tokens.
   CHECK(apply(user_put("bob", update, "")).result.code == errc::ok);
@@ -258,9 +259,10 @@ TEST_CASE_FIXTURE(account_tables,
     return std::pair{done.result.code, done.result.message};
   };
   CHECK(refusal(user_adopt("nacos", "ldap", {"ROLE_ADMIN"}))
-        == std::pair{errc::already_exists,
-                     std::string("user 'nacos' already exist, and is not of "
-                                 "'ldap'!")});
+        == std::pair{
+            errc::already_exists,
+            std::string("user 'nacos' already exists and does not come from "
+                        "'ldap'!")});
   CHECK(refusal(user_adopt("bob", "oidc:x")).first == errc::already_exists);
   CHECK(refusal(user_adopt("eve", "ldap", {}, {}, true))
         == std::pair{errc::not_found, std::string("user eve not exist!")});
@@ -318,7 +320,7 @@ TEST_CASE("accounts: names have a length, and actions are three") {
   CHECK(fault(user_adopt("x", "ldap", {"a", "b"}, {"b"})).empty());
   CHECK(fault(user_adopt("x", "ldap", {""})) == "role is missing");
   CHECK(fault(user_adopt("x", "ldap", {"a"}, {"b"}))
-        == "role 'b' is none that the source decides on");
+        == "role 'b' is not managed by the identity provider");
   CHECK(fault(user_adopt("x", "ldap", names(257, "a")))
         == "more than 256 roles");
 }

@@ -113,7 +113,7 @@ TEST_CASE("check: a comparison has voters, and no name") {
   CHECK(model::check_command(command));
   // Nodes that do not know it would remember another outcome.
   command.set_sequence(1);
-  refused(command, "a comparison is not repeated");
+  refused(command, "a replica comparison must not have a sequence number");
 }
 
 TEST_CASE("check: texts are looked at wherever they stand") {

@@ -171,7 +171,7 @@ TEST_CASE("directory: nobody becomes a user of this server by its name") {
   REQUIRE_FALSE(refused);
   CHECK(refused.error().code == errc::unauthenticated);
   CHECK(refused.error().message
-        == "user 'LDAP_ann' already exist, and is not of 'ldap'!");
+        == "user 'LDAP_ann' already exists and does not come from 'ldap'!");
 }
 
 TEST_CASE("directory: wrong passwords are counted, also while it is away") {

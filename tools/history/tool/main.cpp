@@ -78,7 +78,7 @@ bool read_all(const std::vector<std::string>& files, by_key& out) {
 
 void show_violation(const std::string& key, const std::vector<operation>& all,
                     const bounds& within) {
-  std::printf("FAIL: %s is not linearizable; these alone cannot be:\n",
+  std::printf("FAIL: %s is not linearizable; these operations conflict:\n",
               key.c_str());
   const auto core = offending(all, within);
   for (const auto& each : core)
@@ -102,7 +102,7 @@ void check(const std::string& key, const std::vector<operation>& all,
   case verdict::undecided:
     ++sum.undecided;
     std::printf("FAIL: %s: undecided, %zu operations are too many for the "
-                "bounds\n",
+                "search limits\n",
                 key.c_str(), all.size());
   }
 }

@@ -30,8 +30,8 @@ void add_tls(CLI::App& app, action& chosen) {
   auto* tls = app.add_subcommand("tls", "Create TLS certificates for nodes");
   tls->require_subcommand(1);
   auto* command = tls->add_subcommand(
-      "init", "Create a certificate and key for each node, and a CA if there "
-              "is none yet");
+      "init", "Create a certificate and key for each node, and a CA if none "
+              "exists");
   const auto wanted = std::make_shared<tls_request>();
   command->add_option("--dir", wanted->directory, "Directory for the files")
       ->required();

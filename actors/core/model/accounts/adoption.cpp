@@ -8,9 +8,10 @@ result<void> check_adoption(const pb::UserAdopt& command,
     return fail(errc::not_found, "user " + command.name() + " not exist!");
   // Else whoever could choose their name there would become somebody here.
   if (source != nullptr && *source != command.source())
-    return fail(errc::already_exists, "user '" + command.name()
-                                          + "' already exist, and is not of '"
-                                          + command.source() + "'!");
+    return fail(errc::already_exists,
+                "user '" + command.name()
+                    + "' already exists and does not come from '"
+                    + command.source() + "'!");
   return {};
 }
 

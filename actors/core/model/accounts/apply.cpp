@@ -73,7 +73,7 @@ applied account_domain::apply(const apply_step& step,
   // By it the user could log in when the source no longer lets them.
   if (!command.password_hash().empty() && !record->source().empty())
     return step.refuse(errc::failed_precondition,
-                       "the password of user '" + name + "' is kept by '"
+                       "the password of user '" + name + "' is managed by '"
                            + record->source() + "'!");
   if (is_first_admin)
     give_role(step, binding_key(admin_role, name));

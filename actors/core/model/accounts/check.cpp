@@ -51,7 +51,8 @@ result<void> check_permission(const Command& command) {
 
 result<void> account_domain::check(const pb::UserPut& command) {
   if (!pb::UserPut::Mode_IsValid(command.mode()))
-    return fail(errc::invalid_argument, "unknown way to put a user");
+    return fail(errc::invalid_argument,
+                "unknown mode for creating or updating a user");
   if (auto fine = check_user(command.name()); !fine)
     return fine;
   if (command.mode() == pb::UserPut::FIRST_ADMIN
@@ -112,7 +113,8 @@ result<void> account_domain::check(const pb::UserAdopt& command) {
   for (const auto& role : command.roles())
     if (std::ranges::find(managed, role) == managed.end())
       return fail(errc::invalid_argument,
-                  "role '" + role + "' is none that the source decides on");
+                  "role '" + role
+                      + "' is not managed by the identity provider");
   return {};
 }
 

@@ -48,7 +48,9 @@ applied change_documents(const apply_step& step,
                          const pb::DocumentChange& what) {
   for (const auto& guard : what.guards())
     if (!holds(step.state, guard))
-      return step.refuse(errc::aborted, guard.kind() + " changed meanwhile");
+      return step.refuse(errc::aborted,
+                         guard.kind()
+                             + " was modified concurrently; try again");
   for (const auto& each : what.writes())
     if (!each.session().empty()
         && !step.state.get(session_table::id, each.session()))

@@ -26,7 +26,9 @@ applied apply_batch(const apply_step& step, const pb::CatalogBatch& batch) {
   auto out = step.done(0, false);
   for (const auto& each : batch.changes()) {
     if (each.has_txn() || each.has_restore() || each.has_batch())
-      return step.refuse(errc::invalid_argument, "no change for a batch");
+      return step.refuse(
+          errc::invalid_argument,
+          "a batch cannot contain a transaction, a restore or another batch");
     out = apply_change({step.time_ms, step.partition, step.index, draft}, each);
     if (out.result.code != errc::ok)
       return out;
@@ -69,7 +71,7 @@ applied apply_change(const apply_step& step, const pb::CatalogChange& change) {
   case pb::CatalogChange::kRestore:
     return catalog::restore(step, change.restore());
   default:
-    return step.refuse(errc::unimplemented, "change of an unknown kind");
+    return step.refuse(errc::unimplemented, "unknown change type");
   }
 }
 
@@ -87,7 +89,7 @@ applied catalog_domain::apply(const apply_step& step,
                               const std::string& change) {
   pb::CatalogChange parsed;
   if (!parsed.ParseFromString(change))
-    return step.refuse(errc::invalid_argument, "no change of the catalog");
+    return step.refuse(errc::invalid_argument, "malformed catalog change");
   if (step.index.value % forget_every == 0)
     catalog::forget_old_keys(step);
   return apply_change(step, parsed);

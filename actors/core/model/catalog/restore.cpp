@@ -54,7 +54,9 @@ void put(const apply_step& step, const std::string& key,
 
 applied restore(const apply_step& step, const pb::CatalogImage& image) {
   if (!is_whole(image))
-    return step.refuse(errc::invalid_argument, "the snapshot lacks a node");
+    return step.refuse(
+        errc::invalid_argument,
+        "the snapshot refers to a node that it does not contain");
   erase_all(step);
   for (const auto& each : image.hosts())
     put<host_table>(step, key_codec::encode(lower(each.name())), each);

@@ -51,7 +51,8 @@ void end(const apply_step& step, const std::string& id,
 
 applied create_session(const apply_step& step, const pb::SessionCreate& what) {
   if (session_table::get(step.state, what.id()))
-    return step.refuse(errc::already_exists, "there is such a session");
+    return step.refuse(errc::already_exists,
+                       "a session with this ID already exists");
   if (auto why = missing_need(step.state, what.record()))
     return step.refuse(errc::failed_precondition, std::move(*why));
   auto record = what.record();

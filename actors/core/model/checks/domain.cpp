@@ -33,7 +33,7 @@ applied apply_by_hand(const apply_step& step,
                       const pb::HealthVerdict& verdict) {
   auto record = instance_table::get(step.state, row_of(verdict));
   if (!record)
-    return step.refuse(errc::not_found, "there is no such persistent instance");
+    return step.refuse(errc::not_found, "persistent instance not found");
   set_health(step, verdict, *record);
   auto out = step.done(0, true);
   step.tell(out, service_changed{to_service_key(verdict.key())});
@@ -43,7 +43,7 @@ applied apply_by_hand(const apply_step& step,
 applied apply_probed(const apply_step& step, const pb::ChecksChange& command) {
   if (const auto set = switches_in(step.state);
       set.has_checks() && !set.checks())
-    return step.refuse(errc::failed_precondition, "checks are switched off");
+    return step.refuse(errc::failed_precondition, "health checks are disabled");
   std::set<service_key> changed;
   for (const auto& verdict : command.probed()) {
     auto record = instance_table::get(step.state, row_of(verdict));
@@ -75,9 +75,12 @@ result<void> checks_domain::check(const pb::ChecksChange& command) {
   const std::array given{!command.probed().empty(), command.has_by_hand(),
                          command.has_switches()};
   if (std::ranges::count(given, true) != 1)
-    return fail(errc::invalid_argument, "either verdicts or switches");
+    return fail(
+        errc::invalid_argument,
+        "the command must contain either health check results or switches");
   if (command.probed_size() > verdicts_max)
-    return fail(errc::invalid_argument, "too many verdicts");
+    return fail(errc::invalid_argument,
+                "too many health check results in one command");
   return {};
 }
 

@@ -50,7 +50,8 @@ applied keep(const apply_step& step, pb::MembershipRecord& record) {
 }
 
 applied no_cluster(const apply_step& step) {
-  return step.refuse(errc::failed_precondition, "nobody has entered yet");
+  return step.refuse(errc::failed_precondition,
+                     "the cluster has not formed yet; try again later");
 }
 
 } // namespace
@@ -66,12 +67,13 @@ applied cluster_domain::apply(const apply_step& step,
   auto* known = find(*record, command.node());
   if (!known)
     return step.refuse(errc::failed_precondition,
-                       "the node is no member of this cluster");
+                       "the node is not a member of this cluster");
   if (known->incarnation().empty())
     known->set_incarnation(command.incarnation());
   else if (known->incarnation() != command.incarnation())
-    return step.refuse(errc::failed_precondition,
-                       "the member is known with another data directory");
+    return step.refuse(
+        errc::failed_precondition,
+        "the member joined the cluster with a different data directory");
   else if (to_bytes(known->address()) == to_bytes(command.address()))
     return step.done(0, true);
   *known->mutable_address() = command.address();
@@ -86,8 +88,9 @@ applied cluster_domain::apply(const apply_step& step,
   auto* known = find(*record, command.member().node());
   if (!known) {
     if (record->members_size() >= members_max)
-      return step.refuse(errc::resource_exhausted,
-                         "the cluster has as many members as it may");
+      return step.refuse(
+          errc::resource_exhausted,
+          "the cluster already has the maximum number of members");
     add_member(*record, command.member().node(), command.member().address(),
                false);
     return keep(step, *record);
@@ -98,8 +101,8 @@ applied cluster_domain::apply(const apply_step& step,
     return keep(step, *record);
   case pb::MemberRecord::LEAVING:
     return step.refuse(errc::failed_precondition,
-                       "the member is being removed: add it again once that "
-                       "is over");
+                       "the member is being removed; add it again after the "
+                       "removal has finished");
   default:
     return step.done(0, true);
   }
@@ -112,7 +115,8 @@ applied cluster_domain::apply(const apply_step& step,
     return no_cluster(step);
   auto* known = find(*record, command.node());
   if (!known)
-    return step.refuse(errc::not_found, "it is no member of this cluster");
+    return step.refuse(errc::not_found,
+                       "the node is not a member of this cluster");
   if (command.kind() == pb::MemberChange::FORGET) {
     if (known->state() != pb::MemberRecord::LEAVING)
       return step.refuse(errc::failed_precondition,
@@ -127,8 +131,9 @@ applied cluster_domain::apply(const apply_step& step,
   if (known->state() >= wanted)
     return step.done(0, true);
   if (is_last(*record, command.node()))
-    return step.refuse(errc::failed_precondition,
-                       "no other member would be there to take over");
+    return step.refuse(
+        errc::failed_precondition,
+        "no other active member could take over; add a member first");
   known->set_state(wanted);
   return keep(step, *record);
 }

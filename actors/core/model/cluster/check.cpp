@@ -31,14 +31,15 @@ result<void> cluster_domain::check(const pb::MemberAdd& command) {
 
 result<void> cluster_domain::check(const pb::MemberChange& command) {
   if (!pb::MemberChange::Kind_IsValid(command.kind()))
-    return fail(errc::invalid_argument, "unknown kind of change");
+    return fail(errc::invalid_argument, "unknown membership change type");
   return command.node() == 0 ? missing("node") : result<void>{};
 }
 
 result<void> cluster_domain::check(const pb::CompareTables& command,
                                    const pb::Command& whole) {
   if (whole.sequence() != 0)
-    return fail(errc::invalid_argument, "a comparison is not repeated");
+    return fail(errc::invalid_argument,
+                "a replica comparison must not have a sequence number");
   return command.voters().empty() ? missing("voters") : result<void>{};
 }
 

@@ -107,11 +107,11 @@ applied change_part(const apply_step& step, const pb::ConfigChange& change) {
               });
   if (!existed && count > part.parts_max())
     return step.refuse(errc::out_of_range,
-                       "too many parts, over "
+                       "too many parts; the limit is "
                            + std::to_string(part.parts_max()));
   if (part.has_content() && whole.size() > part.whole_bytes_max())
     return step.refuse(errc::out_of_range,
-                       "the parts together are over "
+                       "the total size of the parts exceeds "
                            + std::to_string(part.whole_bytes_max()) + " bytes");
   draft.write_to(step.state);
   if (count == 0)
@@ -304,20 +304,21 @@ private:
   void visit_changes(std::uint64_t upto, std::uint64_t after,
                      const Visitor& visit) {
     const auto end = history_key(config_, after);
-    state_.scan(table_id::history, history_key(config_, upto),
-                [&](std::string_view key, std::string_view value) {
-                  if (key >= end)
-                    return false;
-                  if (portion_.is_used_up()) {
-                    answer_.set_refusal(
-                        "too much history lies in between: list it instead");
-                    return false;
-                  }
-                  // Large contents count for less: it cannot be asked to go on.
-                  portion_.count(value.size() / 16);
-                  auto row = history_table::parse(value);
-                  return visit(row);
-                });
+    state_.scan(
+        table_id::history, history_key(config_, upto),
+        [&](std::string_view key, std::string_view value) {
+          if (key >= end)
+            return false;
+          if (portion_.is_used_up()) {
+            answer_.set_refusal(
+                "too many history entries to search; list the history instead");
+            return false;
+          }
+          // Large contents count for less: it cannot be asked to go on.
+          portion_.count(value.size() / 16);
+          auto row = history_table::parse(value);
+          return visit(row);
+        });
   }
 
   const state_reader& state_;
@@ -334,7 +335,7 @@ result<void> config_admin_domain::check(const pb::ConfigChange& command) {
     const auto is_key = [](const auto& key) { return nid_in(key).has_value(); };
     return std::ranges::all_of(command.excess().keys(), is_key)
                ? result<void>{}
-               : missing("key of a row of history");
+               : missing("key of the history entry");
   }
   if (command.has_capacity())
     return {};
@@ -357,7 +358,7 @@ applied config_admin_domain::apply(const apply_step& step,
   case pb::ConfigChange::WHAT_NOT_SET:
     break;
   }
-  return step.refuse(errc::unimplemented, "change of an unknown kind");
+  return step.refuse(errc::unimplemented, "unknown change type");
 }
 
 void config_admin_domain::query(const state_reader& state, const question& what,
@@ -386,7 +387,7 @@ void config_admin_domain::query(const state_reader& state, const question& what,
       *answer.add_rows()->mutable_group_capacity() = std::move(*found);
     return;
   default:
-    return answer.set_refusal("a question of an unknown kind");
+    return answer.set_refusal("unknown query type");
   }
 }
 

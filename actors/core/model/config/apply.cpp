@@ -58,7 +58,8 @@ applied config_domain::apply(const apply_step& step,
       return step.refuse(errc::failed_precondition, manager->refusal);
   if (stored && !command.cas_md5().empty()
       && command.cas_md5() != stored->md5())
-    return step.refuse(errc::aborted, "the stored md5 is another one");
+    return step.refuse(errc::aborted,
+                       "the config has changed: its MD5 does not match casMd5");
   auto record = to_record(step, command, stored ? &*stored : nullptr);
   // Without a formal version nothing says whether there are grays.
   loaded_grays grays;

@@ -95,7 +95,9 @@ applied config_value_domain::apply(const apply_step& step,
     return step.done(0, false);
   if (command.has_revision()
       && command.revision() != (was ? was->revision() : 0))
-    return step.refuse(errc::aborted, "the stored revision is another one");
+    return step.refuse(
+        errc::aborted,
+        "the config has changed: its revision is not the expected one");
   if (!command.has_content())
     return config_domain::apply(step, removal_of(command));
   if (was && was->content() == command.content())

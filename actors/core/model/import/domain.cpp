@@ -130,7 +130,7 @@ verdict compare(const state_reader& state, const imported& one) {
         state.get(imports::table_of(one.what_case()), imports::key_of(one))
             .has_value());
   default:
-    return make_verdict(verdict::REFUSED, "record of an unknown kind");
+    return make_verdict(verdict::REFUSED, "unknown record type");
   }
 }
 
@@ -141,7 +141,8 @@ bool writes(const verdict& said) {
 verdict judge(const state_reader& state, const imported& one) {
   auto said = compare(state, one);
   if (writes(said) && one.policy() == imported::COMPARE_ONLY)
-    return make_verdict(verdict::KEPT, "depends on what was not taken");
+    return make_verdict(verdict::KEPT,
+                        "depends on a record that was not imported");
   if (writes(said) && (one.has_config() || one.has_gray()))
     if (const auto* manager = manager_of(state, key_of(one.key())))
       return make_verdict(verdict::KEPT,
@@ -273,7 +274,7 @@ applied import_domain::apply(const apply_step& step, const std::string& bytes) {
   // Not in `judge`: in a dry run the user was not added before.
   if (writes(said) && one.has_role()
       && !step.state.get(table_id::user, key_codec::encode(one.role().user())))
-    said = make_verdict(verdict::REFUSED, "there is no such user");
+    said = make_verdict(verdict::REFUSED, "the user does not exist");
   auto out = step.done(0, said.kind() != verdict::ADDED);
   out.result.data = to_bytes(said);
   if (writes(said))

@@ -41,7 +41,7 @@ bool belongs_to_config(const record& one) {
 /// With a wrong digest listeners would be told of a change for ever.
 result<void> check_digest(const auto& version) {
   if (version.md5() != plain_md5_hex(version.content()))
-    return fail(errc::invalid_argument, "md5 is not that of the content");
+    return fail(errc::invalid_argument, "md5 does not match the content");
   return {};
 }
 
@@ -103,7 +103,8 @@ result<void> check_key(const record& one) {
   if ((one.has_gray() || one.has_space()) && one.name().empty())
     return missing("name");
   if (one.has_space() && one.name() == public_namespace)
-    return fail(errc::invalid_argument, "the namespace public has no record");
+    return fail(errc::invalid_argument,
+                "the namespace public is built in and cannot be imported");
   if (one.has_role())
     return account_domain::check(one.role());
   if (one.has_permission())
@@ -120,7 +121,7 @@ result<void> check_key(const record& one) {
 result<void> check(const record& one) {
   if (one.what_case() == record::WHAT_NOT_SET
       || !record::Policy_IsValid(one.policy()))
-    return fail(errc::invalid_argument, "record of an unknown kind");
+    return fail(errc::invalid_argument, "unknown record type");
   if (auto fine = check_key(one); !fine)
     return fine;
   if (auto fine = model::check_texts(one); !fine)

@@ -99,13 +99,13 @@ applied sweep(const apply_step& step, const LockChange& change) {
 result<void> lock_domain::check(const LockChange& change) {
   const auto kind = change.kind();
   if (!LockChange::Kind_IsValid(kind))
-    return missing("kind of the change of a lock");
+    return missing("lock operation");
   if (kind != LockChange::SWEEP && change.space().empty())
     return missing("namespace");
   for (const auto* name : {&change.space(), &change.key(), &change.owner()})
     if (name->size() > name_bytes_max || !is_utf8(*name))
       return fail(errc::invalid_argument,
-                  "namespace, key and owner of a lock are UTF-8 of at most "
+                  "a lock's namespace, key and owner must be UTF-8 of at most "
                       + std::to_string(name_bytes_max) + " bytes");
   if ((kind == LockChange::RENEW || kind == LockChange::RELEASE)
       && change.owner().empty() && change.fence() == 0)
@@ -123,7 +123,8 @@ applied lock_domain::apply(const apply_step& step, const LockChange& change) {
       return not_done(step, was);
     if (count_held(step.state) >= held_max)
       return step.refuse(errc::resource_exhausted,
-                         std::to_string(held_max) + " locks are held already");
+                         std::to_string(held_max)
+                             + " locks are already held, which is the limit");
     return hold(step, key, granted(step, change), was);
   }
   if (!was || (change.kind() != LockChange::BREAK && !is_holder(change, *was)))

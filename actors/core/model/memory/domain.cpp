@@ -83,7 +83,7 @@ applied consume(const apply_step& step, const Consumed& consumed) {
       encode(through.topic(), static_cast<std::uint64_t>(through.partition()));
   const auto was = position_table::get(step.state, key);
   if (was && was->epoch() > through.epoch())
-    return step.refuse(errc::aborted, "the topic was made anew meanwhile");
+    return step.refuse(errc::aborted, "the topic has been recreated");
   const bool goes_on = was && was->epoch() == through.epoch();
   std::uint64_t count = 0;
   for (const auto& item : consumed.records()) {
@@ -174,7 +174,7 @@ applied append(const apply_step& step, const Append& what) {
       && count_of(step.state, stream_count::id, "all") >= bounds::streams_max)
     return step.refuse(errc::resource_exhausted,
                        "the shard has " + std::to_string(bounds::streams_max)
-                           + " topics already");
+                           + " topics, which is the limit");
   step.state.put(entry_table::id, encode(topic, offset), entry);
   stream.set_end(offset + 1);
   stream.set_bytes(stream.bytes() + entry.size());
@@ -204,11 +204,12 @@ applied take_turn(const apply_step& step, const Turn& turn) {
   if (!was && !make_room_for_group(step, turn.topic()))
     return step.refuse(errc::resource_exhausted,
                        "the stream has " + std::to_string(bounds::groups_max)
-                           + " groups already");
+                           + " groups, which is the limit");
   auto group = was.value_or(Group{});
   if (group.member() != turn.member()
       && !bounds::is_turn_free(group, step.time_ms))
-    return step.refuse(errc::aborted, "another member has the turn");
+    return step.refuse(errc::aborted,
+                       "another member of the group holds the lease");
   group.set_next(std::max(group.next(), turn.next()));
   group.set_member(turn.leaves() ? 0 : turn.member());
   group.set_seen_ms(step.time_ms);
@@ -254,7 +255,7 @@ result<void> memory_domain::check(const Change& change) {
   case Change::WHAT_NOT_SET:
     break;
   }
-  return missing("kind of the change of a shard");
+  return missing("shard operation");
 }
 
 applied memory_domain::apply(const apply_step& step, const Change& change) {
@@ -270,7 +271,7 @@ applied memory_domain::apply(const apply_step& step, const Change& change) {
   case Change::WHAT_NOT_SET:
     break;
   }
-  return step.refuse(errc::unimplemented, "no such change of a shard");
+  return step.refuse(errc::unimplemented, "unknown shard operation");
 }
 
 void memory_domain::query(const state_reader& state, const Read& what,

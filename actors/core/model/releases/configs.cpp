@@ -187,7 +187,7 @@ result<void> create(work& on, const cx::Change::Create& what) {
   if (on.state.get(configs::id, key_of(name)))
     return fail(errc::already_exists, "config " + name.tenant() + "/"
                                           + name.app() + "/" + name.env() + "/"
-                                          + name.name() + " exists already");
+                                          + name.name() + " already exists");
   if (const auto quota = tenant->quotas().configs();
       quota != 0 && tenant->configs() >= quota)
     return over_quota(errc::resource_exhausted, *tenant, quota, " configs");
@@ -230,8 +230,9 @@ result<void> act(work& on, const cx::Change::Act& what) {
     return std::unexpected(it.error());
   if (what.has_if_revision()
       && what.if_revision() != it->config.release_revision())
-    return fail(errc::aborted, "the rules have changed: their revision is "
-                                   + to_string(it->config.release_revision()));
+    return fail(errc::aborted,
+                "the rules have changed: the current revision is "
+                    + to_string(it->config.release_revision()));
   auto plan = what.plan();
   if (plan.publish().has_fresh()) {
     auto& publish = *plan.mutable_publish();
@@ -287,9 +288,10 @@ result<void> remove(work& on, std::uint64_t id) {
     return std::unexpected(it.error());
   // Deleting it and making it anew would release without approval.
   if (it->config.approval().is_required())
-    return fail(errc::failed_precondition,
-                "config " + to_string(id)
-                    + " needs approval: turn that off to delete it");
+    return fail(
+        errc::failed_precondition,
+        "config " + to_string(id)
+            + " requires approval; disable approval before deleting it");
   for (auto page = versions::read(on.state, encode(id), {}, SIZE_MAX);
        const auto& [_, row] : page.rows)
     erase_version(on, *it, row);

@@ -128,7 +128,7 @@ result<void> check_body(const Change& change) {
   case Change::kRewrap:
     return check_envelope(change.rewrap().envelope());
   case Change::WHAT_NOT_SET:
-    return missing("kind of the change");
+    return missing("change type");
   default:
     return {};
   }
@@ -140,7 +140,7 @@ result<void> put_tenant(work& on, const Change::PutTenant& what) {
   const auto was = tenants::get(on.state, encode(what.name()));
   if (was && what.is_new())
     return fail(errc::already_exists,
-                "tenant " + what.name() + " exists already");
+                "tenant " + what.name() + " already exists");
   if (!was && !what.is_new())
     return fail(errc::not_found, "there is no tenant " + what.name());
   auto& row = *on.out.mutable_tenant() = was.value_or(cx::Tenant{});
@@ -255,7 +255,7 @@ result<void> dispatch(work& on, const Change& change) {
   case Change::WHAT_NOT_SET:
     break;
   }
-  return fail(errc::unimplemented, "change of an unknown kind");
+  return fail(errc::unimplemented, "unknown change type");
 }
 
 /// A refusal is not remembered: it did nothing that could be done twice.

@@ -172,10 +172,12 @@ result<void> release_mirror_domain::check(const pb::conflux::Mirror& mirror) {
   };
   if (!is_utf8(mirror.actor()) || !is_text(mirror.formal())
       || !std::all_of(mirror.grays().begin(), mirror.grays().end(), is_gray))
-    return fail(errc::invalid_argument, "a text of the mirror is not UTF-8");
+    return fail(errc::invalid_argument,
+                "the Nacos mirror contains text that is not UTF-8");
   if (std::cmp_greater(mirror.gray_places(), releases::rules_max)
       || std::cmp_greater(mirror.grays_size(), mirror.gray_places()))
-    return fail(errc::invalid_argument, "the mirror has too many grays");
+    return fail(errc::invalid_argument,
+                "the Nacos mirror has too many gray versions");
   return releases::check_name(name);
 }
 
@@ -191,7 +193,9 @@ applied release_mirror_domain::apply(const apply_step& step,
   const bool is_foreign = write.is_foreign();
   if (!is_foreign
       && count_grays(step.state, write.key()) > mirror.gray_places())
-    return step.refuse(errc::out_of_range, "there are more grays than places");
+    return step.refuse(
+        errc::out_of_range,
+        "the Nacos config has more gray versions than this update can replace");
   write.note(mirror.revision());
   if (is_foreign)
     return done_with(step, releases::name_is_taken);

@@ -97,7 +97,8 @@ std::string_view kept_by(const cx::Retention& policy, std::uint64_t newer,
     if (!keeps && policy.needs_all())
       return {};
     if (keeps && why.empty())
-      why = rule.is_days() ? "within the days kept" : "within the count kept";
+      why = rule.is_days() ? "within the retention period"
+                           : "within the retention count";
   }
   return why;
 }

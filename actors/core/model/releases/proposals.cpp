@@ -93,11 +93,12 @@ result<void> check_decision(const work& on, const Proposal& row,
     return {};
   const bool is_proposer = on.actor == row.proposer();
   if (to == Proposal::APPROVED && is_proposer)
-    return fail(errc::permission_denied,
-                "a proposal is approved by somebody else than its proposer");
+    return fail(
+        errc::permission_denied,
+        "a proposal must be approved by someone other than its proposer");
   if (to == Proposal::CANCELED && !is_proposer)
     return fail(errc::permission_denied,
-                "only its proposer cancels a proposal: reject it");
+                "only the proposer can cancel a proposal; reject it instead");
   return {};
 }
 
@@ -120,7 +121,7 @@ result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
     return fail(errc::resource_exhausted,
                 "config " + to_string(config.id()) + " has "
                     + to_string(limits::open_proposals_max)
-                    + " open proposals already");
+                    + " open proposals, which is the limit");
   forget_ended(on);
   auto& row = *on.out.mutable_proposal();
   row.set_id(on.draw("proposal"));
@@ -135,8 +136,9 @@ result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
   for (const auto& hook : who_hears(on.state, row))
     if (owed_to(on.state, hook.id()).size() >= limits::deliveries_max)
       return fail(errc::resource_exhausted,
-                  "webhook " + to_string(hook.id()) + " is owed "
-                      + to_string(limits::deliveries_max) + " calls already");
+                  "webhook " + to_string(hook.id()) + " already has "
+                      + to_string(limits::deliveries_max)
+                      + " pending deliveries; check that its URL is reachable");
   move_to(on, row, Proposal::PENDING, row.plan().comment());
   return {};
 }
