@@ -92,7 +92,10 @@ boost::asio::awaitable<void> unary_exchange::handle_large() {
   std::function<boost::asio::awaitable<void>()> task =
       [this]() -> boost::asio::awaitable<void> {
     result<std::string_view> whole = request_;
-    if (reader_.is_compressed())
+    // A write that its client has given up must not replace a later one.
+    if (over_)
+      whole = muster::fail(errc::deadline_exceeded, "deadline exceeded");
+    else if (reader_.is_compressed())
       whole = reader_.decompress(request_, core_->settings.message_bytes_max);
     if (!whole)
       co_return handle(std::unexpected(whole.error()));

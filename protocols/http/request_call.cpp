@@ -10,6 +10,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/offload.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/requests/params.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/requests/response_writer.hpp"
@@ -281,6 +282,10 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
   response made;
   if (runs_on_io_thread(row, asked)) {
     made = co_await row.call(context);
+  } else if (const auto most = core.settings.limits.requests_max;
+             core.in_work() > most - most / 4) {
+    // The last quarter is kept for heartbeats and health checks.
+    refuse(refusal_kind::busy, common::workers_overloaded().message);
   } else {
     auto done = co_await in_worker.emplace(context).run();
     if (done)

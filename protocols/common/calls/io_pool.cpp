@@ -1,6 +1,7 @@
 #include "protocols/common/calls/io_pool.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <deque>
 #include <exception>
@@ -27,13 +28,18 @@ namespace {
 /// The worker loops of a pool, which are a second pool. Any thread.
 class worker_loops {
 public:
+  struct load {
+    permits tasks{worker_queue_max};
+    std::atomic<std::size_t> unstarted{0};
+  };
+
   worker_loops(io_pool::settings s, std::size_t io_threads,
                caf::actor_system& system, const clock& time)
       : settings_(s), system_(system), time_(time) {
     // At least two, so that one slow request does not delay all others.
     settings_.threads = std::clamp<std::size_t>(io_threads, 2, 16);
-    while (tasks_.size() < settings_.threads)
-      tasks_.emplace_back(worker_queue_max);
+    while (loads_.size() < settings_.threads)
+      loads_.emplace_back();
   }
 
   /// Null after `stop`, and while threads or file descriptors are used up.
@@ -51,11 +57,16 @@ public:
     return pool_.get();
   }
 
+  /// Tasks that have not started show that a loop is computing. Those that have
+  /// started may only be waiting for an actor.
   std::size_t least_busy() const {
-    const auto found = std::ranges::min_element(tasks_, {}, &permits::in_use);
-    return static_cast<std::size_t>(found - tasks_.begin());
+    const auto found =
+        std::ranges::min_element(loads_, {}, [](const load& each) {
+          return std::pair(each.unstarted.load(), each.tasks.in_use());
+        });
+    return static_cast<std::size_t>(found - loads_.begin());
   }
-  permits& tasks(std::size_t loop) { return tasks_[loop]; }
+  load& load_of(std::size_t loop) { return loads_[loop]; }
 
   void stop(milliseconds grace) {
     std::unique_lock lock(mutex_);
@@ -71,7 +82,7 @@ private:
   io_pool::settings settings_;
   caf::actor_system& system_;
   const clock& time_;
-  std::deque<permits> tasks_;
+  std::deque<load> loads_;
   std::mutex mutex_;
   bool is_stopped_ = false;
   std::unique_ptr<io_pool> pool_;
@@ -82,8 +93,10 @@ thread_local worker_loops* worker_loops_here = nullptr;
 
 asio::awaitable<bool>
 run_task_unless_late(std::function<asio::awaitable<void>()> task,
-                     std::chrono::steady_clock::time_point latest) {
+                     std::chrono::steady_clock::time_point latest,
+                     worker_loops::load* load) {
   worker_loops_here = nullptr;
+  --load->unstarted;
   if (std::chrono::steady_clock::now() > latest)
     co_return false;
   co_await task();
@@ -101,11 +114,14 @@ run_in_worker_loop(std::function<asio::awaitable<void>()> task) {
     co_return result<void>{};
   }
   const auto loop = loops->least_busy();
-  const held_permit place(loops->tasks(loop));
+  auto& load = loops->load_of(loop);
+  const held_permit place(load.tasks);
   if (!place)
     co_return std::unexpected(workers_overloaded());
+  ++load.unstarted;
   auto work = run_task_unless_late(
-      std::move(task), std::chrono::steady_clock::now() + worker_wait_max);
+      std::move(task), std::chrono::steady_clock::now() + worker_wait_max,
+      &load);
   auto spawned =
       asio::co_spawn(pool->io(loop), std::move(work), asio::use_awaitable);
   const bool has_run = co_await std::move(spawned);

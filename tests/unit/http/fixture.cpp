@@ -74,6 +74,14 @@ handled hold(context& c) {
   co_return http::reply(200, text, "held " + std::string(c.request.body));
 }
 
+/// Is no long poll, so it runs on a worker loop.
+handled until_allowed(context& c) {
+  auto inbox = common::actor_bridge::here().open_inbox();
+  while (!what_was_seen().may_end)
+    co_await inbox->wait(c.node.time().steady() + milliseconds{5}, c.client);
+  co_return http::reply(200, text, "ended");
+}
+
 /// `n` parts, each as soon as the one before it was taken.
 handled parts(context& c) {
   const auto n = std::stoi(std::string(c.request.path_value("n")));
@@ -170,6 +178,8 @@ const common::route rows[] = {
     {method::get, "/big/{size}", {}, common::compat_switch::none, &big},
     {method::get, "/hold", {}, common::compat_switch::none, &hold, 0, true},
     {method::post, "/hold", {}, common::compat_switch::none, &hold, 0, true},
+    {method::get, "/slow", {}, common::compat_switch::none, &until_allowed},
+    {method::get, "/health", {}, common::compat_switch::none, &fixed},
     {method::get, "/boom", {}, common::compat_switch::none, &boom},
     {method::get, "/parts/{n}", {}, common::compat_switch::none, &parts},
     {method::get, "/export", {}, common::compat_switch::none, &export_all},

@@ -94,6 +94,25 @@ TEST_CASE("more held requests than allowed are told busy") {
   CHECK(b.get("/fixed").status == 200);
 }
 
+TEST_CASE("a backlog of the workers leaves room for health checks") {
+  auto settings = running_server::quick_settings();
+  settings.limits.requests_max = 4;
+  running_server s(settings, 1);
+  what_was_seen().may_end = false;
+  auto a = s.client();
+  auto b = s.client();
+  auto c = s.client();
+  for (auto* each : {&a, &b, &c})
+    each->send("GET /slow HTTP/1.1\r\nHost: t\r\n\r\n");
+  CHECK(eventually([&] { return s.server->requests_open() == 3; }));
+  CHECK(s.client().get("/fixed").status == 503);
+  CHECK(s.client().get("/health").status == 200);
+  what_was_seen().may_end = true;
+  for (auto* each : {&a, &b, &c})
+    CHECK(each->read().body == "ended");
+  what_was_seen().may_end = false;
+}
+
 TEST_CASE("stopping answers held requests and closes idle connections") {
   running_server s;
   auto idle = s.client();
