@@ -1,14 +1,9 @@
 """Members that come, go and give their leaderships away, while clients write."""
 
-import json
 import time
-from concurrent.futures import ThreadPoolExecutor
-from urllib.parse import urlencode
-from urllib.request import urlopen
 
-from clients.harness.cluster_probe import hosts
 from cluster.history import OK
-from cluster.states import expect_not_ready
+from cluster.states import expect_not_ready, join_with_instances
 from support.server import wait_until
 
 # Hand-overs are planned: nobody waits for an election.
@@ -43,26 +38,6 @@ def leaders_move(stage):
         stalls += stage.load.stalls(since)
     stage.figures["stall_ms_max"] = round(max(stalls))
     assert max(stalls) < STALL_MS_MAX, f"a group took no write for {max(stalls):.0f} ms"
-
-
-def join_with_instances(stage, node, asked):
-    """The first list that a joining node returns has the ephemeral instances."""
-    ips = {f"10.7.0.{number}" for number in range(1, 21)}
-    lasting = json.dumps({"preserved.heart.beat.timeout": "170000",
-                          "preserved.ip.delete.timeout": "175000"})
-    for ip in ips:
-        query = urlencode({"serviceName": "joined", "ip": ip, "port": 80, "metadata": lasting})
-        urlopen(asked.url(f"/v1/ns/instance?{query}"), b"", timeout=20).close()
-    serving = [each for each in stage.nodes if each is not node]
-    wait_until(lambda: all(hosts(each, "joined") == ips for each in serving), 20,
-               "the members list the instances")
-    with ThreadPoolExecutor(1) as pool:
-        joining = pool.submit(stage.cluster.join, node, asked)
-        lists = []
-        wait_until(lambda: lists.append(hosts(node, "joined")) or lists[-1] is not None, 120,
-                   f"{node.name} lists instances", pause_s=0.01)
-        joining.result()
-    assert lists[-1] == ips, f"{node.name} first listed {sorted(lists[-1])}"
 
 
 def members_change(stage):

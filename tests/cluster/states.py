@@ -3,8 +3,11 @@
 import json
 import re
 import uuid
+from concurrent.futures import ThreadPoolExecutor
+from urllib.parse import urlencode
+from urllib.request import urlopen
 
-from cluster.members import join_with_instances
+from clients.harness.cluster_probe import hosts
 from cluster.stage import Stage
 from support.connection import Connection
 from support.server import Server, wait_until
@@ -49,6 +52,29 @@ def expect_write(node: Server, absent: Server) -> None:
             f"{node.name} refuses a write because of {absent.name}: {body}")
         return status == 200
     wait_until(is_written, WAIT_S, f"{node.name} accepts a write")
+
+
+def join_with_instances(stage: Stage, node: Server, asked: Server) -> None:
+    """The first list that a joining node returns has the ephemeral instances."""
+    ips = {f"10.7.0.{number}" for number in range(1, 21)}
+    lasting = json.dumps({"preserved.heart.beat.timeout": "170000",
+                          "preserved.ip.delete.timeout": "175000"})
+    for ip in ips:
+        query = urlencode({"serviceName": "joined", "ip": ip, "port": 80, "metadata": lasting})
+        urlopen(asked.url(f"/v1/ns/instance?{query}"), b"", timeout=20).close()
+    serving = [each for each in stage.nodes if each is not node]
+    wait_until(lambda: all(hosts(each, "joined") == ips for each in serving), 20,
+               "the members list the instances")
+    with ThreadPoolExecutor(1) as pool:
+        joining = pool.submit(stage.cluster.join, node, asked)
+        lists: list[set[str] | None] = []
+
+        def has_listed() -> bool:
+            lists.append(hosts(node, "joined"))
+            return lists[-1] is not None
+        wait_until(has_listed, 2 * WAIT_S, f"{node.name} lists instances", pause_s=0.01)
+        joining.result()
+    assert lists[-1] == ips, f"{node.name} first listed {lists[-1]}"
 
 
 def added_before_it_runs(stage: Stage, spare: Server) -> None:
