@@ -33,6 +33,11 @@ def output_of(program: Path, *arguments: str) -> str:
     return done.stdout
 
 
+def without_repeats(text: str, command: list[str]) -> str:
+    """A subcommand has the global options of its command."""
+    return re.sub(r"(?m)^Global options:\n(.+\n)+\n?", "", text) if command[1:] else text
+
+
 def musterctl(program: Path) -> str:
     commands = [line.split()[2:] for line in output_of(program, "--list-interfaces").splitlines()
                 if line.startswith("command ")]
@@ -44,7 +49,7 @@ def musterctl(program: Path) -> str:
     parts = ["## Commands\n", table(["Command", "Subcommands"], index)]
     for words in [[], *sorted(commands)]:
         parts += [f"{'###' if words[1:] else '##'} {' '.join(['musterctl', *words])}\n",
-                  help_block(output_of(program, *words, "--help"))]
+                  help_block(without_repeats(output_of(program, *words, "--help"), words))]
     return "\n".join(parts)
 
 

@@ -12,6 +12,7 @@ import threading
 from collections.abc import Iterator
 from pathlib import Path
 
+from ldap.certificates import Authority
 from support.consul_door import Door
 from support.server import ROOT, PortFamily, Server, wait_until
 
@@ -166,4 +167,21 @@ def one_login_for_a_cluster() -> None:
         assert "requires authentication" in ctl(f"--node {first} user list", 1, **home).stderr
 
 
-TESTS = (help_and_typos, failover_never_repeats_a_write, a_standalone_node, one_login_for_a_cluster)
+def client_certificates() -> None:
+    with tempfile.TemporaryDirectory() as folder:
+        ca = Authority(Path(folder), "ca")
+        own, client = ca.signs("node", "IP:127.0.0.1"), ca.signs("client", "DNS:client")
+        key = client.with_suffix(".key")
+        with Server(name="client-auth", args=[
+                f"--tls.cert={own}", f"--tls.key={own.with_suffix('.key')}",
+                f"--tls.ca={ca.file}", "--tls.client-auth=need"]) as node:
+            at = {"MUSTER_ADDR": node.address, "MUSTER_CACERT": str(ca.file)}
+            ctl("namespace list", 1, **at)
+            assert "public" in ctl(f"--client-cert {client} namespace list --client-key {key}",
+                                   **at).stdout
+            ctl("namespace list", MUSTER_CLIENT_CERT=str(client), MUSTER_CLIENT_KEY=str(key), **at)
+            assert "--client-key" in ctl(f"--client-cert {client} namespace list", 1, **at).stderr
+
+
+TESTS = (help_and_typos, failover_never_repeats_a_write, a_standalone_node, one_login_for_a_cluster,
+         client_certificates)

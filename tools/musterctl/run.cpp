@@ -9,6 +9,7 @@
 #include "tools/musterctl/cli/arguments.hpp"
 #include "tools/musterctl/cli/help.hpp"
 #include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/node_client.hpp"
 #include "tools/musterctl/commands.hpp"
 #include "tools/musterctl/conflux/command_line.hpp"
 
@@ -78,6 +79,7 @@ int run(int argc, const char* const* argv) {
     report_usage_error(given, problem);
     return wrong_command_line;
   }
+  use_client_certificate(given.client_certificate, given.client_key);
   const auto done = chosen();
   if (!done) {
     std::fprintf(stderr, "musterctl: %s\n", done.error().message.c_str());

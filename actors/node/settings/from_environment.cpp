@@ -102,7 +102,8 @@ void warn_missing_prefix(const std::string& variable,
 rank rank_of(std::string_view variable) {
   // These belong to musterctl, which often runs in the same shell.
   for (const auto* own :
-       {"MUSTER_ADDR", "MUSTER_CACERT", "MUSTER_OUTPUT", "MUSTER_TOKEN"})
+       {"MUSTER_ADDR", "MUSTER_CACERT", "MUSTER_CLIENT_CERT",
+        "MUSTER_CLIENT_KEY", "MUSTER_OUTPUT", "MUSTER_TOKEN"})
     if (variable == own)
       return rank::none;
   const auto name = values::lower(variable);

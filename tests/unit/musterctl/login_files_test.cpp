@@ -131,8 +131,8 @@ TEST_CASE("musterctl login: a spoilt file is told, and replaced") {
 }
 
 TEST_CASE("musterctl: a password through a pipe is its first line") {
-  for (const char* text :
-       {"se cret", "se cret\n", "se cret\r\n", "se cret\nmore\n"}) {
+  for (const char* text : {"se cret", "se cret\n", "se cret\r\n",
+                           "se cret\nmore\n", "\xEF\xBB\xBFse cret\r\n"}) {
     CAPTURE(text);
     CHECK(*piped(text) == "se cret");
   }

@@ -53,10 +53,17 @@ public:
     for (; next_ < input_.size(); ++next_)
       out_.words.push_back(input_[next_]);
     insert_global_options();
+    out_.client_certificate = value_of("--client-cert", "MUSTER_CLIENT_CERT");
+    out_.client_key = value_of("--client-key", "MUSTER_CLIENT_KEY");
     return std::move(out_);
   }
 
 private:
+  std::string value_of(const std::string& flag, const char* fallback) const {
+    const auto given = globals_.find(flag);
+    return given != globals_.end() ? given->second.back() : variable(fallback);
+  }
+
   void take_word(const std::string& word) {
     if (word == "help" && out_.command == &root_) {
       wants_help_ = true;

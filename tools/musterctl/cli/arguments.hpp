@@ -19,6 +19,8 @@ struct scanned_arguments {
   /// Names the first unknown command or option; empty if there is none.
   std::string mistake;
   bool has_unknown_command = false;
+  /// These apply to all commands, so none of them declares them.
+  std::string client_certificate, client_key;
 };
 
 /// Also applies MUSTER_OUTPUT, and turns `help COMMAND` into `COMMAND --help`.

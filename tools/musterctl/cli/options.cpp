@@ -39,6 +39,16 @@ constexpr const char* output_help =
 
 void add_global_options(CLI::App& root) {
   declare_node_options(root, nullptr, nullptr);
+  root.add_option("--client-cert")
+      ->description("Use TLS, and present this PEM certificate to the node "
+                    "(default: $MUSTER_CLIENT_CERT)")
+      ->option_text("FILE")
+      ->group(global_options);
+  root.add_option("--client-key")
+      ->description("Key of that certificate, unless it is in the same file "
+                    "(default: $MUSTER_CLIENT_KEY)")
+      ->option_text("FILE")
+      ->group(global_options);
   root.add_option("--output")
       ->description(output_help)
       ->option_text("table|json|yaml")

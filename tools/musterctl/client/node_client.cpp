@@ -8,10 +8,12 @@
 #include <optional>
 #include <string_view>
 
+#include <boost/asio/ssl/context.hpp>
 #include <boost/json.hpp>
 
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
+#include "actors/tls/pem.hpp"
 #include "protocols/http_client/fetch.hpp"
 #include "protocols/http_client/trust_store.hpp"
 #include "tools/musterctl/client/json_fields.hpp"
@@ -54,6 +56,26 @@ result<shown_login> login_of(const std::optional<saved_login>& last) {
                   : "the saved login is corrupt; run 'musterctl login' again");
 }
 
+tls::pem_files& client_certificate_files() {
+  static tls::pem_files files;
+  return files;
+}
+
+result<http_client::trust_store_ptr> tls_context(const std::string& ca) {
+  auto out = http_client::trust_store::read("--ca", ca);
+  const auto& own = client_certificate_files();
+  if (!out || own.key.empty())
+    return out;
+  if (own.certificate.empty())
+    return fail(errc::invalid_argument, "--client-key needs --client-cert");
+  if (const auto read =
+          tls::read_files((*out)->context().native_handle(), own,
+                          {"--ca", "--client-cert", "--client-key"});
+      !read)
+    return std::unexpected(read.error());
+  return out;
+}
+
 /// As `saved_login::ca`.
 result<std::optional<std::string>>
 choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
@@ -69,7 +91,9 @@ choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
     return std::filesystem::absolute(wanted.ca).string();
   if (const auto file = variable("MUSTER_CACERT"); !file.empty())
     return std::filesystem::absolute(file).string();
-  if (!kept && wanted.node.starts_with(with_tls))
+  if (!kept
+      && (wanted.node.starts_with(with_tls)
+          || !client_certificate_files().key.empty()))
     return std::string{};
   return kept;
 }
@@ -182,6 +206,12 @@ result<host_port> address_in(const std::string& node) {
                                           + "': expected HOST or HOST:PORT");
 }
 
+void use_client_certificate(std::string certificate, std::string key) {
+  auto& files = client_certificate_files();
+  files.key = key.empty() ? certificate : std::move(key);
+  files.certificate = std::move(certificate);
+}
+
 node_client::node_client(host_port where)
     : where_(std::move(where)),
       name_(cluster::address_text(where_.host, where_.port)) {}
@@ -246,7 +276,7 @@ result<node_client> node_client::open_one(const node_options& wanted,
     return std::unexpected(ca.error());
   out.ca_ = std::move(*ca);
   if (out.ca_) {
-    auto trusted = http_client::trust_store::read("--ca", *out.ca_);
+    auto trusted = tls_context(*out.ca_);
     if (!trusted)
       return std::unexpected(trusted.error());
     out.trusted_ = std::move(*trusted);

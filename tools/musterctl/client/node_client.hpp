@@ -65,6 +65,10 @@ result<host_port> address_in(const std::string& node);
 /// applies to all that have no scheme.
 std::vector<std::string> addresses_in(const std::string& nodes);
 
+/// Sets the PEM files that all later connections to nodes present. Without
+/// `key`, the key is in `certificate`. Call it before any thread starts.
+void use_client_certificate(std::string certificate, std::string key);
+
 /// Asks a node, with the same log-in each time. Blocks.
 ///
 /// Of several nodes, one is chosen by its readiness probe before the first
@@ -100,6 +104,10 @@ public:
   const shown_login& login() const noexcept { return login_; }
   /// As `saved_login::ca`.
   const std::optional<std::string>& ca() const noexcept { return ca_; }
+  /// Null without TLS.
+  const std::shared_ptr<const http_client::trust_store>& tls() const noexcept {
+    return trusted_;
+  }
 
 private:
   explicit node_client(host_port where);

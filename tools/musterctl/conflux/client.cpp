@@ -149,8 +149,7 @@ json::value claims_of(const std::string& token) {
 
 client::client(node_client node)
     : node_(std::move(node)), token_(node_.login().token) {
-  if (const auto& ca = node_.ca())
-    trusted_ = must(http_client::trust_store::read("--ca", *ca));
+  trusted_ = node_.tls();
 }
 
 client client::of_nobody(const wishes& wanted) {

@@ -40,6 +40,9 @@ result<std::string> read_line(int input) {
     if (line.size() > password_bytes_max)
       return fail(errc::invalid_argument, "the password is too long");
   }
+  // Editors on Windows start a file with a byte order mark.
+  if (line.starts_with("\xEF\xBB\xBF"))
+    line.erase(0, 3);
   if (line.ends_with('\r'))
     line.pop_back();
   if (line.empty())
