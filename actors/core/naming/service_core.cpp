@@ -235,8 +235,10 @@ void service_core::place(std::string_view client_id, client_kind kind,
   set_times(c);
   insert(c.hosts);
   if (kind == client_kind::stream)
-    each_other_connection(c.hosts.front(), [&](const auto&, const client&) {
-      c.switching_until = now + rules_.switching_kept;
+    each_other_connection(c.hosts.front(), [&](const auto&, const client& other) {
+      // A live connection of this node is a second publisher, not a former one.
+      if (other.kind != client_kind::stream)
+        c.switching_until = now + rules_.switching_kept;
     });
   replace_orphans(c);
   note_deadline(c);

@@ -303,6 +303,12 @@ TEST_CASE("sharing: a client that switches twice stays listed") {
     s.core.disconnect("second", start + rules.switching_kept);
     CHECK(s.shown().empty());
   }
+  SUBCASE("but a second publisher does not") {
+    REQUIRE(s.core.publish("twin", client_kind::stream, {at("1.1.1.1")}, start));
+    s.core.disconnect("second", soon);
+    s.core.disconnect("twin", soon);
+    CHECK(s.shown().empty());
+  }
   SUBCASE("but a new client does not") {
     REQUIRE(s.core.publish("new", client_kind::stream, {at("2.2.2.2")}, start));
     s.core.disconnect("new", soon);
