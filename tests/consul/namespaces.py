@@ -79,7 +79,7 @@ def nothing_falls_to_the_default_namespace(ends: Ends) -> None:
     same((api.call("GET", "/v1/kv/astray").status, api.get("/v1/catalog/node/astray"),
           api.get("/v1/catalog/service/astray")), (404, None, []))
     _refused(api.call("GET", "/v1/catalog/services?ns=hidden"), "consul.namespaces")
-    _refused(api.call("GET", "/v1/catalog/services?ns=*"), "not all")
+    _refused(api.call("GET", "/v1/catalog/services?ns=*"), "wildcard")
     same(api.get("/v1/agent/self?ns=dev")["Config"]["Datacenter"], "dc1")
 
 

@@ -110,7 +110,7 @@ def outgoing_requests_cannot_call_the_node() -> None:
         config = webhooks.guarded_config(node)
         webhooks.hook(config, f"{node.url}/api/v1/admin/shutdown")
         webhooks.propose(config)
-        await_log(node, "127.0.0.1 answered 403")
+        await_log(node, "127.0.0.1 returned HTTP 403")
         assert node.server.ready()
 
 

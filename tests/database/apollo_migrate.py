@@ -92,7 +92,7 @@ def apollo_comes_in_whole() -> None:
             first = migrate(api.node, url)
             same(first.count("added"), EVERYTHING)
             same([line.split(": ", 1)[1] for line in first.differences if "left out of" in line],
-                 ["a commit: ChangeSets of the row with Id 2 is no JSON object",
+                 ["a commit: ChangeSets of the row with Id 2 is not a JSON object",
                   "releases of branches that have ended, which Muster does not keep: 1",
                   "the earlier of two items 10"])
             check_clients(api.node)
@@ -149,7 +149,7 @@ def apollo_and_muster_go_on() -> None:
         source.sql(release(9003, "{cut off", place("busy")) + rows.app("a b"))
         same(news(migrate(api.node, url, code=1))[1:],
              ["refused app a b: a name must have 1 to 128 digits, letters or - _ .",
-              (f"refused namespace {busy}: Configurations of the row with Id 9003 is no JSON "
+              (f"refused namespace {busy}: Configurations of the row with Id 9003 is not a JSON "
                "object")])
         same(read(api.node, what=busy), [("n", "last")])
 

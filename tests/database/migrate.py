@@ -66,7 +66,7 @@ def from_the_api_of_nacos() -> None:
     mirror = Database(postgres())
     with node_with(mirror.settings) as node, nacos("v1") as old, nacos("v3") as new:
         for url in (old, new):
-            assert "user not found" in Migration(node, url, password="wrong", code=1).errors
+            assert "wrong user name" in Migration(node, url, password="wrong", code=1).errors
         for url in ("ftp://127.0.0.1/x", "http://a:hidden@127.0.0.1",
                     mirror.url + "&password=hidden"):
             errors = Migration(node, url, code=1).errors

@@ -402,8 +402,7 @@ awaitable<result<answer>> create_version(const call& by, json::object asked) {
       co_await change(by, act::write, config.name(), std::move(what));
   if (!done)
     co_return why(done);
-  auto out = done_with(
-      201, "version stored; clients do not receive it until it is released");
+  auto out = done_with(201, "stored; nobody gets it until it is released");
   json::object data;
   for (auto* to : {&data, &out.body.get_object()}) {
     (*to)["config_id"] = done->config().id();

@@ -119,6 +119,7 @@ std::string in_plain_english(std::string text) {
   static constexpr auto whole_texts = std::to_array<replacement>({
       {"User not found! Please check user exist or password is right!",
        wrong_credentials},
+      {"user not found!", wrong_credentials},
       {"have admin user cannot use it",
        "an administrator already exists; log in with 'musterctl login'"},
       {"Config not exist, please publish Config first",
