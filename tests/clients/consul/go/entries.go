@@ -54,6 +54,13 @@ func configEntries(c *api.Client) {
 			source := intentions.Sources[0]
 			source.Action, source.Type, source.Permissions[0].Action = "", "consul", "allow"
 		}
+		// Consul returns HTTP methods in upper case.
+		if router, is := entry.(*api.ServiceRouterConfigEntry); is {
+			router.Routes[0].Match.HTTP.Methods[0] = "GET"
+		}
+		if route, is := entry.(*api.HTTPRouteConfigEntry); is {
+			route.Rules[0].Matches[0].Method = "GET"
+		}
 		equal(first(c.ConfigEntries().Set(entry, nil)), true)
 		read := first(c.ConfigEntries().Get(kind, entry.GetName(), nil))
 		fields.FieldByName("CreateIndex").SetUint(read.GetCreateIndex())
