@@ -15,8 +15,8 @@ from support.shared_doors import Node, nodes
 SHOP = path_of("shop")
 EVERYTHING = {"app": 2, "definition": 3, "cluster": 2, "access-keys": 2, "setting": 2,
               "namespace": 3}
-LEFT_OUT = ["left out namespace closed/default/application: its cluster is not there",
-            "left out setting eureka.service.url: Muster has no use for it",
+LEFT_OUT = ["left out namespace closed/default/application: its cluster does not exist",
+            "left out setting eureka.service.url: Muster does not use it",
             "left out setting item.key.length.limit: it is for the cluster east"]
 
 
