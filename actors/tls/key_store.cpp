@@ -8,17 +8,11 @@
 #include <openssl/pkcs12.h>
 #include <openssl/ssl.h>
 
+#include "actors/tls/certificates.hpp"
+
 namespace muster::tls {
 
 namespace {
-
-template <auto Free>
-struct freed_by {
-  template <class T>
-  void operator()(T* what) const {
-    Free(what);
-  }
-};
 
 /// What Java's own old format begins with.
 constexpr std::array<unsigned char, 4> java_store{0xFE, 0xED, 0xFE, 0xED};

@@ -40,7 +40,7 @@ DIRECTIONS = {
     "actors/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/sealing/": (("actors/core/base/", "actors/sealing/"),
                         CAF + GRPC + DISK + UI + ("boost/",)),
-    "actors/tls/": (("actors/core/base/", "actors/tls/"),
+    "actors/tls/": (("actors/core/base/", "actors/core/cluster/node_role.hpp", "actors/tls/"),
                     CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/accounts/ldap/": (("actors/core/base/", "actors/resolver/", "actors/accounts/ldap/"),
                               CAF + GRPC + DISK + UI + ("boost/", "openssl/")),

@@ -8,8 +8,8 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/tls/certificates.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/musterctl/tls/certificates.hpp"
 
 namespace muster::test {
 
@@ -22,15 +22,15 @@ T made(result<T> what) {
 /// A CA and what it signs, in files of their own.
 class test_authority {
 public:
-  static ctl::validity from_to(int first_day, int last_day) {
+  static tls::validity from_to(int first_day, int last_day) {
     const auto now = system_clock().wall();
     return {now + std::chrono::days(first_day),
             now + std::chrono::days(last_day)};
   }
 
-  ctl::identity signs(const ctl::subject& whom,
-                      const ctl::validity& when = from_to(-1, 10)) const {
-    return made(ctl::issue(whom, when, &ca_));
+  tls::identity signs(const tls::subject& whom,
+                      const tls::validity& when = from_to(-1, 10)) const {
+    return made(tls::issue(whom, when, &ca_));
   }
 
   std::string file(const std::string& text) const {
@@ -39,19 +39,19 @@ public:
     return path;
   }
   std::string own_file() const {
-    return file(made(ctl::to_pem(*ca_.certificate)));
+    return file(made(tls::to_pem(*ca_.certificate)));
   }
-  std::string certificate_file(const ctl::identity& of) const {
-    return file(made(ctl::to_pem(*of.certificate)));
+  std::string certificate_file(const tls::identity& of) const {
+    return file(made(tls::to_pem(*of.certificate)));
   }
-  std::string key_file(const ctl::identity& of) const {
-    return file(made(ctl::to_pem(*of.key)));
+  std::string key_file(const tls::identity& of) const {
+    return file(made(tls::to_pem(*of.key)));
   }
 
 private:
   temporary_directory at_;
   mutable int files_ = 0;
-  ctl::identity ca_ = made(ctl::make_authority("CA", from_to(-30, 30)));
+  tls::identity ca_ = made(tls::make_authority("CA", from_to(-30, 30)));
 };
 
 } // namespace muster::test

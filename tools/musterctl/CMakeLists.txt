@@ -1,4 +1,4 @@
-# The command line, and the making of certificates, which tests use as well.
+# The command line.
 find_package(CLI11 REQUIRED)
 file(GLOB sources CONFIGURE_DEPENDS "*.cpp" "*/*.cpp" "migrate/apollo/*.cpp")
 list(FILTER sources EXCLUDE REGEX "/tool/main\\.cpp$")

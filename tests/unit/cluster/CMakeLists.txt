@@ -1,2 +1,2 @@
-muster_test(cluster_test DEPS muster_runtime muster_ctl muster_storage_memory
+muster_test(cluster_test DEPS muster_runtime muster_storage_memory
   PCH actors)

@@ -11,11 +11,11 @@ namespace muster::test {
 /// A CA and the papers of nodes.
 class tls_papers : public test_authority {
 public:
-  static ctl::subject node_at(const std::string& host) {
+  static tls::subject node_at(const std::string& host) {
     return {"node", {host}, {cluster::node_role}};
   }
 
-  runtime::tls_files files_of(const ctl::identity& whom) const {
+  runtime::tls_files files_of(const tls::identity& whom) const {
     return {own_file(), certificate_file(whom), key_file(whom)};
   }
 

@@ -94,7 +94,7 @@ using context_ptr = std::unique_ptr<SSL_CTX, decltype(&SSL_CTX_free)>;
 using ssl_ptr = std::unique_ptr<SSL, decltype(&SSL_free)>;
 
 /// An OpenSSL of somebody else, who believes everybody.
-context_ptr stranger(const ctl::identity* who,
+context_ptr stranger(const tls::identity* who,
                      int highest_version = TLS1_3_VERSION) {
   context_ptr out{SSL_CTX_new(TLS_method()), SSL_CTX_free};
   SSL_CTX_set_security_level(out.get(), 0);
@@ -129,18 +129,18 @@ std::size_t heard(std::uint16_t port, SSL_CTX* as, std::size_t at_most) {
 }
 
 /// The certificates that let nobody in, by what is wrong with them.
-std::vector<std::pair<std::string, ctl::identity>>
+std::vector<std::pair<std::string, tls::identity>>
 bad_papers(const tls_papers& ours, const tls_papers& others) {
   const auto node = tls_papers::node_at("127.0.0.1");
-  std::vector<std::pair<std::string, ctl::identity>> out;
-  const auto add = [&](const char* name, ctl::identity who) {
+  std::vector<std::pair<std::string, tls::identity>> out;
+  const auto add = [&](const char* name, tls::identity who) {
     out.emplace_back(name, std::move(who));
   };
   add("of another CA", others.signs(node));
   add("expired", ours.signs(node, tls_papers::from_to(-9, -1)));
   add("not valid yet", ours.signs(node, tls_papers::from_to(1, 9)));
   add("self-signed",
-      test::made(ctl::issue(node, tls_papers::from_to(-1, 9), nullptr)));
+      test::made(tls::issue(node, tls_papers::from_to(-1, 9), nullptr)));
   add("a client's", ours.signs({"client", {"127.0.0.1"}, {}}));
   add("of another role",
       ours.signs({"client", {"127.0.0.1"}, {"urn:muster:nodes"}}));
@@ -382,15 +382,15 @@ TEST_CASE("tls: files are judged as connections judge them") {
   const tls_papers papers;
   const auto node = tls_papers::node_at("127.0.0.1");
   const auto now = tls_papers::from_to(-1, 10);
-  const auto why = [&](const ctl::identity& who, const ctl::identity& ca) {
+  const auto why = [&](const tls::identity& who, const tls::identity& ca) {
     const auto read = runtime::tls_credentials::load(
-        {papers.file(test::made(ctl::to_pem(*ca.certificate))),
-         papers.file(test::made(ctl::to_pem(*who.certificate))),
-         papers.file(test::made(ctl::to_pem(*who.key)))},
+        {papers.file(test::made(tls::to_pem(*ca.certificate))),
+         papers.file(test::made(tls::to_pem(*who.certificate))),
+         papers.file(test::made(tls::to_pem(*who.key)))},
         "127.0.0.1");
     return read ? std::string("none") : read.error().message;
   };
-  const auto with_key = [&](ctl::identity who, EVP_PKEY* key, EVP_PKEY* by) {
+  const auto with_key = [&](tls::identity who, EVP_PKEY* key, EVP_PKEY* by) {
     who.key.reset(key);
     REQUIRE(X509_set_pubkey(who.certificate.get(), key) == 1);
     REQUIRE(X509_sign(who.certificate.get(), by != nullptr ? by : key,
@@ -398,19 +398,19 @@ TEST_CASE("tls: files are judged as connections judge them") {
             != 0);
     return who;
   };
-  const auto ca = test::made(ctl::make_authority("CA", now));
-  CHECK(why(test::made(ctl::issue(node, now, &ca)), ca) == "none");
+  const auto ca = test::made(tls::make_authority("CA", now));
+  CHECK(why(test::made(tls::issue(node, now, &ca)), ca) == "none");
   // Each of these reads and verifies well at a lower level, or without a
   // connection.
-  const auto weak = with_key(test::made(ctl::make_authority("CA", now)),
+  const auto weak = with_key(test::made(tls::make_authority("CA", now)),
                              EVP_RSA_gen(1024), nullptr);
-  CHECK(why(test::made(ctl::issue(node, now, &weak)), weak)
+  CHECK(why(test::made(tls::issue(node, now, &weak)), weak)
             .find("CA certificate key too weak")
         != std::string::npos);
-  const auto short_key = with_key(test::made(ctl::issue(node, now, &ca)),
+  const auto short_key = with_key(test::made(tls::issue(node, now, &ca)),
                                   EVP_RSA_gen(1024), ca.key.get());
   CHECK(why(short_key, ca).find("ee key too small") != std::string::npos);
-  const auto odd_curve = with_key(test::made(ctl::issue(node, now, &ca)),
+  const auto odd_curve = with_key(test::made(tls::issue(node, now, &ca)),
                                   EVP_EC_gen("secp256k1"), ca.key.get());
   CHECK(why(odd_curve, ca).find("failed a test handshake")
         != std::string::npos);

@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "tools/musterctl/tls/certificates.hpp"
+#include "actors/tls/certificates.hpp"
 
 namespace muster::test {
 
@@ -37,7 +37,7 @@ public:
   void refuse_datagrams() { REQUIRE(connect(fd_, place(), sizeof at_) == 0); }
 
   /// Answers the first bytes of each connection, and reads until its end.
-  void serve(const std::string& answer, const ctl::identity* tls = nullptr) {
+  void serve(const std::string& answer, const tls::identity* tls = nullptr) {
     REQUIRE(listen(fd_, 16) == 0);
     thread_ = std::jthread([this, answer, tls] {
       for (int fd = 0; (fd = accept(fd_, nullptr, nullptr)) >= 0;) {
@@ -57,7 +57,7 @@ public:
 private:
   sockaddr* place() { return reinterpret_cast<sockaddr*>(&at_); }
 
-  static BIO* tls_as(const ctl::identity& who) {
+  static BIO* tls_as(const tls::identity& who) {
     auto* context = SSL_CTX_new(TLS_server_method());
     SSL_CTX_use_certificate(context, who.certificate.get());
     SSL_CTX_use_PrivateKey(context, who.key.get());

@@ -9,12 +9,12 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
+#include "actors/tls/certificates.hpp"
 #include "protocols/net/tls_context.hpp"
 #include "tests/support/grpc_client.hpp"
 #include "tests/support/http2_client.hpp"
 #include "tests/support/temporary_directory.hpp"
 #include "tests/unit/grpc/fixture.hpp"
-#include "tools/musterctl/tls/certificates.hpp"
 
 using namespace muster;
 using namespace muster::test;
@@ -207,17 +207,17 @@ TEST_CASE("clients by TLS and without share a port, if they may") {
   const temporary_directory at;
   const auto now = system_clock().wall();
   const auto own =
-      ctl::issue({"test", {"localhost"}}, {now - 24h, now + 24h}, nullptr);
+      tls::issue({"test", {"localhost"}}, {now - 24h, now + 24h}, nullptr);
   REQUIRE(own);
   const auto put = [&](const char* name, const std::string& text) {
     auto path = (at.path() / name).string();
     std::ofstream(path) << text;
     return path;
   };
-  const auto certificate = *ctl::to_pem(*own->certificate);
+  const auto certificate = *tls::to_pem(*own->certificate);
   net::tls_settings wanted;
   wanted.files.certificate = put("certificate", certificate);
-  wanted.files.key = put("key", *ctl::to_pem(*own->key));
+  wanted.files.key = put("key", *tls::to_pem(*own->key));
   const auto tls = net::tls_context::load(wanted);
   REQUIRE_MESSAGE(tls, tls.error().message);
   rpc::server_settings settings;

@@ -1,1 +1,1 @@
-muster_test(http_test PCH net DEPS muster_protocols_http muster_ctl)
+muster_test(http_test PCH net DEPS muster_protocols_http muster_tls)

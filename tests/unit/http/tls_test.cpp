@@ -46,7 +46,7 @@ public:
     SSL_CTX_set_verify(get(), SSL_VERIFY_PEER, nullptr);
   }
   SSL_CTX* get() const { return context_.get(); }
-  void show(const test_authority& ca, const ctl::identity& who) const {
+  void show(const test_authority& ca, const tls::identity& who) const {
     SSL_CTX_use_certificate_file(get(), ca.certificate_file(who).c_str(),
                                  SSL_FILETYPE_PEM);
     SSL_CTX_use_PrivateKey_file(get(), ca.key_file(who).c_str(),
@@ -60,7 +60,7 @@ private:
 std::string shown_to(const raw_client& c) {
   const std::unique_ptr<X509, decltype(&X509_free)> shown{
       SSL_get1_peer_certificate(c.tls()), X509_free};
-  return shown ? made(ctl::to_pem(*shown)) : std::string{};
+  return shown ? made(tls::to_pem(*shown)) : std::string{};
 }
 
 std::string why_not(const net::tls_settings& s) {
@@ -209,7 +209,7 @@ TEST_CASE("a key store has certificate and key in one") {
   running_server node(secure(made(net::tls_context::load(s))));
   auto c = node.client();
   REQUIRE(c.secure(trust(ca).get()));
-  CHECK(shown_to(c) == made(ctl::to_pem(*who.certificate)));
+  CHECK(shown_to(c) == made(tls::to_pem(*who.certificate)));
   s.files.certificate = ca.file("\xFE\xED\xFE\xED and more");
   CHECK(why_not(s).find("keytool") != std::string::npos);
 }

@@ -33,7 +33,7 @@ const std::string good_answer =
 /// an answer. A client that breaks off ends it, too.
 class tls_server {
 public:
-  tls_server(const test_authority& ca, const ctl::identity& who,
+  tls_server(const test_authority& ca, const tls::identity& who,
              std::string answer = good_answer)
       : context_(ssl::context::tls_server),
         listening_(io_, {asio::ip::make_address("127.0.0.1"), 0}) {
@@ -109,7 +109,7 @@ TEST_CASE("tls: nothing is told to a server that cannot prove who it is") {
   const test_authority other;
   const auto mine = test::made(trust_store::read("ca", ca.own_file()));
   const auto systems = test::made(trust_store::read("ca", ""));
-  const ctl::subject here{"server", {"127.0.0.1"}};
+  const tls::subject here{"server", {"127.0.0.1"}};
   const auto good = ca.signs(here);
   const auto of_other = other.signs(here);
   const auto next_address = ca.signs({"server", {"127.0.0.2"}});
@@ -117,7 +117,7 @@ TEST_CASE("tls: nothing is told to a server that cannot prove who it is") {
   const auto expired = ca.signs(here, test_authority::from_to(-9, -1));
   struct row {
     const char* name;
-    const ctl::identity& who;
+    const tls::identity& who;
     trust_store_ptr trusted;
   };
   const std::vector<row> rows{{"another CA", of_other, mine},

@@ -12,7 +12,7 @@
 
 #include "actors/core/cluster/node_role.hpp"
 #include "tests/support/temporary_directory.hpp"
-#include "tools/musterctl/tls/certificates.hpp"
+#include "actors/tls/certificates.hpp"
 #include "tools/musterctl/tls/tls_files.hpp"
 
 using namespace muster;
@@ -26,8 +26,8 @@ std::string text_of(const fs::path& path) {
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
-ctl::identity pair_of(const fs::path& directory, const std::string& name) {
-  auto read = ctl::identity_from_pem(text_of(directory / (name + ".crt")),
+tls::identity pair_of(const fs::path& directory, const std::string& name) {
+  auto read = tls::identity_from_pem(text_of(directory / (name + ".crt")),
                                      text_of(directory / (name + ".key")));
   REQUIRE_MESSAGE(read.has_value(), read.error().message);
   return std::move(*read);
@@ -39,7 +39,7 @@ mode_t mode_of(const fs::path& path) {
   return is.st_mode & 07777;
 }
 
-bool signed_by(const ctl::identity& whose, const ctl::identity& by) {
+bool signed_by(const tls::identity& whose, const tls::identity& by) {
   return X509_verify(whose.certificate.get(), by.key.get()) == 1
          && X509_check_issued(by.certificate.get(), whose.certificate.get())
                 == X509_V_OK;
@@ -63,8 +63,8 @@ bool has_uri(const X509& certificate, const std::string& wanted) {
 
 const auto now = system_clock().wall();
 
-ctl::identity test_ca() {
-  auto made = ctl::make_authority("CA", {now - std::chrono::hours(1),
+tls::identity test_ca() {
+  auto made = tls::make_authority("CA", {now - std::chrono::hours(1),
                                          now + std::chrono::days(900)});
   REQUIRE(made.has_value());
   return std::move(*made);
@@ -89,7 +89,7 @@ TEST_CASE("tls init: a CA, and for each node what only its owner can read") {
     CHECK(signed_by(node, ca));
     CHECK(X509_check_ca(node.certificate.get()) == 0);
     CHECK(has_uri(*node.certificate, cluster::node_role));
-    CHECK(*ctl::valid_until(*node.certificate) > now + std::chrono::days(824));
+    CHECK(*tls::valid_until(*node.certificate) > now + std::chrono::days(824));
   }
   CHECK(X509_check_host(pair_of(in, "n1.example").certificate.get(),
                         "n1.example", 0, 0, nullptr)
@@ -108,7 +108,7 @@ TEST_CASE("tls init: further nodes get theirs of the same CA") {
   CHECK(text_of(in / "ca.crt") == before);
   const auto later = pair_of(in, "n3");
   CHECK(signed_by(later, pair_of(in, "ca")));
-  CHECK(*ctl::valid_until(*later.certificate) <= now + std::chrono::days(10));
+  CHECK(*tls::valid_until(*later.certificate) <= now + std::chrono::days(10));
 }
 
 TEST_CASE("tls init: what is there stays as it is") {
@@ -147,8 +147,8 @@ void put_authority(const fs::path& in, EVP_PKEY* key) {
   ca.key.reset(key);
   REQUIRE(X509_set_pubkey(ca.certificate.get(), key) == 1);
   REQUIRE(X509_sign(ca.certificate.get(), key, nullptr) != 0);
-  std::ofstream(in / "ca.crt") << *ctl::to_pem(*ca.certificate);
-  std::ofstream(in / "ca.key") << *ctl::to_pem(*ca.key);
+  std::ofstream(in / "ca.crt") << *tls::to_pem(*ca.certificate);
+  std::ofstream(in / "ca.key") << *tls::to_pem(*ca.key);
 }
 
 } // namespace

@@ -14,7 +14,7 @@
 #include <utility>
 
 #include "actors/core/cluster/node_role.hpp"
-#include "tools/musterctl/tls/certificates.hpp"
+#include "actors/tls/certificates.hpp"
 
 namespace muster::ctl {
 
@@ -45,7 +45,7 @@ bool is_there(const fs::path& path) {
 }
 
 bool is_host(const std::string& text) {
-  if (is_ip_address(text))
+  if (tls::is_ip_address(text))
     return true;
   return !text.empty() && text.size() <= host_bytes_max && text.front() != '.'
          && text.front() != '-' && std::ranges::all_of(text, [](char c) {
@@ -125,10 +125,10 @@ result<std::string> read(const fs::path& path) {
 
 /// Both files of an identity, the key first: without it nothing can be done
 /// with the certificate.
-result<void> add_files(const identity& of, const file_pair& to,
+result<void> add_files(const tls::identity& of, const file_pair& to,
                        std::vector<named_file>& all) {
-  auto key = to_pem(*of.key);
-  auto certificate = to_pem(*of.certificate);
+  auto key = tls::to_pem(*of.key);
+  auto certificate = tls::to_pem(*of.certificate);
   if (!key || !certificate)
     return std::unexpected(key ? certificate.error() : key.error());
   all.push_back({to.key, std::move(*key)});
@@ -137,7 +137,7 @@ result<void> add_files(const identity& of, const file_pair& to,
 }
 
 /// The CA that is there, or none.
-result<std::optional<identity>> read_authority(const file_pair& files) {
+result<std::optional<tls::identity>> read_authority(const file_pair& files) {
   const auto has_certificate = is_there(files.certificate);
   const auto has_key = is_there(files.key);
   if (!has_certificate && !has_key)
@@ -151,7 +151,7 @@ result<std::optional<identity>> read_authority(const file_pair& files) {
   const auto key = read(files.key);
   if (!certificate || !key)
     return std::unexpected(certificate ? key.error() : certificate.error());
-  auto known = identity_from_pem(*certificate, *key);
+  auto known = tls::identity_from_pem(*certificate, *key);
   if (!known)
     return fail(errc::failed_precondition,
                 files.certificate.string()
@@ -165,14 +165,14 @@ std::string authority_name() {
   return "Muster cluster CA " + std::to_string(device());
 }
 
-result<identity> authority(const file_pair& files, wall_time now,
+result<tls::identity> authority(const file_pair& files, wall_time now,
                            std::vector<named_file>& to_write) {
   auto known = read_authority(files);
   if (!known)
     return std::unexpected(known.error());
   if (*known)
     return std::move(**known);
-  auto made = make_authority(
+  auto made = tls::make_authority(
       authority_name(),
       {now - clocks_apart, now + std::chrono::days(authority_days)});
   if (!made)
@@ -182,9 +182,9 @@ result<identity> authority(const file_pair& files, wall_time now,
   return made;
 }
 
-result<identity> issue_for(const std::string& node, const validity& when,
-                           const identity& by) {
-  return issue({.common_name = node.substr(0, subject_bytes_max),
+result<tls::identity> issue_for(const std::string& node, const tls::validity& when,
+                           const tls::identity& by) {
+  return tls::issue({.common_name = node.substr(0, subject_bytes_max),
                 .hosts = {node},
                 .uris = {cluster::node_role}},
                when, &by);
@@ -200,8 +200,8 @@ result<std::string> make_tls_files(const tls_request& wanted, wall_time now) {
   const auto by = authority(of_authority, now, to_write);
   if (!by)
     return std::unexpected(by.error());
-  const validity when{now - clocks_apart, now + std::chrono::days(wanted.days)};
-  const auto last = valid_until(*by->certificate);
+  const tls::validity when{now - clocks_apart, now + std::chrono::days(wanted.days)};
+  const auto last = tls::valid_until(*by->certificate);
   if (!last || *last < when.until)
     return fail(errc::failed_precondition,
                 of_authority.certificate.string() + " expires within "
@@ -211,7 +211,7 @@ result<std::string> make_tls_files(const tls_request& wanted, wall_time now) {
     if (!made)
       return std::unexpected(made.error());
     if (const auto fine =
-            check_issued(*made->certificate, *by->certificate, now);
+            tls::check_issued(*made->certificate, *by->certificate, now);
         !fine)
       return fail(errc::failed_precondition,
                   "nodes would not trust a certificate issued by "

@@ -1,4 +1,4 @@
-#include "tools/musterctl/tls/certificates.hpp"
+#include "actors/tls/certificates.hpp"
 
 #include <arpa/inet.h>
 
@@ -15,7 +15,7 @@
 #include "actors/core/base/ids.hpp"
 #include "actors/core/cluster/node_role.hpp"
 
-namespace muster::ctl {
+namespace muster::tls {
 
 namespace {
 
@@ -235,4 +235,4 @@ result<identity> identity_from_pem(const std::string& certificate,
   return out;
 }
 
-} // namespace muster::ctl
+} // namespace muster::tls

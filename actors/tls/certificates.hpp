@@ -12,7 +12,7 @@
 
 /// X.509 certificates on P-256 keys, made with libcrypto. Pure but for the
 /// random numbers of the keys and serials; any thread.
-namespace muster::ctl {
+namespace muster::tls {
 
 template <auto Free>
 struct freed_by {
@@ -74,4 +74,4 @@ result<std::string> to_pem(const EVP_PKEY& key);
 result<identity> identity_from_pem(const std::string& certificate,
                                    const std::string& key);
 
-} // namespace muster::ctl
+} // namespace muster::tls
