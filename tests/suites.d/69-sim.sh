@@ -43,5 +43,12 @@ else
   echo 'FAIL: life cycles of replicas'
   failed=$((failed + 1))
 fi
+if MUSTER_JOIN_SEED=$first MUSTER_JOIN_SEEDS=$((2000 * times)) \
+  "$ROOT/build/release/tests/sim/sim_test" -tc='joining*'; then
+  passed=$((passed + 1))
+else
+  echo 'FAIL: founding and joining'
+  failed=$((failed + 1))
+fi
 printf '%s passed, %s failed, 0 skipped\n' $passed $failed
 [ $failed = 0 ]
