@@ -31,7 +31,8 @@
 # IP address that all ports listen on. 127.0.0.1 allows local clients only.
 #server.address: 0.0.0.0
 
-# IP address advertised to others, if it differs from server.address.
+# IP address or host name advertised to others, if it differs from
+# server.address.
 #server.ip: ""
 
 # Main HTTP port. The SDK gRPC port is this port + 1000, and the cluster port is
@@ -141,8 +142,29 @@
 # members, or when its data directory records them.
 #standalone: true
 
-# Main addresses of all nodes, including this one: host[:port],host[:port],...
-# Use the same list on every node.
+# Main addresses of any nodes of the cluster: host[:port],host[:port],... A DNS
+# name may have several addresses. The node joins their cluster by itself, also
+# after it has lost its disk or was removed and is started again.
+#cluster.join: ""
+
+# Found a cluster once at least this many nodes with empty data directories have
+# found each other and every address of cluster.join responds. 0 means never.
+#cluster.bootstrap-expect: 0
+
+# A random secret of at least 20 characters that is the same on all nodes, or a
+# token from `musterd --create-join-token`. The cluster then creates its own CA
+# and uses TLS between nodes without the cluster.tls.* files.
+#cluster.join-token: ""
+
+# true makes the node hand over its data and leave the cluster when it is
+# stopped. scale-down does so only if its Kubernetes StatefulSet was scaled down.
+#cluster.leave-on-shutdown: false
+
+# Seconds that a stopping node waits for its removal from the cluster.
+#cluster.leave-timeout: 45
+
+# An alternative to cluster.join: the main addresses of all nodes, including
+# this one. Use the same list on every node.
 #member.list: ""
 
 # File with one host[:port] per line, used when member.list is empty.

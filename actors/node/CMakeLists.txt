@@ -13,6 +13,7 @@ muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_
   front_ends/shared_ports.cpp front_ends/conflux_door.cpp front_ends/memquorum_door.cpp
   front_ends/apollo_door.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
+  join/join_setup.cpp join/leaving.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
   node_metrics.cpp oidc.cpp
   own_data.cpp reload.cpp run.cpp tracing.cpp

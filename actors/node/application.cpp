@@ -24,6 +24,8 @@
 #include "actors/node/descriptors.hpp"
 #include "actors/node/encryption.hpp"
 #include "actors/node/front_ends/front_end.hpp"
+#include "actors/node/join/join_setup.hpp"
+#include "actors/node/join/leaving.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/monitoring/access_files.hpp"
 #include "actors/node/monitoring/process_metrics.hpp"
@@ -171,7 +173,9 @@ struct application::parts {
     if (!own)
       return as_settings_error(own.error());
     options.tls = tls = std::move(*own);
-    return remember_in(engine->directory(), options);
+    if (auto done = remember_in(engine->directory(), options); !done)
+      return done;
+    return set_up_joining(chosen, engine->directory(), options);
   }
 
   /// Those that clients are shown, if there are any.
@@ -427,6 +431,12 @@ void application::read_keys_again() {
 
 limit_files& application::limit_rules() {
   return *parts_->limit_rules;
+}
+
+void application::leave() {
+  // The service manager restarts a node whose storage has failed.
+  if (!failed())
+    leave_if_configured(parts_->chosen, *parts_->node);
 }
 
 void application::stop() {

@@ -49,6 +49,9 @@ public:
   /// The files that say how much clients may take.
   limit_files& limit_rules();
 
+  /// Leaves the cluster if the settings ask for that. Call it before `stop`.
+  void leave();
+
   /// Readiness turns false, nothing new is accepted, what was accepted is
   /// finished (at most `settings::server.drain_timeout`), tables are made
   /// durable.

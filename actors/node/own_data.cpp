@@ -7,7 +7,10 @@
 #include <utility>
 
 #include "actors/core/cluster/directory_age.hpp"
+#include "actors/core/cluster/members.hpp"
 #include "actors/node/address_server.hpp"
+#include "actors/node/join/join_setup.hpp"
+#include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/member_list.hpp"
 #include "muster/peer.pb.h"
 
@@ -15,7 +18,6 @@ namespace muster {
 
 namespace {
 
-constexpr const char* founders_note = "FOUNDERS";
 constexpr const char* age_note = "AGE";
 constexpr const char* known_note = "KNOWN";
 
@@ -83,6 +85,37 @@ cluster::own_place place_of(const settings& s) {
           .find = [&s](const auto& list) { return own_member(list, s); }};
 }
 
+/// A new node knows only itself until it has found its cluster.
+result<cluster::start_plan>
+plan_joining(const settings& s, const cluster::directory_knowledge& known,
+             cluster::start_wish wish) {
+  auto here = place_of(s);
+  if (!known.members) {
+    const auto own = advertised_address(s);
+    if (!own)
+      return std::unexpected(own.error());
+    wish.list = {*own};
+    here.find = [self = *own](const auto&) { return result<host_port>{self}; };
+  }
+  auto plan = cluster::plan_start(known, wish, here);
+  if (!plan || !plan->self)
+    return plan;
+  plan->remark.clear();
+  const auto& [id, at] = *plan->self;
+  if (known.members || id == cluster::id_of(at.host, at.port))
+    return plan;
+  if (s.cluster.bootstrap_expect != 1)
+    return fail(errc::failed_precondition,
+                "the data directory " + s.storage.data_dir
+                    + " belongs to a standalone node. To keep its data, start "
+                      "it with --bootstrap-expect 1, and let the other nodes "
+                      "join it. To join a cluster, use an empty directory");
+  plan->remark = "this standalone node is now a cluster of one; start other "
+                 "nodes with --join "
+                 + cluster::address_text(at.host, at.port);
+  return plan;
+}
+
 /// Makes it durable that this process has the directory, or still has it.
 result<pb::DirectoryAge> grow_older(const storage::data_dir& directory,
                                     std::uint64_t process) {
@@ -122,14 +155,18 @@ result<cluster::start_plan> plan_own_start(const settings& s) {
     return std::unexpected(list.error());
   if (*list)
     wish.list = std::move(**list);
-  auto plan = cluster::plan_start(*known, wish, place_of(s));
+  if (auto fine = check_join_token(s, !known->members); !fine)
+    return std::unexpected(fine.error());
+  auto plan = joins_by_itself(s)
+                  ? plan_joining(s, *known, wish)
+                  : cluster::plan_start(*known, wish, place_of(s));
   if (plan && !plan->self && !known->node
       && s.cluster.initial_state == "existing")
     return fail(errc::failed_precondition,
                 "cluster.initial-state is existing, but the data directory "
                     + s.storage.data_dir
                     + " is empty and the node would start standalone. Check "
-                      "--data, or set --members to join a cluster");
+                      "--data, or set --join to join a cluster");
   // The settings were judged without knowing that.
   if (plan && plan->self && exposes_cluster_port(s))
     return fail(errc::failed_precondition,

@@ -15,6 +15,7 @@
 namespace muster {
 
 inline constexpr const char* record_note = "CLUSTER";
+inline constexpr const char* founders_note = "FOUNDERS";
 /// Exists only while `--force-new-cluster` is unfinished. It has the former
 /// cluster's ID on its first line, and then the report.
 inline constexpr const char* recovery_note = "RECOVERY";

@@ -21,11 +21,13 @@
 #include "actors/node/certificates.hpp"
 #include "actors/node/host_check.hpp"
 #include "actors/node/interfaces.hpp"
+#include "actors/node/join/join_setup.hpp"
 #include "actors/node/limits.hpp"
 #include "actors/node/oidc.hpp"
 #include "actors/node/recovery/commands.hpp"
 #include "actors/node/reload.hpp"
 #include "actors/node/security/exposure.hpp"
+#include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/node/settings/member_list.hpp"
 #include "actors/node/settings/settings.hpp"
@@ -136,6 +138,7 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
     signal = next_signal(signals, look);
   }
   spdlog::info("signal {}: stopping", signal.si_signo);
+  (*app)->leave();
   (*app)->stop();
   spdlog::info("stopped");
   logging::flush();
@@ -144,8 +147,8 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
 
 void print_exposure(const settings& s) {
   const auto members = configured_members(s);
-  const bool is_member =
-      (members && members->has_value()) || asks_address_server(s);
+  const bool is_member = (members && members->has_value())
+                         || asks_address_server(s) || joins_by_itself(s);
   const auto report = report_exposure(s, is_member);
   std::printf("exposure  security.mode=%s\n", report.mode.c_str());
   for (const auto& each : report.apis)
@@ -217,6 +220,9 @@ int run(int argc, char** argv, storage::environment_factory environment) {
     case start_mode::reset_password:
       return print_outcome(
           recovery::reset_password(loaded->values, loaded->text));
+    case start_mode::create_join_token:
+      return print_outcome(
+          create_temporary_token(loaded->values, loaded->text));
     case start_mode::serve:
       return serve(std::move(*loaded), read, std::move(environment));
   }

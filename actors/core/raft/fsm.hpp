@@ -230,7 +230,10 @@ public:
     refused,    ///< it contradicts what is committed here
   };
   /// What to do with a whole snapshot that `from` sent in this term.
-  snapshot_use offered(const snapshot_meta& meta, node_id from);
+  /// `was_removed`: the cluster has removed this node since its log last grew,
+  /// so the group may really have shrunk to one voter.
+  snapshot_use offered(const snapshot_meta& meta, node_id from,
+                       bool was_removed = false);
   /// Whether this entry cannot be in a log that has what is committed here. If
   /// a refused snapshot does not end with such a one, its members are the
   /// reason.

@@ -229,10 +229,12 @@ void add_shared(std::vector<exposed_api>& to, const settings& s,
 }
 
 exposed_api cluster_port(const settings& s) {
-  const bool has_tls = s.cluster.has_tls();
+  const bool has_tls = s.cluster.is_encrypted();
   exposed_api api{"Cluster", s.server.address, s.cluster_port(),
                   has_tls ? "required" : "off",
-                  has_tls ? "node certificates" : "none"};
+                  s.cluster.has_tls() ? "node certificates"
+                  : has_tls           ? "node certificates and join tokens"
+                                      : "none"};
   if (!has_tls)
     open_up(api, {"all data"});
   return api;

@@ -61,13 +61,21 @@ struct flags {
     const char* help;
     std::string value{};
   };
-  std::array<named, 11> plain{{
+  std::array<named, 15> plain{{
     {"--data", "data.dir", "Data directory (default: ./data)"},
     {"--bind", "server.address", "IP address to listen on (default: 0.0.0.0)"},
     {"--port", "server.main.port",
      "Main HTTP port (default: 8848); gRPC uses PORT+1000, the cluster PORT+1001"},
+    {"--advertise", "server.ip",
+     "Name or IP address at which other nodes reach this one"},
+    {"--join", "cluster.join",
+     "Join the cluster of these nodes; a DNS name may have several addresses"},
+    {"--bootstrap-expect", "cluster.bootstrap-expect",
+     "Found a cluster once this many empty nodes have found each other"},
+    {"--join-token", "cluster.join-token",
+     "Secret for joining and for TLS between nodes (also MUSTER_CLUSTER_JOIN_TOKEN)"},
     {"--members", "member.list",
-     "Main addresses of all nodes of the cluster, including this one"},
+     "Instead of --join: main addresses of all nodes, including this one"},
     {"--moved", "cluster.moved",
      "Old and new main addresses of members that have moved"},
     {"--log-level", "log.level", "trace, debug, info (default), warn, error or off"},
@@ -96,12 +104,15 @@ Settings:
 
 Examples:
   musterd --data ./data --consul.enabled=true --dns.enabled=true
+  musterd --join node1,node2,node3 --bootstrap-expect 3 --join-token TOKEN
   musterd --config /etc/muster/application.yml --check-config)";
 
 void improve_help(CLI::App& app, const flags& declared) {
   for (const auto& [flag, type] :
        {std::pair{"--config", "FILE"}, {"-c", "FILE|MEMBERS"},
         {"--data", "DIR"}, {"--bind", "IP"}, {"--port", "PORT"},
+        {"--advertise", "HOST"}, {"--join", "HOST[:PORT],..."},
+        {"--bootstrap-expect", "N"}, {"--join-token", "TOKEN"},
         {"--members", "HOST:PORT,..."}, {"--moved", "OLD=NEW,..."},
         {"--log-level", "LEVEL"}, {"--log-format", "FORMAT"},
         {"--db-url", "URL"}, {"--mode", "standalone|cluster"}})
@@ -146,7 +157,12 @@ public:
                               "member a new cluster, then exit")),
         reset_(app.add_option("--reset-password", value_,
                               "Have the node that runs on --data generate a "
-                              "new password for a user, print it, then exit")) {
+                              "new password for a user, print it, then exit")),
+        token_(app.add_option("--create-join-token", value_,
+                              "Print a join token for the cluster of --data "
+                              "that expires after a time such as 1h, then "
+                              "exit")) {
+    token_->type_name("TIME")->excludes(report_, force_, reset_);
     force_->type_name("CLUSTER-ID")->excludes(report_);
     reset_->type_name("USER")->excludes(report_)->excludes(force_);
     for (auto* each : {report_, force_, reset_})
@@ -164,6 +180,8 @@ public:
       out.mode = start_mode::force_new_cluster;
     else if (reset_->count() > 0)
       out.mode = start_mode::reset_password;
+    else if (token_->count() > 0)
+      out.mode = start_mode::create_join_token;
   }
 
 private:
@@ -172,6 +190,7 @@ private:
   CLI::Option* report_;
   CLI::Option* force_;
   CLI::Option* reset_;
+  CLI::Option* token_;
 };
 
 /// A hint for the first unknown flag that resembles a flag or a setting.

@@ -9,6 +9,7 @@
 #include "actors/core/base/database_url.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
+#include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/lost_settings.hpp"
 #include "actors/node/settings/member_list.hpp"
@@ -180,19 +181,22 @@ void check_members(loaded_settings& out, assigner& to) {
   const auto& values = out.values;
   if (const auto moves = parse_moves(values.cluster.moved); !moves)
     to.complain({"cluster.moved", "", "settings"}, moves.error().message);
+  for (const auto& conflict : check_joining(out.values))
+    to.complain({conflict.key, "", "settings"}, conflict.message);
   const auto members = configured_members(values);
+  const bool asks_others = asks_address_server(values) || joins_by_itself(values);
   if (!members)
     to.complain({"member.list", "", "settings"}, members.error().message);
-  else if (!*members && !asks_address_server(values)
-           && !values.server.standalone.value_or(true))
+  else if (!*members && !asks_others && !values.server.standalone.value_or(true))
     out.warnings.emplace_back(
         "standalone=false, but no members are listed (member.list, "
         + values.cluster.members_file
         + "); the node can start only from an existing data directory");
-  else if ((*members || asks_address_server(values))
-           && exposes_cluster_port(values))
+  else if ((*members || asks_others) && exposes_cluster_port(values))
     to.complain({"cluster.plaintext", "", "settings"},
-                "members on other hosts require TLS: set cluster.tls.ca, "
+                std::string("members on other hosts require TLS: set ")
+                    + (joins_by_itself(values) ? "cluster.join-token, or " : "")
+                    + "cluster.tls.ca, "
                 "cluster.tls.certificate and cluster.tls.key. Setting this to "
                 "true instead lets anyone who reaches port "
                     + std::to_string(values.cluster_port())
@@ -307,6 +311,11 @@ std::string cluster_summary(const settings& values) {
               + std::to_string(each.port);
   else if (asks_address_server(values))
     list = "from the address server " + values.cluster.address_server_domain;
+  else if (!values.cluster.join.empty())
+    list = "found through " + values.cluster.join;
+  if (const auto count = values.cluster.bootstrap_expect; count != 0)
+    list += (list.empty() ? "" : "; ") + std::to_string(count)
+            + " needed to found a cluster";
   if (list.empty())
     return summary_line("members", "none configured");
   return summary_line("members", list)
@@ -334,7 +343,7 @@ std::string security_summary(const settings& values) {
          + summary_line("TLS", "HTTP " + tls_summary(values.tls) + ", gRPC "
                                  + tls_summary(values.tls_of_sdk())
                                  + ", between members "
-                                 + word(values.cluster.has_tls()))
+                                 + word(values.cluster.is_encrypted()))
          + summary_line("storage", key_file.empty()
                                      ? "no encryption at rest"
                                      : "encryption at rest with " + key_file);

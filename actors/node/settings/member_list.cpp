@@ -243,7 +243,7 @@ std::vector<std::string> own_hosts(const settings& s) {
 bool exposes_cluster_port(const settings& s) {
   const auto& address = s.server.address;
   const bool loopback = address.starts_with("127.") || address == "::1";
-  return !loopback && !s.cluster.plaintext && !s.cluster.has_tls();
+  return !loopback && !s.cluster.plaintext && !s.cluster.is_encrypted();
 }
 
 } // namespace muster

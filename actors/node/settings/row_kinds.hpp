@@ -145,6 +145,24 @@ constexpr row host(std::string_view names) {
           .shape = "a host name or an IP address"};
 }
 
+/// Unlike `host`, this refuses a mistyped IP address or one with a port.
+template <auto Group, auto Member>
+constexpr row address_or_name(std::string_view names) {
+  constexpr auto set = [](s& into, std::string_view text, const row&) {
+    auto value = values::ip_address(text);
+    if (!value && !text.contains(':')
+        && text.find_first_not_of("0123456789.") != std::string_view::npos)
+      value = parse_host(text);
+    if (value)
+      into.*Group.*Member = std::move(*value);
+    return value.has_value();
+  };
+  return {.names = names,
+          .does = effect::effective,
+          .set = set,
+          .shape = "an IP address or a host name, without a port"};
+}
+
 /// Names between commas; true is kept as `*`, and false as none. Other words
 /// for a flag, such as 1, may be names.
 template <auto Group, auto Member>

@@ -30,7 +30,7 @@ std::vector<mode_conflict> apply_security_mode(loaded_settings& loaded) {
          "'" + auth.anonymous_read + "'", "lets anonymous callers read data");
   forbid(s.cluster.plaintext, "cluster.plaintext", "'true'",
          "lets anyone who reaches the cluster port change all data; members "
-         "need cluster.tls.*");
+         "need cluster.join-token or cluster.tls.*");
   auth.enabled = true;
   auth.admin_enabled = true;
   auth.console_enabled = true;

@@ -24,6 +24,7 @@ constexpr std::string_view protection_names[] = {
     "apollo.admin-token",
     "tls.",
     "cluster.tls.",
+    "cluster.join-token",
     "remote.server.rpc.tls.",
     "config.encryption.key-file",
 };

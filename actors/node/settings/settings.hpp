@@ -48,6 +48,13 @@ struct settings {
     std::string member_list; ///< see parse_member_list
     std::string members_file = "conf/cluster.conf";
     std::string moved; ///< see parse_moves
+    std::string join; ///< see parse_member_list
+    std::uint32_t bootstrap_expect = 0;
+    secret join_token;
+    /// Not a setting: the data directory has the CA of a cluster with join tokens.
+    bool has_stored_ca = false;
+    std::string leave_on_shutdown = "false"; ///< or `true`, or `scale-down`
+    seconds leave_timeout{45};
     /// `existing`: an empty data directory never founds a cluster.
     std::string initial_state = "new";
     /// Where the list comes from: `file` (the two above), `address-server` or
@@ -71,6 +78,10 @@ struct settings {
     std::string datacenter, region, zone; ///< of this node
 
     bool has_tls() const noexcept { return !tls_ca.empty(); }
+    bool uses_own_ca() const noexcept {
+      return has_stored_ca || !join_token.text.empty();
+    }
+    bool is_encrypted() const noexcept { return has_tls() || uses_own_ca(); }
   } cluster;
 
   /// TLS towards clients: PEM files, or a key store instead of certificate and
@@ -460,6 +471,8 @@ enum class start_mode : std::uint8_t {
   recovery_report,
   force_new_cluster,
   reset_password,
+  /// `text` is the lifetime of the token.
+  create_join_token,
 };
 
 /// Settings and what there is to say about them.

@@ -31,12 +31,20 @@ constexpr row rows[] = {
   lenient(number<&s::mcp_registry, &s::mcp_registry_group::port>(
     "ai.mcp.registry.port|ai.registry.port", 1, 65535)),
   address<&s::server, &s::server_group::address>("server.address"),
-  address<&s::server, &s::server_group::ip>(
+  address_or_name<&s::server, &s::server_group::ip>(
     "server.ip|inetutils.ip-address"),
   flag<&s::server, &s::server_group::standalone>("standalone"),
   text<&s::cluster, &s::cluster_group::member_list>("member.list"),
   text<&s::cluster, &s::cluster_group::members_file>("cluster.conf"),
   text<&s::cluster, &s::cluster_group::moved>("cluster.moved"),
+  text<&s::cluster, &s::cluster_group::join>("cluster.join"),
+  number<&s::cluster, &s::cluster_group::bootstrap_expect>(
+    "cluster.bootstrap-expect", 0, 64),
+  hidden_text<&s::cluster, &s::cluster_group::join_token>("cluster.join-token"),
+  choice<&s::cluster, &s::cluster_group::leave_on_shutdown>(
+    "cluster.leave-on-shutdown", "false|true|scale-down"),
+  number<&s::cluster, &s::cluster_group::leave_timeout>(
+    "cluster.leave-timeout", 1, 86400),
   choice<&s::cluster, &s::cluster_group::initial_state>(
     "cluster.initial-state", "new|existing"),
   choice<&s::cluster, &s::cluster_group::lookup>(

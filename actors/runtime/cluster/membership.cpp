@@ -102,6 +102,8 @@ public:
     if (const auto known = parts_->context.cluster.load()) {
       beginning_.emplace(parts_->options.self.id, *known);
       follow(*known);
+    } else if (parts_->options.join.is_undecided) {
+      beginning_.emplace(parts_->options.self.id, std::vector<node_id>{});
     } else if (!parts_->options.may_found) {
       // Without founders there is never a majority of them.
       beginning_.emplace(parts_->options.self.id, std::vector<node_id>{});
@@ -139,6 +141,7 @@ public:
   void look() {
     core_->heard(parts_->options.self.id, parts_->own_facts(), now());
     tell();
+    adopt_founders();
     // If it could not be written down before.
     let_groups_begin();
     self_->delayed_send(self_, membership_interval, look_at_self{});
@@ -150,6 +153,7 @@ public:
   void learn(const pb::MembershipRecord& record);
 
 private:
+  void adopt_founders();
   void stay_out(const pb::MembershipRecord& record);
   void follow(const pb::MembershipRecord& record);
   std::uint32_t presumed_command_set(const pb::MemberRecord& member) const;
@@ -271,13 +275,34 @@ void membership_state::note_applied(node_id by, log_index applied) {
   context.applied_by = std::move(all);
 }
 
+/// Continues as if the founders that the joiner agreed on were the member list.
+void membership_state::adopt_founders() {
+  const auto& context = parts_->context;
+  auto& options = parts_->options;
+  const auto founders = context.founders.load();
+  if (!founders || context.cluster.load() || context.outsider
+      || !std::exchange(options.join.is_undecided, false))
+    return;
+  std::vector<node_id> ids;
+  for (const auto& each : cluster::members_in(*founders, {})) {
+    ids.push_back(each.id);
+    if (each.id != options.self.id)
+      options.peers.push_back(each);
+  }
+  beginning_.emplace(options.self.id, std::move(ids));
+  core_->set_members(configured_members(options), now());
+  tell();
+  notify_peer_sender();
+}
+
 /// The groups of this node may begin, with whom is known now.
 void membership_state::let_groups_begin() {
   const auto& members = beginning_->members();
   if (!members || parts_->context.first_members.load()
       || !write_founders(*members))
     return;
-  if (!parts_->context.cluster.load())
+  // With --join, the joiner has made sure that no earlier cluster is in sight.
+  if (!parts_->context.cluster.load() && !parts_->options.join.is_enabled)
     spdlog::warn("{}", beginning_->explain_founding(
                            configured_members(parts_->options)));
   parts_->context.first_members =
@@ -461,12 +486,17 @@ void membership_state::stay_out(const pb::MembershipRecord& record) {
     return;
   excluded_by_ = record;
   auto& context = parts_->context;
+  if (context.cluster.load())
+    context.was_removed = true;
   const auto& self = parts_->options.self;
   const auto address = self.address();
   const auto add = "'musterctl member add " + address + "'";
   auto level = spdlog::level::critical;
   std::string reason;
-  if (!cluster::member_named(record, self)) {
+  if (parts_->options.join.is_enabled && !context.has_joined) {
+    level = spdlog::level::info;
+    reason = "the node is not a member and is about to join the cluster";
+  } else if (!cluster::member_named(record, self)) {
     reason = "the node cannot join: a member that has moved used its address "
              + address + " before; give this node another address";
   } else if (cluster::find(record, self.id) != nullptr) {

@@ -29,6 +29,26 @@ struct placement_settings {
   milliseconds replace_after{1'800'000};
 };
 
+/// How a node finds its cluster without a member list (joiner.hpp).
+struct join_options {
+  /// False: the node only admits others.
+  bool is_enabled = false;
+  /// The node started without a cluster and without founders.
+  bool is_undecided = false;
+  /// Main addresses. A name may have several IP addresses.
+  std::vector<host_port> addresses;
+  /// The names and addresses of this host.
+  std::vector<std::string> own_hosts;
+  /// The least number of founders; 0 if this node founds no cluster.
+  std::uint32_t expect = 0;
+  /// Set if the node has a join token and no CA yet.
+  tls_credentials_ptr token;
+  /// Set with `token`. Makes the CA durable and issues this node's certificate.
+  std::function<result<void>(const std::string&)> store_authority;
+  /// Set if the cluster uses join tokens. Returns the CA, or an empty text.
+  std::function<std::string()> authority;
+};
+
 /// What makes a node a member of a cluster.
 struct cluster_options {
   /// Where its peer receiver listens; the port is `self.cluster_port`.
@@ -69,6 +89,7 @@ struct cluster_options {
   snapshot_settings snapshots;
   placement_settings placement;
   comparison_settings comparisons{};
+  join_options join{};
 };
 
 } // namespace muster::runtime

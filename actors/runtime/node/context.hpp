@@ -80,8 +80,17 @@ struct node_context {
   /// There is a cluster, and this node is none of its members. Written by the
   /// membership actor.
   std::atomic<bool> outsider{false};
-  /// Why, and what to do about it. Set before `outsider`.
+  /// This process has learned that its cluster removed it. It stays true if the
+  /// node is added again. Written by the membership actor.
+  std::atomic<bool> was_removed{false};
+  /// Why it is an outsider, and what to do about it. Set before `outsider`.
   std::atomic<std::shared_ptr<const std::string>> outsider_reason{};
+  /// The nodes that have agreed to found a cluster with this one, and what this
+  /// node waits for in order to join one. Null if none. Written by the joiner.
+  std::atomic<std::shared_ptr<const pb::MembershipRecord>> founders{};
+  std::atomic<std::shared_ptr<const std::string>> join_reason{};
+  /// This process makes no further attempt to join a cluster.
+  std::atomic<bool> has_joined{false};
   /// Called, if set, once the cluster record is known and no write has to wait
   /// for a member to report its version.
   std::function<void()> members_ready{};

@@ -35,6 +35,7 @@ struct node_handles {
   api::handle_cell<distro_actor> distro;
   api::handle_cell<comparer_actor> comparer;
   api::handle_cell<placement_actor> placement;
+  api::handle_cell<caf::actor> joiner;
   api::handle_cell<log_writer_actor> writer;
   std::vector<api::handle_cell<state_worker_actor>> workers;
   /// By partition number, 0…P, as the next five. Null where there is none.

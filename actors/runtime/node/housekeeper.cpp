@@ -170,11 +170,15 @@ void housekeeper_state::compact(partition_id partition) {
             compacted_[partition.value] = applied.index;
             if (upto.last.index == log_index{})
               return;
-            if (const auto done = parts_->logs.compact(partition, upto); !done)
+            if (const auto done = parts_->logs.compact(partition, upto);
+                !done) {
               spdlog::error("cannot compact the Raft log of partition {}: {}",
                             partition.value, done.error().message);
-            else
-              self_->send(replica, log_cut{upto.last.index});
+              return;
+            }
+            spdlog::debug("partition {}: compacted the Raft log up to index {}",
+                          partition.value, upto.last.index.value);
+            self_->send(replica, log_cut{upto.last.index});
           },
           [partition](const caf::error& e) {
             spdlog::debug(

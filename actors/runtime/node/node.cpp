@@ -21,6 +21,7 @@
 #include "actors/core/model/check.hpp"
 #include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
+#include "actors/runtime/cluster/leave.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/node/row_relay.hpp"
 #include "actors/runtime/node/store_keeper.hpp"
@@ -35,11 +36,11 @@ namespace {
 caf::actor_system_config& configured(caf::actor_system_config& cfg,
                                      const node_options& options) {
   // Half of the cores: the front-ends' threads want the rest, and what a worker
-  // does is short. On two cores two workers, taking jobs from each other, cost a
-  // quarter of the publishes and a third of the registrations over HTTP.
+  // does is short. On two cores two workers, taking jobs from each other, cost
+  // a quarter of the publishes and a third of the registrations over HTTP.
   const auto workers = std::max(1U, std::thread::hardware_concurrency() / 2);
-  const std::size_t threads
-    = options.scheduler_threads != 0 ? options.scheduler_threads : workers;
+  const std::size_t threads =
+      options.scheduler_threads != 0 ? options.scheduler_threads : workers;
   // `sharing` sleeps when idle (about 0.2 % of a core, `stealing` about 4 %);
   // the bound on throughput keeps one busy actor from starving its worker.
   cfg.set("scheduler.policy", caf::atom("sharing"));
@@ -56,19 +57,17 @@ caf::actor_system_config& configured(caf::actor_system_config& cfg,
 struct node::impl {
   impl(node_options o, raft::log_store& l, raft::state_store& t,
        const clock& time)
-    : options(std::move(o)),
-      logs(l),
-      tables(t),
-      configs(options.config_cache_bytes),
-      handles(options.facts.partitions, options.state_workers),
-      context{time,
-              options.naming,
-              configs,
-              services,
-              [this](partition_id p) { return handles.writer_to(p); },
-              [this](partition_id p) { return handles.tables_of(p); },
-              [this] { return handles.namespaces.load(); }},
-      system(configured(config, options)) {
+      : options(std::move(o)), logs(l), tables(t),
+        configs(options.config_cache_bytes),
+        handles(options.facts.partitions, options.state_workers),
+        context{time,
+                options.naming,
+                configs,
+                services,
+                [this](partition_id p) { return handles.writer_to(p); },
+                [this](partition_id p) { return handles.tables_of(p); },
+                [this] { return handles.namespaces.load(); }},
+        system(configured(config, options)) {
     context.naming_ready = [this] { ready(naming_up); };
     context.accounts_ready = [this] { ready(accounts_up); };
     context.catalog_ready = [this] { ready(catalog_up); };
@@ -94,15 +93,15 @@ struct node::impl {
     const auto& facts = options.facts;
     const api::member usual{};
     if (!options.cluster)
-      return cluster::alone({.id = options.self,
-                             .host = facts.advertised_ip,
-                             .http_port = facts.http_port,
-                             .sdk_port = facts.sdk_port,
-                             .cluster_port = static_cast<std::uint16_t>(
-                                 facts.http_port + usual.cluster_port
-                                 - usual.http_port),
-                             .state = api::member_state::up,
-                             .version = facts.version});
+      return cluster::alone(
+          {.id = options.self,
+           .host = facts.advertised_ip,
+           .http_port = facts.http_port,
+           .sdk_port = facts.sdk_port,
+           .cluster_port = static_cast<std::uint16_t>(
+               facts.http_port + usual.cluster_port - usual.http_port),
+           .state = api::member_state::up,
+           .version = facts.version});
     auto list = std::make_shared<api::member_list>();
     list->self = options.cluster->self.id;
     list->all = known_members(*options.cluster);
@@ -130,8 +129,8 @@ struct node::impl {
             .applied = log_index{handles.figures.partitions[0].applied.get()}};
   }
 
-  /// A node that is no member of its cluster serves nobody, nor one that does not
-  /// use its tables of partition 0.
+  /// A node that is no member of its cluster serves nobody, nor one that does
+  /// not use its tables of partition 0.
   api::node_state current_state() const {
     const auto now = state.load();
     if (now != api::node_state::serving)
@@ -140,8 +139,8 @@ struct node::impl {
         || !handles.views[0].is_here())
       return api::node_state::starting;
     return handles.stores_work && (parts_up.load() & partitions_up) != 0
-             ? now
-             : api::node_state::impaired;
+               ? now
+               : api::node_state::impaired;
   }
 
   /// What a starting node is waiting for.
@@ -214,8 +213,8 @@ struct node::impl {
   static constexpr unsigned members_up = 1U << 8U;
 
   /// Tells this start of the process from others. Never 0.
-  const std::uint64_t boot
-    = (std::uint64_t{std::random_device{}()} << 32U) | 1U;
+  const std::uint64_t boot =
+      (std::uint64_t{std::random_device{}()} << 32U) | 1U;
   node_options options;
   raft::log_store& logs;
   raft::state_store& tables;
@@ -238,37 +237,39 @@ struct node::impl {
   caf::actor housekeeper;
   /// Null if the stores need none.
   caf::actor keeper;
-  std::shared_ptr<std::atomic<std::size_t>> connections
-    = std::make_shared<std::atomic<std::size_t>>(0);
+  std::shared_ptr<std::atomic<std::size_t>> connections =
+      std::make_shared<std::atomic<std::size_t>>(0);
 };
 
 node::node(node_options options, raft::log_store& logs,
            raft::state_store& tables, const clock& time)
-  : impl_(std::make_unique<impl>(std::move(options), logs, tables, time)) {}
+    : impl_(std::make_unique<impl>(std::move(options), logs, tables, time)) {}
 
-node::~node() { stop(); }
+node::~node() {
+  stop();
+}
 
 result<void> node::start() {
   auto& i = *impl_;
   const supervisor_parts parts{
-    .context = i.context,
-    .handles = i.handles,
-    .logs = i.logs,
-    .tables = i.tables,
-    .self = i.options.self,
-    .partitions = i.options.facts.partitions,
-    .cluster = i.options.cluster,
-    .own_facts = [&i] { return i.own_facts(); },
-    .partitions_usable =
-      [&i](bool usable) {
-        if (usable) {
-          i.share.has_joined = true;
-          i.ready(impl::partitions_up);
-        } else {
-          i.parts_up.fetch_and(~impl::partitions_up);
-        }
-      },
-    .distro_ready = [&i] { i.ready(impl::distro_up); }};
+      .context = i.context,
+      .handles = i.handles,
+      .logs = i.logs,
+      .tables = i.tables,
+      .self = i.options.self,
+      .partitions = i.options.facts.partitions,
+      .cluster = i.options.cluster,
+      .own_facts = [&i] { return i.own_facts(); },
+      .partitions_usable =
+          [&i](bool usable) {
+            if (usable) {
+              i.share.has_joined = true;
+              i.ready(impl::partitions_up);
+            } else {
+              i.parts_up.fetch_and(~impl::partitions_up);
+            }
+          },
+      .distro_ready = [&i] { i.ready(impl::distro_up); }};
   i.context.members = i.first_members();
   if (parts.cluster) {
     close_broker_at_end(i.system);
@@ -284,13 +285,13 @@ result<void> node::start() {
   i.recall();
   i.supervisor = spawn_supervisor(i.system, parts);
   i.handles.supervisor.store(i.supervisor);
-  i.housekeeper = spawn_housekeeper(
-    i.system, {.context = i.context,
-               .handles = i.handles,
-               .logs = i.logs,
-               .tables = i.tables,
-               .partitions = i.options.facts.partitions,
-               .settings = i.options.housekeeping});
+  i.housekeeper =
+      spawn_housekeeper(i.system, {.context = i.context,
+                                   .handles = i.handles,
+                                   .logs = i.logs,
+                                   .tables = i.tables,
+                                   .partitions = i.options.facts.partitions,
+                                   .settings = i.options.housekeeping});
   if (auto* stores = i.options.stores) {
     i.keeper = spawn_store_keeper(i.system, {.stores = *stores,
                                              .handles = i.handles,
@@ -318,6 +319,14 @@ void node::hold_writes(milliseconds at_most) {
   for (const auto& each : impl_->handles.replicas)
     if (const auto to = each.load())
       caf::anon_send(caf::actor_cast<caf::actor>(to), hold_proposals{at_most});
+}
+
+result<void> node::leave(milliseconds at_most) {
+  auto& i = *impl_;
+  i.context.has_joined = true;
+  if (!i.options.cluster)
+    return {};
+  return leave_cluster(i.system, i.context, i.handles, at_most);
 }
 
 void node::drain() {
@@ -353,10 +362,18 @@ void node::stop() {
                   done.error().message);
 }
 
-caf::actor_system& node::system() { return impl_->system; }
-const clock& node::time() const { return impl_->context.time; }
-const api::node_facts& node::facts() const { return impl_->options.facts; }
-const node_figures& node::figures() const { return impl_->handles.figures; }
+caf::actor_system& node::system() {
+  return impl_->system;
+}
+const clock& node::time() const {
+  return impl_->context.time;
+}
+const api::node_facts& node::facts() const {
+  return impl_->options.facts;
+}
+const node_figures& node::figures() const {
+  return impl_->handles.figures;
+}
 api::node_state node::state() const {
   const auto now = impl_->current_state();
   return now != api::node_state::draining && impl_->is_kept_closed
@@ -369,6 +386,8 @@ std::string node::not_ready_reason() const {
   const auto now = state();
   if (now == api::node_state::draining)
     return "the node is stopping";
+  if (const auto joining = i.context.join_reason.load())
+    return "the node is not a member yet: " + *joining;
   if (i.context.outsider.load())
     return *i.context.outsider_reason.load();
   if (now == api::node_state::impaired)
@@ -376,7 +395,8 @@ std::string node::not_ready_reason() const {
                ? "the node is catching up after a storage failure"
                : "the node cannot write to its data directory; check the disk";
   if (i.share.is_outdated)
-    return "the node is waiting for the ephemeral instances of the other members";
+    return "the node is waiting for the ephemeral instances of the other "
+           "members";
   if (now == api::node_state::starting)
     return i.state == api::node_state::serving && !i.is_kept_closed
                ? "the node is rebuilding its replica of partition 0"
@@ -392,8 +412,12 @@ std::string node::not_ready_reason() const {
 api::member_list_ptr node::members() const {
   return impl_->context.members.load();
 }
-const api::config_index& node::configs() const { return impl_->configs; }
-const api::service_directory& node::services() const { return impl_->services; }
+const api::config_index& node::configs() const {
+  return impl_->configs;
+}
+const api::service_directory& node::services() const {
+  return impl_->services;
+}
 
 api::replica_actor node::replica(partition_id partition) const {
   return impl_->handles.writer_to(partition);
@@ -456,8 +480,8 @@ api::group_facts node::group(partition_id partition) const {
   return {.leader = node_id{f.leader.get()},
           .term = f.term.get(),
           .applied = f.applied.get(),
-          .last_contact = f.leads.get() != 0 ? milliseconds{0}
-                                             : time().steady() - heard,
+          .last_contact =
+              f.leads.get() != 0 ? milliseconds{0} : time().steady() - heard,
           .voters = f.voters.load()};
 }
 
@@ -499,10 +523,9 @@ node::connect(api::client_info info, std::shared_ptr<api::push_sink> sink) {
   }
   spdlog::debug("client {} of {} connects: {}, application {}",
                 info.connection_id, info.client_ip, info.version, info.app);
-  auto actor
-    = spawn_connection(i.system, i.context, std::move(info), std::move(sink));
-  actor->attach_functor(
-    [counter = i.connections] { counter->fetch_sub(1); });
+  auto actor =
+      spawn_connection(i.system, i.context, std::move(info), std::move(sink));
+  actor->attach_functor([counter = i.connections] { counter->fetch_sub(1); });
   caf::anon_send(i.supervisor,
                  adopt_connection{caf::actor_cast<caf::actor>(actor)});
   return actor;
@@ -522,6 +545,7 @@ std::vector<std::pair<std::string, caf::actor>> node::actors() const {
   add("distro", h.distro.load());
   add("comparer", h.comparer.load());
   add("placement", h.placement.load());
+  add("joiner", h.joiner.load());
   add("balancer", h.balancer.load());
   add("account_keeper", h.account_keeper.load());
   add("catalog_keeper", h.catalog_keeper.load());

@@ -70,6 +70,10 @@ public:
   /// on; 0 lets them go. Any thread.
   void hold_writes(milliseconds at_most);
 
+  /// Asks the cluster to remove this member, and blocks until it has. The node
+  /// keeps working meanwhile, so that it can hand over its data.
+  result<void> leave(milliseconds at_most);
+
   /// From now on `state()` is draining; requests in progress go on. A client
   /// whose stream ends now is kept, for other nodes or the next process.
   void drain();

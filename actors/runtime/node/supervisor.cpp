@@ -13,6 +13,7 @@
 #include "actors/runtime/base/exit_text.hpp"
 #include "actors/runtime/catalog/catalog_keeper.hpp"
 #include "actors/runtime/cluster/balancer.hpp"
+#include "actors/runtime/cluster/joiner.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/cluster/placement.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
@@ -86,6 +87,11 @@ void supervisor_state::add_cluster() {
                                     .self = parts_->self,
                                     .partitions = parts_->partitions,
                                     .settings = parts_->cluster->placement});
+  });
+  add("joiner", h.joiner, [this, &h, &system] {
+    return spawn_joiner(system, {parts_->context, h, *parts_->cluster,
+                                 static_cast<std::uint32_t>(parts_->partitions),
+                                 parts_->own_facts});
   });
 }
 

@@ -241,6 +241,7 @@ void supervisor_state::start_replica(partition_id p) {
        .has_peers = parts_->context.members.load()->all.size() > 1,
        .cluster = [&context =
                        parts_->context] { return context.members.load(); },
+       .was_removed = &parts_->context.was_removed,
        .sender = [&h] { return h.snapshot_sender.load(); },
        .view = h.views[p.value],
        .time = parts_->context.time,

@@ -57,6 +57,10 @@ struct peer_pull {
 struct peer_clients {
   std::string call;
 };
+/// A pb::JoinRequest, from any node. -> pb::JoinResponse, serialized
+struct peer_join {
+  std::string request;
+};
 
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, peer_hello& m) {
@@ -85,6 +89,10 @@ typename Inspector::result_type inspect(Inspector& f, peer_pull& m) {
 template <class Inspector>
 typename Inspector::result_type inspect(Inspector& f, peer_clients& m) {
   return f(caf::meta::type_name("peer_clients"), m.call);
+}
+template <class Inspector>
+typename Inspector::result_type inspect(Inspector& f, peer_join& m) {
+  return f(caf::meta::type_name("peer_join"), m.request);
 }
 
 /// Adds middleman and messages to what a system is made with.

@@ -50,6 +50,7 @@ public:
   caf::result<std::string> pull(const peer_pull& m);
   caf::result<std::string> place(const peer_placement& m);
   caf::result<std::string> ask_clients(const peer_clients& m);
+  caf::result<std::string> join(const peer_join& m);
 
 private:
   bool is_peer(node_id node) const {
@@ -122,7 +123,9 @@ caf::result<peer_hello> peer_receiver_state::greet(const peer_hello& m) {
                 sender_name(in) + " is not in the member list of "
                     + sender_name(own));
   if (!fine) {
-    warn(in, fine.error().message);
+    // Members contact a joining node before it knows them.
+    if (known || !parts_->peers().empty())
+      warn(in, fine.error().message);
     own.set_refused(fine.error().message);
   } else {
     if (membership)
@@ -319,6 +322,14 @@ caf::result<std::string> peer_receiver_state::place(const peer_placement& m) {
   return self_->delegate(to, placement_here{m.call});
 }
 
+caf::result<std::string> peer_receiver_state::join(const peer_join& m) {
+  const auto to = parts_->handles.joiner.load();
+  if (!to)
+    return api::to_caf({errc::unavailable, "the node is starting or stopping"});
+  self_->delegate(to, m);
+  return caf::delegated<std::string>{};
+}
+
 caf::result<std::string>
 peer_receiver_state::ask_clients(const peer_clients& m) {
   pb::ClientsCall call;
@@ -355,6 +366,7 @@ caf::behavior peer_receiver(receiver_ptr self, const peer_parts& parts) {
       [&s](const peer_pull& m) { return s.pull(m); },
       [&s](const peer_placement& m) { return s.place(m); },
       [&s](const peer_clients& m) { return s.ask_clients(m); },
+      [&s](const peer_join& m) { return s.join(m); },
   };
 }
 
@@ -433,7 +445,8 @@ void allow_peers(caf::actor_system_config& config) {
       .add_message_type<peer_offer>("muster_peer_offer")
       .add_message_type<peer_pull>("muster_peer_pull")
       .add_message_type<peer_placement>("muster_peer_placement")
-      .add_message_type<peer_clients>("muster_peer_clients");
+      .add_message_type<peer_clients>("muster_peer_clients")
+      .add_message_type<peer_join>("muster_peer_join");
 }
 
 peer_parts peers_of(const supervisor_parts& parts) {

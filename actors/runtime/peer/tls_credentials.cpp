@@ -139,6 +139,12 @@ result<void> check_handshake(SSL_CTX* with, const tls_files& files,
 tls_credentials::tls_credentials(context_ptr context)
     : context_(std::move(context)) {}
 
+std::shared_ptr<const tls_credentials> tls_credentials::for_any_host() const {
+  std::shared_ptr<tls_credentials> out(new tls_credentials(context()));
+  out->verifies_host_ = false;
+  return out;
+}
+
 tls_credentials::context_ptr tls_credentials::make_context() {
   context_ptr made{SSL_CTX_new(TLS_method()), SSL_CTX_free};
   if (!made || SSL_CTX_set_min_proto_version(made.get(), TLS1_3_VERSION) != 1

@@ -175,6 +175,10 @@ void tls_listener::let_in(guest& whom) {
 
 void tls_listener::refuse(guest& whom, const std::string& why, moment now) {
   whom.gone = true;
+  // Members contact a joining node before it has its certificate.
+  if (const auto& session = *whom.who.session;
+      !session.has_certificate() && !session.was_offered_token())
+    return;
   if (now - told_ < between_reports) {
     ++untold_;
     return;

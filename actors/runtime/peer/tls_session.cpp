@@ -33,12 +33,21 @@ void tls_session::freed::operator()(SSL* what) const {
   SSL_free(what);
 }
 
+tls_session::tls_session(ssl_ptr ssl) : ssl_(std::move(ssl)) {
+  SSL_set_app_data(ssl_.get(), &explanation_);
+}
+
+void tls_session::explain_failure(SSL* of, std::string reason) {
+  if (auto* into = static_cast<std::string*>(SSL_get_app_data(of)))
+    *into = std::move(reason);
+}
+
 std::unique_ptr<tls_session> tls_session::to(const tls_credentials& own, int fd,
                                              const std::string& host) {
   ssl_ptr ssl{SSL_new(own.context().get())};
   // Takes an IP address for one.
   if (!ssl || SSL_set_fd(ssl.get(), fd) != 1
-      || SSL_set1_host(ssl.get(), host.c_str()) != 1)
+      || (own.verifies_host() && SSL_set1_host(ssl.get(), host.c_str()) != 1))
     return nullptr;
   SSL_set_connect_state(ssl.get());
   return std::unique_ptr<tls_session>(new tls_session(std::move(ssl)));
@@ -61,7 +70,10 @@ tls_step tls_session::judge(int returned) {
     return tls_step::wants_read;
   if (what == SSL_ERROR_WANT_WRITE)
     return tls_step::wants_write;
-  trouble_ = why_failed(ssl_.get(), what);
+  const bool is_explained =
+      !proven_ && !explanation_.empty() && what == SSL_ERROR_SSL
+      && ERR_GET_REASON(ERR_peek_error()) != SSL_R_UNEXPECTED_EOF_WHILE_READING;
+  trouble_ = is_explained ? explanation_ : why_failed(ssl_.get(), what);
   return tls_step::failed;
 }
 
@@ -93,6 +105,10 @@ tls_step tls_session::write(const void* from, std::size_t size,
                             std::size_t& put) {
   ERR_clear_error();
   return judge(SSL_write_ex(ssl_.get(), from, size, &put));
+}
+
+bool tls_session::has_certificate() const {
+  return SSL_CTX_get0_certificate(SSL_get_SSL_CTX(ssl_.get())) != nullptr;
 }
 
 bool tls_session::has_pending() const {

@@ -43,18 +43,27 @@ public:
   /// Why the last step failed.
   const std::string& trouble() const { return trouble_; }
 
+  /// False while this node is still joining its cluster with a token.
+  bool has_certificate() const;
+  /// Whether the other side offered a join token.
+  bool was_offered_token() const { return !explanation_.empty(); }
+
+  /// For OpenSSL's callbacks: the reason to report if the handshake fails.
+  static void explain_failure(SSL* of, std::string reason);
+
 private:
   struct freed {
     void operator()(SSL* what) const;
   };
   using ssl_ptr = std::unique_ptr<SSL, freed>;
 
-  explicit tls_session(ssl_ptr ssl) : ssl_(std::move(ssl)) {}
+  explicit tls_session(ssl_ptr ssl);
   tls_step judge(int returned);
 
   ssl_ptr ssl_;
   bool proven_ = false; ///< the handshake is over, the byte still due
   std::string trouble_;
+  std::string explanation_;
 };
 
 } // namespace muster::runtime

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -143,6 +144,8 @@ struct replica_parts {
   bool has_peers = false;
   /// Who they are now.
   std::function<cluster::member_list_ptr()> cluster;
+  /// `node_context::was_removed`; null if the node never is.
+  const std::atomic<bool>* was_removed = nullptr;
   /// Whoever sends snapshots now; not asked on a node that stands alone.
   std::function<snapshot_sender_actor()> sender;
   /// What is answered once this replica is given up may not be newer than what

@@ -1,0 +1,27 @@
+#pragma once
+
+#include <vector>
+
+#include "actors/core/base/host_port.hpp"
+#include "actors/core/base/result.hpp"
+#include "actors/node/settings/security_mode.hpp"
+#include "actors/node/settings/settings.hpp"
+
+/// The settings with which a node joins or founds a cluster without a member
+/// list.
+namespace muster {
+
+/// The file in the data directory with the CA of a cluster that uses join
+/// tokens.
+inline constexpr const char* authority_note = "AUTHORITY";
+
+/// Whether `cluster.join` or `cluster.bootstrap-expect` is set.
+bool joins_by_itself(const settings& s);
+
+/// The main address under which a new node joins.
+result<host_port> advertised_address(const settings& s);
+
+/// Sets `has_stored_ca`, and returns the settings that contradict each other.
+std::vector<mode_conflict> check_joining(settings& s);
+
+} // namespace muster

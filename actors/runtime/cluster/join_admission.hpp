@@ -1,0 +1,19 @@
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include <caf/event_based_actor.hpp>
+
+#include "actors/runtime/cluster/joiner.hpp"
+#include "muster/join.pb.h"
+
+namespace muster::runtime {
+
+/// Takes the next step toward making `applicant` a member, and calls `done`
+/// with a sentence for its log. `parts` must outlive `self`'s handlers.
+void admit_node(caf::event_based_actor* self, const joiner_parts& parts,
+                const pb::JoinStatus& own, const pb::JoinStatus& applicant,
+                std::function<void(const std::string&)> done);
+
+} // namespace muster::runtime
