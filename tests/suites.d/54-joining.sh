@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: nodes that found, join and leave a cluster by themselves, with tokens and certificates
+# lane: full
+# needs: release
+# cpu: 0.25
+# seconds: 70
+# minutes: 15
+# asan: long
+# tsan: yes
+# covers: tests/cluster/joining.py tests/cluster/growing.py tools/musterctl/ protocols/nacos/
+exec python3 "$ROOT/tests/cluster/joining.py"
