@@ -20,6 +20,9 @@
 # bytes, or have a unit: 512KB, 10MB, 1GB. Put passwords and tokens in quotes,
 # because YAML gives characters such as ! & # and { a special meaning.
 #
+# Secrets. Add _FILE to the variable of a password, token or key to read it from
+# a file, as in MUSTER_SECURITY_INITIAL_ADMIN_PASSWORD_FILE.
+#
 # Set each key only once. A duplicate or unknown key causes a warning, or stops
 # the server from starting if an authentication or TLS setting could be lost.
 #
@@ -64,7 +67,7 @@
 
 ## HTTP
 
-# Number of threads that serve requests. 0 means one per core.
+# Number of threads that serve requests. 0 means one per usable CPU.
 #server.http.workers: 0
 
 # Seconds that an idle connection stays open.
@@ -499,6 +502,10 @@
 # is disconnected. 0 means no limit.
 #config.push.maxRetryTime: 50
 
+# Directory of NAMESPACE/GROUP/DATA-ID files that a new cluster imports once, at
+# its first start.
+#config.seed-dir: ""
+
 # Days that config history is kept.
 #config.retention.days: 30
 
@@ -538,6 +545,10 @@
 
 # Number of threads that apply changes and read from disk.
 #storage.state-workers: 2
+
+# Memory that the node should fit into. It lowers the defaults of the sizes
+# below; see deploy/docs/operating/limits.md. 0 means the container's limit.
+#limits.memory: 0
 
 # Memory for caching configs, so that reads do not go to disk.
 #storage.config-cache-size: 128MB

@@ -15,7 +15,7 @@ muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   join/join_setup.cpp join/leaving.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
-  node_metrics.cpp oidc.cpp
+  node_metrics.cpp oidc.cpp resources.cpp startup_signals.cpp
   own_data.cpp reload.cpp run.cpp tracing.cpp
   recovery/commands.cpp recovery/partitions.cpp)
 target_link_libraries(muster_application

@@ -20,6 +20,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/audit.hpp"
 #include "actors/node/certificates.hpp"
+#include "actors/node/database/config_seed.hpp"
 #include "actors/node/database/database_mirror.hpp"
 #include "actors/node/descriptors.hpp"
 #include "actors/node/encryption.hpp"
@@ -34,6 +35,7 @@
 #include "actors/node/own_data.hpp"
 #include "actors/node/security/account_monitor.hpp"
 #include "actors/node/security/exposure.hpp"
+#include "actors/node/settings/host_resources.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/node/tracing.hpp"
 #include "actors/node/version/version.hpp"
@@ -57,6 +59,7 @@ storage::engine_options engine_of(const settings& s,
   o.data = data_of(s, plan);
   o.block_cache_bytes = s.storage.block_cache_bytes;
   o.write_buffer_bytes = s.storage.write_buffer_bytes;
+  o.row_cache_bytes = s.memory.row_cache_bytes;
   o.environment = std::move(environment);
   return o;
 }
@@ -126,6 +129,7 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.housekeeping.compact_after_entries = s.storage.snapshot_threshold;
   o.config_cache_bytes = s.storage.config_cache_bytes;
   o.state_workers = s.storage.state_workers;
+  o.scheduler_threads = std::max(1U, usable_cpus() / 2);
   o.connections_max = s.grpc.connections_max;
   o.set_log_level = &logging::set_level;
   return o;
@@ -232,6 +236,10 @@ struct application::parts {
   result<void> start_node() {
     mirror =
         make_database_mirror(chosen, *node, engine->logs(), engine->tables());
+    auto prepared = config_seed::prepare(chosen, *node, *engine);
+    if (!prepared)
+      return std::unexpected(prepared.error());
+    seed = std::move(*prepared);
     return node->start();
   }
 
@@ -240,6 +248,14 @@ struct application::parts {
       return;
     metrics->add(mirror);
     mirror->start(*pool);
+  }
+
+  /// A standalone node waits, so that it also has its first administrator by
+  /// the time its ports open.
+  void import_seed() {
+    const bool waits = node->facts().standalone && !mirror;
+    if (seed)
+      seed->start(*pool, milliseconds{waits ? 30'000 : 0});
   }
 
   /// Logs the exposure report, and returns its source for the console.
@@ -272,6 +288,7 @@ struct application::parts {
     limit_clients();
     keep_audit_log();
     keep_mirror();
+    import_seed();
     front_ends = make_front_ends({chosen,
                                   *node,
                                   *pool,
@@ -313,6 +330,7 @@ struct application::parts {
   std::shared_ptr<prometheus::Collectable> process_figures, access_log;
   std::unique_ptr<common::io_pool> pool;
   std::shared_ptr<database_mirror> mirror; ///< null: there is none
+  std::unique_ptr<config_seed> seed; ///< null: nothing to import
   std::shared_ptr<common::traffic_control> traffic;
   std::optional<limit_files> limit_rules;
   std::shared_ptr<common::metrics_registry> metrics;
@@ -369,8 +387,9 @@ application::start(const settings& wanted,
     return fail(errc::unavailable, "timed out loading the stored data");
   p->recognise_clients(*accounts, std::move(*oidc));
   p->pool = std::make_unique<common::io_pool>(
-    common::io_pool::settings{.threads = s.http.workers}, p->node->system(),
-    system_clock());
+      common::io_pool::settings{.threads = s.http.workers != 0 ? s.http.workers
+                                                               : usable_cpus()},
+      p->node->system(), system_clock());
   p->pool->start();
   p->make_doors();
   std::unique_ptr<application> app(new application(std::move(p)));
@@ -458,6 +477,8 @@ void application::stop() {
     p.who_is->stop();
   if (p.audit)
     p.audit->stop();
+  if (p.seed)
+    p.seed->stop();
   if (p.mirror)
     p.mirror->stop();
   if (p.pool)

@@ -3,13 +3,13 @@
 #include <cerrno>
 #include <string>
 #include <system_error>
-#include <thread>
 
 #include <sys/resource.h>
 
 #include <spdlog/spdlog.h>
 
 #include "actors/node/settings/descriptor_shares.hpp"
+#include "actors/node/settings/host_resources.hpp"
 #include "storage/descriptors/descriptor_reserve.hpp"
 
 namespace muster {
@@ -29,9 +29,8 @@ result<int> fit_descriptors(settings& s) {
   // Further ports take as many connections as the first of their kind.
   const std::uint32_t grpc_ports = s.has_shared_grpc() ? 2 : 1;
   const std::uint32_t all_http = (s.consul.enabled ? 2 : 1) * http + shared;
-  auto shares =
-      divide_descriptors(limit.rlim_max, std::thread::hardware_concurrency(),
-                         all_http, grpc_ports * grpc);
+  auto shares = divide_descriptors(limit.rlim_max, usable_cpus(), all_http,
+                                   grpc_ports * grpc);
   if (!shares)
     return std::unexpected(shares.error());
   const auto part_of = [all_http,

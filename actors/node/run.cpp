@@ -19,6 +19,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/application.hpp"
 #include "actors/node/certificates.hpp"
+#include "actors/node/database/seed_directory.hpp"
 #include "actors/node/host_check.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/join/join_setup.hpp"
@@ -26,11 +27,13 @@
 #include "actors/node/oidc.hpp"
 #include "actors/node/recovery/commands.hpp"
 #include "actors/node/reload.hpp"
+#include "actors/node/resources.hpp"
 #include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/logging.hpp"
 #include "actors/node/settings/member_list.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "actors/node/startup_signals.hpp"
 #include "actors/node/tracing.hpp"
 
 namespace muster {
@@ -119,9 +122,12 @@ int serve(loaded_settings loaded, const settings_reader& read_again,
   }
   for (const auto& w : loaded.warnings)
     spdlog::warn("{}", w);
+  fit_resources(loaded);
+  auto early_exit = exit_if_stopped_during_startup();
   if (const auto fine = check_on_host(s); !fine)
     return cannot_start(fine.error());
   auto app = application::start(s, std::move(environment));
+  early_exit = {};
   if (!app)
     return cannot_start(app.error());
   file_watch certificates(certificate_files(s, (*app)->uses_tls()));
@@ -178,6 +184,10 @@ int check(const loaded_settings& loaded) {
     std::fprintf(stderr, "%s\n", fine.error().message.c_str());
     return exit_code(fine.error());
   }
+  if (const auto fine = read_seed_directory(loaded.values); !fine) {
+    std::fprintf(stderr, "%s\n", fine.error().message.c_str());
+    return exit_code(fine.error());
+  }
   std::printf("%s", loaded.text.c_str());
   print_exposure(loaded.values);
   return EXIT_SUCCESS;
@@ -195,6 +205,7 @@ int print_outcome(const result<std::string>& outcome) {
 } // namespace
 
 int run(int argc, char** argv, storage::environment_factory environment) {
+  handle_signals_as_init();
   const settings_reader read = [argc, argv] {
     return load_settings(argc, argv, read_environment(environ));
   };

@@ -27,7 +27,7 @@ struct engine::parts {
                                              .must_exist = true,
                                              .keys = keys.get()});
            }),
-      tables(*state_base) {
+      tables(*state_base, options.row_cache_bytes) {
     if (keys)
       sealing = std::make_unique<resealer>(resealer::parts{
         *options.sealing, directory, *keys, *notes, logs, *state_base});

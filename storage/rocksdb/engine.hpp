@@ -35,6 +35,9 @@ struct engine_options {
   int open_files_max = 256;
   /// Null: values are stored as they are.
   std::shared_ptr<const sealing_options> sealing = {};
+  /// Cache for the rows that were written last; the default holds the records
+  /// of some ten thousand configs.
+  std::size_t row_cache_bytes = std::size_t{16} << 20;
 };
 
 /// Two RocksDB databases per node, one for the log and one for the tables, so

@@ -18,7 +18,7 @@ namespace muster::storage {
 /// the effects of a batch with its applied position, or neither.
 class state_store : public raft::state_store, public raft::quick_reader {
 public:
-  explicit state_store(const database& db)
+  state_store(const database& db, std::size_t cached_bytes_max)
     : db_(db), last_(cached_bytes_max) {}
 
   result<raft::log_position> applied(partition_id group) override;
@@ -37,9 +37,6 @@ public:
   result<void> recover();
 
 private:
-  /// Room for the records of some ten thousand configs.
-  static constexpr std::size_t cached_bytes_max = std::size_t{16} << 20;
-
   const database& db_;
   mutable row_cache last_;
 };

@@ -1,3 +1,4 @@
 muster_optimize_less()
 muster_library(muster_node_database DEPS muster_storage_postgres muster_runtime
-  muster_protocols_muster muster_settings PCH net)
+  muster_protocols_muster muster_protocols_nacos_codec muster_settings
+  muster_storage_rocksdb PCH net)

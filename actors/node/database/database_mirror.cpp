@@ -6,6 +6,7 @@
 #include <prometheus/metric_family.h>
 #include <spdlog/spdlog.h>
 
+#include "actors/node/database/initial_import.hpp"
 #include "actors/node/database/mirror_rounds.hpp"
 #include "actors/node/database/take_over.hpp"
 #include "actors/node/settings/settings.hpp"
@@ -47,12 +48,6 @@ std::optional<database_url> url_of(const settings& s) {
   if (!s.database.time_zone.empty())
     url->time_zone = s.database.time_zone;
   return std::move(*url);
-}
-
-bool is_first_start(raft::log_store& logs, raft::state_store& tables) {
-  const auto log = logs.load(partition_id{0});
-  const auto applied = tables.applied(partition_id{0});
-  return log && applied && log->last.value == 0 && applied->index.value == 0;
 }
 
 class mirror_thread final : public database_mirror {

@@ -19,8 +19,10 @@ inline http::server_settings http_of(const front_end_parts& parts) {
     o.limits.connections_per_ip_max = s.limits.connections_per_address;
   o.limits.head_bytes_max = s.http.head_bytes_max;
   o.limits.body_bytes_max = s.http.body_bytes_max;
-  o.limits.body_bytes_total_max = std::max<std::size_t>(
-      o.limits.body_bytes_total_max, s.http.body_bytes_max);
+  o.limits.body_bytes_total_max =
+      std::max(s.memory.request_bytes, s.http.body_bytes_max);
+  o.limits.requests_max =
+      std::min<std::size_t>(o.limits.requests_max, s.memory.requests_max);
   o.limits.head_timeout = s.http.head_timeout;
   o.limits.body_total_timeout = s.http.request_timeout;
   o.limits.idle_timeout = s.http.keep_alive;

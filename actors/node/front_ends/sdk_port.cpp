@@ -1,4 +1,6 @@
+#include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <memory>
 #include <string>
 #include <utility>
@@ -7,6 +9,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
+#include "actors/node/settings/host_resources.hpp"
 #include "protocols/nacos/grpc/sdk_server.hpp"
 
 namespace muster {
@@ -18,6 +21,16 @@ nacos::remote::sdk_server_settings grpc_of(const settings& s) {
   o.address = s.grpc_address();
   o.port = s.sdk_port();
   o.message_bytes_max = s.grpc.inbound_bytes_max;
+  // Two at least, so that a slow request does not hold up all others.
+  o.threads = std::max(2U, usable_cpus());
+  // The largest message must fit, even if it is escaped throughout.
+  o.memory_bytes_max = std::min<std::size_t>(
+      o.memory_bytes_max,
+      std::max(s.memory.grpc_receive_bytes, 4 * s.grpc.inbound_bytes_max));
+  o.bytes_max = std::min<std::size_t>(
+      o.bytes_max,
+      std::max(s.memory.request_bytes, s.grpc.inbound_bytes_max * 3 / 2));
+  o.calls_max = std::min<std::size_t>(o.calls_max, s.memory.requests_max);
   o.streams.queued_messages_max = s.grpc.push_queue_max;
   o.auth = switches_of(s);
   o.streams.stalled_after = s.grpc.push_timeout;

@@ -1,5 +1,7 @@
 #include "actors/node/front_ends/shared_ports.hpp"
 
+#include <algorithm>
+#include <cstddef>
 #include <string>
 #include <utility>
 
@@ -74,6 +76,9 @@ private:
     wanted.tls = parts_.sdk_tls.context;
     wanted.plain_too = parts_.sdk_tls.plain_too;
     wanted.connections_max = s.grpc.connections_max;
+    wanted.memory_bytes_max = s.memory.grpc_receive_bytes;
+    wanted.calls_max =
+        std::min<std::size_t>(wanted.calls_max, s.memory.requests_max);
     wanted.streams.stalled_after = s.grpc.push_timeout;
     wanted.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,
                     s.grpc.permit_keep_alive_time};

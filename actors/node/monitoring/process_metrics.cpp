@@ -1,6 +1,5 @@
 #include "actors/node/monitoring/process_metrics.hpp"
 
-#include <algorithm>
 #include <array>
 #include <chrono>
 #include <ctime>
@@ -9,10 +8,10 @@
 #include <mutex>
 #include <numeric>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "actors/api/tallies.hpp"
+#include "actors/node/settings/host_resources.hpp"
 #include "actors/node/version/version.hpp"
 #include "protocols/common/metric_list.hpp"
 
@@ -42,20 +41,9 @@ std::optional<double> number_in(const fs::path& file,
 
 /// The machine's, or what a control group above this process allows.
 double memory_limit() {
-  auto least = number_in("/proc/meminfo", "MemTotal:").value_or(0) * kib;
-  const auto lower = [&least](const fs::path& file) {
-    least = std::min(least, number_in(file).value_or(least));
-  };
-  lower("/sys/fs/cgroup/memory/memory.limit_in_bytes");
-  fs::path group = "/sys/fs/cgroup";
-  lower(group / "memory.max");
-  std::ifstream groups("/proc/self/cgroup");
-  constexpr std::string_view unified = "0::/";
-  for (std::string line; std::getline(groups, line);)
-    if (line.starts_with(unified))
-      for (const auto& step : fs::path(line.substr(unified.size())))
-        lower((group /= step) / "memory.max");
-  return least;
+  if (const auto limit = cgroup_memory_limit())
+    return static_cast<double>(*limit);
+  return number_in("/proc/meminfo", "MemTotal:").value_or(0) * kib;
 }
 
 struct processor_times {
@@ -176,7 +164,7 @@ private:
   }
 
   const std::string data_dir_;
-  const double cores_ = std::max(1U, std::thread::hardware_concurrency());
+  const double cores_ = usable_cpus();
   const double started_ = seconds_by<std::chrono::system_clock>();
   const processor_times first_ = read_times();
   mutable std::mutex mutex_;

@@ -154,17 +154,57 @@ void warn_rnacos(const std::string& variable,
                       : "; the Muster equivalent is " + std::string(ours)));
 }
 
+/// A protection that is set there would be lost without a word.
+void warn_java_options(const std::string& variable, const std::string& value,
+                       std::vector<std::string>& warnings) {
+  if (variable.starts_with("JAVA_OPT") && value.contains("-Dnacos."))
+    warnings.push_back("environment " + variable
+                       + ": ignored; pass its -Dnacos.* options as arguments "
+                         "to musterd");
+}
+
+/// Any Spring application may have these variables, so they count only together
+/// with SPRING_DATASOURCE_PLATFORM=postgresql, as set for Nacos' image.
+void use_spring_datasource(const process_environment& variables,
+                           std::vector<candidate>& all) {
+  static constexpr std::array names{
+      renamed{"SPRING_DATASOURCE_URL", "db.url"},
+      renamed{"SPRING_DATASOURCE_USERNAME", "db.user"},
+      renamed{"SPRING_DATASOURCE_PASSWORD", "db.password"}};
+  if (std::ranges::none_of(variables, [](const auto& each) {
+        return each.first == "SPRING_DATASOURCE_PLATFORM"
+               && values::lower(each.second) == "postgresql";
+      }))
+    return;
+  for (auto& each : all)
+    if (const auto key = find_renamed(names, each.found.key); !key.empty())
+      each.found.key = key;
+}
+
 } // namespace
 
+std::string key_of_variable(const std::string& variable) {
+  const auto [weight, found] = translate(variable, {});
+  return weight == rank::none ? std::string() : found.key;
+}
+
 entries from_environment(const process_environment& variables,
-                         std::vector<std::string>& warnings) {
+                         std::vector<std::string>& warnings,
+                         const process_environment& secrets) {
   std::vector<candidate> all;
   for (const auto& [variable, value] : variables) {
+    warn_java_options(variable, value, warnings);
     if (variable.starts_with("RNACOS_"))
       warn_rnacos(variable, warnings);
     else if (!value.empty() && !is_service_link(value))
       all.push_back(translate(variable, value));
   }
+  for (const auto& [variable, value] : secrets) {
+    auto& added = all.emplace_back(translate(variable, value)).found;
+    added.place += "_FILE";
+    added.is_literal = true;
+  }
+  use_spring_datasource(variables, all);
   std::ranges::stable_sort(all, {}, &candidate::weight);
   entries out;
   for (auto& [weight, found] : all)

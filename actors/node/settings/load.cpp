@@ -14,6 +14,7 @@
 #include "actors/node/settings/lost_settings.hpp"
 #include "actors/node/settings/member_list.hpp"
 #include "actors/node/settings/nearest_key.hpp"
+#include "actors/node/settings/secret_files.hpp"
 #include "actors/node/settings/security_mode.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
@@ -383,7 +384,8 @@ std::string summary(const loaded_settings& from) {
 }
 
 result<loaded_settings> load(int argc, const char* const* argv,
-                             const process_environment& variables) {
+                             const process_environment& variables,
+                             bool skips_invalid) {
   auto line = parse_command_line(argc, argv);
   if (!line)
     return std::unexpected(line.error());
@@ -405,13 +407,22 @@ result<loaded_settings> load(int argc, const char* const* argv,
       warn_unread_files(out);
   }
   const auto file_entries = all.size();
-  append(all, source::from_environment(variables, out.warnings));
+  using source::environment_with_secrets;
+  auto given = skips_invalid ? environment_with_secrets{variables, {}}
+                             : source::read_secret_files(variables);
+  if (!given)
+    return std::unexpected(given.error());
+  auto& [plain, secrets] = *given;
+  append(all, source::from_environment(plain, out.warnings, secrets));
   append(all, std::move(line->entries));
-  source::expand_placeholders(all, variables);
+  plain.insert(plain.begin(), secrets.begin(), secrets.end());
+  source::expand_placeholders(all, plain);
 
   assigner to(out);
   for (std::size_t at = 0; at < all.size(); ++at)
     to.take(all[at], at < file_entries);
+  if (skips_invalid)
+    return out;
   to.report_lost();
   check_together(out, to);
   if (!to.errors().empty())
@@ -419,6 +430,17 @@ result<loaded_settings> load(int argc, const char* const* argv,
   if (out.mode == start_mode::check_config)
     out.text = summary(out);
   return out;
+}
+
+result<loaded_settings> try_load(int argc, const char* const* argv,
+                                 const process_environment& variables,
+                                 bool skips_invalid) {
+  try {
+    return load(argc, argv, variables, skips_invalid);
+  } catch (const std::exception& problem) {
+    return fail(errc::invalid_argument,
+                std::string("settings: ") + problem.what());
+  }
 }
 
 } // namespace
@@ -436,12 +458,15 @@ process_environment read_environment(char** variables) {
 
 result<loaded_settings> load_settings(int argc, const char* const* argv,
                                       const process_environment& variables) {
-  try {
-    return load(argc, argv, variables);
-  } catch (const std::exception& problem) {
-    return fail(errc::invalid_argument,
-                std::string("settings: ") + problem.what());
-  }
+  return try_load(argc, argv, variables, false);
+}
+
+result<settings> load_valid_settings(int argc, const char* const* argv,
+                                     const process_environment& variables) {
+  auto loaded = try_load(argc, argv, variables, true);
+  if (!loaded)
+    return std::unexpected(loaded.error());
+  return std::move(loaded->values);
 }
 
 } // namespace muster

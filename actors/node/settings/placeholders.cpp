@@ -81,6 +81,8 @@ private:
       if (!at->second.problem.empty())
         return fail(errc::invalid_argument,
                     "placeholder ${" + name + "}: " + at->second.problem);
+      if (at->second.is_literal)
+        return at->second.value;
       open_.push_back(flat);
       auto value = expand(at->second.value, depth + 1);
       open_.pop_back();
@@ -105,7 +107,7 @@ private:
 
 void expand_placeholders(entries& all, const process_environment& variables) {
   const auto has = [](const entry& each) {
-    return each.value.find("${") != std::string::npos;
+    return !each.is_literal && each.value.find("${") != std::string::npos;
   };
   if (std::ranges::none_of(all, has))
     return;

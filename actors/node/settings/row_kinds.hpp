@@ -352,6 +352,12 @@ constexpr row database(row key) {
   return key;
 }
 
+/// `warning` says what Muster does instead.
+constexpr row explained(row key, std::string_view warning) {
+  key.missing = warning;
+  return key;
+}
+
 constexpr row accepted(std::string_view names) {
   return {.names = names};
 }

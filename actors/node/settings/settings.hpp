@@ -179,6 +179,7 @@ struct settings {
     std::uint32_t retention_days = 30;  ///< of the history
     std::uint32_t retention_count = 0;  ///< its rows of a config; 0 = all
     bool check_formats = false;
+    std::string seed_dir; ///< imported at a cluster's first start
     std::uint32_t gray_versions_max = 10;
     /// Pushes of a change that a client leaves unanswered before it is cut off;
     /// 0 = any number.
@@ -327,6 +328,18 @@ struct settings {
     std::uint32_t requests_per_user = 0;    ///< a second
     std::uint32_t connections_per_address = 0;
   } limits;
+
+  /// Only `limit` is a setting; `fit_to_memory` derives the others from it.
+  struct memory_group {
+    std::uint64_t limit = 0; ///< 0 = the cgroup's
+    std::uint64_t row_cache_bytes = 16U << 20U;
+    std::uint64_t thread_cache_bytes = 32U << 20U; ///< tcmalloc's, in total
+    /// For each port: requests in progress, and gRPC messages that arrive.
+    std::uint64_t request_bytes = 512U << 20U;
+    std::uint64_t grpc_receive_bytes = 1U << 30U;
+    /// Lowers a port's own limit on requests in progress.
+    std::uint64_t requests_max = UINT64_MAX;
+  } memory;
 
   /// Services as names, by DNS.
   struct dns_group {
@@ -501,5 +514,10 @@ inline constexpr int settings_exit_code = 2;
 /// with key, value, file and line. Reads files, changes nothing.
 result<loaded_settings> load_settings(int argc, const char* const* argv,
                                       const process_environment& variables);
+
+/// The same for tools that inspect a running node: skips invalid values and
+/// reads no secret files.
+result<settings> load_valid_settings(int argc, const char* const* argv,
+                                     const process_environment& variables);
 
 } // namespace muster

@@ -18,6 +18,8 @@ struct entry {
   std::string place;
   /// Why the value is unusable (a YAML tag, a placeholder); else empty.
   std::string problem{};
+  /// A secret from a file, in which `${` starts no placeholder.
+  bool is_literal = false;
 };
 
 using entries = std::vector<entry>;
@@ -39,9 +41,14 @@ result<entries> read_file(const std::string& path);
 
 /// Settings in the environment, weakest first: Spring-style names, names of
 /// Nacos' Docker image, NACOS_*, BATATA_*, MUSTER_*. `warnings` gets a line for
-/// a name of another product that would mislead.
+/// a name of another product that would mislead. For `secrets`, see
+/// secret_files.hpp.
 entries from_environment(const process_environment& variables,
-                         std::vector<std::string>& warnings);
+                         std::vector<std::string>& warnings,
+                         const process_environment& secrets = {});
+
+/// The key that a variable sets; empty if the variable is not meant for Muster.
+std::string key_of_variable(const std::string& variable);
 
 /// Replaces ${NAME} and ${NAME:default} in all values: from the environment,
 /// then from other entries (the last of a name counts). A name that is nowhere,

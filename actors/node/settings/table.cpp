@@ -13,6 +13,10 @@ using namespace kinds;
 constexpr std::uint64_t bytes_max = 1ULL << 40;
 constexpr std::uint64_t int_max = std::numeric_limits<std::int32_t>::max();
 
+constexpr std::string_view no_address_choice =
+    "has no effect; to choose the address that this node advertises, set "
+    "server.ip (NACOS_SERVER_IP)";
+
 // Not a std::array, whose size clang deduces only up to 256.
 constexpr row rows[] = {
   // -- server ---------------------------------------------------------------
@@ -27,7 +31,7 @@ constexpr row rows[] = {
     "console.context-path")),
   lenient(flag<&s::console, &s::console_group::has_page>("console.ui.enabled")),
   lenient(flag<&s::mcp_registry, &s::mcp_registry_group::enabled>(
-    "ai.mcp.registry.enabled")),
+    "ai.mcp.registry.enabled|ai.registry.enabled")),
   lenient(number<&s::mcp_registry, &s::mcp_registry_group::port>(
     "ai.mcp.registry.port|ai.registry.port", 1, 65535)),
   address<&s::server, &s::server_group::address>("server.address"),
@@ -165,6 +169,7 @@ constexpr row rows[] = {
     "limits.requests-per-user", 0, many),
   number<&s::limits, &s::limits_group::connections_per_address>(
     "limits.connections-per-address", 0, many),
+  size<&s::memory, &s::memory_group::limit>("limits.memory", 0, 1024 * bytes_max),
   // Its files of rules count wherever there are some.
   accepted("plugin.control.manager.type"),
 
@@ -322,6 +327,7 @@ constexpr row rows[] = {
   // -- config ---------------------------------------------------------------
   size<&s::config, &s::config_group::content_bytes_max>(
     "config.maxContent|maxContent", 1, 1024 * mib),
+  file<&s::config, &s::config_group::seed_dir>("config.seed-dir"),
   number<&s::config, &s::config_group::retention_days>(
     "config.retention.days", 1, 36500),
   number<&s::config, &s::config_group::retention_count>(
@@ -530,11 +536,16 @@ constexpr row rows[] = {
           "false"),
 
   // -- known, but of a later version ------------------------------------------
-  later("functionMode", "all"),
-  later("deployment.type", "merged"),
-  later("inetutils.*"),
-  later("inetutils.prefer-hostname-over-ip|preferHostnameOverIp", "false"),
-  later("inetutils.use-only-site-local-interfaces", "false"),
+  explained(later("functionMode", "all"),
+            "has no effect; configs, naming and the AI registry are all served"),
+  explained(later("deployment.type", "merged"),
+            "has no effect; every node runs both the server and the console "
+            "(console.port=0 turns the console off)"),
+  explained(later("inetutils.*"), no_address_choice),
+  explained(later("inetutils.use-only-site-local-interfaces", "false"),
+            no_address_choice),
+  // A node goes by the name or address that the member list has for it.
+  accepted("inetutils.prefer-hostname-over-ip|preferHostnameOverIp"),
   later("core.address-server.*|address.server.*"),
   later("core.member.meta.*"),
   later("console.*"),

@@ -167,8 +167,9 @@ struct node::impl {
                  : "waiting for the cluster to store its member list";
     if ((up & distro_up) == 0)
       return "waiting for the ephemeral instances of the other members";
-    return is_kept_closed ? "importing the SQL database"
-                          : "loading stored data";
+    if ((closed_by & std::to_underlying(import_source::database)) != 0)
+      return "importing the SQL database";
+    return closed_by != 0 ? "importing config.seed-dir" : "loading stored data";
   }
 
   /// At once: nobody is to take this node for a ready one meanwhile.
@@ -224,7 +225,7 @@ struct node::impl {
   distro_share share{{options.self, boot},
                      [this] { return handles.distro.load(); }};
   shown_services shown{options.journal};
-  std::atomic<bool> is_kept_closed{false};
+  std::atomic<unsigned> closed_by{0}; ///< bits of `import_source`
   std::atomic<api::node_state> state{api::node_state::starting};
   std::atomic<unsigned> parts_up{0};
   mutable std::mutex serving_mutex;
@@ -311,8 +312,25 @@ bool node::wait_serving(milliseconds at_most) const {
   });
 }
 
-void node::keep_closed(bool closed) {
-  impl_->is_kept_closed = closed;
+void node::keep_closed(bool closed, import_source by) {
+  const unsigned bit = std::to_underlying(by);
+  if (closed)
+    impl_->closed_by |= bit;
+  else
+    impl_->closed_by &= ~bit;
+}
+
+bool node::is_kept_closed(import_source by) const {
+  return (impl_->closed_by & std::to_underlying(by)) != 0;
+}
+
+bool node::is_founder() const {
+  if (!impl_->options.cluster)
+    return true;
+  const auto record = impl_->context.cluster.load();
+  const auto* own =
+      record ? cluster::find(*record, impl_->options.cluster->self.id) : nullptr;
+  return own != nullptr && own->founder();
 }
 
 void node::hold_writes(milliseconds at_most) {
@@ -376,7 +394,7 @@ const node_figures& node::figures() const {
 }
 api::node_state node::state() const {
   const auto now = impl_->current_state();
-  return now != api::node_state::draining && impl_->is_kept_closed
+  return now != api::node_state::draining && impl_->closed_by != 0
              ? api::node_state::starting
              : now;
 }
@@ -398,7 +416,7 @@ std::string node::not_ready_reason() const {
     return "the node is waiting for the ephemeral instances of the other "
            "members";
   if (now == api::node_state::starting)
-    return i.state == api::node_state::serving && !i.is_kept_closed
+    return i.state == api::node_state::serving && i.closed_by == 0
                ? "the node is rebuilding its replica of partition 0"
                : "the node is starting: " + i.startup_step();
   const auto record = i.context.cluster.load();

@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -45,6 +46,9 @@ struct node_options {
   std::function<void(const error&)> stores_lost;
 };
 
+/// What a new cluster imports before it opens.
+enum class import_source : std::uint8_t { database = 1, seed = 2 };
+
 /// Life: construct, `start`, serve, `drain`, `stop`, destruct; in that order, on
 /// one thread. The stores must outlive it. `api::node`'s members may be called
 /// by any thread between `start` and the destructor.
@@ -64,7 +68,12 @@ public:
 
   /// While true, clients are told that the node is starting; `wait_serving` and
   /// the node's own work go on. Any thread.
-  void keep_closed(bool closed);
+  void keep_closed(bool closed, import_source by = import_source::database);
+  bool is_kept_closed(import_source by) const;
+
+  /// Whether the node is standalone, or was a member when its cluster was
+  /// founded. Known once it serves. Any thread.
+  bool is_founder() const;
 
   /// Writes to the partitions that this node leads wait, for so long from now
   /// on; 0 lets them go. Any thread.

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <thread>
 #include <utility>
 
 #include "protocols/nacos/grpc/bi_stream.hpp"
@@ -17,11 +16,6 @@ namespace {
 /// is refused unread.
 constexpr std::size_t escape_room = 3;
 constexpr std::size_t envelope_bytes = 64U << 10U;
-
-/// Two at least, so that a slow request does not hold up everybody.
-std::size_t thread_count() {
-  return std::max(2U, std::thread::hardware_concurrency());
-}
 
 rpc::server_settings shell_settings(const sdk_server_settings& s) {
   rpc::server_settings out;
@@ -46,7 +40,7 @@ struct sdk_server::impl {
         streams{n,       *clients, limits, s.rules, {s.auth, n, s.who_is},
                 s.traffic, s.audit},
         metrics(std::make_shared<call_metrics>(
-            [all = clients] { return all->size(); }, thread_count())),
+            [all = clients] { return all->size(); }, s.threads)),
         bytes(s.bytes_max), unary{streams, *metrics, s.message_bytes_max, bytes,
                                   s.request_timeout} {
     // nop
@@ -77,7 +71,7 @@ result<std::unique_ptr<sdk_server>>
 sdk_server::open(api::node& node, caf::actor_system& system,
                  sdk_server_settings settings) {
   auto state = std::make_unique<impl>(node, settings);
-  state->pool.emplace(common::io_pool::settings{.threads = thread_count()},
+  state->pool.emplace(common::io_pool::settings{.threads = settings.threads},
                       system, node.time());
   state->pool->start();
   auto server = rpc::server::start(shell_settings(settings), state->methods(),

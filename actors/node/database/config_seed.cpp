@@ -1,0 +1,157 @@
+#include "actors/node/database/config_seed.hpp"
+
+#include <condition_variable>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/core/base/text.hpp"
+#include "actors/node/database/seed_directory.hpp"
+#include "actors/runtime/node/node.hpp"
+#include "storage/rocksdb/engine.hpp"
+
+namespace muster {
+
+namespace {
+
+/// In the data directory: a first start that was interrupted is still the
+/// first.
+constexpr const char* seed_note = "SEED";
+constexpr std::string_view seed_pending = "pending";
+
+/// The time of the import in milliseconds, or "skip". All nodes give this time
+/// to the configs, so that a repeated import is older than any user's change.
+constexpr const char* seed_decision_marker = "seed.decision";
+constexpr const char* seed_done_marker = "seed.done";
+
+constexpr milliseconds seed_poll_interval{20};
+constexpr milliseconds seed_retry_interval{1'000};
+
+} // namespace
+
+result<std::unique_ptr<config_seed>>
+config_seed::prepare(const settings& s, runtime::node& node,
+                     storage::engine& stores) {
+  if (s.config.seed_dir.empty())
+    return nullptr;
+  const auto& directory = stores.directory();
+  const auto note = directory.load_note(seed_note);
+  if (!note)
+    return std::unexpected(note.error());
+  if (*note ? **note != seed_pending
+            : !is_first_start(stores.logs(), stores.tables())) {
+    spdlog::info("config.seed-dir: ignored, because this is not the first "
+                 "start");
+    return nullptr;
+  }
+  auto records = read_seed_directory(s);
+  if (!records)
+    return std::unexpected(records.error());
+  if (records->empty())
+    return nullptr;
+  if (const auto done = directory.store_note(seed_note, seed_pending); !done)
+    return std::unexpected(done.error());
+  node.keep_closed(true, runtime::import_source::seed);
+  return std::make_unique<config_seed>(std::move(*records), node, directory);
+}
+
+config_seed::config_seed(std::vector<imports::record> records,
+                         runtime::node& node,
+                         const storage::data_dir& directory)
+    : records_(std::move(records)), node_(node), directory_(directory) {}
+
+void config_seed::start(common::io_pool& pool, milliseconds wait_max) {
+  thread_ = std::jthread(
+      [this, &pool](const std::stop_token& token) { run(pool, token); });
+  (void)finished_.try_acquire_for(wait_max);
+}
+
+void config_seed::stop() {
+  thread_ = {};
+}
+
+void config_seed::run(common::io_pool& pool, const std::stop_token& stop) {
+  std::mutex mutex;
+  std::condition_variable_any sleeper;
+  std::unique_lock lock(mutex);
+  std::string last_warning;
+  for (;;) {
+    const auto done = step(initial_import(
+        {node_, pool, stop, "config.seed-dir", seed_done_marker}));
+    if (done && *done)
+      break;
+    if (stop.stop_requested())
+      return;
+    if (!done && done.error().message != last_warning) {
+      last_warning = done.error().message;
+      spdlog::warn("config.seed-dir: the import will be retried: {}",
+                   last_warning);
+    }
+    sleeper.wait_for(lock, stop,
+                     done ? seed_poll_interval : seed_retry_interval,
+                     [] { return false; });
+  }
+  records_ = std::vector<imports::record>();
+  // Without the note, the next start finds the outcome in the markers.
+  if (const auto done = directory_.store_note(seed_note, "done"); !done)
+    spdlog::warn("config.seed-dir: {}", done.error().message);
+  node_.keep_closed(false, runtime::import_source::seed);
+  finished_.release();
+}
+
+result<bool> config_seed::step(initial_import cluster) {
+  // The database goes first, because it is only imported into an empty cluster.
+  if (!node_.wait_serving(seed_poll_interval)
+      || node_.is_kept_closed(runtime::import_source::database))
+    return false;
+  const auto decision = cluster.marker(seed_decision_marker);
+  if (decision.empty() && node_.is_founder()) {
+    if (const auto done = decide(cluster); !done)
+      return std::unexpected(done.error());
+    return false;
+  }
+  const auto time_ms = parse_number<std::uint64_t>(decision);
+  if (!time_ms) {
+    spdlog::info("config.seed-dir: ignored, because the cluster is not new");
+    return true;
+  }
+  if (cluster.marker(seed_done_marker).empty())
+    if (const auto done = import_all(cluster, *time_ms);
+        !done && done.error().code != errc::aborted)
+      return std::unexpected(done.error());
+  // The marker can arrive before the last configs of other partitions.
+  if (const auto at = cluster.catch_up(); !at)
+    return std::unexpected(at.error());
+  return true;
+}
+
+result<void> config_seed::decide(const initial_import& cluster) const {
+  const auto now = to_unix_ms(node_.time().wall());
+  const auto has_configs = cluster.has_configs();
+  if (!has_configs)
+    return std::unexpected(has_configs.error());
+  return cluster.set_marker(seed_decision_marker,
+                            *has_configs ? "skip" : std::to_string(now));
+}
+
+result<void> config_seed::import_all(initial_import& cluster,
+                                     std::uint64_t time_ms) const {
+  for (auto record : records_) {
+    if (record.has_space()) {
+      record.mutable_space()->set_create_time_ms(time_ms);
+    } else {
+      record.mutable_config()->set_create_time_ms(time_ms);
+      record.mutable_config()->set_modify_time_ms(time_ms);
+    }
+    if (auto done = cluster.add(std::move(record)); !done)
+      return done;
+  }
+  if (const auto done = cluster.finish(); !done)
+    return std::unexpected(done.error());
+  return cluster.set_marker(seed_done_marker, "done");
+}
+
+} // namespace muster

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <semaphore>
+#include <stop_token>
+#include <thread>
+#include <vector>
+
+#include "actors/core/base/clock.hpp"
+#include "actors/node/database/initial_import.hpp"
+#include "actors/node/settings/settings.hpp"
+
+namespace muster {
+
+namespace storage {
+class data_dir;
+class engine;
+} // namespace storage
+
+/// Imports `config.seed-dir` into a new cluster, on a thread of its own, and
+/// keeps the node closed until then. Used by the main thread.
+class config_seed {
+public:
+  /// Call it before the node starts. Null if there is nothing to import: the
+  /// directory is empty, or the node has already completed its first start.
+  static result<std::unique_ptr<config_seed>>
+  prepare(const settings& s, runtime::node& node, storage::engine& stores);
+
+  config_seed(std::vector<imports::record> records, runtime::node& node,
+              const storage::data_dir& directory);
+
+  /// Waits for the import, but no longer than `wait_max`.
+  void start(common::io_pool& pool, milliseconds wait_max);
+  /// Call it before the pool and the node stop.
+  void stop();
+
+private:
+  void run(common::io_pool& pool, const std::stop_token& stop);
+  /// True once the node can open.
+  result<bool> step(initial_import cluster);
+  result<void> decide(const initial_import& cluster) const;
+  result<void> import_all(initial_import& cluster, std::uint64_t time_ms) const;
+
+  std::vector<imports::record> records_;
+  runtime::node& node_;
+  const storage::data_dir& directory_;
+  std::binary_semaphore finished_{0};
+  std::jthread thread_;
+};
+
+} // namespace muster

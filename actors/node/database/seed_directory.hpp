@@ -1,0 +1,15 @@
+#pragma once
+
+#include <vector>
+
+#include "actors/core/model/import/records.hpp"
+#include "actors/node/settings/settings.hpp"
+
+namespace muster {
+
+/// The namespaces and configs in `config.seed-dir`, without their times. Empty
+/// if that is not set or does not exist. `invalid_argument` names the first
+/// file that is misplaced, invalid or unreadable.
+result<std::vector<imports::record>> read_seed_directory(const settings& s);
+
+} // namespace muster

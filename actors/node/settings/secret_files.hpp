@@ -1,0 +1,22 @@
+#pragma once
+
+#include "actors/core/base/result.hpp"
+#include "actors/node/settings/settings.hpp"
+
+/// Secrets that the environment names as files: NAME_FILE instead of NAME.
+namespace muster::source {
+
+struct environment_with_secrets {
+  /// All variables except those that name the file of a secret.
+  process_environment variables;
+  /// NAME and the file's content, for each NAME_FILE.
+  process_environment secrets;
+};
+
+/// Reads the files. The error has one line for each file that is unreadable,
+/// empty or longer than one line, and for each secret that is given in both
+/// forms. It never contains a secret.
+result<environment_with_secrets>
+read_secret_files(const process_environment& variables);
+
+} // namespace muster::source

@@ -1,0 +1,56 @@
+#include "actors/node/startup_signals.hpp"
+
+#include <chrono>
+#include <condition_variable>
+#include <csignal>
+#include <cstdlib>
+#include <mutex>
+#include <stop_token>
+
+#include <unistd.h>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/node/settings/logging.hpp"
+
+namespace muster {
+
+namespace {
+
+bool is_stop_signal_pending() {
+  sigset_t pending;
+  return sigpending(&pending) == 0
+         && (sigismember(&pending, SIGTERM) == 1
+             || sigismember(&pending, SIGINT) == 1);
+}
+
+} // namespace
+
+void handle_signals_as_init() {
+  if (::getpid() != 1)
+    return;
+  for (const int each : {SIGTERM, SIGINT})
+    std::signal(each, [](int number) { ::_exit(128 + number); });
+}
+
+std::jthread exit_if_stopped_during_startup() {
+  return std::jthread([](const std::stop_token& stop) {
+    std::mutex mutex;
+    std::condition_variable_any sleeper;
+    std::unique_lock lock(mutex);
+    const auto startup_ends_within = [&](std::chrono::milliseconds time) {
+      return sleeper.wait_for(lock, stop, time,
+                              [&] { return stop.stop_requested(); });
+    };
+    while (!is_stop_signal_pending())
+      if (startup_ends_within(std::chrono::milliseconds(100)))
+        return;
+    if (startup_ends_within(std::chrono::seconds(3)))
+      return;
+    spdlog::info("stopped by a signal during startup");
+    logging::flush();
+    ::_exit(EXIT_SUCCESS);
+  });
+}
+
+} // namespace muster

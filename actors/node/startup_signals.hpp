@@ -1,0 +1,17 @@
+#pragma once
+
+#include <thread>
+
+namespace muster {
+
+/// Makes SIGTERM and SIGINT end the process until they are blocked. The kernel
+/// discards them for PID 1 unless it has a handler.
+void handle_signals_as_init();
+
+/// While the returned thread runs, a blocked SIGTERM or SIGINT that stays
+/// pending for three seconds ends the process with status 0. Startup can wait
+/// much longer, for a name server or for a long log; storage tolerates an exit
+/// at any point. The signal is left for the main thread.
+std::jthread exit_if_stopped_during_startup();
+
+} // namespace muster
