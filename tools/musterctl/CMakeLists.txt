@@ -6,7 +6,7 @@ muster_library(muster_ctl SOURCES ${sources} PCH json BATCH 24
   DEPS muster_core muster_accounts muster_http_client muster_version
   CLI11::CLI11 OpenSSL::Crypto Boost::headers Boost::json)
 target_link_libraries(muster_ctl PRIVATE muster_storage_postgres
-  muster_storage_mysql muster_tls yaml-cpp)
+  muster_settings muster_storage_mysql muster_tls yaml-cpp)
 add_subdirectory(backup/archive)
 target_link_libraries(muster_ctl PRIVATE muster_ctl_archive)
 add_executable(musterctl tool/main.cpp)

@@ -18,6 +18,7 @@ using action = std::function<result<std::string>()>;
 /// Add a command to the program; when it is the one that was given, `chosen` is
 /// set. Both references outlive the parse.
 void add_status(CLI::App& app, action& chosen);
+void add_health(CLI::App& app, action& chosen);
 void add_kv(CLI::App& app, action& chosen);
 void add_tls(CLI::App& app, action& chosen);
 void add_member(CLI::App& app, action& chosen);

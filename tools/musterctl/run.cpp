@@ -48,6 +48,7 @@ int run(int argc, const char* const* argv) {
   add_global_options(app);
   action chosen;
   add_status(app, chosen);
+  add_health(app, chosen);
   add_tls(app, chosen);
   add_member(app, chosen);
   add_migrate(app, chosen);

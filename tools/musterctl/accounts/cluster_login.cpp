@@ -28,12 +28,19 @@ std::vector<std::string> trusted_members(const member_table& members,
   return out;
 }
 
+std::unexpected<error> cannot_save_login(const error& why) {
+  return fail(why.code, why.message
+                            + "\nTo log in without a writable home directory, "
+                              "run: export MUSTER_TOKEN=$(musterctl login "
+                              "--print-token)");
+}
+
 result<std::vector<std::string>> log_in_and_save(const node_client& node,
                                                  const std::string& user,
                                                  const std::string& password) {
   const auto files = login_files::of_user();
   if (!files)
-    return std::unexpected(files.error());
+    return cannot_save_login(files.error());
   const auto token = log_in(node, user, password);
   if (!token)
     return std::unexpected(token.error());
@@ -42,7 +49,7 @@ result<std::vector<std::string>> log_in_and_save(const node_client& node,
           cluster_client(node.at_port(node.where().port, *token)).members())
     login.members = trusted_members(*members, node.name());
   if (const auto saved = files->save(node.where(), login); !saved)
-    return std::unexpected(saved.error());
+    return cannot_save_login(saved.error());
   return login.members;
 }
 

@@ -7,6 +7,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "tools/musterctl/accounts/account_client.hpp"
 #include "tools/musterctl/accounts/cluster_login.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/login_files.hpp"
@@ -22,6 +23,7 @@ namespace {
 struct login_request {
   node_options at;
   std::string user = "nacos";
+  bool prints_token = false;
 };
 
 /// For nodes that the user named, but that are not known to be members: they
@@ -41,13 +43,20 @@ void log_in_at_others(const login_request& wanted, const std::string& password,
 
 result<std::string> enter(const login_request& wanted) {
   const auto node = node_client::of_nobody(wanted.at);
-  const auto files = login_files::of_user();
-  if (!node || !files)
-    return std::unexpected(node ? files.error() : node.error());
+  if (!node)
+    return std::unexpected(node.error());
+  if (const auto files = login_files::of_user(); !files && !wanted.prints_token)
+    return cannot_save_login(files.error());
   const auto password =
       read_password("Password for " + wanted.user + " at " + node->name());
   if (!password)
     return std::unexpected(password.error());
+  if (wanted.prints_token) {
+    auto token = log_in(*node, wanted.user, *password);
+    if (token)
+      *token += '\n';
+    return token;
+  }
   auto members = log_in_and_save(*node, wanted.user, *password);
   if (!members)
     return std::unexpected(members.error());
@@ -84,6 +93,8 @@ void add_login(CLI::App& app, action& chosen) {
       "login", "Log in to a cluster and save the token for later commands");
   add_node_options(*login, wanted->at);
   login->add_option("--user", wanted->user, "User name (default: nacos)");
+  login->add_flag("--print-token", wanted->prints_token,
+                  "Print the token for MUSTER_TOKEN instead of saving it");
   login->callback(
       [wanted, &chosen] { chosen = [wanted] { return enter(*wanted); }; });
   auto* logout = app.add_subcommand("logout", "Delete the saved token");

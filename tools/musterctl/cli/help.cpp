@@ -31,7 +31,7 @@ struct command_group {
 };
 
 std::vector<command_group> command_groups() {
-  return {{"Cluster", {"status", "member", "tls"}},
+  return {{"Cluster", {"status", "health", "member", "tls"}},
           {"Data", {"config", "service", "instance", "namespace", "kv"}},
           {"Access control", {"login", "logout", "user", "role", "permission"}},
           {"Backup and migration", {"backup", "verify", "restore", "migrate"}},
@@ -41,6 +41,7 @@ std::vector<command_group> command_groups() {
 /// Each is shown on the pages of the commands that it starts with.
 constexpr auto examples = std::to_array<std::string_view>({
     "status --node 10.0.0.1,10.0.0.2,10.0.0.3",
+    "health",
     "member list --output json",
     "member add 10.0.0.4:8848 --wait",
     "member drain 10.0.0.2:8848 --wait",

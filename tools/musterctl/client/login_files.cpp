@@ -96,8 +96,11 @@ login_files::find(const host_port& node) const {
   const auto path = file_of(node);
   std::ifstream in(path, std::ios::binary);
   if (!in) {
+    // In containers, HOME is often missing or belongs to another user.
     if (const auto why = last_error();
-        why != std::errc::no_such_file_or_directory)
+        why != std::errc::no_such_file_or_directory
+        && why != std::errc::not_a_directory
+        && ::access(folder_.c_str(), X_OK) == 0)
       return of_system(path, "cannot be read", why);
     return std::nullopt;
   }

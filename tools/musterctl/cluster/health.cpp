@@ -1,0 +1,79 @@
+// musterctl health
+#include <memory>
+#include <string>
+
+#include <CLI/CLI.hpp>
+#include <boost/asio/ssl/context.hpp>
+
+#include "protocols/http_client/trust_store.hpp"
+#include "tools/musterctl/cli/options.hpp"
+#include "tools/musterctl/client/json_fields.hpp"
+#include "tools/musterctl/client/nacos_api.hpp"
+#include "tools/musterctl/cluster/local_node.hpp"
+#include "tools/musterctl/commands.hpp"
+#include "tools/musterctl/io/shown_text.hpp"
+
+namespace muster::ctl {
+
+namespace {
+
+struct health_request {
+  node_options at{.node = {}};
+  unsigned timeout_seconds = 3;
+};
+
+result<node_client> open_local_node(const std::string& ca) {
+  const auto local = find_local_node();
+  if (!local)
+    return std::unexpected(local.error());
+  const bool uses_tls = local->requires_tls || !ca.empty();
+  auto node = node_client::of_nobody(
+      {(uses_tls ? "https://" : "http://") + local->address, ca});
+  // A certificate rarely names the loopback address, and the probe stays on
+  // this host and carries no secret.
+  if (node && uses_tls && ca.empty())
+    node->tls()->context().set_verify_mode(boost::asio::ssl::verify_none);
+  return node;
+}
+
+result<std::string> check_health(const health_request& wanted) {
+  const auto node = wanted.at.node.empty() ? open_local_node(wanted.at.ca)
+                                           : node_client::of_nobody(wanted.at);
+  if (!node)
+    return std::unexpected(node.error());
+  const auto probe =
+      node->send({.path = "/health/ready",
+                  .at_most = milliseconds{1'000} * wanted.timeout_seconds});
+  if (!probe)
+    return std::unexpected(probe.error());
+  const auto health = object_in(probe->body);
+  const auto status = health ? text_in(*health, "status") : std::string();
+  if (probe->status == 200 && status == "UP")
+    return node->name() + " is ready\n";
+  if (status == "DOWN")
+    return fail(errc::unavailable,
+                node->name() + " is not ready: "
+                    + printable(text_in(*health, "message")));
+  if (probe->status == 200 || probe->status == 404)
+    return fail(errc::data_loss,
+                node->name() + " is not the main port of a Muster node");
+  return std::unexpected(node->failure(*probe));
+}
+
+} // namespace
+
+void add_health(CLI::App& app, action& chosen) {
+  const auto wanted = std::make_shared<health_request>();
+  auto* health = app.add_subcommand(
+      "health", "Exit with 0 if the local node, or --node, is ready");
+  add_node_options(*health, wanted->at);
+  health
+      ->add_option("--timeout", wanted->timeout_seconds,
+                   "Seconds to wait for the response (default: 3)")
+      ->check(CLI::Range(1U, 3600U));
+  health->callback([wanted, &chosen] {
+    chosen = [wanted] { return check_health(*wanted); };
+  });
+}
+
+} // namespace muster::ctl
