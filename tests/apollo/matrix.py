@@ -145,6 +145,12 @@ CASES: list[tuple[str, Case]] = [
     *each(Case(RELEASE, "deleteBranch=false", TITLE), "POST", BRANCH, "", "/merge"),
     (f"DELETE {BRANCH}", Case(RELEASE)),
     (f"POST {NS}/branches", Case(MODIFY - who("c:namespace"))),
+    (f"GET {NS}/gray", Case(READ)),
+    (f"PUT {NS}/gray/merge", Case(RELEASE)),
+    (f"POST {NS}/gray", Case(MODIFY - who("c:namespace"), body={"rules": []}, status=201)),
+    (f"DELETE {NS}/gray", Case(MODIFY | RELEASE)),
+    (f"DELETE {NS}/lock", Case(MODIFY)),
+    (f"POST {NS}/lock", Case(MODIFY)),
     ("PUT /envs/{env}/releases/{releaseId}/rollback",
      Case(RELEASE, at={"releaseId": "{latest}"})),
 
@@ -164,6 +170,10 @@ CASES: list[tuple[str, Case]] = [
     *[(f"{method} {KEYS}{end}", Case(APP_ADMINS)) for method, end in [
         ("GET", ""), ("POST", ""), ("PUT", "/{accessKeyId}/activation"),
         ("PUT", "/{accessKeyId}/deactivation"), ("DELETE", "/{accessKeyId}")]],
+    (f"GET {APP}/accesskeys", Case(APP_ADMINS)),
+    *[(f"{method} {APP}/accesskeys/{{accessKeyId}}{end}",
+       Case(APP_ADMINS, body={"enabled": False}, at={"accessKeyId": "{otherKeyId}"}))
+      for method, end in [("GET", ""), ("PUT", "/enable"), ("DELETE", "")]],
     (f"GET {IN_CLUSTER}/export", Case(APP_ADMINS - CONSUMERS)),
     (f"POST {IN_CLUSTER}/import", Case(APP_ADMINS - CONSUMERS, status=400)),
 
@@ -215,6 +225,11 @@ CASES: list[tuple[str, Case]] = [
     ("GET /system-info/health", Case(SUPER, "instanceId=none", status=400)),
     *each(Case(SUPER, "envs=DEV", {}, status=400), "POST", "", "/import", "/configs/import",
           "/envs/{env}/migration", "/envs/{env}/migration/comparison"),
+    (f"GET {APP}/clients", Case(SEE)),
+    ("GET /metrics/clients", Case(SUPER)),
+    ("POST /metrics/clients/cleanup", Case(SUPER)),
+    # Late, because the new keys are enabled and restrict who can read the application.
+    (f"POST {APP}/accesskeys", Case(APP_ADMINS, "env=PRO", status=201)),
     (f"DELETE {APP}", Case(SUPER)),
 ]
 
@@ -244,6 +259,7 @@ class Scene:
             ["items"][0]["extendInfo"]["namespaceId"],
             "branchName": root.do("POST", f"{namespace}/branches")["clusterName"],
             "accessKeyId": root.do("POST", f"/apps/{app}/envs/DEV/accesskeys")["id"],
+            "otherKeyId": root.do("POST", f"/apps/{app}/envs/PRO/accesskeys")["id"],
             "id": bystander.do("POST", "/user-tokens", {"name": "x"})["id"]}
         self.callers = {"nobody": Portal(root.node, ""), "stranger": Portal(root.node, "unknown"),
                         "admin-token": root, "administrator": administrator()}
@@ -305,8 +321,8 @@ class Scene:
         answer = Answer(got.status, got.headers, got.read())
         if answer.status == (403 if caller in KNOWN else 401):
             return False
-        assert answer.status in ([case.status] if is_first or method == "GET" else
-                                 [200, 400, 404]), f"{route} by {caller}: {answer}"
+        later = [] if is_first or method == "GET" else [200, 400, 404, 409]
+        assert answer.status in [case.status, *later], f"{route} by {caller}: {answer}"
         return fill(case.shows) in answer.text
 
 

@@ -1,4 +1,8 @@
 #include <algorithm>
+#include <map>
+#include <memory>
+#include <string>
+#include <unordered_set>
 #include <utility>
 
 #include "actors/core/base/hash.hpp"
@@ -146,6 +150,118 @@ step not_in_releases(call& in) {
       });
 }
 
+// Batata's routes show the same records by client instead of by namespace.
+
+constexpr std::uint64_t counted_records_max = 100'000;
+
+struct client_counts {
+  std::uint64_t records = 0;
+  std::unordered_set<std::uint64_t> clients;
+  std::map<std::string, std::uint64_t> by_app, by_cluster, by_namespace;
+
+  void add(const cl::Visit& row) {
+    ++records;
+    ++by_namespace[row.place().name()];
+    if (!clients.insert(id_of(row.client())).second)
+      return;
+    ++by_app[row.client().app()];
+    ++by_cluster[row.client().cluster()];
+  }
+
+  json::object view() const {
+    const auto object_of = [](const auto& counts) {
+      json::object out;
+      for (const auto& [name, number] : counts)
+        out[name] = number;
+      return out;
+    };
+    return {{"totalClients", clients.size()},
+            {"clientsByApp", object_of(by_app)},
+            {"clientsByCluster", object_of(by_cluster)},
+            {"namespaceWatchCounts", object_of(by_namespace)}};
+  }
+};
+
+std::string too_many_records(std::uint64_t limit) {
+  return "there are more than " + std::to_string(limit)
+         + " instance records; list them in pages with instances/by-namespace";
+}
+
+step count_next_page(const std::shared_ptr<client_counts>& counts) {
+  cl::Read what;
+  what.mutable_instances()->set_skip(counts->records);
+  what.mutable_instances()->set_limit(clients_domain::page_max);
+  return ask<clients_domain>(
+      what, [counts](call& in, const cl::Found& found) -> step {
+        in.require(found.total() <= counted_records_max,
+                   too_many_records(counted_records_max));
+        for (const auto& one : found.visits())
+          counts->add(one);
+        if (found.visits().empty() || counts->records >= found.total())
+          return ok(counts->view());
+        return count_next_page(counts);
+      });
+}
+
+step client_metrics(call& in) {
+  in.need(right::super_admin);
+  return count_next_page(std::make_shared<client_counts>());
+}
+
+step remove_expired_clients(call& in) {
+  in.need(right::super_admin);
+  cl::Change what;
+  what.mutable_visits();
+  return propose<clients_domain>(what, [](call&, const cl::Changed&) {
+    return ok(json::object{{"success", true}});
+  });
+}
+
+/// Leaves out the namespaces whose instances the caller cannot list.
+json::array clients_view(const call& in, const cl::Found& found) {
+  struct summary {
+    const cl::Client* client = nullptr;
+    std::uint64_t first_ms = 0, last_ms = 0;
+    json::array namespaces;
+  };
+  std::map<std::uint64_t, bool> is_allowed;
+  std::map<std::uint64_t, summary> by_client;
+  for (const auto& row : found.visits()) {
+    const auto [allowed, is_new] = is_allowed.try_emplace(row.namespace_id());
+    if (is_new)
+      allowed->second = in.who.may(right_to_look(in), row.place());
+    if (!allowed->second)
+      continue;
+    auto& one = by_client[id_of(row.client())];
+    if (one.client == nullptr || row.created_ms() < one.first_ms)
+      one.first_ms = row.created_ms();
+    one.last_ms = std::max(one.last_ms, row.seen_ms());
+    one.client = &row.client();
+    one.namespaces.emplace_back(row.place().name());
+  }
+  json::array out;
+  for (auto& [id, one] : by_client)
+    out.push_back(json::object{{"ip", one.client->ip()},
+                               {"appId", one.client->app()},
+                               {"cluster", one.client->cluster()},
+                               {"namespaces", std::move(one.namespaces)},
+                               {"connectTime", one.first_ms},
+                               {"lastHeartbeat", one.last_ms}});
+  return out;
+}
+
+step app_clients(call& in) {
+  in.need(right::read);
+  cl::Read what;
+  *what.mutable_instances()->mutable_place() = in.place;
+  what.mutable_instances()->set_limit(clients_domain::page_max);
+  return ask<clients_domain>(what, [](call& same, const cl::Found& found) {
+    same.require(std::cmp_less(found.visits_size(), clients_domain::page_max),
+                 too_many_records(clients_domain::page_max - 1));
+    return ok(clients_view(same, found));
+  });
+}
+
 constexpr auto get = http::method::get;
 constexpr common::route rows[] = {
     row<count>(get, APOLLO_NAMESPACE "/instances"),
@@ -153,7 +269,11 @@ constexpr common::route rows[] = {
     row<by_namespace>(get, APOLLO_V1 "/envs/{env}/instances/by-namespace"),
     row<not_in_releases>(
         get,
-        APOLLO_V1 "/envs/{env}/instances/by-namespace-and-releases-not-in")};
+        APOLLO_V1 "/envs/{env}/instances/by-namespace-and-releases-not-in"),
+    row<app_clients>(get, APOLLO_APP "/clients"),
+    row<client_metrics>(get, APOLLO_V1 "/metrics/clients"),
+    row<remove_expired_clients>(http::method::post,
+                                APOLLO_V1 "/metrics/clients/cleanup")};
 
 } // namespace instance_api
 } // namespace

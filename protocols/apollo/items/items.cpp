@@ -8,6 +8,7 @@
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/editing.hpp"
+#include "protocols/apollo/items/locks.hpp"
 #include "protocols/apollo/items/routes.hpp"
 #include "protocols/apollo/items/steps.hpp"
 #include "protocols/apollo/items/texts.hpp"
@@ -330,20 +331,6 @@ step act_on_items(call& in) {
               "items/validation and items/revocation");
 }
 
-step get_lock(call& in) {
-  auto what = read_of(in);
-  what.mutable_lock();
-  return look(what, [](call&, const Found& found) {
-    json::object out{{"namespaceName", found.place().name()},
-                     {"isLocked", !found.locked_by().empty()}};
-    if (!found.locked_by().empty())
-      out["lockedBy"] = found.locked_by();
-    if (found.allows_emergency())
-      out["isEmergencyPublishAllowed"] = true;
-    return ok(std::move(out));
-  });
-}
-
 /// Inside a commit Apollo writes times another way.
 json::object view_in_commit(const ap::Item& item) {
   const auto time = [](std::uint64_t unix_ms) {
@@ -414,7 +401,9 @@ constexpr std::array rows{
                      APOLLO_NAMESPACE "/encodedItems/{encodedKey}"),
     row<list_branch_items>(method::get,
                            APOLLO_NAMESPACE "/branches/{branchName}/items"),
-    row<get_lock>(method::get, APOLLO_NAMESPACE "/lock"),
+    row<namespace_locks::show>(method::get, APOLLO_NAMESPACE "/lock"),
+    row<namespace_locks::acquire>(method::post, APOLLO_NAMESPACE "/lock"),
+    row<namespace_locks::release>(method::del, APOLLO_NAMESPACE "/lock"),
     row<list_commits, audience::people>(method::get,
                                         APOLLO_APP_NAMESPACE "/commits"),
 };

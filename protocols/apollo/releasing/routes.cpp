@@ -7,6 +7,7 @@
 #include <boost/json/parse.hpp>
 
 #include "actors/core/model/apollo/releasing.hpp"
+#include "protocols/apollo/lists.hpp"
 #include "protocols/apollo/open_api/operation.hpp"
 #include "protocols/apollo/open_api/views.hpp"
 #include "protocols/apollo/structure/asking.hpp"
@@ -277,8 +278,12 @@ step show_branch(call& in) {
               });
 }
 
-step make_branch(call& in) {
+void need_to_make_branch(call& in) {
   in.need(is_consumer(in) ? right::create_namespace : right::modify);
+}
+
+step make_branch(call& in) {
+  need_to_make_branch(in);
   auto what = change_of(in);
   what.mutable_make_branch();
   return propose<domain>(what, [](call&, const rp::Changed& done) {
@@ -289,13 +294,17 @@ step make_branch(call& in) {
   });
 }
 
-step drop_branch(call& in) {
+rp::Change branch_removal(call& in) {
   const bool may_release = in.who.may(right::release, in.place);
   if (!may_release)
     in.need(right::modify);
   auto what = change_of(in);
   what.mutable_drop_branch()->set_only_unreleased(!may_release);
-  return propose<domain>(what);
+  return what;
+}
+
+step drop_branch(call& in) {
+  return propose<domain>(branch_removal(in));
 }
 
 step show_rules(call& in) {
@@ -348,6 +357,133 @@ step set_rules(call& in) {
   return propose<domain>(what);
 }
 
+// Batata's `/gray` routes address the namespace's one branch without its name.
+
+json::object gray_view(const ap::Namespace& branch, const char* status) {
+  json::array rules;
+  for (const auto& rule : branch.rules()) {
+    for (const auto& ip : rule.ips())
+      rules.push_back(json::object{{"ruleType", "ip"}, {"value", ip}});
+    for (const auto& label : rule.labels())
+      rules.push_back(json::object{{"ruleType", "label"}, {"value", label}});
+  }
+  const auto& place = branch.place();
+  return {{"name", place.name() + "-gray-" + place.cluster()},
+          {"appId", place.app()},
+          {"clusterName", branch.parent_cluster()},
+          {"namespaceName", place.name()},
+          {"branchName", place.cluster()},
+          {"rules", std::move(rules)},
+          {"releaseStatus", status}};
+}
+
+/// Continues with `then(branch)`, or responds with 404.
+template <class Then>
+step with_branch(const call& in, Then then) {
+  rp::Read what;
+  what.set_branch("");
+  return find(
+      in, what,
+      [go_on = std::move(then)](call& same, const rp::Found& found) -> step {
+        if (!found.has_branch())
+          return fail(errc::not_found,
+                      "no gray release for "
+                          + model::apollo::in_words(same.place));
+        return go_on(found.branch());
+      });
+}
+
+rp::Change::SetRules gray_rules_in(call& in) {
+  rp::Change::SetRules out;
+  const auto* list = in.body().find("rules");
+  in.require(list != nullptr && list->is(json_kind::array),
+             "rules must be a list of objects with ruleType and value");
+  if (list == nullptr || list->items().empty())
+    return out;
+  auto& rule = *out.add_rules();
+  rule.set_client_app(in.place.app());
+  for (const auto& item : list->items()) {
+    const auto type = in.text(item, "ruleType");
+    const auto values = words_in(in.text(item, "value"));
+    in.require(type == "ip" || type == "label",
+               "ruleType '" + type
+                   + "' is not supported; select clients by ip or label");
+    in.require(!values.empty(), "each of rules needs a value");
+    add_trimmed(type == "ip" ? *rule.mutable_ips() : *rule.mutable_labels(),
+                values);
+  }
+  return out;
+}
+
+step set_first_rules(rp::Change rules, ap::Namespace branch) {
+  rules.set_branch(branch.place().cluster());
+  *branch.mutable_rules() = rules.set_rules().rules();
+  return propose<domain>(rules, [branch](call&, const rp::Changed&) {
+    auto out = ok(gray_view(branch, "active"));
+    out.status = 201;
+    return out;
+  });
+}
+
+step create_gray(call& in) {
+  need_to_make_branch(in);
+  in.need(right::modify);
+  const auto author = in.text(in.body(), "createdBy");
+  auto make = change_of(in, author);
+  make.mutable_make_branch();
+  auto rules = change_of(in, author);
+  *rules.mutable_set_rules() = gray_rules_in(in);
+  // Checked first, so that invalid rules leave no branch behind. The stand-in
+  // is longer than a generated branch name.
+  rules.set_branch(std::string(64, '-'));
+  if (auto valid = domain::check(rules); !valid)
+    in.refuse(std::move(valid.error()));
+  rp::Read current;
+  current.set_branch("");
+  return find(
+      in, current, [make, rules](call&, const rp::Found& found) -> step {
+        if (found.has_branch())
+          return fail(errc::invalid_argument,
+                      "the namespace already has the gray release "
+                          + found.branch().place().cluster()
+                          + "; merge or delete it first");
+        return propose<domain>(make, [rules](call&, const rp::Changed& done) {
+          return set_first_rules(rules, done.branch());
+        });
+      });
+}
+
+step show_gray(call& in) {
+  in.need(right::read);
+  return with_branch(in, [](const ap::Namespace& branch) {
+    return ok(gray_view(branch, "active"));
+  });
+}
+
+step end_gray(const call& in, const rp::Change& what) {
+  return with_branch(in, [what](const ap::Namespace& branch) {
+    auto named = what;
+    named.set_branch(branch.place().cluster());
+    const auto body = what.has_merge() ? gray_view(branch, "merged")
+                                       : json::object{{"success", true}};
+    return propose<domain>(
+        named, [body](call&, const rp::Changed&) { return ok(body); });
+  });
+}
+
+step merge_gray(call& in) {
+  in.need(right::release);
+  auto what = change_of(in);
+  auto& note = *what.mutable_merge()->mutable_note();
+  note.set_title("Merge gray release");
+  note.set_is_by_person(!is_consumer(in));
+  return end_gray(in, what);
+}
+
+step abandon_gray(call& in) {
+  return end_gray(in, branch_removal(in));
+}
+
 #define BRANCH APOLLO_NAMESPACE "/branches/{branchName}"
 #define RELEASES APOLLO_V1 "/envs/{env}/releases"
 using enum http::method;
@@ -369,6 +505,10 @@ constexpr common::route rows[] = {
     row<publish_without_keys>(post, BRANCH "/gray-del-releases"),
     row<show_rules>(get, BRANCH "/rules"),
     row<set_rules>(put, BRANCH "/rules"),
+    row<show_gray>(get, APOLLO_NAMESPACE "/gray"),
+    row<create_gray>(post, APOLLO_NAMESPACE "/gray"),
+    row<abandon_gray>(del, APOLLO_NAMESPACE "/gray"),
+    row<merge_gray>(put, APOLLO_NAMESPACE "/gray/merge"),
 };
 
 } // namespace release_api

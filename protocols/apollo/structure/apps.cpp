@@ -357,6 +357,113 @@ step delete_key(call& in) {
   return propose<domain>(asked);
 }
 
+// Batata's routes for access keys name no environment, so they need the
+// permission for all environments of the application.
+
+json::object batata_key_view(const ap::AccessKey& row) {
+  return {{"id", std::to_string(row.id())},
+          {"appId", row.place().app()},
+          {"env", row.place().env()},
+          {"enabled", row.is_enabled()},
+          {"createTime", row.stamps().created_ms()}};
+}
+
+/// Enables or disables the key, and continues with `then(call&, key)`.
+template <class Then>
+step set_key_enabled(call& in, ap::AccessKey key, bool is_enabled, Then then) {
+  key.set_is_enabled(is_enabled);
+  key.set_only_observes(false);
+  auto asked = change_by(in);
+  auto& wanted = *asked.mutable_switch_key() = key;
+  wanted.clear_secret();
+  return propose<domain>(
+      asked, [key, go_on = std::move(then)](call& same, const st::Changed&) {
+        return go_on(same, key);
+      });
+}
+
+/// Continues with `then(call&, key)`, or responds with 404.
+template <class Then>
+step with_app_key(call& in, Then then) {
+  in.need(right::app_admin);
+  const auto id = in.id("accessKeyId");
+  return look(
+      question(in, st::Read::KEYS),
+      [id, go_on = std::move(then)](call& same, const st::Found& all) -> step {
+        const auto key = std::ranges::find(all.keys(), id, &ap::AccessKey::id);
+        if (key == all.keys().end())
+          return fail(errc::not_found, "application " + same.place.app()
+                                           + " has no access key "
+                                           + std::to_string(id));
+        return go_on(same, *key);
+      });
+}
+
+http::response new_key_response(call& /*in*/, const ap::AccessKey& key) {
+  auto view = batata_key_view(key);
+  view["secret"] = key.secret();
+  auto out = ok(view);
+  out.status = 201;
+  return out;
+}
+
+step create_app_key(call& in) {
+  in.need(right::app_admin);
+  const auto env = in.query("env");
+  auto asked = change_by(in);
+  auto& key = *asked.mutable_create_key();
+  *key.mutable_place() = place_of(
+      env.empty() ? in.shared.envs.front() : in.env(env), in.place.app());
+  key.set_secret(new_secret());
+  // Only a separate change to enable the key updates the Nacos mirror.
+  return propose<domain>(asked, [](call& same, const st::Changed& done) {
+    return set_key_enabled(same, done.key(), true, &new_key_response);
+  });
+}
+
+step list_app_keys(call& in) {
+  in.need(right::app_admin);
+  return look(question(in, st::Read::KEYS), [](call&, const st::Found& found) {
+    json::array out;
+    for (const auto& row : found.keys())
+      out.push_back(batata_key_view(row));
+    return ok(out);
+  });
+}
+
+http::response key_response(call& /*in*/, const ap::AccessKey& key) {
+  return ok(batata_key_view(key));
+}
+
+step get_app_key(call& in) {
+  return with_app_key(in, &key_response);
+}
+
+step enable_app_key(call& in) {
+  return with_app_key(in, [](call& same, const ap::AccessKey& key) {
+    // A misspelled name must not disable the key.
+    same.require(!same.text(same.body(), "enabled").empty(),
+                 "enabled is required: true or false");
+    return set_key_enabled(same, key, same.flag(same.body(), "enabled", false),
+                           &key_response);
+  });
+}
+
+step delete_disabled_key(call& in, const ap::AccessKey& key) {
+  auto asked = change_by(in);
+  *asked.mutable_delete_key()->mutable_place() = key.place();
+  asked.mutable_delete_key()->set_id(key.id());
+  return propose<domain>(asked, [](call&, const st::Changed&) {
+    return ok(json::object{{"success", true}});
+  });
+}
+
+step delete_app_key(call& in) {
+  return with_app_key(in, [](call& same, const ap::AccessKey& key) {
+    return set_key_enabled(same, key, false, &delete_disabled_key);
+  });
+}
+
 using enum http::method;
 
 #define APOLLO_KEYS APOLLO_APP "/envs/{env}/accesskeys"
@@ -382,7 +489,12 @@ constexpr std::array app_rows{
     row<find_keys>(get, APOLLO_KEYS),
     row<delete_key>(del, APOLLO_KEYS "/{accessKeyId}"),
     row<enable_key>(put, APOLLO_KEYS "/{accessKeyId}/activation"),
-    row<disable_key>(put, APOLLO_KEYS "/{accessKeyId}/deactivation")};
+    row<disable_key>(put, APOLLO_KEYS "/{accessKeyId}/deactivation"),
+    row<create_app_key>(post, APOLLO_APP "/accesskeys"),
+    row<list_app_keys>(get, APOLLO_APP "/accesskeys"),
+    row<get_app_key>(get, APOLLO_APP "/accesskeys/{accessKeyId}"),
+    row<delete_app_key>(del, APOLLO_APP "/accesskeys/{accessKeyId}"),
+    row<enable_app_key>(put, APOLLO_APP "/accesskeys/{accessKeyId}/enable")};
 
 } // namespace
 

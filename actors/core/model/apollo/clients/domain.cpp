@@ -170,6 +170,19 @@ void find_by_namespace(const state_reader& state,
   });
 }
 
+/// Of all namespaces of an application, or of all applications if the place
+/// names none. `total` counts the records of all applications.
+void find_by_app(const state_reader& state, const cl::Read::Instances& what,
+                 cl::Found& answer) {
+  auto prefix = encode("reader");
+  if (!what.place().app().empty())
+    prefix += app_key(what.place().app());
+  answer.set_total(count_at(state, encode("all")));
+  scan_page(state, visit_index::id, prefix, what, [&](std::string_view key) {
+    *answer.add_visits() = visits::get(state, key).value_or(cl::Visit{});
+  });
+}
+
 /// `total` says how many there are, up to one more than a page.
 void find_behind(const state_reader& state, const cl::Read::Instances& what,
                  cl::Found& answer) {
@@ -202,6 +215,8 @@ void find_for_operators(const state_reader& state,
                         const cl::Read::Instances& what, cl::Found& answer) {
   if (what.release() != 0)
     find_by_release(state, what, answer);
+  else if (what.place().name().empty())
+    find_by_app(state, what, answer);
   else if (what.not_releases().empty())
     find_by_namespace(state, what, answer);
   else
