@@ -7,8 +7,13 @@ result<entries> read_file(const std::string& path) {
   const auto text = read_text(path);
   if (!text)
     return std::unexpected(text.error());
-  return has_extension(path, ".properties") ? parse_properties(*text, path)
-                                            : parse_yaml(*text, path);
+  if (has_extension(path, ".properties"))
+    return parse_properties(*text, path);
+  auto parsed = parse_yaml(*text, path);
+  if (!parsed && has_extension(path, ".toml"))
+    return fail(errc::invalid_argument,
+                path + ": TOML is not supported; write the same keys as YAML");
+  return parsed;
 }
 
 } // namespace muster::source

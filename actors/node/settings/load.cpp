@@ -9,6 +9,7 @@
 #include "actors/core/base/database_url.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/command_line.hpp"
+#include "actors/node/settings/foreign_settings.hpp"
 #include "actors/node/settings/joining.hpp"
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/lost_settings.hpp"
@@ -406,7 +407,7 @@ result<loaded_settings> load(int argc, const char* const* argv,
     if (line->file.empty())
       warn_unread_files(out);
   }
-  const auto file_entries = all.size();
+  auto file_entries = all.size();
   using source::environment_with_secrets;
   auto given = skips_invalid ? environment_with_secrets{variables, {}}
                              : source::read_secret_files(variables);
@@ -417,6 +418,9 @@ result<loaded_settings> load(int argc, const char* const* argv,
   append(all, std::move(line->entries));
   plain.insert(plain.begin(), secrets.begin(), secrets.end());
   source::expand_placeholders(all, plain);
+  if (auto done = source::translate_foreign(all, file_entries, plain, out);
+      !done)
+    return std::unexpected(std::move(done.error()));
 
   assigner to(out);
   for (std::size_t at = 0; at < all.size(); ++at)

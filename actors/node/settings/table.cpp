@@ -428,7 +428,7 @@ constexpr row rows[] = {
   number<&s::auth, &s::auth_group::token_expire>(
     "core.auth.plugin.nacos.token.expire.seconds"
     "|core.auth.plugin.default.token.expire.seconds"
-    "|core.auth.default.token.expire.seconds",
+    "|core.auth.default.token.expire.seconds|core.auth.token.expire.seconds",
     1, 10 * 365 * second_max),
   number<&s::auth, &s::auth_group::password_length_min>(
     "auth.password.min-length", 1, 72),

@@ -1,0 +1,23 @@
+#pragma once
+
+#include <cstddef>
+
+#include "actors/core/base/result.hpp"
+#include "actors/node/settings/settings.hpp"
+#include "actors/node/settings/source.hpp"
+
+/// Settings of Conflux and MemQuorum. These cannot be aliases in the table,
+/// because names such as `server.port` mean something else in a Nacos file.
+namespace muster::source {
+
+/// Rewrites the entries of a Conflux or MemQuorum settings file, and adds
+/// entries for `CONFLUX_*` variables and `RUST_LOG`. Other files are unchanged.
+///
+/// The first `file_entries` of `all` come from `out.file`; the count is
+/// updated. Placeholders must already be expanded. Settings without a
+/// counterpart are reported in `out.warnings`, or fail if they are protections.
+result<void> translate_foreign(entries& all, std::size_t& file_entries,
+                               const process_environment& variables,
+                               loaded_settings& out);
+
+} // namespace muster::source
