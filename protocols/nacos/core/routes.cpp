@@ -1,8 +1,13 @@
 #include "protocols/nacos/core/routes.hpp"
 
+#include <algorithm>
+#include <string>
 #include <utility>
 
+#include "actors/api/node.hpp"
+#include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/core/handlers.hpp"
+#include "protocols/nacos/http/answers.hpp"
 #include "protocols/nacos/http/routes.hpp"
 
 namespace muster::nacos {
@@ -42,6 +47,30 @@ constexpr permission lock_write{.where = scope::open,
 
 constexpr std::size_t lock_bytes_max = 16'384;
 
+/// As in Batata, the cluster is healthy while most members are up.
+awaitable<response> cluster_health(context& c) {
+  using state = api::member_state;
+  const auto members = c.node.members();
+  const auto count = [&members](state wanted) {
+    return static_cast<std::size_t>(
+        std::ranges::count(members->all, wanted, &api::member::state));
+  };
+  std::string data;
+  common::json_out out(data);
+  out.object().member("isHealthy", count(state::up) > members->all.size() / 2);
+  out.key("summary")
+      .object()
+      .member("total", members->all.size())
+      .member("up", count(state::up))
+      .member("down", count(state::down))
+      .member("suspicious", count(state::suspicious))
+      .member("starting", count(state::starting))
+      .member("isolation", count(state::draining))
+      .end();
+  out.member("standalone", c.node.facts().standalone).end();
+  co_return envelope(data);
+}
+
 constexpr common::route table[] = {
     // namespaces
     {method::get, "/v3/admin/core/namespace/list", spaces_read,
@@ -70,6 +99,13 @@ constexpr common::route table[] = {
      compat_switch::none, &namespace_remove_v2},
     {method::get, "/v3/console/core/namespace/exist", in_console(somebody),
      compat_switch::none, &namespace_exists_console},
+    // Batata's additions
+    {method::get, "/v3/console/namespace/list", in_console(somebody),
+     compat_switch::none, &namespace_list_v2},
+    {method::post, "/v3/console/namespace", in_console(spaces_write),
+     compat_switch::none, &namespace_create_console},
+    {method::get, "/v3/console/core/cluster/health", server_read,
+     compat_switch::none, &cluster_health},
     // the cluster
     {method::post, "/v1/core/cluster/server/leave", server_write,
      compat_switch::admin, &member_leave},

@@ -480,6 +480,9 @@ constexpr common::route table[] = {
            &validate, any_size),
     row_of(method::get, "/v3/console/cs/config/export2", action::read,
            &bounded<&export_configs>),
+    // Batata's name of the same route.
+    row_of(method::get, "/v3/console/cs/config/export", action::read,
+           &bounded<&export_configs>),
     row_of(method::post, "/v3/console/cs/config/import", action::write,
            &bounded<&import_configs>, any_size),
     row_of(method::post, "/v3/console/cs/config/clone", action::write,
