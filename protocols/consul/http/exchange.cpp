@@ -11,6 +11,7 @@
 #include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/consul/http/config_keys.hpp"
 #include "protocols/consul/http/effects.hpp"
+#include "protocols/consul/http/key_transfer.hpp"
 #include "protocols/consul/http/monitoring.hpp"
 #include "protocols/consul/http/wire.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
@@ -99,6 +100,16 @@ bool reads_many_rows(const v1::endpoint& to, const v1::call& c) {
                : c.name.contains("@@");
 }
 
+/// Batata's export and import need no parameter. On Consul's own port, such a
+/// request has always meant the key `export` or `import`.
+bool is_bare_transfer(const v1::endpoint& to, const v1::call& c) {
+  constexpr std::string_view of_keys[] = {"raw", "recurse", "keys",    "index",
+                                          "cas", "acquire", "release", "flags"};
+  return to.pattern == (to.method == "GET" ? "/v1/kv/export" : "/v1/kv/import")
+         && std::ranges::none_of(
+             of_keys, [&c](std::string_view name) { return c.has(name); });
+}
+
 /// Calls a function again and again for as long as it lives.
 class ticker {
 public:
@@ -133,6 +144,11 @@ public:
 
   /// The refusal, if the request makes no sense.
   std::optional<reply> read();
+  /// After `read`, for a request on the main port.
+  void apply_main_port_defaults() {
+    if (is_bare_transfer(to_, call_))
+      query_.add_view("target", "config"); // behind the caller's own
+  }
   /// Whether the node has to do something before the handler may run.
   bool must_prepare() const {
     return !by_.parts.is_announced || needs_leader();
@@ -170,7 +186,7 @@ private:
   bool has_unknown_token() const;
   void load_state();
   awaitable<reply> decide_in_worker();
-  awaitable<reply> list_configs_in_worker();
+  awaitable<reply> serve_in_worker(decltype(&serve_config) serve);
   reply go_on(const reply& after, const v1::outcome& done);
   awaitable<reply> take_over(handed_over what);
   awaitable<bool> watch(inbox& with, std::vector<std::string> names);
@@ -197,6 +213,9 @@ std::optional<reply> exchange::read() {
     query_.add_view("ns", request.header("X-Consul-Namespace"));
   if (!request.path_values.empty())
     call_.name = request.path_values.front().second;
+  else if (constexpr std::string_view kv = "/v1/kv/";
+           to_.pattern.starts_with(kv))
+    call_.name = to_.pattern.substr(kv.size());
   call_.body = request.body;
   is_expensive_ = is_expensive(to_, call_, request.query);
   call_.accept = request.header("Accept");
@@ -292,10 +311,10 @@ awaitable<reply> exchange::decide_in_worker() {
   co_return said;
 }
 
-awaitable<reply> exchange::list_configs_in_worker() {
+awaitable<reply> exchange::serve_in_worker(decltype(&serve_config) serve) {
   reply said;
   std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
-    said = co_await serve_config(by_, call_, from_.request.verb);
+    said = co_await serve(by_, call_, from_.request.verb);
   };
   const auto ran = co_await common::run_in_worker_loop(std::move(task));
   if (!ran)
@@ -352,7 +371,9 @@ awaitable<reply> exchange::take_over(handed_over what) {
   try {
     is_of_configs_ = what == handed_over::config;
     if (is_of_configs_ && (call_.has("keys") || call_.has("recurse")))
-      co_return co_await list_configs_in_worker();
+      co_return co_await serve_in_worker(&serve_config);
+    if (what == handed_over::key_transfer)
+      co_return co_await serve_in_worker(&transfer_keys);
     if (is_of_configs_)
       co_return co_await serve_config(by_, call_, from_.request.verb);
     if (what == handed_over::machine)
@@ -494,12 +515,14 @@ awaitable<http::response> exchange::respond_in_worker(reply said) {
 
 } // namespace
 
-awaitable<http::response> exchange_with(common::context& from,
-                                        const v1::endpoint& to) {
+awaitable<http::response>
+exchange_with(common::context& from, const v1::endpoint& to, port_kind port) {
   exchange one(from, to);
   auto said = one.read();
   if (said)
     co_return one.respond(std::move(*said));
+  if (port == port_kind::main)
+    one.apply_main_port_defaults();
   if (one.must_prepare() || !one.decide_if_cheap(said.emplace()))
     said = co_await one.prepare_and_decide();
   if (said->effect.index() != 0)

@@ -32,6 +32,8 @@ struct http_parts : common::product_parts {
   /// For what blocks. Beyond the permits it is refused.
   mutable boost::asio::thread_pool workers{4};
   mutable common::permits work_permits{64};
+  /// An import or export holds all of its data in memory.
+  mutable common::permits transfer_permits{4};
   /// The catalog was seen to have this node.
   mutable std::atomic<bool> is_announced{false};
   std::atomic<bool> stops{false};

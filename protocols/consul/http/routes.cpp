@@ -13,8 +13,10 @@ namespace muster::consul {
 
 namespace {
 
+template <port_kind Port>
 boost::asio::awaitable<http::response> serve(common::context& from);
 
+template <port_kind Port>
 common::route route_of(const v1::endpoint& one) {
   common::route out{
       http::method::get, one.pattern, {common::scope::product, one.needs.what}};
@@ -28,7 +30,7 @@ common::route route_of(const v1::endpoint& one) {
     out.needs.recorded = one.pattern.ends_with("/login")
                              ? common::audited::log_in
                              : common::audited::change;
-  out.call = &serve;
+  out.call = &serve<Port>;
   out.body_bytes_max =
       one.is(v1::bulky) ? std::numeric_limits<std::size_t>::max() : 0;
   out.long_poll = one.is(v1::blocks) || one.is(v1::lasts);
@@ -36,19 +38,21 @@ common::route route_of(const v1::endpoint& one) {
 }
 
 /// In the order of the endpoints.
+template <port_kind Port>
 const std::vector<common::route>& routes() {
   static const auto all = [] {
     std::vector<common::route> out;
-    std::ranges::transform(v1::endpoints(), std::back_inserter(out), route_of);
+    std::ranges::transform(v1::endpoints(), std::back_inserter(out),
+                           &route_of<Port>);
     return out;
   }();
   return all;
 }
 
+template <port_kind Port>
 boost::asio::awaitable<http::response> serve(common::context& from) {
-  return exchange_with(
-      from,
-      v1::endpoints()[static_cast<std::size_t>(from.row - routes().data())]);
+  const auto at = static_cast<std::size_t>(from.row - routes<Port>().data());
+  return exchange_with(from, v1::endpoints()[at], Port);
 }
 
 template <bool Denies>
@@ -75,13 +79,15 @@ std::vector<std::string> name_resources(const common::route& row,
 
 } // namespace
 
-common::product http_product(std::shared_ptr<const http_parts> parts) {
+common::product http_product(std::shared_ptr<const http_parts> parts,
+                             port_kind port) {
   const auto& at = *parts->door;
   const bool denies =
       at.acl_enabled && at.otherwise == acl::default_policy::deny;
   return {.name = "consul",
           .context_path = {},
-          .routes = routes(),
+          .routes = port == port_kind::main ? routes<port_kind::main>()
+                                            : routes<port_kind::own>(),
           .refuse = denies ? &refuse<true> : &refuse<false>,
           .parts = std::move(parts),
           .paths = {.slashes_in_values = true, .head_like_get = false},

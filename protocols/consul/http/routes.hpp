@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <memory>
 #include <string>
 
@@ -9,8 +10,12 @@ namespace muster::consul {
 
 struct http_parts;
 
-/// For a listener of its own, which must not read forms.
-common::product http_product(std::shared_ptr<const http_parts> parts);
+/// Where the API is served.
+enum class port_kind : std::uint8_t { own, main };
+
+/// The listener must not read forms for it.
+common::product http_product(std::shared_ptr<const http_parts> parts,
+                             port_kind port = port_kind::own);
 
 /// `consul METHOD PATH` for each route, one a line; behind tabs the right that
 /// it needs, whether it blocks, and what it does otherwise than in Consul.

@@ -113,6 +113,7 @@ using slow_work = std::function<result<std::string>()>;
 /// What only the server around the handlers can answer.
 enum class handed_over : std::uint8_t {
   config,
+  key_transfer,
   machine,
   metrics,
   metric_stream,

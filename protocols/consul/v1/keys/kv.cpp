@@ -132,10 +132,27 @@ reply erase(call& c) {
   return propose(std::move(op));
 }
 
+/// Without these parameters, `export` and `import` are ordinary keys.
+template <reply (*OfKey)(call&)>
+reply transfer_or(call& c) {
+  if (c.has("namespaceId") || c.has("target"))
+    return {.effect = handed_over::key_transfer};
+  return OfKey(c);
+}
+
 constexpr endpoint table[] = {
     {"GET", "/v1/kv/{key...}", get, reads(kind::key), blocks | scoped},
     {"PUT", "/v1/kv/{key...}", put, writes(kind::key), blind | scoped},
     {"DELETE", "/v1/kv/{key...}", erase, writes(kind::key), blind | scoped},
+    {"GET", "/v1/kv/export", transfer_or<get>, reads(kind::key),
+     blocks | scoped},
+    {"PUT", "/v1/kv/import", transfer_or<put>, writes(kind::key),
+     blind | scoped | bulky},
+    // A fixed path hides the pattern above for all methods.
+    {"PUT", "/v1/kv/export", put, writes(kind::key), blind | scoped},
+    {"DELETE", "/v1/kv/export", erase, writes(kind::key), blind | scoped},
+    {"GET", "/v1/kv/import", get, reads(kind::key), blocks | scoped},
+    {"DELETE", "/v1/kv/import", erase, writes(kind::key), blind | scoped},
 };
 
 } // namespace kv_api

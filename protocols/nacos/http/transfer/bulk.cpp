@@ -4,10 +4,8 @@
 #include <set>
 #include <unordered_set>
 
-#include <boost/asio/co_spawn.hpp>
-
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/calls/wait_for.hpp"
+#include "protocols/common/calls/run_all.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/configs/content_check.hpp"
@@ -17,12 +15,6 @@ namespace muster::nacos::transfer {
 
 namespace {
 
-namespace asio = boost::asio;
-
-/// What is in flight at once: it shares syncs and messages between nodes, and
-/// leaves room in the queues for other writers.
-constexpr std::size_t wave_configs_max = 256;
-constexpr std::size_t wave_bytes_max = 1U << 20U;
 constexpr milliseconds step_deadline{15'000};
 
 void begin_step(context& c) {
@@ -104,33 +96,18 @@ using outcomes = std::vector<result<void>>;
 awaitable<outcomes> all_at_once(context& c, std::span<const parcel> wave,
                                 const destination& to,
                                 decltype(&publish_one) step) {
-  outcomes out(wave.size());
-  if (wave.empty())
-    co_return out;
   begin_step(c);
-  const auto here = co_await asio::this_coro::executor;
-  auto left = wave.size();
-  const auto start = [&](auto done) {
-    for (std::size_t i = 0; i < wave.size(); ++i)
-      asio::co_spawn(here, step(c, wave[i], to),
-                     [&out, &left, i, done](const std::exception_ptr& thrown,
-                                            result<void> got) {
-                       if (thrown)
-                         got = fail(errc::internal, "an exception was thrown");
-                       out[i] = std::move(got);
-                       if (--left == 0)
-                         done(true);
-                     });
+  const common::numbered_step each = [&](std::size_t at) {
+    return step(c, wave[at], to);
   };
-  co_await common::wait_for<bool>(start);
-  co_return out;
+  co_return co_await common::run_all(wave.size(), each);
 }
 
 std::span<const parcel> next_wave(std::span<const parcel> rest) {
   std::size_t count = 0;
   std::size_t bytes = 0;
-  while (count < std::min(rest.size(), wave_configs_max)
-         && bytes < wave_bytes_max)
+  while (count < std::min(rest.size(), common::wave_writes_max)
+         && bytes < common::wave_bytes_max)
     bytes += rest[count++].content.size();
   return rest.first(count);
 }
@@ -249,7 +226,7 @@ collect(context& c, std::span<const std::uint64_t> ids) {
   std::vector<configs::stored_config> out;
   std::unordered_set<std::uint64_t> seen;
   std::size_t bytes = 0;
-  auto at_once = wave_configs_max;
+  auto at_once = common::wave_writes_max;
   while (!ids.empty()) {
     const auto front = ids.first(std::min(at_once, ids.size()));
     const std::vector<std::uint64_t> some(front.begin(), front.end());
