@@ -589,6 +589,11 @@
 # Port of the Consul API. 0 serves it only on the Unix socket.
 #consul.port: 8500
 
+# Also serve the Consul API on the main port. Empty means true, unless
+# consul.port is 0 or consul.address does not include the main port's address.
+# Set it to false if a firewall protects consul.port.
+#consul.on-main-port: ""
+
 # Also serve the Consul API on this Unix socket, without TLS. Clients use
 # CONSUL_HTTP_ADDR=unix://PATH.
 #consul.unix-socket.path: ""
@@ -743,6 +748,11 @@
 # Serve Apollo's config service and Open API. Use the same Apollo settings on
 # all members.
 #apollo.enabled: false
+
+# Also serve Apollo's APIs on the main port. Empty means true, unless
+# shared.address does not include the main port's address. Set it to false if a
+# firewall protects shared.http-port.
+#apollo.on-main-port: ""
 
 # Environments, separated by commas. Clients that name none get the first.
 #apollo.envs: DEV

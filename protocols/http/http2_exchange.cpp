@@ -162,9 +162,7 @@ void http2_exchange::on_end() {
   if (phase_ != phase::reading)
     return;
   request_.body = body_;
-  if (const auto fine =
-          check_params(request_, home_->core().settings.reads_forms);
-      !fine) {
+  if (const auto fine = check_params(request_, call_.reads_forms()); !fine) {
     call_.refuse(refusal_kind::malformed, fine.error().message);
     return reject();
   }

@@ -95,6 +95,7 @@ bool request_call::find(request& asked) {
     return refuse(refusal_kind::malformed, "request target is malformed");
   route_ = found.route;
   owner_ = found.owner;
+  reads_forms_ = home_.core().settings.reads_forms && !found.is_mounted;
   if (route_ != nullptr)
     return true;
   if (found.allow.empty())
@@ -161,11 +162,10 @@ asio::awaitable<void> request_call::check_in_worker(request& asked) {
   result<void> fine;
   admission found;
   std::function<void()> job = [&] {
-    const bool reads_forms = core.settings.reads_forms;
-    fine = check_all_params(asked, reads_forms);
+    fine = check_all_params(asked, reads_forms_);
     if (!fine)
       return;
-    if (reads_forms)
+    if (reads_forms_)
       asked.params(); // cached for the handler
     found = core.dispatcher.check(*route_, asked);
   };

@@ -57,6 +57,8 @@ public:
   /// False: refused at once. That there is no row is said only once the body
   /// has been read.
   bool find(request& asked);
+  /// Whether a form in the body holds parameters, by what was found.
+  bool reads_forms() const noexcept { return reads_forms_; }
   /// How large a body may be, by what was found.
   std::size_t body_bytes_max() const;
   /// Whether a body of the announced size would fit now. Reserves nothing.
@@ -108,6 +110,7 @@ private:
   const common::bound_route* route_ = nullptr;
   const common::product* owner_ = nullptr;
   std::optional<common::refusal> refusal_;
+  bool reads_forms_ = false;
   /// Whether the request was whole and well-formed.
   bool is_checked_ = false;
   /// Whose password has to be looked at before the handler is called.

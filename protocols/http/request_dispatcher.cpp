@@ -47,7 +47,72 @@ bool is_health_endpoint(const common::route& row) {
                 }));
 }
 
+common::router::found find_in(const common::router& routes, request& asked) {
+  return asked.has_encoded_slash
+             ? routes.find_encoded(asked.verb, asked.path, asked.raw_path,
+                                   asked.path_parts, asked.path_values)
+             : routes.find(asked.verb, asked.path, asked.path_values);
+}
+
+bool is_known_path(const common::router::found& found) {
+  return found.route != nullptr || !found.allow.empty();
+}
+
+/// The first two segments, because APIs share a first one such as `/v1`; only
+/// the first if the second is a variable.
+std::string_view mount_prefix(std::string_view pattern) {
+  const auto second = pattern.find('/', 1);
+  if (second == pattern.npos)
+    return pattern;
+  return pattern.substr(0, pattern.substr(second).starts_with("/{")
+                               ? second
+                               : pattern.find('/', second + 1));
+}
+
+bool is_at_or_below(std::string_view path, std::string_view prefix) {
+  return path.starts_with(prefix)
+         && (path.size() == prefix.size() || path[prefix.size()] == '/');
+}
+
 } // namespace
+
+request_dispatcher::request_dispatcher(
+    std::span<const common::product> products, common::authorizer auth,
+    std::array<bool, common::compat_switch_count> compat_switches,
+    const api::node& node, std::shared_ptr<common::traffic_control> traffic,
+    std::span<const std::span<const common::product>> mounted)
+    : router_(products), auth_(std::move(auth)),
+      compat_switches_(compat_switches), node_(node),
+      traffic_(std::move(traffic)) {
+  for (const auto each : mounted)
+    mount(each);
+}
+
+void request_dispatcher::mount(std::span<const common::product> products) {
+  const auto& added = mounted_.emplace_back(products, rows_);
+  rows_ += added.rows().size();
+  for (const auto& bound : added.rows()) {
+    const auto prefix = mount_prefix(bound.row->pattern);
+    // Paths such as "/" stay with the listener's own products.
+    if (prefix != "/"
+        && std::ranges::find(mount_points_, prefix, &mount_point::prefix)
+               == mount_points_.end())
+      mount_points_.push_back({prefix, &added});
+  }
+}
+
+request_dispatcher::match
+request_dispatcher::find(http::request& request) const {
+  match out{find_in(router_, request)};
+  if (!is_known_path(out))
+    for (const auto& point : mount_points_)
+      if (is_at_or_below(request.path, point.prefix)) {
+        out = {find_in(*point.api, request), true};
+        break;
+      }
+  request.context_path = common::context_of(*out.owner, request.path);
+  return out;
+}
 
 std::optional<refusal>
 request_dispatcher::find_obstacle(const common::route& row) const {
@@ -209,10 +274,15 @@ response request_dispatcher::refuse(const refusal& why,
 std::vector<common::request_metrics::row_labels>
 request_dispatcher::labels() const {
   std::vector<common::request_metrics::row_labels> out;
-  for (const auto& bound : router_.rows())
-    out.push_back({std::string(to_string(bound.row->verb)),
-                   bound.owner->context_path + std::string(bound.row->pattern),
-                   std::string(bound.owner->name)});
+  const auto add = [&out](const common::router& routes) {
+    for (const auto& bound : routes.rows())
+      out.push_back(
+          {std::string(to_string(bound.row->verb)),
+           bound.owner->context_path + std::string(bound.row->pattern),
+           std::string(bound.owner->name)});
+  };
+  add(router_);
+  std::ranges::for_each(mounted_, add);
   return out;
 }
 

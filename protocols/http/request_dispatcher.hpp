@@ -2,11 +2,12 @@
 
 #include <array>
 #include <cstddef>
+#include <deque>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string>
-#include <utility>
+#include <string_view>
 #include <vector>
 
 #include <boost/asio/awaitable.hpp>
@@ -36,23 +37,15 @@ public:
       std::span<const common::product> products, common::authorizer auth,
       std::array<bool, common::compat_switch_count> compat_switches,
       const api::node& node,
-      std::shared_ptr<common::traffic_control> traffic = {})
-      : router_(products), auth_(std::move(auth)),
-        compat_switches_(compat_switches), node_(node),
-        traffic_(std::move(traffic)) {
-    // nop
-  }
+      std::shared_ptr<common::traffic_control> traffic = {},
+      std::span<const std::span<const common::product>> mounted = {});
 
+  struct match : common::router::found {
+    /// The path belongs to one of `server_settings::mounted`.
+    bool is_mounted = false;
+  };
   /// Fills `request.path_values` and `request.context_path`.
-  common::router::found find(http::request& request) const {
-    const auto found =
-        request.has_encoded_slash
-            ? router_.find_encoded(request.verb, request.path, request.raw_path,
-                                   request.path_parts, request.path_values)
-            : router_.find(request.verb, request.path, request.path_values);
-    request.context_path = common::context_of(*found.owner, request.path);
-    return found;
-  }
+  match find(http::request& request) const;
 
   /// What stands against calling the row: a node that is still starting, a
   /// compatibility switch, the limit of the caller's address, the permission,
@@ -86,9 +79,16 @@ public:
 
   /// Labels of the rows, in the order of `bound_route::index`.
   std::vector<common::request_metrics::row_labels> labels() const;
-  std::size_t rows() const noexcept { return router_.rows().size(); }
+  std::size_t rows() const noexcept { return rows_; }
 
 private:
+  /// The start of paths, in whole segments, that a mounted API responds to.
+  struct mount_point {
+    std::string_view prefix;
+    const common::router* api = nullptr;
+  };
+
+  void mount(std::span<const common::product> products);
   std::optional<common::refusal> find_obstacle(const common::route& row) const;
   common::shown_credentials shown_by(const common::bound_route& to,
                                      const http::request& request) const;
@@ -103,6 +103,9 @@ private:
                         Namer&& name_resources) const;
 
   common::router router_;
+  std::deque<common::router> mounted_;
+  std::vector<mount_point> mount_points_;
+  std::size_t rows_ = router_.rows().size();
   common::authorizer auth_;
   std::array<bool, common::compat_switch_count> compat_switches_;
   const api::node& node_;

@@ -6,6 +6,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "actors/api/node.hpp"
 #include "actors/core/audit/ports.hpp"
@@ -44,6 +45,10 @@ struct server_settings {
   std::string socket_path = {};
   std::uint32_t socket_mode = 0600;
   bool listens_on_tcp = true;
+  /// APIs that are served below paths for which the server's own products have
+  /// no route. Each keeps its path rules and error format, and its bodies are
+  /// never read as forms. The tables must outlive the server.
+  std::vector<std::span<const common::product>> mounted = {};
 };
 
 /// One port with its sessions, and the way from a request to a row of the

@@ -202,9 +202,7 @@ session::next session::on_body() {
     renew_views();
   else
     place_body();
-  if (const auto fine =
-          check_params(s.request, worker_->core().settings.reads_forms);
-      !fine)
+  if (const auto fine = check_params(s.request, call_.reads_forms()); !fine)
     return refuse(refusal_kind::malformed, fine.error().message);
   return next::ready;
 }

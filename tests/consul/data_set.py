@@ -256,6 +256,14 @@ def config_written_with_cas(ends: Ends) -> None:
     same((stored.text, stored.headers["Config-Type"]), ("a: 2", "yaml"))
 
 
+def import_is_exported_by_every_node(ends: Ends) -> None:
+    entries = [{"Key": f"public/IMPORTED-{number}/app", "Flags": 0, "Value": "YTogMQ=="}
+               for number in range(8)]
+    same(ends.trio.apis[0].put("/v1/kv/import?namespaceId=public", entries)["successCount"], 8)
+    for node in ends.trio.nodes:
+        same(Api(node.port).get("/v1/kv/export?prefix=public/IMPORTED-"), entries)
+
+
 def deleting_all_keys_spares_configs(ends: Ends) -> None:
     same(ends.nacos("publish", dataId="spared", content="here"), True)
     same(ends.consul("cas", name="doomed", value="x"), True)
@@ -269,5 +277,6 @@ CHECKS = [nacos_instance_in_health_and_dns, consul_instance_is_pushed, half_by_e
           silent_nacos_client_turns_critical_and_goes, failing_check_in_nacos,
           disabled_and_in_maintenance, one_address_by_both_doors, one_id_from_two_hosts,
           deregistered_at_another_node, without_an_address, watch_hops_between_nodes,
-          newest_instance_removed, published_config_wakes_a_query, config_written_with_cas]
+          newest_instance_removed, published_config_wakes_a_query, config_written_with_cas,
+          import_is_exported_by_every_node]
 ALONE = [deleting_all_keys_spares_configs]

@@ -9,6 +9,8 @@ from typing import Any
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
+from cross_api import batata
+
 from apollo import nacos_door
 from apollo.shared import ADMIN_TOKEN, Portal, path_of
 from conflux import webhooks
@@ -72,10 +74,11 @@ def consul_checks_reach_only_health_endpoints(node: Node, consul: Api) -> None:
         {**shutdown, "HTTP": shutdown["HTTP"].replace(node.server.host, "0.0.0.0")},
         {"HTTP": stored}, {"HTTP": stored, "Method": "DELETE"},
         {"HTTP": f"{main}/muster/v1/backup/positions"},
-        {"HTTP": f"http://{consul.address}/v1/kv/health"}]
+        {"HTTP": f"http://{consul.address}/v1/kv/health"}, {"HTTP": f"{main}/v1/kv/export"}]
     allowed = [{"HTTP": url} for url in (
         f"{main}/health/ready", f"{main}/nacos/v1/console/health/liveness",
-        f"{node.url}/actuator/health", f"http://{consul.address}/v1/status/leader")]
+        f"{node.url}/actuator/health", f"http://{consul.address}/v1/status/leader",
+        f"{main}/v1/status/leader")]
     for number, check in enumerate(refused + allowed):
         consul.put("/v1/agent/check/register", {"Name": f"c{number}", "Interval": "1s", **check})
     wait_until(lambda: all(each["Output"] for each in consul.get("/v1/agent/checks").values()),
@@ -200,4 +203,5 @@ def the_console_does_not_bypass_apollos_token() -> None:
 if __name__ == "__main__":
     sys.exit(run_checks([
         outgoing_requests_cannot_call_the_node, dns_shows_metadata_only_as_its_api_would,
-        keys_and_snapshots_cannot_affect_configs, the_console_does_not_bypass_apollos_token]))
+        keys_and_snapshots_cannot_affect_configs, the_console_does_not_bypass_apollos_token,
+        *batata.CHECKS]))

@@ -125,6 +125,20 @@ def http_routes_need_credentials() -> None:
     assert not wrong, "\n  ".join([f"{len(wrong)} faults in {len(routes)} routes", *wrong])
 
 
+def main_port_guards_consul_and_apollo() -> None:
+    node, wrong = strict_node(), []
+    for route in http_routes():
+        api, method, path = route
+        if api in ("consul", "apollo") and path not in ("/", "/health"):
+            answer = send(node, ("http", method, path), {})
+            if has_mark(answer.body) or not (is_refusal(answer) or is_public(route)):
+                wrong.append(f"{' '.join(route)}: {answer}")
+    assert not wrong, "\n  ".join(wrong)
+    for token, is_shown in (("", False), (MANAGEMENT, True)):
+        answer = Api(node.ports["http"], token).call("GET", "/v1/kv/export?namespaceId=public")
+        assert has_mark(answer.body) == is_shown, answer
+
+
 def credentials_reach_the_data() -> None:
     """The requests that are refused above find data when they have credentials."""
     node = strict_node()
@@ -245,7 +259,7 @@ def apollo_clients_need_an_access_key() -> None:
         assert has_mark(signed(key["secret"]).body)
 
 
-CHECKS = [http_routes_need_credentials, credentials_reach_the_data,
-          console_forwards_nothing_without_a_login, nacos_messages_need_credentials,
-          grpc_methods_need_credentials, dns_gives_addresses_only,
+CHECKS = [http_routes_need_credentials, main_port_guards_consul_and_apollo,
+          credentials_reach_the_data, console_forwards_nothing_without_a_login,
+          nacos_messages_need_credentials, grpc_methods_need_credentials, dns_gives_addresses_only,
           apollo_clients_need_an_access_key]

@@ -36,6 +36,8 @@ READS = {
     ("MCP registry", "MCP servers"): ("mcp", ["/v0/servers"]),
     ("Consul", "keys"): ("consul", [f"/v1/kv/{NAME}"]),
     ("Apollo", "Open API tokens"): ("apollo", ["/openapi/v1/consumers"]),
+    ("Consul (main port)", "keys"): ("http", [f"/v1/kv/{NAME}"]),
+    ("Apollo (main port)", "Open API tokens"): ("http", ["/openapi/v1/consumers"]),
     ("Conflux HTTP", "configs"): ("conflux", ["/api/v1/mgt/configs"]),
     ("Conflux HTTP", "metrics"): ("conflux", ["/api/v1/metrics"]),
     ("MemQuorum HTTP", "keys"): ("memquorum", [f"/api/v1/memory/users/{NAME}/keys"]),
@@ -89,6 +91,22 @@ def open_addresses_get_a_warning() -> None:
         assert not warned("--security.mode=strict", enabled)
     assert ": Cluster on 0.0.0.0:9849" in warned(
         "--core.auth.enabled=true", "--members=127.0.0.1:8848", "--cluster.plaintext=true")
+
+
+def main_port_adds_no_addresses_by_default() -> None:
+    local = ("--consul.address=127.0.0.1", "--shared.address=127.0.0.1")
+    socket_only = ("--consul.port=0", "--consul.unix-socket.path=/run/consul.sock")
+    for flags, wanted in (
+            ((), "Consul Apollo"), (local, ""), (socket_only, "Apollo"),
+            (("--bind=127.0.0.1", "--consul.address=0.0.0.0"), "Consul Apollo"),
+            (("--bind=::", "--consul.address=0.0.0.0"), "Apollo"),
+            (("--consul.on-main-port=false",), "Apollo"),
+            ((*local, "--apollo.on-main-port=true"), "Apollo")):
+        code, text = check_config("--consul.enabled=true", "--apollo.enabled=true", *flags)
+        served = [api for api in ("Consul", "Apollo") if f"\n  {api} (main port) on " in text]
+        assert code == 0 and served == wanted.split(), f"{flags}: {text}"
+    code, text = check_config("--consul.enabled=true", "--consul.on-main-prot=false")
+    assert code == SETTINGS_EXIT_CODE and "consul.on-main-port" in text, text
 
 
 def nacos_3_variables_get_a_warning() -> None:
@@ -162,6 +180,7 @@ def cluster_creates_its_administrator() -> None:
 
 
 CHECKS = [contradictions_stop_the_start, open_addresses_get_a_warning,
+          main_port_adds_no_addresses_by_default,
           nacos_3_variables_get_a_warning, report_matches_what_anonymous_callers_get,
           missing_administrator_gets_a_warning, default_password_gets_a_warning,
           cluster_creates_its_administrator]

@@ -127,6 +127,14 @@ void add_apollo_for_console(std::vector<common::product>& products,
   add_products(products, own);
 }
 
+std::vector<common::product>
+apollo_for_main_port(const std::shared_ptr<const apollo::door>& door) {
+  std::vector<common::product> products;
+  add_client_routes(products, door, false);
+  add_products(products, door);
+  return products;
+}
+
 std::shared_ptr<apollo::door> make_apollo_parts(const settings& chosen) {
   return chosen.apollo.enabled ? std::make_shared<apollo::door>() : nullptr;
 }

@@ -79,7 +79,12 @@ void warn_of_open_doors(const settings& s) {
 
 class consul_port final : public front_end {
 public:
-  explicit consul_port(const front_end_parts& parts) : parts_(parts) {}
+  explicit consul_port(const front_end_parts& parts) : parts_(parts) {
+    // The main port opens first, and may serve this API too.
+    parts_.consul->fetch = [stop = stop_.get_token()](const std::string& url) {
+      return fetch(url, stop);
+    };
+  }
 
   result<void> open() override {
     const auto& s = parts_.chosen;
@@ -87,9 +92,6 @@ public:
     const auto proxies = probing::networks::parse(s.consul.trusted_proxies);
     if (!proxies)
       return std::unexpected(proxies.error());
-    parts_.consul->fetch = [stop = stop_.get_token()](const std::string& url) {
-      return fetch(url, stop);
-    };
     product_ = consul::http_product(shared_);
     auto wanted = http_of(parts_);
     wanted.label = "consul";

@@ -10,6 +10,7 @@
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/nacos_rules.hpp"
+#include "actors/node/front_ends/shared_ports.hpp"
 #include "actors/node/front_ends/side_port.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/node_metrics.hpp"
@@ -18,6 +19,7 @@
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/console/routes.hpp"
 #include "protocols/console/session.hpp"
+#include "protocols/consul/http/routes.hpp"
 #include "protocols/http/server.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/routes.hpp"
@@ -137,7 +139,7 @@ public:
     if (s.security.is_strict())
       strict_routes_.apply(products_);
     http_ = std::make_unique<http::server>(
-        http_of(parts_), parts_.node, parts_.pool, products_, parts_.metrics);
+        with_other_apis(), parts_.node, parts_.pool, products_, parts_.metrics);
     if (auto started = http_->start(); !started)
       return started;
     if (s.console.has_page) {
@@ -175,6 +177,26 @@ public:
   }
 
 private:
+  /// Batata's clients expect Consul and Apollo on this port. They stay out of
+  /// `products_`, from which the side ports take their routes.
+  http::server_settings with_other_apis() {
+    const auto& s = parts_.chosen;
+    auto out = http_of(parts_);
+    if (s.consul_on_main_port()) {
+      // Consul's handlers enforce strict mode themselves.
+      consul_ =
+          consul::http_product(parts_.consul_http, consul::port_kind::main);
+      out.mounted.emplace_back(&consul_, 1);
+    }
+    if (s.apollo_on_main_port()) {
+      apollo_ = apollo_for_main_port(parts_.apollo);
+      if (s.security.is_strict())
+        strict_routes_.apply(apollo_);
+      out.mounted.emplace_back(apollo_);
+    }
+    return out;
+  }
+
   const front_end_parts parts_;
   const std::shared_ptr<const admin::backup_parts> backup_ =
       backup_parts_of(parts_);
@@ -183,6 +205,8 @@ private:
   std::shared_ptr<nacos::check_runner> checks_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
+  common::product consul_;
+  std::vector<common::product> apollo_;
   std::unique_ptr<http::server> http_;
   side_port console_{side_port::for_console(parts_.chosen)};
   side_port mcp_registry_{side_port::for_mcp_registry(parts_.chosen)};

@@ -43,6 +43,10 @@ std::unique_ptr<shared_door> make_memquorum_door(const front_end_parts& parts);
 void add_apollo_for_console(std::vector<common::product>& products,
                             const apollo::door& door);
 
+/// Apollo's products for the main port, once that API is open.
+std::vector<common::product>
+apollo_for_main_port(const std::shared_ptr<const apollo::door>& door);
+
 inline common::listen_to_rows row_news_of(runtime::node& node) {
   return [&node](table_id table, common::row_listener tell) {
     return node.listen_to_rows(table, std::move(tell));

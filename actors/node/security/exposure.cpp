@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <initializer_list>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -240,6 +241,24 @@ exposed_api cluster_port(const settings& s) {
   return api;
 }
 
+/// `chosen` is the value of `setting`. A firewall may be what protects the
+/// API's own port, which the node cannot know.
+void add_on_main_port(exposure_report& report, const settings& s,
+                      exposed_api api, const std::string& setting,
+                      std::optional<bool> chosen) {
+  if (!chosen.has_value() && api.is_open && s.auth.enabled)
+    report.warnings.push_back(
+        "the main port also serves the " + api.name
+        + " API, which is open to callers without a login. If a firewall "
+          "protects port "
+        + std::to_string(api.port) + ", set " + setting
+        + " to false; set it to true to keep the API there");
+  api.name += " (main port)";
+  api.address = s.server.address;
+  api.port = s.server.port;
+  report.apis.push_back(std::move(api));
+}
+
 void warn_of_open_addresses(exposure_report& report) {
   std::vector<std::string> open;
   for (const auto& api : report.apis)
@@ -296,10 +315,16 @@ exposure_report report_exposure(const settings& s, bool is_member) {
     apis.push_back(exposure::consul_http(s));
   if (s.consul.enabled && !s.consul.socket_path.empty())
     apis.push_back(exposure::consul_socket(s));
+  if (s.consul_on_main_port())
+    exposure::add_on_main_port(out, s, exposure::consul_http(s),
+                               "consul.on-main-port", s.consul.on_main_port);
   if (s.dns.enabled)
     apis.push_back(exposure::dns_port(s));
   if (s.apollo.enabled)
     apis.push_back(exposure::apollo_http(s));
+  if (s.apollo_on_main_port())
+    exposure::add_on_main_port(out, s, exposure::apollo_http(s),
+                               "apollo.on-main-port", s.apollo.on_main_port);
   if (s.conflux.enabled)
     exposure::add_shared(apis, s, "Conflux", {"configs"},
                          {"tenants", "webhooks", "cluster members"});

@@ -372,6 +372,7 @@ struct settings {
     bool enabled = false;
     std::string address; ///< bind; empty = server.address
     std::uint16_t port = 8500; ///< 0 = only the Unix socket
+    std::optional<bool> on_main_port; ///< see `is_on_main_port`
     std::string socket_path;   ///< empty = no Unix socket
     std::string socket_mode = "0600"; ///< octal
     std::string datacenter; ///< empty = cluster.datacenter, else dc1
@@ -406,6 +407,7 @@ struct settings {
 
   struct apollo_group {
     bool enabled = false;
+    std::optional<bool> on_main_port; ///< see `is_on_main_port`
     std::string envs = "DEV"; ///< between commas; the first is the clients' own
     secret admin_token;
     std::string mirror_namespace = "apollo"; ///< empty = no mirror
@@ -461,6 +463,24 @@ struct settings {
   }
   const std::string& shared_address() const noexcept {
     return shared.address.empty() ? server.address : shared.address;
+  }
+  /// Whether the main port also serves an API whose own port listens on
+  /// `address`. Unless `chosen` says so, that must not open the API on further
+  /// addresses.
+  bool is_on_main_port(std::optional<bool> chosen,
+                       const std::string& address) const noexcept {
+    const char* any = server.address.contains(':') ? "::" : "0.0.0.0";
+    return chosen.value_or(address == server.address || address == any);
+  }
+  bool consul_on_main_port() const noexcept {
+    return consul.enabled
+           && (consul.port == 0
+                   ? consul.on_main_port.value_or(false)
+                   : is_on_main_port(consul.on_main_port, consul_address()));
+  }
+  bool apollo_on_main_port() const noexcept {
+    return apollo.enabled
+           && is_on_main_port(apollo.on_main_port, shared_address());
   }
   const std::string& grpc_address() const noexcept {
     return grpc.address.empty() ? server.address : grpc.address;

@@ -207,6 +207,7 @@ constexpr row rows[] = {
     "consul.address"),
   number<&s::consul, &s::consul_group::port>(
     "consul.port", 0, 65535),
+  flag<&s::consul, &s::consul_group::on_main_port>("consul.on-main-port"),
   parsed<&s::consul, &s::consul_group::socket_path, values::socket_path>(
     "consul.unix-socket.path", "a file path of at most 107 bytes"),
   parsed<&s::consul, &s::consul_group::socket_mode, values::file_mode>(
@@ -265,6 +266,7 @@ constexpr row rows[] = {
   number<&s::shared, &s::shared_group::connections_max>(
     "shared.max-connections", 0, many),
   flag<&s::apollo, &s::apollo_group::enabled>("apollo.enabled"),
+  flag<&s::apollo, &s::apollo_group::on_main_port>("apollo.on-main-port"),
   list<&s::apollo, &s::apollo_group::envs, is_env_name>(
     "apollo.envs", "comma-separated names such as DEV,PRO"),
   hidden_text<&s::apollo, &s::apollo_group::admin_token>("apollo.admin-token"),

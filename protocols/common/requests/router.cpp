@@ -106,9 +106,9 @@ std::string_view prefix_of(const product& p) noexcept {
 
 std::string_view context_of(const product& p, std::string_view path) noexcept {
   const auto prefix = prefix_of(p);
-  const bool below = path.starts_with(prefix)
-                     && (path.size() == prefix.size()
-                         || path[prefix.size()] == '/');
+  const bool below =
+      path.starts_with(prefix)
+      && (path.size() == prefix.size() || path[prefix.size()] == '/');
   return path.substr(0, below ? prefix.size() : 0);
 }
 
@@ -133,13 +133,14 @@ result<void> router::check(std::span<const product> products) {
   return {};
 }
 
-router::router(std::span<const product> products) : products_(products) {
+router::router(std::span<const product> products, std::size_t first_index)
+    : products_(products) {
   const auto ok = check(products);
   MUSTER_INVARIANT(ok, ok ? "" : ok.error().message.c_str());
   // No reallocation afterwards: the maps point into rows_.
   for (const auto& p : products)
     for (const auto& row : p.routes)
-      rows_.push_back({&row, &p, rows_.size()});
+      rows_.push_back({&row, &p, first_index + rows_.size()});
   for (const auto& bound : rows_) {
     const std::string path{bound.row->pattern};
     add(path, bound);

@@ -32,7 +32,7 @@ std::string_view context_of(const product& p, std::string_view path) noexcept;
 class router {
 public:
   /// `products` must outlive the router. Tables that `check` refuses are a bug.
-  explicit router(std::span<const product> products);
+  explicit router(std::span<const product> products, std::size_t first_index = 0);
   /// `invalid_argument` for a row that is there twice, has no handler or a bad
   /// pattern.
   static result<void> check(std::span<const product> products);
@@ -56,7 +56,7 @@ public:
                      std::string_view raw, std::list<std::string>& decoded,
                      std::vector<http::request::field>& values) const;
 
-  /// All rows in table order; `index` counts from 0 without gaps.
+  /// All rows in table order; `index` counts from `first_index` without gaps.
   const std::vector<bound_route>& rows() const noexcept { return rows_; }
   /// Who answers what cannot be told apart (a malformed request).
   const product& first_product() const noexcept { return products_.front(); }
