@@ -56,6 +56,22 @@ struct config_index::shard {
       map.erase(it);
     }
   }
+
+  /// The size of an entry that alone exceeds the shard's limit, or 0.
+  std::size_t oversized_bytes(std::size_t bytes_max) const {
+    const std::shared_lock lock(mutex);
+    return bytes > bytes_max ? bytes : 0;
+  }
+
+  void drop_oversized(std::size_t bytes_max) {
+    map_type old; // destroyed after the lock is gone
+    const std::unique_lock lock(mutex);
+    if (bytes <= bytes_max)
+      return;
+    old.swap(map);
+    ring.clear();
+    bytes = 0;
+  }
 };
 
 config_index::config_index(std::size_t bytes_max)
@@ -89,7 +105,7 @@ void config_index::publish(const config_key& key,
   const auto bytes = cost(key, snapshot);
   // The replaced snapshot is destroyed after the lock is gone.
   config_snapshot_ptr old;
-  const std::unique_lock lock(s.mutex);
+  std::unique_lock lock(s.mutex);
   const auto [it, fresh] = s.map.try_emplace(key);
   if (fresh)
     s.ring.push_back(&it->first);
@@ -97,6 +113,21 @@ void config_index::publish(const config_key& key,
   it->second.bytes = bytes;
   old = std::exchange(it->second.snapshot, std::move(snapshot));
   s.evict(shard_bytes_max_);
+  lock.unlock();
+  if (bytes <= shard_bytes_max_)
+    return;
+  // A shard keeps one entry of any size. All such entries together get as much
+  // room as the whole index.
+  const auto own = static_cast<std::size_t>(&s - shards_->data());
+  auto oversized = bytes;
+  for (std::size_t step = 1; step < shard_count; ++step) {
+    auto& other = (*shards_)[(own + step) % shard_count];
+    const auto held = other.oversized_bytes(shard_bytes_max_);
+    if (oversized + held <= shard_bytes_max_ * shard_count)
+      oversized += held;
+    else if (held != 0)
+      other.drop_oversized(shard_bytes_max_);
+  }
 }
 
 void config_index::clear() {

@@ -114,4 +114,20 @@ TEST_CASE(
   CHECK(w.has_rows());
 }
 
+TEST_CASE("configs that are larger than a shard do not overfill the index") {
+  constexpr std::size_t limit = 1U << 20U;
+  api::config_index index(limit);
+  auto version = std::make_shared<config_version>();
+  version->content.resize(limit / 5);
+  auto snapshot = std::make_shared<config_snapshot>();
+  snapshot->formal = version;
+  for (int i = 0; i < 100; ++i) {
+    const config_key key{"public", "g", std::to_string(i)};
+    index.publish(key, snapshot);
+    CHECK(index.find(key.view()).has_value());
+  }
+  CHECK(index.bytes() <= limit);
+  CHECK(index.size() == 4);
+}
+
 } // namespace muster::test
