@@ -4,12 +4,14 @@ import contextlib
 import hashlib
 import http.client
 import subprocess
+import tempfile
 import threading
 import urllib.parse
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from http.server import BaseHTTPRequestHandler, HTTPServer
+from pathlib import Path
 
 from clients.harness.accounts import ask
 from cluster.cluster import Cluster
@@ -143,6 +145,22 @@ def a_database_of_nacos_is_taken_over() -> None:
         shows(base, "SELECT gray_name FROM config_info_gray", ("beta",))
         shows(base, "SELECT * FROM config_info_tag")
         same(metric(node, "db_errors_total"), 0)
+
+
+def the_database_goes_before_the_seed() -> None:
+    with tempfile.TemporaryDirectory() as seed:
+        file = Path(seed, "public/seeds/first")
+        file.parent.mkdir(parents=True)
+        file.write_text("seeded")
+        query = "SELECT content FROM config_info WHERE group_id = 'seeds'"
+        base = Database(postgres(), NACOS)
+        with node_with({**base.settings, "config.seed-dir": seed}) as node:
+            same(read(node, "app"), CONTENT)
+            assert "seed-dir: ignored, because the cluster is not new" in node.log_text()
+        base = Database(postgres())
+        with node_with({**base.settings, "config.seed-dir": seed}) as node:
+            stands(node, "mirroring")
+            shows(base, query, ("seeded",))
 
 
 def rows_that_do_not_fit_hold_up_nothing() -> None:
@@ -319,6 +337,7 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
 
 
 CHECKS = [a_fresh_database_shows_every_change, a_database_of_nacos_is_taken_over,
+          the_database_goes_before_the_seed,
           what_operators_change_is_mirrored,
           rows_that_do_not_fit_hold_up_nothing, a_take_over_outlives_its_node,
           a_database_of_others_is_never_written, nobody_waits_for_a_frozen_database,
