@@ -546,8 +546,9 @@
 # Number of threads that apply changes and read from disk.
 #storage.state-workers: 2
 
-# Memory that the node should fit into. It lowers the defaults of the sizes
-# below; see deploy/docs/operating/limits.md. 0 means the container's limit.
+# Memory that the node should fit into. It lowers the default sizes of caches
+# and requests; see deploy/docs/operating/limits.md. 0 means the container's
+# limit.
 #limits.memory: 0
 
 # Memory for caching configs, so that reads do not go to disk.

@@ -47,12 +47,12 @@ void fit_resources(loaded_settings& loaded) {
                    "TCMALLOC_AGGRESSIVE_DECOMMIT", 1);
   spdlog::info(
       "resources: {} CPU(s), memory limit {} MiB ({}); config cache "
-      "{} MiB, block cache {} MiB, write buffer {} MiB, largest HTTP "
-      "body {} MiB",
+      "{} MiB, block cache {} MiB, write buffer {} MiB, largest "
+      "config {} MiB",
       usable_cpus(), in_mib(*limit),
       s.memory.limit != 0 ? "limits.memory" : "cgroup",
       in_mib(s.storage.config_cache_bytes), in_mib(s.storage.block_cache_bytes),
-      in_mib(s.storage.write_buffer_bytes), in_mib(s.http.body_bytes_max));
+      in_mib(s.storage.write_buffer_bytes), in_mib(s.config.content_bytes_max));
 }
 
 } // namespace muster

@@ -187,10 +187,11 @@ def sigterm_ends_a_slow_startup() -> None:
 
 def a_small_node_takes_the_largest_config() -> None:
     with Server(ready_s=TIMEOUT_S, args=["--limits.memory=256MB"]) as node:
-        assert "memory limit 256 MiB (limits.memory); config cache 16 MiB" in node.log_text()
-        content = "x" * (10 << 20)
+        assert "memory limit 256 MiB (limits.memory); config cache 6 MiB" in node.log_text()
+        content = "x" * (3 << 20)
         ctl(f"config put big --node {node.address}", 0, content)
         assert config(node, "public/DEFAULT_GROUP/big") == content
+        assert str(3 << 20) in ctl(f"config put big --node {node.address}", 1, content + "x").stderr
 
 
 if __name__ == "__main__":

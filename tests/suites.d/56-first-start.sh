@@ -3,7 +3,7 @@
 # lane: full
 # needs: release
 # cpu: 0.3
-# seconds: 20
+# seconds: 15
 # minutes: 10
 # covers: tests/operations/first_start.py actors/node/ tools/musterctl/
 exec python3 "$ROOT/tests/operations/first_start.py"
