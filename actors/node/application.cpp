@@ -303,6 +303,25 @@ struct application::parts {
                                   publish_exposure()});
   }
 
+  /// The event loops start last, so that no readiness route responds before all
+  /// ports listen. Early connections wait in the backlog. `front_end::open`
+  /// must therefore not wait for the loops; `stop` may, also after a failure.
+  result<void> open_front_ends() {
+    std::string opened;
+    for (const auto& each : front_ends) {
+      if (auto done = each->open(); !done) {
+        node->drain();
+        pool->start();
+        return done;
+      }
+      opened += each->where() + ", ";
+    }
+    spdlog::info("{}: {}data in {}", version_text(), opened,
+                 chosen.storage.data_dir);
+    pool->start();
+    return {};
+  }
+
   /// Ends the process as an operator would.
   std::function<void(const error&)> end_without_stores() {
     return [this](const error& why) {
@@ -390,16 +409,10 @@ application::start(const settings& wanted,
       common::io_pool::settings{.threads = s.http.workers != 0 ? s.http.workers
                                                                : usable_cpus()},
       p->node->system(), system_clock());
-  p->pool->start();
   p->make_doors();
   std::unique_ptr<application> app(new application(std::move(p)));
-  std::string doors;
-  for (const auto& each : app->parts_->front_ends) {
-    if (auto done = each->open(); !done)
-      return std::unexpected(done.error());
-    doors += each->where() + ", ";
-  }
-  spdlog::info("{}: {}data in {}", version_text(), doors, s.storage.data_dir);
+  if (auto done = app->parts_->open_front_ends(); !done)
+    return std::unexpected(done.error());
   return app;
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/api/readiness.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
 
 namespace muster::memquorum {
@@ -127,16 +128,8 @@ awaitable<node_id> find_leader(common::asker by, std::uint32_t shard) {
 }
 
 std::optional<std::string> trouble_of(const api::node& node) {
-  switch (node.state()) {
-  case api::node_state::starting:
-    return "the node is starting";
-  case api::node_state::draining:
-    return "the node is stopping";
-  case api::node_state::impaired:
-    return "the node cannot write to storage";
-  case api::node_state::serving:
-    break;
-  }
+  if (auto reason = api::not_ready_reason(node); !reason.empty())
+    return reason;
   for (const auto group : groups_here(node))
     if (leader_of(node, group).value == 0)
       return group_name(group) + " has no leader";

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "actors/api/node.hpp"
+#include "actors/api/readiness.hpp"
 #include "actors/core/raft/ports.hpp"
 #include "actors/core/raft/store_health.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
@@ -52,7 +53,7 @@ enum class import_source : std::uint8_t { database = 1, seed = 2 };
 /// Life: construct, `start`, serve, `drain`, `stop`, destruct; in that order, on
 /// one thread. The stores must outlive it. `api::node`'s members may be called
 /// by any thread between `start` and the destructor.
-class node final : public api::node {
+class node final : public api::node, public api::readiness {
 public:
   node(node_options options, raft::log_store& logs, raft::state_store& tables,
        const clock& time);
@@ -131,9 +132,7 @@ public:
 
   const node_figures& figures() const;
 
-  /// Why new clients should not be sent to this node, for operators; empty if
-  /// its own state is no obstacle. Names no other member. Any thread.
-  std::string not_ready_reason() const;
+  std::string not_ready_reason() const override;
 
   /// The actors by name, for tests that kill them.
   std::vector<std::pair<std::string, caf::actor>> actors() const;

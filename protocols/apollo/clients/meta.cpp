@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/api/readiness.hpp"
 #include "protocols/apollo/clients/inquiry.hpp"
 #include "protocols/apollo/clients/routes.hpp"
 
@@ -97,10 +98,12 @@ awaitable<http::response> tell_version(common::context& c) {
   co_return tell(c, "muster-" + c.node.facts().version);
 }
 
-/// Clients are served without a leader, so none is needed to be up.
+/// Clients are served without a leader, and by a standalone node that cannot
+/// write to its disk.
 awaitable<http::response> health(common::context& c) {
-  const bool is_up =
-      !api::is_closed(c.node) && c.node.state() != api::node_state::draining;
+  const bool is_up = c.node.state() == api::node_state::impaired
+                         ? !api::is_closed(c.node)
+                         : api::not_ready_reason(c.node).empty();
   co_return http::reply(
       is_up ? 200 : 503,
       "application/vnd.spring-boot.actuator.v3+json;charset=UTF-8",

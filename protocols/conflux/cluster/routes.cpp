@@ -7,6 +7,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/api/readiness.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "actors/core/model/releases/numbers.hpp"
@@ -260,13 +261,9 @@ awaitable<result<answer>> restore(const call& by, json::object /*given*/) {
 }
 
 /// Empty: nothing.
-std::string_view trouble_of(const api::node& node) {
-  if (node.state() == api::node_state::starting)
-    return "the node is starting";
-  if (node.state() == api::node_state::draining)
-    return "the node is stopping";
-  if (node.state() == api::node_state::impaired)
-    return "the node cannot write to storage";
+std::string trouble_of(const api::node& node) {
+  if (auto reason = api::not_ready_reason(node); !reason.empty())
+    return reason;
   if (!node.facts().standalone
       && node.group(home).last_contact > leaderless_max)
     return "no contact with a leader";

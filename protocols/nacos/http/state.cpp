@@ -1,5 +1,6 @@
 #include <array>
 
+#include "actors/api/readiness.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/http/accounts.hpp"
 #include "protocols/nacos/http/core_handlers.hpp"
@@ -70,8 +71,8 @@ std::string state_json(const context& c) {
   return body;
 }
 
-bool ready(context& c) noexcept {
-  return c.node.state() == api::node_state::serving;
+bool ready(context& c) {
+  return api::not_ready_reason(c.node).empty();
 }
 
 /// What is said while the node does not serve.

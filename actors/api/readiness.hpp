@@ -1,0 +1,27 @@
+#pragma once
+
+#include <string>
+
+#include "actors/api/node.hpp"
+
+/// The rule that the readiness routes of all APIs share.
+namespace muster::api {
+
+/// Implemented by a node whose readiness depends on more than its `state()`.
+class readiness {
+public:
+  virtual ~readiness() = default;
+
+  /// Why new clients should not be sent to this node, for operators; empty if
+  /// its own state is no obstacle. Names no other member. Any thread.
+  virtual std::string not_ready_reason() const = 0;
+};
+
+/// Empty if the node is ready. An API that needs a leader checks that itself.
+inline std::string not_ready_reason(const node& of) {
+  if (const auto* detailed = dynamic_cast<const readiness*>(&of))
+    return detailed->not_ready_reason();
+  return of.state() == node_state::serving ? "" : "the node is not serving";
+}
+
+} // namespace muster::api
