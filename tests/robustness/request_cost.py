@@ -314,6 +314,83 @@ def long_lists_are_rendered_in_workers() -> None:
                 assert len(sdk.call(kind, service | more)[1]["serviceInfo"]["hosts"]) == count
 
 
+def large_instances_are_rendered_in_workers() -> None:
+    count = 40
+    meta = {f"k{n}": "v" * 500 for n in range(60)}
+    nacos_list = "/nacos/v1/ns/instance/list?serviceName=wide"
+    with running() as node, socket.socket(type=socket.SOCK_DGRAM) as receiver:
+        main = node.server.port
+
+        def register(port: int) -> None:
+            assert node.manage("/v1/agent/service/register", {
+                "Name": "wide", "ID": f"w{port}", "Address": "127.0.0.1", "Port": port,
+                "Meta": meta})[0] == 200
+
+        for n in range(count):
+            register(n + 1)
+        wait_until(lambda: send(main, "GET", nacos_list)[1].count(b'"port"') == count,
+                   TIMEOUT_S, "Nacos shows the instances")
+        for port, target in [(node.consul, "/v1/health/service/wide"),
+                             (node.consul, "/v1/catalog/service/wide"),
+                             (main, f"{nacos_list}&clusters=DEFAULT")]:
+            with node.working_in_workers(target):
+                assert send(port, "GET", target, headers=MANAGER)[1].count(b'"k0"') == count
+        with contextlib.closing(node.sdk()) as sdk, node.working_in_workers("the gRPC query"):
+            query = {"serviceName": "wide", "groupName": "DEFAULT_GROUP", "namespace": "public"}
+            assert len(sdk.call("ServiceQueryRequest", query)[1]["serviceInfo"]["hosts"]) == count
+        receiver.bind(("127.0.0.1", 0))
+        receiver.settimeout(TIMEOUT_S)
+        subscribe = f"{nacos_list}&clientIP=127.0.0.1&udpPort={receiver.getsockname()[1]}"
+        assert send(main, "GET", subscribe, headers={"User-Agent": "Nacos-Java-Client:v1.4.2"})[1]
+        with node.working_in_workers("the UDP push"):
+            register(count + 1)
+            while gzip.decompress(receiver.recv(65_536)).count(b"k0") <= count:
+                pass
+
+
+def large_listeners_run_in_workers() -> None:
+    count = 3000
+    names = [f"{n:0200}" for n in range(count)]
+
+    def changed(md5: str) -> bytes:
+        items = "".join(f"{name}\2g\2{md5}\1" for name in names)
+        status, body = send(node.server.port, "POST", f"{CONFIGS}/listener",
+                            urllib.parse.urlencode({"Listening-Configs": items}),
+                            FORM | {"Long-Pulling-Timeout": "30000",
+                                    "Long-Pulling-Timeout-No-Hangup": "true"})
+        assert status == 200, body
+        return body
+
+    with running() as node:
+        assert changed("") == b""
+        before = node.thread_stat(WAKES)
+        assert changed("outdated").decode().split("%02g%01") == [*names, "\n"]
+        # One worker parses the request and renders the reply, and another one compares.
+        woken = [thread for thread, wakes in node.thread_stat(WAKES).items()
+                 if thread not in node.first_threads and wakes > before.get(thread, 0)]
+        assert len(woken) >= 2, woken
+
+
+def large_policies_are_parsed_in_workers() -> None:
+    filler = "".join(f'key "other/{n}" {{ policy = "read" }}\n' for n in range(6000))
+    with running() as node:
+        def rules(access: str) -> dict[str, str]:
+            return {"Name": "large", "Rules": filler + f'key "k" {{ policy = "{access}" }}'}
+
+        policy = json.loads(node.manage("/v1/acl/policy", rules("read"))[1])["ID"]
+        direct = {"Policies": [{"ID": policy}]}
+        assert node.manage("/v1/acl/role", {"Name": "r", **direct})[0] == 200
+        tokens = [json.loads(node.manage("/v1/acl/token", links)[1])["SecretID"]
+                  for links in (direct, {"Roles": [{"Name": "r"}]})]
+        assert node.manage("/v1/kv/k", "v")[0] == 200
+        for access, status in (("read", 200), ("deny", 403)):
+            assert node.manage(f"/v1/acl/policy/{policy}", rules(access))[0] == 200
+            for token in tokens:
+                with node.working_in_workers("the token's policies"):
+                    assert send(node.consul, "GET", "/v1/kv/k",
+                                headers={"X-Consul-Token": token})[0] == status
+
+
 def searches_match_long_patterns() -> None:
     def found(**fields: str) -> Any:
         query = urllib.parse.urlencode({"pageNo": 1, "pageSize": 9, "search": "blur"} | fields)
@@ -442,6 +519,8 @@ def nacos_fields_have_limits() -> None:
 if __name__ == "__main__":
     sys.exit(run_checks([unfinished_bodies_leave_room, large_messages_are_inflated_in_workers,
                          expensive_steps_run_in_workers, only_frequent_requests_run_on_io_threads,
-                         long_lists_are_rendered_in_workers, searches_match_long_patterns,
+                         long_lists_are_rendered_in_workers,
+                         large_instances_are_rendered_in_workers, large_listeners_run_in_workers,
+                         large_policies_are_parsed_in_workers, searches_match_long_patterns,
                          transactions_stop_at_the_read_limit,
                          consul_fields_have_limits, nacos_fields_have_limits]))

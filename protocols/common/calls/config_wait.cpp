@@ -1,9 +1,12 @@
 #include "protocols/common/calls/config_wait.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <string_view>
 #include <utility>
+
+#include "protocols/common/calls/worker_loop.hpp"
 
 namespace muster::common {
 
@@ -15,6 +18,21 @@ awaitable<result<bool>> config_wait::differs(std::size_t item) {
 }
 
 awaitable<result<config_wait::items>> config_wait::compare() {
+  return keys_.size() > large_list_rows ? compare_in_worker() : compare_here();
+}
+
+awaitable<result<config_wait::items>> config_wait::compare_in_worker() {
+  result<items> changed;
+  std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
+    changed = co_await compare_here();
+  };
+  const auto ran = co_await run_in_worker_loop(std::move(task));
+  if (!ran)
+    co_return std::unexpected(ran.error());
+  co_return changed;
+}
+
+awaitable<result<config_wait::items>> config_wait::compare_here() {
   items changed;
   for (std::size_t i = 0; i < keys_.size(); ++i) {
     const auto other = co_await differs(i);

@@ -17,7 +17,7 @@ namespace muster::common {
 class config_wait {
 public:
   /// Whether the client would now get something else for the item; null: there
-  /// is no such config.
+  /// is no such config. With many items, a worker thread may call it.
   using judge = std::function<bool(std::size_t item, const config_snapshot*)>;
   /// Numbers of items.
   using items = std::vector<std::size_t>;
@@ -36,6 +36,8 @@ public:
 
 private:
   awaitable<result<bool>> differs(std::size_t item);
+  awaitable<result<items>> compare_here();
+  awaitable<result<items>> compare_in_worker();
   awaitable<result<void>> watch();
   awaitable<result<items>> look_again();
   awaitable<result<items>>

@@ -22,6 +22,8 @@ namespace service_slot {
 inline constexpr std::size_t http_list = 0;
 /// The hosts that names in DNS lead to, packed.
 inline constexpr std::size_t dns_hosts = 1;
+/// Whether the view is too large to be rendered on an I/O thread.
+inline constexpr std::size_t is_large = 2;
 /// All enabled hosts as the JSON that gRPC answers and pushes carry.
 inline constexpr std::size_t grpc_list = 3;
 } // namespace service_slot

@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <functional>
+#include <optional>
 
 #include <boost/asio/steady_timer.hpp>
 
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/large_service.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/consul/http/config_keys.hpp"
@@ -15,6 +17,7 @@
 #include "protocols/consul/http/monitoring.hpp"
 #include "protocols/consul/http/wire.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
+#include "protocols/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/consul/v1/base/blocking.hpp"
 #include "protocols/consul/v1/endpoints.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
@@ -34,17 +37,27 @@ constexpr milliseconds watch_pause{500};
 constexpr unsigned tries_max = 100;
 constexpr std::uint64_t jitter_part = 16;
 
-/// Null also where its policies cannot be read.
-std::shared_ptr<const v1::token>
+/// Null also where its policies cannot be read. Nothing if the token exists,
+/// but has to be resolved in a worker.
+std::optional<std::shared_ptr<const v1::token>>
 token_now(const api::node& node, const v1::door& at, std::string_view secret) {
   const common::params none;
   v1::call c{at, none};
   refresh(c, node);
   try {
+    const v1::quick_tokens_only quick;
     return v1::resolve_token(c, secret);
   } catch (const v1::refused&) {
-    return nullptr;
+    return std::shared_ptr<const v1::token>();
+  } catch (const v1::slow_token&) {
+    return std::nullopt;
   }
+}
+
+bool is_unknown_token(const api::node& node, const v1::door& at,
+                      std::string_view secret) {
+  const auto known = token_now(node, at, secret);
+  return known.has_value() && *known == nullptr;
 }
 
 /// Whether the request can make its handler compute for long, even without any
@@ -82,6 +95,19 @@ bool has_many_keys(const catalog::book& in, std::string_view prefix) {
   return are_many();
 }
 
+bool has_large_listing(const catalog::service& of) {
+  // The other slots hold the responses of the health route and of DNS.
+  constexpr std::size_t is_large_slot = 3;
+  const auto bytes_of = [](const catalog::instance& one) {
+    auto bytes = one.what->ByteSizeLong() + one.on->record->ByteSizeLong();
+    for (const auto* check : catalog::checks_of(one))
+      bytes += check->ByteSizeLong();
+    return bytes;
+  };
+  return common::is_large_list(of.instances, bytes_of, of.rendered,
+                               is_large_slot);
+}
+
 /// Whether a route that can block may have much to read. The listener leaves
 /// these routes on the I/O thread, and chooses the thread of all others.
 bool reads_many_rows(const v1::endpoint& to, const v1::call& c) {
@@ -96,8 +122,7 @@ bool reads_many_rows(const v1::endpoint& to, const v1::call& c) {
   const auto& services = c.of_namespace ? c.of_namespace : c.merged;
   const auto found = services->find_service(c.name);
   // A name with a Nacos group is resolved by the handler.
-  return found ? found->instances.size() > common::large_list_rows
-               : c.name.contains("@@");
+  return found ? has_large_listing(*found) : c.name.contains("@@");
 }
 
 /// Batata's export and import need no parameter. On Consul's own port, such a
@@ -185,6 +210,7 @@ private:
   }
   bool has_unknown_token() const;
   void load_state();
+  reply dispatch();
   awaitable<reply> decide_in_worker();
   awaitable<reply> serve_in_worker(decltype(&serve_config) serve);
   reply go_on(const reply& after, const v1::outcome& done);
@@ -256,13 +282,19 @@ bool exchange::needs_leader() const {
     return true;
   // The token may have been made a moment ago, at another node.
   return !call_.secret.empty() && (!to_.is(v1::tokenless) || requires_token())
-         && has_leader() && !token_now(from_.node, call_.at, call_.secret);
+         && has_leader()
+         && is_unknown_token(from_.node, call_.at, call_.secret);
 }
 
 /// Strict mode's check of routes on which the dispatcher accepts any token.
+/// Call `load_state` first.
 bool exchange::has_unknown_token() const {
-  return to_.is(v1::tokenless) && requires_token()
-         && !token_now(from_.node, call_.at, call_.secret);
+  try {
+    return to_.is(v1::tokenless) && requires_token()
+           && !v1::resolve_token(call_, call_.secret);
+  } catch (const v1::refused&) {
+    return true;
+  }
 }
 
 void exchange::load_state() {
@@ -271,22 +303,27 @@ void exchange::load_state() {
     call_.of_namespace = from_.node.catalog_of(space);
 }
 
-reply exchange::decide() {
+reply exchange::dispatch() {
   if (has_unknown_token())
     return v1::text_reply("ACL not found", 403);
-  load_state();
   return v1::dispatch(to_, call_);
 }
 
+reply exchange::decide() {
+  load_state();
+  return dispatch();
+}
+
 bool exchange::decide_if_cheap(reply& into) {
-  if (has_unknown_token()) {
-    into = decide();
-    return true;
-  }
   load_state();
   if (is_expensive_ || reads_many_rows(to_, call_))
     return false;
-  into = v1::dispatch(to_, call_);
+  try {
+    const v1::quick_tokens_only quick;
+    into = dispatch();
+  } catch (const v1::slow_token&) {
+    return false;
+  }
   return true;
 }
 
@@ -424,10 +461,13 @@ awaitable<void> exchange::hold(reply& said) {
   std::unique_ptr<ticker> guard;
   if (call_.at.acl_enabled || needs_leader())
     guard = std::make_unique<ticker>([this, &news, &token] {
-      if ((!has_leader() && needs_leader())
-          || (call_.at.acl_enabled
-              && token != token_now(from_.node, call_.at, call_.secret)))
+      if (!has_leader() && needs_leader()) {
         news->wake();
+      } else if (call_.at.acl_enabled) {
+        const auto current = token_now(from_.node, call_.at, call_.secret);
+        if (!current.has_value() || *current != token)
+          news->wake();
+      }
     });
   bool is_watching = false;
   do {
@@ -448,7 +488,7 @@ awaitable<void> exchange::hold(reply& said) {
       token = call_.who;
     } else {
       if (call_.at.acl_enabled)
-        token = token_now(from_.node, call_.at, call_.secret);
+        token = token_now(from_.node, call_.at, call_.secret).value_or(nullptr);
       if (needs_preparing)
         said = co_await prepare_and_decide();
       else

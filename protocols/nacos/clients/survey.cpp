@@ -1,7 +1,10 @@
 #include "protocols/nacos/clients/survey.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <span>
+#include <string>
+#include <utility>
 #include <vector>
 
 #include <boost/asio/as_tuple.hpp>
@@ -9,6 +12,7 @@
 
 #include "protocols/common/calls/ask_each.hpp"
 #include "protocols/common/calls/wait_for.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/nacos/codec/client_caches.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/read.hpp"
@@ -260,11 +264,16 @@ awaitable<result<void>> add_others(context& c, const pb::WatchersAsked& asked,
 awaitable<void> answer(std::shared_ptr<const http_parts> parts,
                        api::request_meta meta, pb::WatchersAsked asked,
                        std::function<void(result<std::string>)> say) {
-  const auto found = co_await survey_here(*parts, meta, asked);
-  if (found)
-    say(found->SerializeAsString());
-  else
-    say(std::unexpected(found.error()));
+  std::function<awaitable<void>()> task = [&]() -> awaitable<void> {
+    const auto found = co_await survey_here(*parts, meta, asked);
+    if (found)
+      say(found->SerializeAsString());
+    else
+      say(std::unexpected(found.error()));
+  };
+  const auto ran = co_await common::run_in_worker_loop(std::move(task));
+  if (!ran)
+    say(std::unexpected(ran.error()));
 }
 
 } // namespace

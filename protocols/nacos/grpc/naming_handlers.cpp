@@ -8,10 +8,10 @@
 #include "actors/api/tallies.hpp"
 #include "actors/core/naming/publication.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/common/calls/large_service.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/render_slots.hpp"
-#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
@@ -239,7 +239,7 @@ reply with_info(const request& r, std::string_view before,
 /// Whether `with_info` would have to render a long list.
 bool renders_many_hosts(const naming::service_view* view,
                         std::string_view clusters, bool healthy_only) {
-  return view != nullptr && view->hosts.size() > common::large_list_rows
+  return common::is_large_service(view)
          && (!clusters.empty() || healthy_only
              || !view->rendered.find(common::service_slot::grpc_list));
 }

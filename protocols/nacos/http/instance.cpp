@@ -1,6 +1,6 @@
 #include "protocols/common/access/authenticator.hpp"
+#include "protocols/common/calls/large_service.hpp"
 #include "protocols/common/calls/render_slots.hpp"
-#include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
@@ -183,10 +183,6 @@ response cached_list(const naming::service_view& view) {
   write_service_info(out, view, {}, list_form_v1);
   return http::reply(view.rendered.keep(
       slot::http_list, http::render(json_reply(std::move(body)))));
-}
-
-bool has_many_hosts(const naming::service_view* view) {
-  return view != nullptr && view->hosts.size() > common::large_list_rows;
 }
 
 /// Tells later whether whoever polls may still read that service.
@@ -392,7 +388,7 @@ awaitable<response> instance_list_v1(context& c) {
       return cached_list(*view);
     return json_reply(list_json(c, *key, view.get(), wanted, list_form_v1));
   };
-  if (has_many_hosts(view.get())
+  if (common::is_large_service(view.get())
       && !(is_usual && view->rendered.find(slot::http_list)))
     co_return co_await render_in_worker(c.request, family::naming_v1,
                                         render_list);
@@ -409,7 +405,7 @@ awaitable<response> instance_list_v2(context& c) {
   const auto render_list = [&] {
     return envelope(list_json(c, *key, view.get(), wanted, v2_list));
   };
-  if (has_many_hosts(view.get()))
+  if (common::is_large_service(view.get()))
     co_return co_await render_in_worker(c.request, family::envelope,
                                         render_list);
   co_return render_list();
@@ -434,7 +430,7 @@ awaitable<response> instance_list_v3(context& c) {
     out.end();
     return envelope(body);
   };
-  if (has_many_hosts(view.get()))
+  if (common::is_large_service(view.get()))
     co_return co_await render_in_worker(c.request, family::envelope,
                                         render_list);
   co_return render_list();

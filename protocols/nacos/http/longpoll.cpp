@@ -88,6 +88,19 @@ response poll_error(const http::request& request, const error& e) {
   return error_reply(family::config_v1, request, to_api_error(e));
 }
 
+/// The reply repeats the names, so a large request can have a large one.
+awaitable<response> reply_for(const http::request& request,
+                              std::vector<listened> changed,
+                              response (*render)(std::span<const listened>)) {
+  response out;
+  std::function<void()> job = [&] { out = render(changed); };
+  const auto ran = co_await common::offload_if_large(
+    changed.size() > 1 ? request.body.size() : 0, std::move(job));
+  if (!ran)
+    co_return poll_error(request, ran.error());
+  co_return out;
+}
+
 } // namespace
 
 awaitable<response> config_listen_v1(context& c) {
@@ -121,10 +134,12 @@ awaitable<response> config_listen_v1(context& c) {
     co_return poll_error(request, changed.error());
   const auto timeout = trim(request.header("Long-Pulling-Timeout"));
   if (timeout.empty())
-    co_return short_reply(chosen(*items, *changed));
+    co_return co_await reply_for(request, chosen(*items, *changed),
+                                 &short_reply);
   if (!changed->empty()
       || truth(request.header("Long-Pulling-Timeout-No-Hangup")))
-    co_return changed_reply(chosen(*items, *changed));
+    co_return co_await reply_for(request, chosen(*items, *changed),
+                                 &changed_reply);
   const auto wanted = parse_number<std::int64_t>(timeout);
   if (!wanted)
     co_return error_reply(family::config_v1, request, not_a_number(timeout));
@@ -142,7 +157,7 @@ awaitable<response> config_listen_v1(context& c) {
     co_return poll_error(request, changed.error());
   const auto told = chosen(*items, *changed);
   log_told(request, told);
-  co_return changed_reply(told);
+  co_return co_await reply_for(request, told, &changed_reply);
 }
 
 } // namespace muster::nacos

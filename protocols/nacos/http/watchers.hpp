@@ -6,6 +6,7 @@
 #include <span>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "protocols/nacos/codec/listening.hpp"
 
@@ -16,6 +17,9 @@ struct topology_parts;
 /// Where those are found who watch through this node: long polls are entered
 /// here, streams know their own. Any thread.
 class watchers {
+  struct locked_poll;
+  using poll_list = std::list<std::shared_ptr<locked_poll>>;
+
 public:
   struct poll {
     std::string_view ip;
@@ -29,12 +33,18 @@ public:
     entry(watchers* in, poll held) : in_(in) {
       if (!in_)
         return;
+      auto own = std::make_shared<locked_poll>();
+      own->shown = held;
       const std::lock_guard lock(in_->mutex_);
-      place_ = in_->polls_.insert(in_->polls_.end(), held);
+      place_ = in_->polls_.insert(in_->polls_.end(), std::move(own));
     }
     ~entry() {
       if (!in_)
         return;
+      {
+        const std::lock_guard own_lock((*place_)->mutex);
+        (*place_)->shown = {};
+      }
       const std::lock_guard lock(in_->mutex_);
       in_->polls_.erase(place_);
     }
@@ -43,7 +53,7 @@ public:
 
   private:
     watchers* const in_;
-    std::list<poll>::iterator place_;
+    poll_list::iterator place_;
   };
 
   explicit watchers(std::shared_ptr<const topology_parts> of_streams)
@@ -51,17 +61,29 @@ public:
 
   const topology_parts& topology() const noexcept { return *topology_; }
 
+  /// Locks one poll at a time, because I/O threads wait for these locks. A poll
+  /// that has just ended has no items.
   template <class Visit>
   void visit_polls(const Visit& visit) const {
-    const std::lock_guard lock(mutex_);
-    for (const auto& each : polls_)
-      visit(each);
+    std::unique_lock list_lock(mutex_);
+    const std::vector<std::shared_ptr<locked_poll>> all(polls_.begin(),
+                                                        polls_.end());
+    list_lock.unlock();
+    for (const auto& each : all) {
+      const std::lock_guard lock(each->mutex);
+      visit(each->shown);
+    }
   }
 
 private:
+  struct locked_poll {
+    std::mutex mutex;
+    poll shown;
+  };
+
   const std::shared_ptr<const topology_parts> topology_;
   mutable std::mutex mutex_;
-  std::list<poll> polls_;
+  poll_list polls_;
 };
 
 } // namespace muster::nacos

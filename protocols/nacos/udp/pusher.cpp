@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <future>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 
@@ -16,6 +18,8 @@
 #include <spdlog/spdlog.h>
 
 #include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/large_service.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/udp/datagram.hpp"
 
@@ -196,15 +200,29 @@ awaitable<void> pusher::core::tell(naming::service_view_ptr view) {
     co_return;
   auto news = book.tell(view, now());
   arm();
-  for (auto& one : news)
+  for (auto& one : news) {
+    // Each selection of clusters is rendered separately; requests come between.
+    if (&one != &news.front())
+      co_await asio::post(pool.io(io_index), asio::use_awaitable);
     co_await send(std::move(one));
+  }
 }
 
 awaitable<void> pusher::core::send(push_of one) {
-  std::string info;
-  common::json_out out(info);
-  write_service_info(out, *one.view, {one.what.clusters}, list_form_v1);
-  const auto datagram = encode_push(info, one.what.id);
+  std::optional<std::string> datagram;
+  std::function<void()> encode = [&one, &datagram] {
+    std::string info;
+    common::json_out out(info);
+    write_service_info(out, *one.view, {one.what.clusters}, list_form_v1);
+    datagram = encode_push(info, one.what.id);
+  };
+  if (common::is_large_service(one.view.get())) {
+    const auto ran = co_await common::offload(std::move(encode));
+    if (!ran) // like a lost datagram, the push is retried
+      co_return;
+  } else {
+    encode();
+  }
   if (!datagram) {
     counted->add(happened::too_long);
     for (const auto& client : one.what.to)

@@ -1,12 +1,15 @@
 #include "protocols/consul/v1/acl/resolution.hpp"
 
 #include <algorithm>
+#include <mutex>
+#include <utility>
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/acl/builtin.hpp"
 #include "protocols/consul/acl/refusal.hpp"
+#include "protocols/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 
 namespace muster::consul::v1 {
@@ -15,6 +18,11 @@ namespace {
 
 constexpr std::string_view anonymous_secret = "anonymous";
 constexpr std::size_t remembered_max = 4'096;
+/// Parsing this many bytes of rules takes a few milliseconds.
+constexpr std::size_t quick_rules_bytes_max = std::size_t{128} << 10U;
+/// The identities in a token or role expand to rules of this multiple of their
+/// size.
+constexpr std::size_t identity_expansion = 8;
 
 std::vector<json::object> built_in(std::string_view sort) {
   std::vector<json::object> out;
@@ -102,10 +110,58 @@ struct grounds {
   bool operator==(const grounds&) const = default;
 };
 
+/// Estimated from the stored sizes, without parsing a policy.
+bool has_large_rules(const call& c, const catalog::document& stored_token) {
+  std::size_t bytes = 0;
+  const auto is_large = [&bytes] { return bytes > quick_rules_bytes_max; };
+  const auto add_holder = [&](const catalog::document& holder) {
+    bytes += holder.record.body().size() * identity_expansion;
+    auto parsed =
+        is_large() ? json::object() : parse_object(holder.record.body());
+    for (const auto& link : objects_of(parsed, "Policies"))
+      if (const auto* policy =
+              c.stored->find_document(acl_policies, text_of(link, "ID")))
+        bytes += policy->record.body().size();
+    return parsed;
+  };
+  const auto parsed_token = add_holder(stored_token);
+  for (const auto& link : objects_of(parsed_token, "Roles"))
+    if (const auto* role =
+            c.stored->find_document(acl_roles, text_of(link, "ID")))
+      add_holder(*role);
+  return is_large();
+}
+
+using token_cache = text_map<std::pair<grounds, std::shared_ptr<const token>>>;
+
+/// Shared by all threads, so that a worker can resolve it for an I/O thread.
+std::shared_ptr<const token>
+large_token(const call& c, const std::string& accessor, const grounds& now) {
+  static std::mutex mutex;
+  static token_cache shared;
+  {
+    const std::lock_guard lock(mutex);
+    if (const auto found = shared.find(accessor);
+        found != shared.end() && found->second.first == now)
+      return found->second.second;
+  }
+  if (quick_tokens_only::is_active())
+    throw slow_token();
+  auto resolved = weigh(c, accessor);
+  // What is replaced is destroyed after the lock is released.
+  token_cache evicted;
+  std::pair entry(now, resolved);
+  const std::lock_guard lock(mutex);
+  if (shared.size() > remembered_max)
+    evicted.swap(shared);
+  shared[accessor].swap(entry);
+  return resolved;
+}
+
 /// Each thread remembers for itself, so that a request takes no lock.
 std::shared_ptr<const token> remembered(const call& c,
                                         const std::string& accessor) {
-  thread_local text_map<std::pair<grounds, std::shared_ptr<const token>>> known;
+  thread_local token_cache known;
   if (known.size() > remembered_max)
     known.clear();
   const grounds now{
@@ -115,7 +171,9 @@ std::shared_ptr<const token> remembered(const call& c,
       c.at.otherwise};
   auto& [by, one] = known[accessor];
   if (!one || by != now) {
-    one = weigh(c, accessor);
+    one = now.stored && has_large_rules(c, *now.stored)
+              ? large_token(c, accessor, now)
+              : weigh(c, accessor);
     by = now;
   }
   return one && (one->expires_ms == 0 || one->expires_ms > to_unix_ms(c.now))
