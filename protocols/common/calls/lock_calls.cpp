@@ -17,8 +17,6 @@ using model::lock_domain;
 constexpr partition_id lock_partition{0};
 constexpr milliseconds look_every{100};
 constexpr milliseconds ask_timeout{5'000};
-/// After so long without a poll, the process was paused or could not commit.
-constexpr milliseconds lock_outage_min{3'000};
 
 struct lock_tallies {
   api::tally held, acquires, acquired, releases, released;
@@ -64,15 +62,14 @@ public:
 
 private:
   void restart_timers() {
-    timers_ = {};
+    timers_.restart();
     read_at_.reset();
   }
 
-  /// Holders cannot renew during an outage, so they get their full TTL again.
   std::optional<pb::LockChange> next_sweep() {
     const auto now = node_.time().steady();
-    if (now - std::exchange(polled_at_, now) >= lock_outage_min)
-      restart_timers();
+    if (timers_.restart_after_outage(now))
+      read_at_.reset();
     return timers_.due(now);
   }
 
@@ -94,7 +91,6 @@ private:
   model::lock_timers timers_;
   api::tally_share held_;
   bool leads_ = false;
-  steady_time polled_at_ = node_.time().steady();
   std::optional<std::uint64_t> read_at_;
 };
 

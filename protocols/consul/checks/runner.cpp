@@ -6,6 +6,7 @@
 #include <thread>
 #include <utility>
 
+#include "actors/core/base/outage_detector.hpp"
 #include "protocols/consul/checks/prober.hpp"
 #include "protocols/consul/checks/schedule.hpp"
 
@@ -20,9 +21,6 @@ constexpr milliseconds idle_tick{100};
 /// Any more time between two steps is a pause of the process, in which it could
 /// not receive heartbeats. Timers do not count it.
 constexpr milliseconds step_time_max{250};
-/// In a pause this long clients give up, and send their next heartbeat only one
-/// period later. All timers restart, as they do after a time without a leader.
-constexpr milliseconds long_pause{3'000};
 
 class threaded_runner final : public runner {
 public:
@@ -43,17 +41,18 @@ private:
   /// The length of all pauses so far.
   milliseconds paused(steady_time now) const {
     return paused_
-           + std::max(now - stepped_at_ - step_time_max, milliseconds{0});
+           + std::max(now - steps_.polled_at() - step_time_max,
+                      milliseconds{0});
   }
 
   void step() {
     // Before the time is read, so that no renewal is dated too early.
     auto book = parts_.book();
     const auto now = parts_.time.steady();
-    if (now - stepped_at_ >= long_pause)
-      book = nullptr;
     paused_ = paused(now);
-    stepped_at_ = now;
+    // All timers restart, as they do after a time without a leader.
+    if (steps_.poll(now))
+      book = nullptr;
     const auto due = schedule_.step(std::move(book), parts_.members(),
                                     now - paused_, parts_.time.wall());
     if (!due.changes.empty())
@@ -78,8 +77,8 @@ private:
   }
 
   runner_parts parts_;
-  steady_time stepped_at_ = parts_.time.steady();
-  milliseconds paused_{0}; ///< until `stepped_at_`
+  outage_detector steps_{parts_.time.steady()};
+  milliseconds paused_{0}; ///< until the last step
   schedule schedule_;
   std::unique_ptr<prober> prober_;
   std::jthread thread_; ///< last: it ends before what it uses

@@ -69,6 +69,37 @@ TEST_CASE_FIXTURE(locks, "a lock lasts its time, whatever the time of day") {
   CHECK(change(LockChange::RELEASE, first).id == 0);
 }
 
+TEST_CASE_FIXTURE(locks, "a lock gets its full TTL again after an outage") {
+  constexpr auto outage = outage_detector::outage_min;
+  const auto poll_after = [this](milliseconds time) {
+    pass(0s);
+    now += time;
+    timers.restart_after_outage(now);
+    pass(0s);
+  };
+  take();
+  poll_after(900ms);
+  SUBCASE("an outage") {
+    poll_after(outage);
+    poll_after(1'000ms);
+    CHECK(take() == 0);
+    poll_after(1ms);
+  }
+  SUBCASE("a shorter delay") {
+    poll_after(outage - 1ms);
+  }
+  CHECK(take() != 0);
+}
+
+TEST_CASE_FIXTURE(locks, "an outage cancels a sweep that was not committed") {
+  take();
+  REQUIRE(due_after(2s));
+  REQUIRE_FALSE(timers.restart_after_outage(now));
+  now += outage_detector::outage_min;
+  CHECK(timers.restart_after_outage(now));
+  CHECK_FALSE(due_after(1'000ms));
+}
+
 TEST_CASE_FIXTURE(locks, "a renewal that overtakes a sweep holds") {
   const auto fence = take();
   REQUIRE(due_after(2s));

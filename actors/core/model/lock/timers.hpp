@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/core/base/outage_detector.hpp"
 #include "actors/core/model/lock/domain.hpp"
 
 namespace muster::model {
@@ -27,6 +28,22 @@ public:
           row.is_expired() ? kept_for : milliseconds{row.ttl_ms()};
       timers_.emplace(now + left, timer{heard_, row.is_expired()});
     }
+  }
+
+  /// Forgets all timers. The rows have to be passed to `hear` again.
+  void restart() {
+    heard_ = 0;
+    timers_.clear();
+    sweep_.Clear();
+  }
+
+  /// Call it before each `due`. Holders cannot renew during an outage, so they
+  /// get their full TTL again. True if the timers were restarted.
+  bool restart_after_outage(steady_time now) {
+    if (!outage_.poll(now))
+      return false;
+    restart();
+    return true;
   }
 
   /// The sweep that is due. It is said again until `swept` is called.
@@ -58,6 +75,7 @@ private:
 
   int size() const { return sweep_.expired_size() + sweep_.forgotten_size(); }
 
+  outage_detector outage_;
   std::uint64_t heard_ = 0;
   /// Those of released or renewed locks run out, too, and change nothing.
   std::multimap<steady_time, timer> timers_;
