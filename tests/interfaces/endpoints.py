@@ -87,9 +87,14 @@ def routes(listed: Sequence[str], api: str) -> dict[Endpoint, list[str]]:
     return result
 
 
-def grpc_methods(proto: str) -> list[Endpoint]:
+def grpc_methods(listed: Sequence[str], api: str, proto: str) -> list[Endpoint]:
+    """Fails unless the server lists the methods of the schema. It may omit their package."""
     lines = schemas.proto_lines((schemas.PROTOS / proto).read_text())
-    return [Endpoint(line.split()[1], GRPC) for line in lines if line.startswith("rpc ")]
+    defined = [line.split()[1] for line in lines if line.startswith("rpc ")]
+    served = [line.split()[2] for line in listed if line.startswith(f"{api} gRPC ")]
+    in_schema, in_list = ({name.rpartition(".")[2] for name in each} for each in (defined, served))
+    assert in_schema == in_list, f"{proto} and --list-interfaces differ in {in_schema ^ in_list}"
+    return [Endpoint(name, GRPC) for name in defined]
 
 
 def http_table(rows: Statuses, prefix: str = "",
@@ -145,10 +150,10 @@ def apollo(listed: Sequence[str]) -> str:
 
 
 def conflux(listed: Sequence[str]) -> str:
-    served = [*routes(listed, "conflux"), *grpc_methods("conflux_v1.proto")]
+    served = [*routes(listed, "conflux"), *grpc_methods(listed, "conflux", "conflux_v1.proto")]
     return http_and_grpc(statuses("conflux", served), "Method")
 
 
 def memquorum(listed: Sequence[str]) -> str:
-    served = [*routes(listed, "memquorum"), *grpc_methods("memquorum.proto")]
+    served = [*routes(listed, "memquorum"), *grpc_methods(listed, "memquorum", "memquorum.proto")]
     return http_and_grpc(statuses("memquorum", served), "Method")

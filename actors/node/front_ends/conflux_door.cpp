@@ -113,7 +113,10 @@ private:
 std::string list_conflux_routes() {
   std::vector<common::product> products;
   add_routes(products, nullptr);
-  return list_routes(products);
+  auto out = list_routes(products);
+  for (const auto path : conflux::grpc_method_paths())
+    out.append("conflux gRPC ").append(path.substr(1)).append("\n");
+  return out;
 }
 
 std::unique_ptr<shared_door> make_conflux_door(const front_end_parts& parts) {

@@ -265,6 +265,19 @@ void add_unary(rpc::method_table& to, const parts_ptr& parts,
       });
 }
 
+struct unary_method {
+  std::string_view path;
+  const common::permission& needs;
+  method& does;
+};
+
+constexpr unary_method unary_methods[] = {
+    {"/conflux.v1.ConfigService/FetchConfig", reads, fetch_config},
+    {"/conflux.v1.ManagementService/PublishConfig", writes,
+     release<v1::PublishConfigRequest, publish>},
+    {"/conflux.v1.ManagementService/RollbackConfig", writes,
+     release<v1::RollbackConfigRequest, rollback>}};
+
 // -- Watch --------------------------------------------------------------------
 
 constexpr std::string_view watch_method = "/conflux.v1.WatcherService/Watch";
@@ -419,12 +432,8 @@ void add_services(rpc::method_table& to, api::node& node,
                   std::shared_ptr<common::traffic_control> traffic) {
   const auto parts = std::make_shared<const service_parts>(
       service_parts{node, std::move(shared), std::move(traffic)});
-  add_unary(to, parts, "/conflux.v1.ConfigService/FetchConfig", reads,
-            fetch_config);
-  add_unary(to, parts, "/conflux.v1.ManagementService/PublishConfig", writes,
-            release<v1::PublishConfigRequest, publish>);
-  add_unary(to, parts, "/conflux.v1.ManagementService/RollbackConfig", writes,
-            release<v1::RollbackConfigRequest, rollback>);
+  for (const auto& each : unary_methods)
+    add_unary(to, parts, each.path, each.needs, each.does);
   to[std::string(watch_method)] =
       rpc::stream_handler([parts](std::shared_ptr<rpc::stream> opened) {
         auto one = std::make_shared<grpc_watch>(parts, std::move(opened));
@@ -432,6 +441,14 @@ void add_services(rpc::method_table& to, api::node& node,
           common::io_pool::spawn_here([one] { return one->run(); });
         return one;
       });
+}
+
+std::vector<std::string_view> grpc_method_paths() {
+  std::vector<std::string_view> out;
+  for (const auto& each : unary_methods)
+    out.push_back(each.path);
+  out.push_back(watch_method);
+  return out;
 }
 
 } // namespace muster::conflux

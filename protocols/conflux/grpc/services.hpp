@@ -1,6 +1,8 @@
 #pragma once
 
 #include <memory>
+#include <string_view>
+#include <vector>
 
 #include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/conflux/door.hpp"
@@ -12,5 +14,8 @@ namespace muster::conflux {
 void add_services(rpc::method_table& to, api::node& node,
                   std::shared_ptr<const door> shared,
                   std::shared_ptr<common::traffic_control> traffic);
+
+/// The paths that `add_services` adds, such as `/package.Service/Method`.
+std::vector<std::string_view> grpc_method_paths();
 
 } // namespace muster::conflux
