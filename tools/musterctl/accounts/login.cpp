@@ -82,7 +82,7 @@ result<std::string> leave(const std::string& from) {
       return std::unexpected(was_there.error());
     was_logged_in = was_logged_in || *was_there;
   }
-  return printable(from) + (was_logged_in ? ": done\n" : ": was so already\n");
+  return printable(from) + (was_logged_in ? ": done\n" : ": not logged in\n");
 }
 
 } // namespace

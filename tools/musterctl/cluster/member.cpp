@@ -138,7 +138,7 @@ result<std::string> change_member(const member_request& wanted,
   if (what.wish == member_wish::removed)
     stop_sending_logins_to(address);
   if (!*changed && before && state_of(what.wish, address, *before).done)
-    return wanted.address + ": was so already\n";
+    return wanted.address + ": no change needed\n";
   if (!wanted.wait) {
     tell("This continues in the background. Follow it with 'musterctl member "
          "list', or repeat the command with --wait.");
