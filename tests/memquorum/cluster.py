@@ -101,6 +101,9 @@ def three_nodes_outlive_a_leader() -> None:
         read_at_a_deposed_leader(trio)
         await_registry(trio[0], trio)
         await_health(trio)
+        # The paused member is suspicious until its next probe succeeds.
+        soon(lambda: ok(trio[0].ask("GET", f"{MEMORY}/cluster/status"))["totalNodes"] == 3,
+             "all members are up again")
         quick_start.look_around(trio[0], 3, SHARDS)
         quick_start.write(trio[0])
         for each in trio:
