@@ -141,9 +141,8 @@ void fsm::compacted(log_index upto) {
     configurations_.erase(configurations_.begin());
 }
 
-fsm::snapshot_use fsm::offered(const snapshot_meta& meta, node_id from,
-                               bool was_removed) {
-  if (contradicts(meta.last) || (!was_removed && is_doubtful(meta, from))) {
+fsm::snapshot_use fsm::offered(const snapshot_meta& meta, node_id from) {
+  if (contradicts(meta.last) || is_doubtful(meta, from)) {
     leave_strange(from);
     return snapshot_use::refused;
   }

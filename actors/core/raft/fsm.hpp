@@ -230,10 +230,10 @@ public:
     refused,    ///< it contradicts what is committed here
   };
   /// What to do with a whole snapshot that `from` sent in this term.
-  /// `was_removed`: the cluster has removed this node since its log last grew,
-  /// so the group may really have shrunk to one voter.
-  snapshot_use offered(const snapshot_meta& meta, node_id from,
-                       bool was_removed = false);
+  snapshot_use offered(const snapshot_meta& meta, node_id from);
+  /// The cluster has removed this node, so the group may really have shrunk to
+  /// one voter. From now on such a leader is followed.
+  void trust_sole_voter() { trusts_sole_voter_ = true; }
   /// Whether this entry cannot be in a log that has what is committed here. If
   /// a refused snapshot does not end with such a one, its members are the
   /// reason.
@@ -423,6 +423,7 @@ private:
   /// Who agreed last, and when it led.
   node_id agreed_leader_;
   term_id agreed_term_;
+  bool trusts_sole_voter_ = false;
   bool astray_ = false;
   bool wants_anew_ = false;
   /// A leader that this member does not follow.

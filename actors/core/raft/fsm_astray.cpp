@@ -61,7 +61,7 @@ bool fsm::is_doubtful(const snapshot_meta& meta, node_id from) {
                       && meta.last.index > commit_
                       && meta.members.voters.size() == 1
                       && members_at(commit_).voters.size() > 1;
-  if (!is_odd) {
+  if (!is_odd || trusts_sole_voter_) {
     doubts_since_.reset();
     return false;
   }
@@ -77,7 +77,7 @@ bool fsm::is_doubtful(const snapshot_meta& meta, node_id from) {
 /// keep the others from electing a leader, and be given their clients' writes.
 void fsm::doubt(node_id leader, const heartbeat& h) {
   doubted_.reset();
-  if (!h.sole || agrees(leader) || h.commit >= commit_
+  if (!h.sole || trusts_sole_voter_ || agrees(leader) || h.commit >= commit_
       || members_at(commit_).voters.size() <= 1)
     return;
   doubted_ = {leader, state_.term};

@@ -114,6 +114,8 @@ void replica_state::loaded(const raft::stored_group& stored,
 }
 
 void replica_state::on_tick() {
+  if (parts_->was_removed != nullptr && *parts_->was_removed)
+    core_->trust_sole_voter();
   if (given_up_) {
     forwarder_->tick();
     parts_->figures.leaderless_since.set(0);

@@ -70,10 +70,6 @@ public:
   caf::result<api::done> accept(const take_snapshot& m);
 
 private:
-  bool was_removed() const {
-    return parts_->was_removed != nullptr && *parts_->was_removed;
-  }
-
   struct collected {
     std::shared_ptr<const pb::Command> command;
     std::shared_ptr<const std::string> payload;

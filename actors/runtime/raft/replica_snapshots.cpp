@@ -85,7 +85,7 @@ replica_state::describe(const describe_snapshot& m) {
 caf::result<bool> replica_state::weigh(const weigh_snapshot& m) {
   if (!has_input() || m.term != core_->term() || m.from != core_->leader())
     return api::to_caf(not_now());
-  const auto use = core_->offered(m.meta, m.from, was_removed());
+  const auto use = core_->offered(m.meta, m.from);
   carry_out(core_->take_output());
   if (use == raft::fsm::snapshot_use::refused)
     return api::to_caf(refuse(m.meta, m.from));
@@ -128,7 +128,7 @@ void replica_state::install() {
   if (!arrived_ || installing_)
     return;
   auto& snapshot = arrived_->what;
-  switch (core_->offered(snapshot.meta, snapshot.from, was_removed())) {
+  switch (core_->offered(snapshot.meta, snapshot.from)) {
   case raft::fsm::snapshot_use::later:
     return; // a write is on its way; again when that is durable
   case raft::fsm::snapshot_use::not_needed:
