@@ -551,6 +551,10 @@
 # limit.
 #limits.memory: 0
 
+# Lower the default sizes of the largest config and request to what the memory
+# limit allows. The container image turns this on.
+#limits.fit-request-sizes: false
+
 # Memory for caching configs, so that reads do not go to disk.
 #storage.config-cache-size: 128MB
 

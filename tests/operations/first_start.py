@@ -186,7 +186,8 @@ def sigterm_ends_a_slow_startup() -> None:
 
 
 def a_small_node_takes_the_largest_config() -> None:
-    with Server(ready_s=TIMEOUT_S, args=["--limits.memory=256MB"]) as node:
+    with Server(ready_s=TIMEOUT_S,
+                args=["--limits.memory=256MB", "--limits.fit-request-sizes=true"]) as node:
         assert "memory limit 256 MiB (limits.memory); config cache 6 MiB" in node.log_text()
         content = "x" * (3 << 20)
         ctl(f"config put big --node {node.address}", 0, content)

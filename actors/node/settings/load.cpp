@@ -197,7 +197,10 @@ void check_members(loaded_settings& out, assigner& to) {
   else if ((*members || asks_others) && exposes_cluster_port(values))
     to.complain({"cluster.plaintext", "", "settings"},
                 std::string("members on other hosts require TLS: set ")
-                    + (joins_by_itself(values) ? "cluster.join-token, or " : "")
+                    + (joins_by_itself(values)
+                           ? "cluster.join-token, or "
+                           : "cluster.join-token and use --join instead of the "
+                             "member list, or set ")
                     + "cluster.tls.ca, "
                 "cluster.tls.certificate and cluster.tls.key. Setting this to "
                 "true instead lets anyone who reaches port "

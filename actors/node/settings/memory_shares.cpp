@@ -25,19 +25,22 @@ void fit_to_memory(loaded_settings& loaded, std::uint64_t limit) {
                 spare / 32);
   lower_default("storage.rocksdb.write-buffer-mb", s.storage.write_buffer_bytes,
                 spare / 32);
-  // A write is copied about twelve times on its way to the disk.
-  lower_default("config.maxContent", s.config.content_bytes_max, spare / 32);
-  lower_default("remote.server.grpc.sdk.max-inbound-message-size",
-                s.grpc.inbound_bytes_max,
-                std::max(spare / 32, s.config.content_bytes_max));
-  lower_default("server.http.max-payload-size", s.http.body_bytes_max,
-                std::max(spare / 16, 2 * s.config.content_bytes_max));
+  if (s.memory.fits_request_sizes) {
+    // A write is copied about twelve times on its way to the disk.
+    lower_default("config.maxContent", s.config.content_bytes_max, spare / 32);
+    lower_default("remote.server.grpc.sdk.max-inbound-message-size",
+                  s.grpc.inbound_bytes_max,
+                  std::max(spare / 32, s.config.content_bytes_max));
+    lower_default("server.http.max-payload-size", s.http.body_bytes_max,
+                  std::max(spare / 16, 2 * s.config.content_bytes_max));
+  }
   lower(s.memory.row_cache_bytes, spare / 32);
   lower(s.memory.thread_cache_bytes, spare / 16);
   // Small requests must still pass while the largest one arrives.
   lower(s.memory.request_bytes,
         std::max(spare / 16, s.http.body_bytes_max / 3 * 4));
-  lower(s.memory.grpc_receive_bytes, spare / 8);
+  lower(s.memory.grpc_receive_bytes,
+        std::max(spare / 8, 2 * s.grpc.inbound_bytes_max));
   s.memory.requests_max = spare / (std::uint64_t{32} << 10U);
 }
 

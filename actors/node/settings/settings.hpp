@@ -332,6 +332,8 @@ struct settings {
   /// Only `limit` is a setting; `fit_to_memory` derives the others from it.
   struct memory_group {
     std::uint64_t limit = 0; ///< 0 = the cgroup's
+    /// Off by default, because released programs rely on the largest sizes.
+    bool fits_request_sizes = false;
     std::uint64_t row_cache_bytes = 16U << 20U;
     std::uint64_t thread_cache_bytes = 32U << 20U; ///< tcmalloc's, in total
     /// For each port: requests in progress, and gRPC messages that arrive.

@@ -170,6 +170,8 @@ constexpr row rows[] = {
   number<&s::limits, &s::limits_group::connections_per_address>(
     "limits.connections-per-address", 0, many),
   size<&s::memory, &s::memory_group::limit>("limits.memory", 0, 1024 * bytes_max),
+  flag<&s::memory, &s::memory_group::fits_request_sizes>(
+    "limits.fit-request-sizes"),
   // Its files of rules count wherever there are some.
   accepted("plugin.control.manager.type"),
 

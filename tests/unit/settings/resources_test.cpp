@@ -71,6 +71,12 @@ TEST_CASE("no cgroups, or none with a limit") {
 TEST_CASE("a memory limit lowers defaults, but no explicit setting") {
   auto loaded = test::load({}).value();
   fit_to_memory(loaded, 256 * mib);
+  CHECK(loaded.values.config.content_bytes_max == 10 * mib);
+  CHECK(loaded.values.grpc.inbound_bytes_max == 10 * mib);
+  CHECK(loaded.values.http.body_bytes_max == 32 * mib);
+
+  loaded = test::load({"--limits.fit-request-sizes=true"}).value();
+  fit_to_memory(loaded, 256 * mib);
   CHECK(loaded.values.storage.config_cache_bytes == 6 * mib);
   CHECK(loaded.values.storage.block_cache_bytes == 3 * mib);
   CHECK(loaded.values.storage.write_buffer_bytes == 3 * mib);
@@ -78,7 +84,8 @@ TEST_CASE("a memory limit lowers defaults, but no explicit setting") {
   CHECK(loaded.values.config.content_bytes_max == 3 * mib);
   CHECK(loaded.values.grpc.inbound_bytes_max == 3 * mib);
 
-  loaded = test::load({"-DmaxContent=10MB"}).value();
+  loaded = test::load({"-DmaxContent=10MB", "--limits.fit-request-sizes=true"})
+               .value();
   fit_to_memory(loaded, 256 * mib);
   CHECK(loaded.values.config.content_bytes_max == 10 * mib);
   CHECK(loaded.values.grpc.inbound_bytes_max == 10 * mib);
