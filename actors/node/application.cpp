@@ -250,14 +250,6 @@ struct application::parts {
     mirror->start(*pool);
   }
 
-  /// A standalone node waits, so that it also has its first administrator by
-  /// the time its ports open.
-  void import_seed() {
-    const bool waits = node->facts().standalone && !mirror;
-    if (seed)
-      seed->start(*pool, milliseconds{waits ? 30'000 : 0});
-  }
-
   /// Logs the exposure report, and returns its source for the console.
   std::function<std::string()> publish_exposure() {
     auto report = report_exposure(chosen, !node->facts().standalone);
@@ -288,7 +280,8 @@ struct application::parts {
     limit_clients();
     keep_audit_log();
     keep_mirror();
-    import_seed();
+    if (seed)
+      seed->start(*pool);
     front_ends = make_front_ends({chosen,
                                   *node,
                                   *pool,

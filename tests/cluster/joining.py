@@ -237,6 +237,18 @@ def accepts_only_valid_tokens() -> None:
         s.expect_members(1, 2)
 
 
+def is_ready_only_with_its_administrator() -> None:
+    with site("strict") as s:
+        for number in (1, 2):
+            s.start(number, *s.join(1, 2), "--bootstrap-expect", "2", "--security.mode=strict",
+                    "--security.initial-admin-password=First-password-1")
+        wait_until(lambda: "UP" in readiness(s.nodes[1]), READY_S, "node 1 is ready", 0.005)
+        assert "creating the administrator" in s.nodes[1].log_text() + s.nodes[2].log_text()
+        with urllib.request.urlopen(s.nodes[1].url("/v1/auth/login"), timeout=30,
+                                    data=b"username=nacos&password=First-password-1") as answer:
+            assert json.load(answer)["globalAdmin"]
+
+
 def joins_with_certificates() -> None:
     with site("certificates") as s:
         program = Path(s.start(1, "--version").binary).with_name("musterctl")
@@ -321,7 +333,8 @@ def follows_names_whose_addresses_change() -> None:
 
 def main() -> int:
     checks = [founds_once_and_replaces_lost_disks, joins_at_once_and_during_an_election,
-              accepts_only_valid_tokens, joins_with_certificates, returns_to_a_cluster_of_one]
+              accepts_only_valid_tokens, is_ready_only_with_its_administrator,
+              joins_with_certificates, returns_to_a_cluster_of_one]
     if subprocess.run(["unshare", "--map-root-user", "--mount", "true"], check=False).returncode:
         print("SKIP: changing DNS names needs mount namespaces")
         return run_checks(checks, skipped=1)

@@ -63,10 +63,9 @@ config_seed::config_seed(std::vector<imports::record> records,
                          const storage::data_dir& directory)
     : records_(std::move(records)), node_(node), directory_(directory) {}
 
-void config_seed::start(common::io_pool& pool, milliseconds wait_max) {
+void config_seed::start(common::io_pool& pool) {
   thread_ = std::jthread(
       [this, &pool](const std::stop_token& token) { run(pool, token); });
-  (void)finished_.try_acquire_for(wait_max);
 }
 
 void config_seed::stop() {
@@ -99,7 +98,6 @@ void config_seed::run(common::io_pool& pool, const std::stop_token& stop) {
   if (const auto done = directory_.store_note(seed_note, "done"); !done)
     spdlog::warn("config.seed-dir: {}", done.error().message);
   node_.keep_closed(false, runtime::import_source::seed);
-  finished_.release();
 }
 
 result<bool> config_seed::step(initial_import cluster) {

@@ -2,12 +2,10 @@
 
 #include <cstdint>
 #include <memory>
-#include <semaphore>
 #include <stop_token>
 #include <thread>
 #include <vector>
 
-#include "actors/core/base/clock.hpp"
 #include "actors/node/database/initial_import.hpp"
 #include "actors/node/settings/settings.hpp"
 
@@ -30,8 +28,7 @@ public:
   config_seed(std::vector<imports::record> records, runtime::node& node,
               const storage::data_dir& directory);
 
-  /// Waits for the import, but no longer than `wait_max`.
-  void start(common::io_pool& pool, milliseconds wait_max);
+  void start(common::io_pool& pool);
   /// Call it before the pool and the node stop.
   void stop();
 
@@ -45,7 +42,6 @@ private:
   std::vector<imports::record> records_;
   runtime::node& node_;
   const storage::data_dir& directory_;
-  std::binary_semaphore finished_{0};
   std::jthread thread_;
 };
 

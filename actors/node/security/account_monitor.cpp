@@ -6,10 +6,10 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/accounts/passwords.hpp"
-#include "actors/api/node.hpp"
 #include "actors/core/accounts/adoption.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/audit/text.hpp"
+#include "actors/runtime/node/node.hpp"
 #include "protocols/common/calls/ask.hpp"
 
 namespace muster {
@@ -23,6 +23,7 @@ constexpr const char* seeded_account = "nacos";
 constexpr milliseconds account_poll_interval{1'000};
 constexpr milliseconds pending_poll_interval{50};
 constexpr milliseconds proposal_timeout{5'000};
+constexpr milliseconds administrator_timeout{30'000};
 constexpr milliseconds reset_commit_timeout{20'000};
 
 void propose_password(api::node& node, const std::string& user,
@@ -39,14 +40,18 @@ void propose_password(api::node& node, const std::string& user,
 
 } // namespace
 
-account_monitor::account_monitor(api::node& node, const settings& s,
+account_monitor::account_monitor(runtime::node& node, const settings& s,
                                  std::shared_ptr<audit::recorder> audit_log)
     : node_(node), initial_password_(s.security.initial_admin_password),
       is_strict_(s.security.is_strict()), directory_(s.storage.data_dir),
       audit_log_(std::move(audit_log)) {
   const auto deadline = node_.time().steady() + proposal_timeout;
-  while (!check() && !api::is_closed(node_) && node_.time().steady() < deadline)
+  while (!check() && has_accounts() && node_.time().steady() < deadline)
     pause({}, pending_poll_interval);
+  // Otherwise a ready node would refuse the administrator's login, and an
+  // anonymous caller could become the administrator first.
+  if (!checked_ && !initial_password_.text.empty())
+    node_.keep_closed(true, runtime::import_source::administrator);
   thread_ = std::jthread([this](const std::stop_token& stop) {
     while (!stop.stop_requested()) {
       serve_password_reset(directory_, [&](const password_reset& request) {
@@ -54,7 +59,9 @@ account_monitor::account_monitor(api::node& node, const settings& s,
         report_reset(request.user, outcome);
         return outcome;
       });
-      pause(stop, check() ? account_poll_interval : pending_poll_interval);
+      const bool is_checked = check();
+      open_node_if_due(is_checked);
+      pause(stop, is_checked ? account_poll_interval : pending_poll_interval);
     }
   });
 }
@@ -68,9 +75,23 @@ void account_monitor::stop() {
   thread_ = {};
 }
 
+/// A node that is starting may still import the accounts from a database.
+bool account_monitor::has_accounts() const {
+  return node_.wait_serving(milliseconds{0})
+         && !node_.is_kept_closed(runtime::import_source::database);
+}
+
+/// A password that cannot be set must not keep the node closed forever.
+void account_monitor::open_node_if_due(bool is_checked) {
+  const auto now = node_.time().steady();
+  if (!open_at_ && has_accounts())
+    open_at_ = now + administrator_timeout;
+  if (is_checked || (open_at_ && now >= *open_at_))
+    node_.keep_closed(false, runtime::import_source::administrator);
+}
+
 bool account_monitor::check() {
-  // A node that is starting may still import the accounts from a database.
-  if (api::is_closed(node_))
+  if (!has_accounts())
     return false;
   const auto book = node_.account_book();
   if (!book || book == checked_)

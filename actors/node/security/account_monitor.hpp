@@ -18,9 +18,9 @@ namespace muster::accounts {
 class book;
 } // namespace muster::accounts
 
-namespace muster::api {
+namespace muster::runtime {
 class node;
-} // namespace muster::api
+} // namespace muster::runtime
 
 namespace muster::audit {
 class recorder;
@@ -37,9 +37,10 @@ namespace muster {
 class account_monitor {
 public:
   /// On a node that already serves, the first check and its change are done
-  /// when this returns. The node outlives the call to `stop`. `audit_log`
+  /// when this returns. Any other node stays closed until then, if an initial
+  /// password is set. The node outlives the call to `stop`. `audit_log`
   /// may be null.
-  account_monitor(api::node& node, const settings& s,
+  account_monitor(runtime::node& node, const settings& s,
                   std::shared_ptr<audit::recorder> audit_log);
 
   /// The warnings that apply now. Any thread.
@@ -49,6 +50,8 @@ public:
 private:
   /// False while the node does not serve or a change is pending.
   bool check();
+  bool has_accounts() const;
+  void open_node_if_due(bool is_checked);
   bool has_seeded_password(const accounts::book& book);
   void set_admin_password(bool is_first_admin);
   result<void> reset_password(const password_reset& request,
@@ -57,7 +60,7 @@ private:
   void publish(std::vector<std::string> found);
   void pause(const std::stop_token& stop, milliseconds duration);
 
-  api::node& node_;
+  runtime::node& node_;
   const secret initial_password_;
   const bool is_strict_;
   const std::filesystem::path directory_;
@@ -66,6 +69,7 @@ private:
   std::string verified_hash_;
   bool is_seeded_hash_ = false;
   std::optional<steady_time> proposed_at_;
+  std::optional<steady_time> open_at_;
 
   mutable std::mutex mutex_;
   std::condition_variable_any stopped_;

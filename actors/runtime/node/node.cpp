@@ -169,7 +169,11 @@ struct node::impl {
       return "waiting for the ephemeral instances of the other members";
     if ((closed_by & std::to_underlying(import_source::database)) != 0)
       return "importing the SQL database";
-    return closed_by != 0 ? "importing config.seed-dir" : "loading stored data";
+    if ((closed_by & std::to_underlying(import_source::seed)) != 0)
+      return "importing config.seed-dir";
+    return closed_by != 0 && state == api::node_state::serving
+               ? "creating the first administrator"
+               : "loading stored data";
   }
 
   /// At once: nobody is to take this node for a ready one meanwhile.
@@ -329,7 +333,8 @@ bool node::is_founder() const {
     return true;
   const auto record = impl_->context.cluster.load();
   const auto* own =
-      record ? cluster::find(*record, impl_->options.cluster->self.id) : nullptr;
+      record ? cluster::find(*record, impl_->options.cluster->self.id)
+             : nullptr;
   return own != nullptr && own->founder();
 }
 

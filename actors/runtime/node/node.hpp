@@ -48,7 +48,11 @@ struct node_options {
 };
 
 /// What a new cluster imports before it opens.
-enum class import_source : std::uint8_t { database = 1, seed = 2 };
+enum class import_source : std::uint8_t {
+  database = 1,
+  seed = 2,
+  administrator = 4,
+};
 
 /// Life: construct, `start`, serve, `drain`, `stop`, destruct; in that order, on
 /// one thread. The stores must outlive it. `api::node`'s members may be called
