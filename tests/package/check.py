@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes the Debian package, unpacks it, and starts what its unit starts.
+"""Unpacks the Debian package of the step `package`, and starts what its unit starts.
 
 Environment: MUSTER_TEST_LOGS = where the log goes (default build/test-logs).
 """
@@ -131,7 +131,7 @@ def main():
     passed = failed = 0
     with tempfile.TemporaryDirectory(prefix="muster-package-") as folder:
         unpacked = Path(folder) / "root"
-        package = run(ROOT / "deploy/package", folder).splitlines()[-1]
+        [package] = map(str, (ROOT / "build/test-packages").glob("muster_*.deb"))
         run("dpkg-deb", "-x", package, unpacked)
         for check in (contents, symbols_are_apart, links_lead_somewhere, unit_is_valid,
                       unit_starts, installs_below_prefix):
