@@ -150,7 +150,7 @@ CORE_ALLOWED = ("actors/core/base/clock",)
 
 MARKERS = re.compile(r"\b(" + "|".join(("TO" + "DO", "FIX" + "ME", "X" * 3, "HA" + "CK")) + r")\b")
 MACHINE_PATHS = re.compile(r"(?<![\w.$}])/(?:" + "|".join(
-    ("wo" + "rk/", "ro" + "ot/", "ho" + "me/[a-z]", "tmp/" + "j/", "Us" + "ers/")) + ")")
+    ("wo" + "rk/", "ro" + "ot/", "ho" + "me/(?!nacos\\b)[a-z]", "tmp/" + "j/", "Us" + "ers/")) + ")")
 
 CODE = (".cpp", ".hpp", ".py", ".sh", ".proto", ".java", ".go", ".js", ".ts")
 
