@@ -223,6 +223,10 @@ def settings_files_are_found() -> None:
 def data_folder_of_root_is_explained() -> None:
     with folder_with({}) as data:
         done = attempt("podman", *OFFLINE, f"--volume={data}:/home/nacos/data", IMAGE)
+        # The manual's remedy.
+        podman("run", "--cgroup-parent", CGROUP, "--rm", "--network=none", "--user=0",
+               f"--volume={data}:/data", IMAGE, "chown", "-R", str(USER), "/data")
+        assert data.stat().st_uid == USER
     assert done.returncode == 2, done
     assert "/home/nacos/data" in done.stderr and f"chown -R {USER}" in done.stderr, done.stderr
 
