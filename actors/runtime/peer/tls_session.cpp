@@ -20,6 +20,9 @@ std::string why_failed(const SSL* ssl, int ssl_error) {
     return std::string("its certificate is not valid: ")
            + X509_verify_cert_error_string(verified);
   const auto first = ERR_peek_error();
+  if (ERR_GET_REASON(first) == SSL_R_SSLV3_ALERT_HANDSHAKE_FAILURE)
+    return "it cannot complete a TLS handshake, which is normal until a joining "
+           "node has its certificate";
   const auto* reason = ERR_reason_error_string(first);
   if (ssl_error == SSL_ERROR_SSL && reason != nullptr
       && ERR_GET_REASON(first) != SSL_R_UNEXPECTED_EOF_WHILE_READING)
