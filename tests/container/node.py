@@ -36,7 +36,6 @@ class Node:
         self.wait(lambda: status(self.port, "/health/ready") == 200, "ready")
 
     def log_in(self, password: str) -> None:
-        """The cluster can be ready a moment before it has created the administrator."""
         def logged_in() -> bool:
             answer = ask(self.port, "/nacos/v1/auth/login",
                          form={"username": "nacos", "password": password})

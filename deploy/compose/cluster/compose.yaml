@@ -74,7 +74,7 @@ services:
 
   # Prometheus and Jaeger have no login, so their ports stay on the loopback address.
   prometheus:
-    image: docker.io/prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.5.0
     profiles: [monitoring]
     restart: unless-stopped
     depends_on:
@@ -88,7 +88,7 @@ services:
       - prometheus:/prometheus
 
   jaeger:
-    image: docker.io/jaegertracing/all-in-one:1.76.0
+    image: jaegertracing/all-in-one:1.76.0
     profiles: [monitoring]
     restart: unless-stopped
     command: [--collector.otlp.http.host-port=0.0.0.0:4318, --memory.max-traces=50000]
@@ -99,7 +99,7 @@ services:
         aliases: [jaeger.muster.internal]
 
   grafana:
-    image: docker.io/grafana/grafana:12.1.1
+    image: grafana/grafana:12.1.1
     profiles: [monitoring]
     restart: unless-stopped
     environment:
