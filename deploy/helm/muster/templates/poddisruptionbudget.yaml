@@ -1,0 +1,12 @@
+{{- if .Values.podDisruptionBudget.enabled -}}
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "muster.name" . }}
+  {{- include "muster.metadata" . | nindent 2 }}
+spec:
+  # A partition has three replicas however large the cluster is.
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "muster.serverLabels" . | nindent 6 }}
+{{- end }}
