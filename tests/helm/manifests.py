@@ -1,0 +1,134 @@
+"""What the chart renders, and whether the API server accepts it. No pod runs here."""
+
+import json
+import re
+
+from helm.release import CHART, server_version
+from kubernetes.api import Object
+from kubernetes.control_plane import ControlPlane
+from support.server import wait_until
+
+ALL_APIS: Object = {api: {"enabled": True}
+                    for api in ("consul", "dns", "mcp", "apollo", "conflux", "memquorum")}
+VALUE_SETS: dict[str, Object] = {
+    "defaults": {},
+    "everything": ALL_APIS | {
+        "replicas": 5, "backup": {"enabled": True, "storageClass": "slow"},
+        "serviceMonitor": {"enabled": True, "labels": {"release": "prometheus"}},
+        "service": {"type": "NodePort", "port": 80, "nodePort": 30848, "annotations": {"a": "b"}},
+        "ingress": {"enabled": True, "className": "nginx", "annotations": {"a": "b"},
+                    "hosts": [{"host": "ui.test"}, {"host": "*.api.test", "port": "http"}],
+                    "tls": [{"hosts": ["ui.test"], "secretName": "tls"}]},
+        "networkPolicy": {"clients": [{"namespaceSelector": {"matchLabels": {"team": "a"}}}]},
+        "settings": {"log": {"format": "json"}, "limits.requests-per-user": 10_000_000},
+        "seed": [{"dataId": "a:b.yml", "content": "a: 1\n"}],
+        "spread": {"zone": "DoNotSchedule"}, "nodeSelector": {"disk": "ssd"},
+        "tolerations": [{"operator": "Exists"}], "priorityClassName": "high",
+        "affinity": {"podAntiAffinity": {}}, "imagePullSecrets": [{"name": "registry"}],
+        "podLabels": {"a": "b"}, "podAnnotations": {"a": "b"},
+        "extraEnv": [{"name": "A", "value": "b"}], "extraEnvFrom": [{"secretRef": {"name": "a"}}],
+        "extraVolumes": [{"name": "tls", "secret": {"secretName": "tls"}}],
+        "extraVolumeMounts": [{"name": "tls", "mountPath": "/run/tls"}]},
+    "minimal": {
+        "replicas": 1, "security": {"mode": "compatible"}, "existingSecret": "mine",
+        "fullnameOverride": "n" * 40, "console": {"enabled": False},
+        "networkPolicy": {"enabled": False}, "podDisruptionBudget": {"enabled": False},
+        "spread": {"zone": "", "host": ""}, "serviceMonitor": {"enabled": True},
+        "backup": {"enabled": True, "existingClaim": "archives"},
+        "restore": {"archive": "monday.archive"}},
+}
+# Values that only the schema refuses, and the part of its message that names each.
+INVALID = {
+    "replicas=-1": "replicas", "replicaCount=3": "replicaCount", "security.mode=open": "mode",
+    "consul.port=70000": "consul", "dns.enabled=maybe": "dns", "backup.keep=0": "keep",
+    "backup.schedule=daily": "schedule", "persistence.size=10GB": "size",
+    "leaveTimeout=0": "leaveTimeout", "ingress.enabled=true": "hosts",
+    "seed[0].dataId=../a,seed[0].content=a": "dataId", "restore.archive=../a": "archive",
+}
+CONTRADICTORY = {
+    "settings.nacos.server.main.port=80": "the chart sets nacos.server.main.port itself",
+    "consul.enabled=true,consul.port=8081": "the ports console and consul are both 8081/TCP",
+    "ingress.enabled=true,ingress.hosts[0].host=a.test,console.enabled=false":
+        "needs the port console",
+}
+
+
+def install_service_monitor_kind(control: ControlPlane) -> None:
+    """The fields of the Prometheus Operator's ServiceMonitor that the chart uses."""
+    def fields(**properties: Object) -> Object:
+        return {"type": "object", "properties": properties}
+
+    text = {"type": "string"}
+    key = fields(name=text, key=text)
+    endpoint = fields(port=text, path=text, interval=text,
+                      basicAuth=fields(username=key, password=key))
+    spec = fields(selector=fields(matchLabels={"type": "object", "additionalProperties": text}),
+                  endpoints={"type": "array", "items": endpoint})
+    control.api.call("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", {
+        "metadata": {"name": "servicemonitors.monitoring.coreos.com"},
+        "spec": {"group": "monitoring.coreos.com", "scope": "Namespaced",
+                 "names": {"kind": "ServiceMonitor", "plural": "servicemonitors"},
+                 "versions": [{"name": "v1", "served": True, "storage": True,
+                               "schema": {"openAPIV3Schema": fields(spec=spec)}}]}})
+    wait_until(lambda: control.api.find("/apis/monitoring.coreos.com/v1/servicemonitors")
+               and "monitoring.coreos.com" in str(control.api.get("/apis")), 120,
+               "the API server serves ServiceMonitors", 0.2)
+
+
+def submit(control: ControlPlane, values: Object) -> dict[str, Object]:
+    """The objects by KIND/NAME, after a dry run in which every warning is an error."""
+    rendered = control.run("helm", "template", "muster", str(CHART), "-n", "dry-run", "-f", "-",
+                           text=json.dumps(values))
+    output = control.kubectl("create", "--dry-run=server", "--validate=strict",
+                             "--warnings-as-errors", "-o", "json", "-f", "-", text=rendered)
+    objects = [json.loads(each) for each in re.findall(r"(?ms)^\{.*?^\}", output)]
+    return {f"{each['kind']}/{each['metadata']['name']}": each for each in objects}
+
+
+def lint(control: ControlPlane) -> None:
+    control.run("helm", "lint", "--strict", str(CHART))
+    version = server_version()
+    assert f"\nappVersion: {version}\n" in (CHART / "Chart.yaml").read_text(), (
+        f"set appVersion in Chart.yaml to {version}, because it is the default tag of the image")
+
+
+def bad_values(control: ControlPlane) -> None:
+    def refusal(values: str) -> str:
+        done = control.attempt("helm", "template", str(CHART), "--set", values)
+        assert done.returncode, f"{values} was accepted"
+        return done.stderr
+
+    message = refusal(",".join(INVALID))
+    assert "schema" in message, message
+    for values, name in INVALID.items():
+        assert name in message, f"{values} is not reported in: {message}"
+    for values, expected in CONTRADICTORY.items():
+        assert expected in (message := refusal(values)), message
+
+
+def value_sets(control: ControlPlane) -> None:
+    control.create_namespace("dry-run")
+    accepted = {name: submit(control, values) for name, values in VALUE_SETS.items()}
+    assert not any(name.startswith("Secret/") for name in accepted["minimal"])
+
+    objects = accepted["everything"]
+    ports = {port["name"]: port for port in objects["Service/muster"]["spec"]["ports"]}
+    assert (ports["grpc"]["port"], ports["grpc"]["nodePort"]) == (1080, 31848), ports
+    assert "cluster" not in ports
+    settings = objects["ConfigMap/muster"]["data"]["application.yml"].splitlines()
+    assert settings[1:] == ["limits.requests-per-user: 10000000", 'log.format: "json"'], settings
+
+    for objects in (accepted["defaults"], accepted["everything"]):
+        members = objects["StatefulSet/muster"]["spec"]["selector"]
+        sources = [rule.get("from") for rule in objects["NetworkPolicy/muster"]["spec"]["ingress"]
+                   if 9849 in [port["port"] for port in rule.get("ports", [{"port": 9849}])]]
+        assert sources == [[{"podSelector": members}]], sources
+        assert objects["PodDisruptionBudget/muster"]["spec"]["selector"] == members
+
+    # This shows that the dry runs above would have noticed a violation.
+    try:
+        submit(control, {"securityContext": {"allowPrivilegeEscalation": True}})
+    except AssertionError as refusal:
+        assert "would violate PodSecurity" in str(refusal), refusal
+    else:
+        raise AssertionError("the namespace does not check the restricted level")

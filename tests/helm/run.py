@@ -1,0 +1,50 @@
+"""run.py [CHECK...]: tests the Helm chart against a real Kubernetes control plane."""
+
+import functools
+import os
+import sys
+import tempfile
+from collections.abc import Callable
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
+
+from cluster.network import missing_for_namespaces
+from helm import lifecycle, manifests
+from helm.release import images
+from kubernetes import programs
+from kubernetes.control_plane import ControlPlane
+from kubernetes.kubelet import Kubelet
+from kubernetes.network import Network
+from support.checks import run_checks
+
+MANIFESTS = [manifests.lint, manifests.bad_values, manifests.value_sets]
+DEFAULT = [lifecycle.scale_upgrade_and_back_up]
+LONG = [lifecycle.retained_claims, lifecycle.single_node, lifecycle.no_second_cluster,
+        lifecycle.restore, lifecycle.compatible_mode]
+
+
+def bound(check: Callable[..., None], *arguments: object) -> Callable[[], None]:
+    return functools.update_wrapper(functools.partial(check, *arguments), check)
+
+
+def main() -> int:
+    obstacle = missing_for_namespaces()
+    if missing := programs.missing():
+        obstacle = f"not found: {', '.join(missing)}; install them or micromamba"
+    if obstacle:
+        print(f"SKIP: {obstacle}\n0 passed, 0 failed, 1 skipped")
+        return 0
+    long = os.environ.get("MUSTER_TEST_LONG") == "1" or len(sys.argv) > 1
+    with tempfile.TemporaryDirectory() as scratch:
+        network = Network(Path(scratch, "dns"))
+        with (ControlPlane(Path(scratch, "control"), network.gateway) as control,
+              Kubelet(control, network, images(), Path(scratch, "node")) as kubelet):
+            manifests.install_service_monitor_kind(control)
+            return run_checks([*(bound(check, control) for check in MANIFESTS),
+                               *(bound(check, control, kubelet.node)
+                                 for check in DEFAULT + LONG * long)])
+
+
+if __name__ == "__main__":
+    sys.exit(main())
