@@ -117,7 +117,8 @@ private:
   node_context& node_;
   const naming_settings& rules_;
   std::map<std::string, child> spaces_;
-  backoff find_delay_;
+  /// Short, because a joining node is not ready until this has succeeded.
+  backoff find_delay_{milliseconds{500}};
   /// Namespaces that are still bringing up what is stored.
   std::size_t opening_ = 0;
   bool ready_ = false;
