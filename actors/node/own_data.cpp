@@ -104,7 +104,7 @@ plan_joining(const settings& s, const cluster::directory_knowledge& known,
   const auto& [id, at] = *plan->self;
   if (known.members || id == cluster::id_of(at.host, at.port))
     return plan;
-  if (s.cluster.bootstrap_expect != 1)
+  if (expected_founders(s) != 1)
     return fail(errc::failed_precondition,
                 "the data directory " + s.storage.data_dir
                     + " belongs to a standalone node. To keep its data, start "

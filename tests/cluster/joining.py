@@ -240,7 +240,8 @@ def accepts_only_valid_tokens() -> None:
 def is_ready_only_with_its_administrator() -> None:
     with site("strict") as s:
         for number in (1, 2):
-            s.start(number, *s.join(1, 2), "--bootstrap-expect", "2", "--security.mode=strict",
+            # With a token, a member list takes the place of both join options.
+            s.start(number, "--members", s.join(1, 2)[1], "--security.mode=strict",
                     "--security.initial-admin-password=First-password-1")
         wait_until(lambda: "UP" in readiness(s.nodes[1]), READY_S, "node 1 is ready", 0.005)
         assert "creating the administrator" in s.nodes[1].log_text() + s.nodes[2].log_text()

@@ -186,7 +186,7 @@ def nacos_cluster() -> None:
     names = ("nacos1", "nacos2", "nacos3")
     settings = variables(PREFER_HOST_MODE="hostname",
                          NACOS_SERVERS=" ".join(f"{name}:8848" for name in names),
-                         MUSTER_CLUSTER_PLAINTEXT="true")
+                         MUSTER_CLUSTER_JOIN_TOKEN="a-shared-secret-for-this-test")
     podman("network", "create", "nacos")
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(container(name, "--network=nacos", "--hostname", name,

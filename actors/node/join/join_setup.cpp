@@ -71,7 +71,7 @@ result<std::string> first_authority(const storage::data_dir& directory,
                 "cluster.join-token: this node's cluster was not founded with "
                 "a join token, so it has no CA. Use the cluster.tls.* settings "
                 "of the other members. For a new cluster, use --join and "
-                "--bootstrap-expect instead of a member list");
+                "--bootstrap-expect");
   auto created = runtime::create_cluster_authority();
   if (created)
     if (auto done = directory.store_note(authority_note, *created); !done)
@@ -139,10 +139,11 @@ result<void> check_join_token(const settings& s, bool is_new) {
     return fail(errc::invalid_argument,
                 "cluster.join-token: the token has expired. Create another on "
                 "a member with 'musterd --create-join-token 1h'");
-  if (s.cluster.bootstrap_expect != 0)
+  if (expected_founders(s) != 0)
     return fail(errc::invalid_argument,
                 "cluster.join-token: a temporary token can only join an "
-                "existing cluster; remove --bootstrap-expect");
+                "existing cluster; use --join without --bootstrap-expect or a "
+                "member list");
   return {};
 }
 
@@ -152,11 +153,10 @@ result<void> set_up_joining(const settings& s,
   auto& join = options.join;
   join.is_enabled = joins_by_itself(s);
   if (join.is_enabled) {
-    auto addresses = parse_member_list(s.cluster.join);
     const auto founders = directory.load_note(founders_note);
-    if (!addresses || !founders)
-      return std::unexpected(addresses ? founders.error() : addresses.error());
-    join.addresses = std::move(*addresses);
+    if (!founders)
+      return std::unexpected(founders.error());
+    join.addresses = join_addresses(s);
     join.own_hosts = own_hosts(s);
     // The data of a standalone node has a random ID, and becomes a cluster at
     // once.
@@ -165,7 +165,7 @@ result<void> set_up_joining(const settings& s,
         && options.self.id
                == cluster::id_of(options.self.host, options.self.http_port);
     if (join.is_undecided && options.may_found)
-      join.expect = s.cluster.bootstrap_expect;
+      join.expect = expected_founders(s);
   }
   if (s.cluster.has_tls() || !s.cluster.uses_own_ca())
     return {};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <system_error>
 
@@ -19,13 +20,40 @@ bool is_routable(const std::string& host) {
          && host != "0.0.0.0" && host != "::" && host != "::1";
 }
 
-} // namespace
-
-bool joins_by_itself(const settings& s) {
+bool has_join_options(const settings& s) {
   return !s.cluster.join.empty() || s.cluster.bootstrap_expect != 0;
 }
 
+/// Empty unless the member list takes the place of the join options.
+std::vector<host_port> listed_founders(const settings& s) {
+  if (has_join_options(s) || s.cluster.join_token.text.empty())
+    return {};
+  return configured_members(s)
+      .value_or(std::nullopt)
+      .value_or(std::vector<host_port>{});
+}
+
+} // namespace
+
+bool joins_by_itself(const settings& s) {
+  return has_join_options(s) || !listed_founders(s).empty();
+}
+
+std::vector<host_port> join_addresses(const settings& s) {
+  if (!has_join_options(s))
+    return listed_founders(s);
+  return parse_member_list(s.cluster.join).value_or(std::vector<host_port>{});
+}
+
+std::uint32_t expected_founders(const settings& s) {
+  return has_join_options(s)
+             ? s.cluster.bootstrap_expect
+             : static_cast<std::uint32_t>(listed_founders(s).size());
+}
+
 result<host_port> advertised_address(const settings& s) {
+  if (const auto listed = listed_founders(s); !listed.empty())
+    return own_member(listed, s);
   const auto port = s.server.port;
   if (!s.server.ip.empty())
     return host_port{s.server.ip, port};
@@ -33,8 +61,7 @@ result<host_port> advertised_address(const settings& s) {
     return host_port{s.server.address, port};
   // Other names are not resolved, because one may stand for all nodes.
   auto own = own_hosts(s);
-  for (const auto& each :
-       parse_member_list(s.cluster.join).value_or(std::vector<host_port>{}))
+  for (const auto& each : join_addresses(s))
     if (each.port == port && std::ranges::find(own, each.host) != own.end())
       return each;
   std::erase_if(own, [](const auto& each) { return !is_routable(each); });
@@ -67,7 +94,7 @@ std::vector<mode_conflict> check_joining(settings& s) {
                                "which contradicts ")
                        + (c.plaintext ? "cluster.plaintext" : "cluster.tls.*")
                        + "; remove one of them"});
-  if (!joins_by_itself(s))
+  if (!has_join_options(s))
     return out;
   const auto* key =
       c.join.empty() ? "cluster.bootstrap-expect" : "cluster.join";

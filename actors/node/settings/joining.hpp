@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "actors/core/base/host_port.hpp"
@@ -15,8 +16,14 @@ namespace muster {
 /// tokens.
 inline constexpr const char* authority_note = "AUTHORITY";
 
-/// Whether `cluster.join` or `cluster.bootstrap-expect` is set.
+/// Whether `cluster.join` or `cluster.bootstrap-expect` is set. A member list
+/// with a join token stands for both, because the nodes must agree on a CA
+/// first.
 bool joins_by_itself(const settings& s);
+
+/// The addresses to probe, and the least number of founders.
+std::vector<host_port> join_addresses(const settings& s);
+std::uint32_t expected_founders(const settings& s);
 
 /// The main address under which a new node joins.
 result<host_port> advertised_address(const settings& s);

@@ -196,14 +196,9 @@ void check_members(loaded_settings& out, assigner& to) {
         + "); the node can start only from an existing data directory");
   else if ((*members || asks_others) && exposes_cluster_port(values))
     to.complain({"cluster.plaintext", "", "settings"},
-                std::string("members on other hosts require TLS: set ")
-                    + (joins_by_itself(values)
-                           ? "cluster.join-token, or "
-                           : "cluster.join-token and use --join instead of the "
-                             "member list, or set ")
-                    + "cluster.tls.ca, "
-                "cluster.tls.certificate and cluster.tls.key. Setting this to "
-                "true instead lets anyone who reaches port "
+                "members on other hosts require TLS: set cluster.join-token, or "
+                "cluster.tls.ca, cluster.tls.certificate and cluster.tls.key. "
+                "Setting this to true instead lets anyone who reaches port "
                     + std::to_string(values.cluster_port())
                     + " change all data");
 }
