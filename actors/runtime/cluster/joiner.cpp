@@ -159,21 +159,13 @@ caf::result<std::string> joiner_state::serve(const peer_join& m) {
 
 /// False while the membership actor needs no help.
 bool joiner_state::is_searching() {
-  auto& context = parts_->context;
+  const auto& context = parts_->context;
   if (context.outsider) {
     discovery_->give_up_founding();
     return true;
   }
-  const auto record = context.cluster.load();
-  if (!record)
-    return !parts_->options.remembered && founders().empty();
-  const auto facts = parts_->own_facts();
-  const auto* own = cluster::find(*record, parts_->options.self.id);
-  // A removal that began before the restart ends first. The node then rejoins.
-  if (facts.serving && own != nullptr
-      && own->state() != pb::MemberRecord::LEAVING)
-    context.has_joined = true;
-  return false;
+  return !context.cluster.load() && !parts_->options.remembered
+         && founders().empty();
 }
 
 void joiner_state::begin_round() {

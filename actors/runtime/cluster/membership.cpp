@@ -142,6 +142,7 @@ public:
     core_->heard(parts_->options.self.id, parts_->own_facts(), now());
     tell();
     adopt_founders();
+    note_joined();
     // If it could not be written down before.
     let_groups_begin();
     self_->delayed_send(self_, membership_interval, look_at_self{});
@@ -154,6 +155,7 @@ public:
 
 private:
   void adopt_founders();
+  void note_joined();
   void stay_out(const pb::MembershipRecord& record);
   void follow(const pb::MembershipRecord& record);
   std::uint32_t presumed_command_set(const pb::MemberRecord& member) const;
@@ -293,6 +295,17 @@ void membership_state::adopt_founders() {
   core_->set_members(configured_members(options), now());
   tell();
   notify_peer_sender();
+}
+
+/// A node that starts in the middle of its removal has not joined yet. The
+/// removal ends first, and the joiner then asks for admission.
+void membership_state::note_joined() {
+  const auto record = parts_->context.cluster.load();
+  const auto* own =
+      record ? cluster::find(*record, parts_->options.self.id) : nullptr;
+  if (own != nullptr && own->state() != pb::MemberRecord::LEAVING
+      && parts_->own_facts().serving)
+    parts_->context.has_joined = true;
 }
 
 /// The groups of this node may begin, with whom is known now.
@@ -454,6 +467,8 @@ void membership_state::learn(const pb::MembershipRecord& record) {
   if (known
       && (known->id() != record.id() || known->version() >= record.version()))
     return;
+  // A removal that follows at once must not look like one before the start.
+  note_joined();
   const auto& options = parts_->options;
   if (!cluster::is_member(record, options.self.id, options.incarnation)) {
     stay_out(record);
