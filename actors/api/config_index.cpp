@@ -122,10 +122,10 @@ void config_index::publish(const config_key& key,
   auto oversized = bytes;
   for (std::size_t step = 1; step < shard_count; ++step) {
     auto& other = (*shards_)[(own + step) % shard_count];
-    const auto held = other.oversized_bytes(shard_bytes_max_);
-    if (oversized + held <= shard_bytes_max_ * shard_count)
-      oversized += held;
-    else if (held != 0)
+    const auto other_bytes = other.oversized_bytes(shard_bytes_max_);
+    if (oversized + other_bytes <= shard_bytes_max_ * shard_count)
+      oversized += other_bytes;
+    else if (other_bytes != 0)
       other.drop_oversized(shard_bytes_max_);
   }
 }

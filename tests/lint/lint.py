@@ -321,7 +321,8 @@ def settings_are_obeyed(tree):
                if not name.startswith("actors/node/settings/")]
     wiring = "".join(strip(tree.text(name))
                      for name in [*readers, "actors/node/settings/settings.hpp",
-                                  "actors/node/settings/member_list.cpp"])
+                                  "actors/node/settings/member_list.cpp",
+                                  "actors/node/settings/memory_shares.cpp"])
     # Where a group goes by another name.
     for name, called, group in (("settings/logging.cpp", "options.", "log."),
                                 ("settings/sdk_tls.cpp", "own.", "sdk_tls."),
