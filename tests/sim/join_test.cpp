@@ -34,6 +34,7 @@ struct join_sim_node {
   std::vector<cluster::join_probe> probes;
   std::size_t answered = 0;
   bool is_probing = false;
+  std::string waits_for;
   // The side of the network partition.
   std::uint64_t side = 0;
 
@@ -89,7 +90,15 @@ public:
     };
     for (int turn = 0; turn < 20'000 && fault_.empty() && !is_settled(); ++turn)
       step(any_node());
-    return !fault_.empty() || is_settled() ? fault_ : "not all nodes joined";
+    if (fault_.empty() && !is_settled()) {
+      fault_ = "not all nodes joined:";
+      for (const auto& each : nodes_)
+        fault_ += "\n" + each.address() + ": "
+                  + (each.has_record         ? "has the record"
+                     : each.founders.empty() ? each.waits_for
+                                             : "is founding");
+    }
+    return fault_;
   }
 
 private:
@@ -326,6 +335,7 @@ private:
     if (n.is_outsider)
       n.discovery->give_up_founding();
     const auto next = n.discovery->decide(status_of(n), n.probes);
+    n.waits_for = next.reason + " " + next.detail;
     if (next.what == action::join)
       ask_admission(n, node_at(n.probes[next.source].target));
     else if (next.what != action::wait)

@@ -215,6 +215,25 @@ void discovery::update_candidates(const probe_list& probes) {
   }
 }
 
+void discovery::extend_proposal(const probe_list& probes) {
+  proposal_.insert(reached_.begin(), reached_.end());
+  proposal_.emplace(address_text(self_), self_);
+  const auto mark_listed = [this](const pb::JoinNode& node) {
+    if (const auto found = proposal_.find(address_text(node));
+        found != proposal_.end())
+      found->second.set_is_listed(true);
+  };
+  for (const auto& probe : probes) {
+    if (!probe.status)
+      continue;
+    if (probe.is_configured)
+      mark_listed(probe.status->node());
+    for (const auto& each : probe.status->proposal())
+      if (each.is_listed())
+        mark_listed(each);
+  }
+}
+
 discovery_step discovery::propose(const probe_list& probes) {
   if (auto silent = silent_configured(probes); !silent.empty())
     return wait_because("a new cluster is founded only when every address of "
@@ -230,17 +249,21 @@ discovery_step discovery::propose(const probe_list& probes) {
     return wait_because("waiting for " + std::to_string(expect_)
                         + " nodes to found a cluster; "
                         + std::to_string(reached_.size() + 1) + " found");
-  proposal_ = reached_;
-  proposal_.emplace(address_text(self_), self_);
+  extend_proposal(probes);
   std::vector<pb::JoinNode> founders;
+  founders.reserve(proposal_.size());
   for (const auto& [_, each] : proposal_)
     founders.push_back(each);
-  const auto agrees = [&](const auto& each) {
-    return addresses_of(status_at(probes, each.first)->proposal())
-           == addresses_of(founders);
+  const auto is_same = [](const pb::JoinNode& a, const pb::JoinNode& b) {
+    return a.id() == b.id() && a.is_listed() == b.is_listed();
   };
-  if (proposal_.begin()->first != address_text(self_)
-      || !std::ranges::all_of(reached_, agrees))
+  const auto agrees = [&](const auto& each) {
+    return std::ranges::equal(status_at(probes, each.first)->proposal(),
+                              founders, is_same);
+  };
+  const auto listed = std::ranges::find_if(founders, &pb::JoinNode::is_listed);
+  const auto& decider = listed != founders.end() ? *listed : founders.front();
+  if (decider.id() != self_.id() || !std::ranges::all_of(reached_, agrees))
     return wait_because("agreeing on the founders of a new cluster");
   return {.what = step_action::found, .founders = std::move(founders)};
 }

@@ -48,10 +48,14 @@ struct discovery_step {
 /// `candidates()`, and passes all outcomes to `decide`.
 ///
 /// Founding is an agreement on one list. A node proposes all candidates that it
-/// reaches, and each of its proposals contains its earlier ones. Only the first
-/// node of a list decides, once all nodes on the list propose exactly that
-/// list. Two decided lists that share a node would contain one another, and the
-/// decider of the shorter one cannot have proposed the longer one.
+/// reaches, and each of its proposals contains its earlier ones. One node of a
+/// list decides, once all nodes on the list propose exactly that list. Two
+/// decided lists that share a node would contain one another, and the decider
+/// of the shorter one cannot have proposed the longer one.
+///
+/// The decider is the first node that `cluster.join` leads to. Its decision is
+/// on its disk, so a node that restarts and forgets its proposal finds it
+/// there.
 class discovery {
 public:
   /// `expect` is 0 for a node that only joins.
@@ -76,6 +80,7 @@ private:
   bool is_candidate(const pb::JoinStatus& other) const;
   void remember(const pb::JoinNode& node);
   void update_candidates(const std::vector<join_probe>& probes);
+  void extend_proposal(const std::vector<join_probe>& probes);
   discovery_step propose(const std::vector<join_probe>& probes);
 
   pb::JoinNode self_;
