@@ -2,8 +2,8 @@
 # about: nodes that found, join and leave a cluster by themselves, with tokens and certificates
 # lane: full
 # needs: release
-# cpu: 0.25
-# seconds: 70
+# cpu: 0.3
+# seconds: 90
 # minutes: 15
 # asan: long
 # tsan: yes

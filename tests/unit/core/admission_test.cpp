@@ -88,3 +88,30 @@ TEST_CASE("discovery: a node names the conflict that keeps it waiting") {
         == "b:8848 has the data of cluster one; c:8848 has the data of cluster "
            "two");
 }
+
+TEST_CASE("discovery: a listed node decides once all propose the same list") {
+  using action = cluster::discovery_step::action;
+  // Only a has --join, which names b.
+  const auto a = join_status_of("a");
+  const auto b = join_status_of("b");
+  cluster::discovery at_a(a.node(), 2);
+  cluster::discovery at_b(b.node(), 2);
+  const auto with_proposal = [](pb::JoinStatus status,
+                                const cluster::discovery& of) {
+    of.describe(status);
+    return status;
+  };
+  const auto round_of_a = [&] {
+    return at_a.decide(a, {{"b:8848", true, with_proposal(b, at_b)}}).what;
+  };
+  const auto round_of_b = [&](const pb::JoinStatus& seen) {
+    return at_b.decide(b, {{"a:8848", false, seen}}).what;
+  };
+  CHECK(round_of_b(a) == action::wait);
+  CHECK(round_of_a() == action::wait);
+  auto with_third = with_proposal(a, at_a);
+  *with_third.add_proposal() = join_status_of("c").node();
+  CHECK(round_of_b(with_third) == action::wait);
+  CHECK(round_of_a() == action::wait);
+  CHECK(round_of_b(with_proposal(a, at_a)) == action::found);
+}
