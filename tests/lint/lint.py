@@ -322,6 +322,7 @@ def settings_are_obeyed(tree):
     wiring = "".join(strip(tree.text(name))
                      for name in [*readers, "actors/node/settings/settings.hpp",
                                   "actors/node/settings/member_list.cpp",
+                                  "actors/node/settings/joining.cpp",
                                   "actors/node/settings/memory_shares.cpp"])
     # Where a group goes by another name.
     for name, called, group in (("settings/logging.cpp", "options.", "log."),
