@@ -288,8 +288,12 @@ def returns_to_a_cluster_of_one() -> None:
         # The log keeps 5,000 entries, so the others will need a sole voter's snapshot.
         with ThreadPoolExecutor(8) as writers:
             list(writers.map(lambda _: write_often(s.nodes[1], 800), range(8)))
-        wait_until(lambda: re.search(r"log up to index \d{4}", s.nodes[1].log_text()), READY_S,
-                   "the log is compacted")
+
+        def is_compacted() -> bool:
+            # Debug lines are buffered, and further ones push them into the file.
+            write_often(s.nodes[1], 100)
+            return bool(re.search(r"log up to index \d{4}", s.nodes[1].log_text()))
+        wait_until(is_compacted, READY_S, "the log is compacted", 0.2)
         assert s.nodes[1].stop(READY_S) == 0
         assert "stops without having left" in s.nodes[1].log_text()
         for number in (1, 2, 3):
