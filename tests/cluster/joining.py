@@ -82,6 +82,13 @@ class Site:
         wait_until(lambda: sum(int(each["votes"]) for each in members(node).values()) == total,
                    READY_S, lambda: f"the members have {total} votes: {members(node)}")
 
+    def expect_directory_known(self, number: int, to: int) -> None:
+        """Until then, node `to` accepts any disk at the other node's address as that member."""
+        identity = (self.data(number) / "IDENTITY").read_bytes()
+        directory = identity.split(b"\ncluster ")[1].split()[0]
+        wait_until(lambda: directory in (self.data(to) / "CLUSTER").read_bytes(), READY_S,
+                   f"node {to} has recorded the data directory of node {number}")
+
 
 @contextlib.contextmanager
 def site(name: str) -> Iterator[Site]:
@@ -144,6 +151,7 @@ def founds_once_and_replaces_lost_disks() -> None:
         s.start(2, *args)
         s.expect_members(1, 2, 3)
         s.expect_votes(1, 4 * 3)
+        s.expect_directory_known(2, to=3)
 
         # Three empty nodes are enough to found a cluster, but the data holder is down.
         s.nodes[3].kill9()
