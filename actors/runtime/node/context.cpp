@@ -4,6 +4,8 @@
 
 #include <caf/send.hpp>
 
+#include "actors/runtime/watch/row_hub.hpp"
+
 namespace muster::runtime {
 
 namespace {
@@ -35,6 +37,8 @@ void route(node_context& node, const model::event& event,
            const model::row_changed& change) {
   for (const auto& to : node.owners.keepers(change.table))
     caf::anon_send(to, event);
+  if (node.watches != nullptr)
+    node.watches->publish(event, change);
 }
 
 } // namespace
@@ -48,6 +52,8 @@ void tell_keepers(node_context& node, partition_id partition) {
     caf::anon_send(
         keeper,
         model::event{partition, {}, model::row_changed{table, {}, false}});
+  if (node.watches != nullptr)
+    node.watches->publish_unknown(partition);
 }
 
 } // namespace muster::runtime

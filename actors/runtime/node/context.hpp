@@ -27,6 +27,7 @@ class KnownDirectories;
 namespace muster::runtime {
 
 struct distro_share;
+class row_hub;
 class shown_services;
 
 /// One per node, made before the first actor, outlives the actor system. The
@@ -100,6 +101,8 @@ struct node_context {
   /// Whom services tell that they published a view; null if nothing of them is
   /// kept for a restart.
   shown_services* shown = nullptr;
+  /// Passes changed rows on to front ends; may be null in tests.
+  row_hub* watches = nullptr;
   /// This node stops: that connections end does not tell that clients did.
   std::atomic<bool> draining{false};
 

@@ -28,6 +28,7 @@
 #include "actors/runtime/node/supervisor.hpp"
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"
+#include "actors/runtime/watch/row_hub.hpp"
 
 namespace muster::runtime {
 
@@ -68,6 +69,7 @@ struct node::impl {
                 [this](partition_id p) { return handles.tables_of(p); },
                 [this] { return handles.namespaces.load(); }},
         system(configured(config, options)) {
+    context.watches = &watches;
     context.naming_ready = [this] { ready(naming_up); };
     context.accounts_ready = [this] { ready(accounts_up); };
     context.catalog_ready = [this] { ready(catalog_up); };
@@ -229,6 +231,7 @@ struct node::impl {
   distro_share share{{options.self, boot},
                      [this] { return handles.distro.load(); }};
   shown_services shown{options.journal};
+  row_hub watches;
   std::atomic<unsigned> closed_by{0}; ///< bits of `import_source`
   std::atomic<api::node_state> state{api::node_state::starting};
   std::atomic<unsigned> parts_up{0};
@@ -512,6 +515,10 @@ api::catalog_keeper_actor node::catalog_keeper() const {
   return impl_->handles.catalog_keeper.load();
 }
 
+api::row_watches& node::watches() {
+  return impl_->watches;
+}
+
 api::balancer_actor node::balancer() const {
   return impl_->handles.balancer.load();
 }
@@ -580,6 +587,7 @@ std::vector<std::pair<std::string, caf::actor>> node::actors() const {
     add("state_worker", w.load());
   for (const auto& r : h.replicas)
     add("replica", r.load());
+  add("row_watch", impl_->watches.actor.load());
   add("namespaces", h.namespaces.load());
   for (const auto& each : impl_->context.owners.spaces())
     add("namespace", each);

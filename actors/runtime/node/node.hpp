@@ -10,6 +10,7 @@
 
 #include "actors/api/node.hpp"
 #include "actors/api/readiness.hpp"
+#include "actors/api/row_watches.hpp"
 #include "actors/core/raft/ports.hpp"
 #include "actors/core/raft/store_health.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
@@ -119,6 +120,9 @@ public:
   api::namespaces_actor namespaces() const override;
   result<api::connection_actor>
   connect(api::client_info info, std::shared_ptr<api::push_sink> sink) override;
+
+  /// For front ends that wait for rows to change. Any thread.
+  api::row_watches& watches();
 
   /// Spreads clients over the nodes; null while being restarted.
   api::balancer_actor balancer() const;

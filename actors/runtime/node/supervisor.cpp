@@ -22,6 +22,7 @@
 #include "actors/runtime/partition/partition_proxy.hpp"
 #include "actors/runtime/partition/partition_server.hpp"
 #include "actors/runtime/peer/peer.hpp"
+#include "actors/runtime/watch/row_hub.hpp"
 
 namespace muster::runtime {
 
@@ -142,6 +143,10 @@ void supervisor_state::start(supervisor_parts parts) {
     add_worker(i);
   if (parts_->cluster)
     add_proxies();
+  if (auto* hub = parts_->context.watches)
+    add("row_watch", hub->actor, [this, hub] {
+      return hub->spawn(self_->system(), parts_->context, parts_->partitions);
+    });
   add("namespaces", h.namespaces,
       [this] { return spawn_namespaces(self_->system(), parts_->context); });
   add("account_keeper", h.account_keeper, [this] {

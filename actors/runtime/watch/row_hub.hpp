@@ -1,0 +1,70 @@
+#pragma once
+
+#include <array>
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <mutex>
+#include <string_view>
+#include <vector>
+
+#include <caf/actor.hpp>
+#include <caf/fwd.hpp>
+
+#include "actors/api/handle_cell.hpp"
+#include "actors/api/row_events.hpp"
+#include "actors/api/row_watches.hpp"
+
+namespace muster::runtime {
+
+struct node_context;
+
+/// The way to the watch actor, and the little that must survive its restart:
+/// who subscribes, and which rows are worth a message. Owned by the node, and
+/// outlives the actor system. Any thread.
+class row_hub final : public api::row_watches {
+public:
+  void attach(const api::row_subscriber_ptr& who) override;
+  void add(const api::row_subscriber_ptr& who,
+           const api::row_selector& rows) override;
+  void remove(const api::row_subscriber_ptr& who,
+              const api::row_selector& rows) override;
+  void restore(const api::row_subscriber_ptr& who,
+               std::vector<api::row_selector> all) override;
+  void interrupt() override;
+
+  /// For the write path, once the change is visible. An unwatched row costs no
+  /// message, lock or allocation, unless its hash collides with a watched one.
+  void publish(const model::event& event, const model::row_changed& row);
+  /// Unknown rows of the partition changed.
+  void publish_unknown(partition_id partition);
+
+  /// For the supervisor: starts an actor, and has all subscribers register with
+  /// it.
+  caf::actor spawn(caf::actor_system& system, node_context& node,
+                   std::uint64_t partitions);
+  std::vector<api::row_subscriber_ptr> subscribers() const;
+
+  /// Null while the actor is being restarted.
+  api::handle_cell<caf::actor> actor;
+
+private:
+  using counter = std::atomic<std::uint32_t>;
+  static constexpr std::size_t table_count = 256, key_slots = 16'384;
+
+  counter& key_counter(table_id table, std::string_view key);
+  counter& counter_of(const api::row_selector& rows);
+  void broadcast(api::row_event::kind what) const;
+
+  /// Numbers of watches: all of a table, those on its prefixes, and those on
+  /// single keys by hash.
+  std::array<counter, table_count> in_table_{}, prefixes_{};
+  std::array<counter, key_slots> keys_{};
+
+  /// Taken once per event loop, and for events that concern all of them.
+  mutable std::mutex mutex_;
+  std::vector<std::weak_ptr<api::row_subscriber>> subscribers_;
+};
+
+} // namespace muster::runtime
