@@ -16,6 +16,7 @@
 #include <caf/system_messages.hpp>
 
 #include "actors/api/burst.hpp"
+#include "actors/api/row_events.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "protocols/common/calls/ask.hpp"
 
@@ -266,6 +267,10 @@ void actor_bridge::impl::dispatch(caf::mailbox_element& element) {
       || deliver<api::catalog_fired>(element))
     return;
   const auto& content = element.content();
+  if (content.match_elements<api::row_event>()) {
+    const auto& event = content.get_as<api::row_event>(0);
+    return event.to->receive(event);
+  }
   if (content.match_elements<caf::down_msg>())
     lost(content.get_as<caf::down_msg>(0).source);
 }
