@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -72,6 +73,12 @@ public:
   /// its queue is full. A stream whose messages have not left for
   /// `stream_limits::stalled_after` is closed by this.
   virtual bool write(message one) = 0;
+  /// After a refused `write`, on the connection's thread only: runs `call` once
+  /// on that thread when the queue is half empty. Replaces an earlier one; an
+  /// empty function cancels it. Returns the time until the client counts as
+  /// stalled: write again then, which closes the stream if it still is.
+  virtual std::chrono::milliseconds
+  when_writable(std::function<void()> call) = 0;
 
   /// Ends the stream. With `ok` the client gets what was queued, otherwise that
   /// is dropped. A client that does not take what is on its way sees CANCELLED,

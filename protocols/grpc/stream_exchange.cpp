@@ -109,6 +109,16 @@ bool stream_exchange::write(message one) {
   return how == written::queued || how == written::begun;
 }
 
+std::chrono::milliseconds
+stream_exchange::when_writable(std::function<void()> call) {
+  on_writable_ = std::move(call);
+  const auto limit = core_->settings.streams.stalled_after;
+  const std::lock_guard lock(mutex_);
+  if (closing_ || !sending_)
+    return limit;
+  return std::chrono::ceil<milliseconds>(began_ + limit - clock::now());
+}
+
 void stream_exchange::close(error status) {
   {
     const std::lock_guard lock(mutex_);
@@ -138,6 +148,9 @@ stream_exchange::due stream_exchange::take_due() {
     queued_bytes_ -= size;
     out.ready.splice(out.ready.end(), queue_, queue_.begin());
   }
+  const auto& limits = core_->settings.streams;
+  out.has_room = queue_.size() <= limits.queued_messages_max / 2
+                 && queued_bytes_ <= limits.queued_bytes_max / 2;
   sending_ = !out.ready.empty();
   began_ = clock::now();
   return out;
@@ -146,7 +159,7 @@ stream_exchange::due stream_exchange::take_due() {
 void stream_exchange::go_on() {
   if (!to_ || finished_)
     return;
-  auto [ready, closing] = take_due();
+  auto [ready, closing, has_room] = take_due();
   if (ready.empty()) {
     if (closing)
       finish();
@@ -158,6 +171,8 @@ void stream_exchange::go_on() {
     to_->expire_after(core_->settings.streams.stalled_after);
   to_->tell_when_sent();
   to_->send();
+  if (has_room && on_writable_)
+    std::exchange(on_writable_, nullptr)();
 }
 
 void stream_exchange::finish() {

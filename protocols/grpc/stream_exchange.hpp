@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <functional>
 #include <list>
 #include <memory>
 #include <mutex>
@@ -42,6 +43,7 @@ public:
   }
   void add_trailer(std::string_view name, std::string_view value) override;
   bool write(message one) override;
+  std::chrono::milliseconds when_writable(std::function<void()> call) override;
   void close(error status) override;
 
 private:
@@ -49,6 +51,7 @@ private:
   struct due {
     std::list<message> ready;
     bool closing; ///< nothing comes after those
+    bool has_room = false; ///< the queue is at most half full
   };
   /// What became of a message; the thread has something to do after `begun`
   /// and `given_up`.
@@ -73,6 +76,7 @@ private:
   http2::stream* to_; ///< null once it is gone
   message_reader reader_;
   std::shared_ptr<stream_events> events_;
+  std::function<void()> on_writable_;
   bool finished_ = false;
 
   std::mutex mutex_;         ///< for all that follows
