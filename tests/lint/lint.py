@@ -113,6 +113,9 @@ DIRECTIONS = {
     "protocols/consul/dns/": (("actors/core/", "protocols/common/", "protocols/dns/",
                                "protocols/consul/dns/"),
                               CAF + GRPC + NET + DISK + UI),
+    "protocols/frontend/watch/": (("actors/core/base/", "actors/api/", "protocols/common/",
+                                   "protocols/grpc/call.hpp", "protocols/frontend/watch/"),
+                                  CAF + GRPC + DISK + UI + ("boost/beast",)),
     "protocols/apollo/": (("actors/accounts/", "actors/core/", "actors/api/", "protocols/common/",
                            "protocols/apollo/", "muster/"), GRPC + DISK + ("boost/beast",)),
     "protocols/conflux/": (("actors/accounts/", "actors/core/", "actors/api/", "actors/resolver/",
@@ -205,6 +208,8 @@ def directions_of(name):
     if folder == "protocols/":
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
+    if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/common/":
+        allowed += ("protocols/frontend/watch/",)
     if not name.startswith("actors/core/"):  # spans read the clock
         allowed += ("actors/trace/",)
     return folder, (allowed, forbidden)
