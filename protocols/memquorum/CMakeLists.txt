@@ -1,3 +1,3 @@
 muster_library(muster_protocols_memquorum ROOMS PCH net
   DEPS muster_protocols_http muster_protocols_grpc muster_door_proto
-    ${MUSTER_KAFKA})
+    muster_frontend_watch ${MUSTER_KAFKA})

@@ -8,13 +8,16 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/raft/quick_reader.hpp"
 #include "protocols/common/access/authorizer.hpp"
+#include "protocols/common/limits/limits.hpp"
 #include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/common/requests/route.hpp"
 
+namespace muster::frontend {
+class watch_group;
+} // namespace muster::frontend
+
 /// What all of MemQuorum's requests work with, whichever way they come.
 namespace muster::memquorum {
-
-class stream_news; // subscriptions.hpp
 
 /// What only the process can do. Any thread; none blocks.
 struct process_calls {
@@ -31,7 +34,8 @@ struct door : common::product_parts {
   std::shared_ptr<common::authenticator> who_is;
   std::shared_ptr<common::traffic_control> traffic; ///< null: no limits
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
-  std::shared_ptr<stream_news> news;
+  std::shared_ptr<frontend::watch_group> watchers;
+  mutable common::permits subscriptions{10'000};
   const raft::quick_reader* tables = nullptr;
   std::string first_log_level;
   process_calls process;

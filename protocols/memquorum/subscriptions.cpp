@@ -1,13 +1,16 @@
 #include "protocols/memquorum/subscriptions.hpp"
 
+#include <algorithm>
+#include <functional>
 #include <optional>
-
-#include <boost/asio/post.hpp>
+#include <string>
+#include <utility>
 
 #include "actors/core/model/memory/domain.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/request_id.hpp"
+#include "protocols/frontend/watch/adapters.hpp"
 #include "protocols/memquorum/grpc_guard.hpp"
 
 namespace muster::memquorum {
@@ -16,14 +19,11 @@ namespace {
 
 using model::memory_domain;
 
-constexpr std::size_t subscriptions_max = 10'000;
 constexpr std::uint32_t entries_at_once = 256;
 constexpr milliseconds ask_timeout{5'000};
 constexpr milliseconds keep_turn_every{memory_domain::turn_ms / 3};
 /// For a free turn, and after a failure.
 constexpr milliseconds look_every{500};
-/// Nothing tells when a client has made room.
-constexpr milliseconds slow_client_pause{20};
 
 std::uint64_t draw_member() {
   return std::hash<std::string>{}(common::draw_request_id()) | 1U;
@@ -38,12 +38,6 @@ public:
       : node_(node), shared_(std::move(shared)), to_(std::move(to)),
         guard_(node, *shared_, "Subscribe", may::read, to_->peer()),
         authorization_(to_->header("authorization")) {}
-  subscription(const subscription&) = delete;
-  subscription& operator=(const subscription&) = delete;
-  ~subscription() override {
-    if (waker_)
-      shared_->news->remove(*waker_);
-  }
 
   void on_message(std::string_view message) override {
     if (std::exchange(is_asked_, true))
@@ -62,7 +56,7 @@ public:
 
   void on_end() override {
     is_over_ = true;
-    inbox_->wake();
+    changes_.wake();
   }
 
 private:
@@ -100,19 +94,14 @@ private:
         return std::unexpected(std::move(place.error()));
       place_.emplace(std::move(*place));
     }
-    auto wake = [&io = common::actor_bridge::here().io(),
-                 weak = weak_from_this()] {
-      boost::asio::post(io, [weak] {
-        if (const auto self = weak.lock())
-          self->inbox_->wake();
-      });
-    };
-    const auto added = shared_->news->add(
-        {rules::partition_of_shard(shard_), key_codec::encode(turn().topic())},
-        std::move(wake));
-    if (!added)
-      return std::unexpected(added.error());
-    waker_ = *added;
+    if (!permit_.emplace(shared_->subscriptions))
+      return fail(errc::resource_exhausted,
+                  "this node has reached its limit of "
+                      + std::to_string(shared_->subscriptions.max())
+                      + " subscriptions");
+    changes_.watch(frontend::row_selector::one_key(
+        rules::partition_of_shard(shard_), memory_domain::streams,
+        key_codec::encode(turn().topic())));
     return {};
   }
 
@@ -121,20 +110,26 @@ private:
 
   static awaitable<void> serve(std::shared_ptr<subscription> self) {
     auto& me = *self;
-    while (me.goes_on()) {
-      const api::request_meta meta{{}, me.now() + ask_timeout};
-      const common::asker by{me.node_, meta};
-      auto step = me.has_turn_ ? me.send_some(by) : me.try_for_turn(by);
-      const auto until = co_await std::move(step);
-      if (until > me.now())
-        co_await me.inbox_->wait(until);
-    }
+    frontend::stream_source source = [&me](frontend::stream_sink& sink) {
+      return me.step(sink);
+    };
+    co_await frontend::pump(me.changes_, *me.to_, std::move(source));
     if (!me.has_turn_)
       co_return;
     const api::request_meta meta{{}, me.now() + ask_timeout};
     const common::asker by{me.node_, meta};
     me.turn().set_leaves(true);
     co_await change_shard(by, me.shard_, me.change_);
+  }
+
+  awaitable<frontend::next_call> step(frontend::stream_sink& sink) {
+    if (!goes_on())
+      co_return std::nullopt;
+    const api::request_meta meta{{}, now() + ask_timeout};
+    const common::asker by{node_, meta};
+    auto work = has_turn_ ? send_some(by, sink) : try_for_turn(by);
+    const auto next = co_await std::move(work);
+    co_return is_over_ ? now() : next;
   }
 
   bool goes_on() {
@@ -180,7 +175,10 @@ private:
     co_return has_turn_ ? now() : now() + look_every;
   }
 
-  awaitable<steady_time> send_some(common::asker by) {
+  awaitable<steady_time> send_some(common::asker by,
+                                   frontend::stream_sink& sink) {
+    if (sink.is_full())
+      co_return co_await renew_lease(by);
     stored::Read what;
     what.mutable_entries()->set_topic(turn().topic());
     what.mutable_entries()->set_from(turn().next());
@@ -190,23 +188,30 @@ private:
     if (!found)
       co_return now() + look_every;
     // What was read now may be newer than a right that was taken away.
-    const auto sent = goes_on() ? send(*found) : 0;
+    const auto sent = goes_on() ? send(*found, sink) : 0;
     if (sent != 0)
       keep_at_ = now();
+    const auto next = co_await renew_lease(by);
+    // Entries that the sink refused wait for its signal.
+    const bool has_more =
+        sent == found->entries_size() && turn().next() < found->stream().end();
+    co_return has_more&& now() < keep_at_ ? now() : next;
+  }
+
+  /// Renews the lease and stores the position if that is due.
+  awaitable<steady_time> renew_lease(common::asker by) {
     if (now() >= keep_at_) {
       const bool is_stored = co_await store_turn(by);
       if (!is_stored)
         co_return now() + look_every;
     }
-    if (sent < found->entries_size())
-      co_return now() + slow_client_pause;
-    co_return turn().next() < found->stream().end() ? now() : keep_at_;
+    co_return keep_at_;
   }
 
-  int send(stored::Found& found) {
+  int send(stored::Found& found, frontend::stream_sink& sink) {
     int sent = 0;
     for (auto& each : *found.mutable_entries()) {
-      if (!to_->write({to_wire(std::move(each)).SerializeAsString()}))
+      if (!sink.offer(to_wire(std::move(each)).SerializeAsString()))
         break;
       ++sent;
     }
@@ -220,10 +225,9 @@ private:
   const std::shared_ptr<rpc::stream> to_;
   grpc_guard guard_;
   const std::string authorization_;
-  const std::unique_ptr<common::actor_bridge::inbox> inbox_ =
-      common::actor_bridge::here().open_inbox();
+  frontend::watcher changes_{shared_->watchers};
   std::optional<common::traffic_control::place> place_;
-  std::optional<stream_news::wakers::iterator> waker_;
+  std::optional<common::held_permit> permit_;
   std::uint32_t shard_ = 0;
   stored::Change change_;
   steady_time keep_at_{};
@@ -233,36 +237,6 @@ private:
 };
 
 } // namespace
-
-result<stream_news::wakers::iterator>
-stream_news::add(name stream, std::function<void()> wake) {
-  const std::lock_guard lock(mutex_);
-  if (wakers_.size() >= subscriptions_max)
-    return fail(errc::resource_exhausted,
-                "this node has reached its limit of "
-                    + std::to_string(subscriptions_max) + " subscriptions");
-  return wakers_.emplace(std::move(stream), std::move(wake));
-}
-
-void stream_news::remove(wakers::iterator added) {
-  const std::lock_guard lock(mutex_);
-  wakers_.erase(added);
-}
-
-void stream_news::tell(partition_id partition, const model::row_changed& row) {
-  const std::lock_guard lock(mutex_);
-  for (auto at = wakers_.lower_bound({partition, row.key});
-       at != wakers_.end() && at->first.first == partition
-       && (row.key.empty() || at->first.second == row.key);
-       ++at)
-    at->second();
-}
-
-void stream_news::wake_all() {
-  const std::lock_guard lock(mutex_);
-  for (const auto& [_, wake] : wakers_)
-    wake();
-}
 
 result<std::uint32_t> shard_named(const api::node& node, std::int32_t partition,
                                   std::string_view name) {

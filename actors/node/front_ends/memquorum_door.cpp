@@ -9,7 +9,6 @@
 #include <caf/actor_cast.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/core/model/memory/domain.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/shared_ports.hpp"
 #include "actors/node/interfaces.hpp"
@@ -17,12 +16,12 @@
 #include "actors/runtime/cluster/messages.hpp"
 #include "muster/peer.pb.h"
 #include "protocols/common/metric_list.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/memquorum/engines.hpp"
 #include "protocols/memquorum/kafka/input.hpp"
 #include "protocols/memquorum/presence.hpp"
 #include "protocols/memquorum/routes.hpp"
 #include "protocols/memquorum/services.hpp"
-#include "protocols/memquorum/subscriptions.hpp"
 #include "protocols/nacos/http/metric_names.hpp"
 
 namespace muster {
@@ -79,11 +78,6 @@ public:
     const auto shared = make_door();
     products.push_back(memquorum::http_product(shared));
     memquorum::add_grpc_methods(methods, parts_.node, shared);
-    listening_ = parts_.node.listen_to_rows(
-        model::memory_domain::streams,
-        [news = news_](partition_id partition, const model::row_changed& row) {
-          news->tell(partition, row);
-        });
     metrics_ = std::make_shared<raft_metrics>(parts_.node);
     parts_.metrics->add(metrics_);
     return read_kafka();
@@ -104,12 +98,11 @@ public:
   }
 
   void stop() override {
-    news_->wake_all();
+    watchers_->stop();
     kafka_.reset();
     if (presence_)
       presence_->leave();
     presence_.reset();
-    listening_.reset();
     metrics_.reset();
   }
 
@@ -120,7 +113,7 @@ private:
     out->who_is = parts_.who_is;
     out->traffic = parts_.traffic;
     out->audit = parts_.audit;
-    out->news = news_;
+    out->watchers = watchers_;
     out->tables = dynamic_cast<const raft::quick_reader*>(&parts_.tables);
     out->first_log_level = parts_.chosen.log.level;
     out->process = {&end_process, &logging::level,
@@ -143,9 +136,8 @@ private:
   }
 
   const front_end_parts parts_;
-  const std::shared_ptr<memquorum::stream_news> news_ =
-      std::make_shared<memquorum::stream_news>();
-  std::shared_ptr<const void> listening_;
+  const std::shared_ptr<frontend::watch_group> watchers_ =
+      std::make_shared<frontend::watch_group>(parts_.node.watches());
   std::shared_ptr<raft_metrics> metrics_;
   std::shared_ptr<const void> kafka_;
   std::optional<memquorum::presence> presence_;
