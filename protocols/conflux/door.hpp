@@ -15,6 +15,10 @@
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/common/requests/route.hpp"
 
+namespace muster::frontend {
+class watch_group;
+} // namespace muster::frontend
+
 /// What all of Conflux' requests work with, whichever way they come.
 namespace muster::conflux {
 
@@ -23,9 +27,10 @@ using boost::asio::awaitable;
 
 class sealer;     // guards/sealer.hpp
 class rate_meter; // access/gate.hpp
-class hub;        // watch/hub.hpp
 class keeper;     // keeper/keeper.hpp
 class courier;    // webhooks/courier.hpp
+
+struct watch_limits; // watch/notices.hpp
 
 /// Shared by all threads.
 struct door : common::product_parts {
@@ -35,7 +40,8 @@ struct door : common::product_parts {
   std::size_t content_bytes_max = 0;
   std::shared_ptr<sealer> seals;
   std::shared_ptr<rate_meter> rates;
-  std::shared_ptr<hub> watchers;
+  std::shared_ptr<frontend::watch_group> watchers;
+  std::shared_ptr<watch_limits> watches;
   std::shared_ptr<keeper> chores;
   std::shared_ptr<courier> webhooks;
 };

@@ -15,10 +15,11 @@
 #include "protocols/conflux/http/routes.hpp"
 #include "protocols/conflux/keeper/keeper.hpp"
 #include "protocols/conflux/keeper/routes.hpp"
+#include "protocols/conflux/watch/notices.hpp"
 #include "protocols/conflux/watch/routes.hpp"
-#include "protocols/conflux/watch/subscription.hpp"
 #include "protocols/conflux/webhooks/courier.hpp"
 #include "protocols/conflux/webhooks/routes.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster {
 
@@ -45,7 +46,9 @@ public:
     door_->auth = switches_of(parts_.chosen);
     door_->who_is = parts_.who_is;
     door_->audit = parts_.audit;
-    door_->watchers = std::make_shared<conflux::hub>();
+    door_->watchers =
+        std::make_shared<frontend::watch_group>(parts_.node.watches());
+    door_->watches = std::make_shared<conflux::watch_limits>();
     door_->rates = std::make_shared<conflux::rate_meter>();
     door_->content_bytes_max = parts_.chosen.config.content_bytes_max;
   }
@@ -62,7 +65,6 @@ public:
   }
 
   void stop() override {
-    release_news_.reset();
     door_->watchers->stop();
     if (door_->chores)
       door_->chores->stop();
@@ -77,8 +79,6 @@ public:
 private:
   /// What `door_` points to.
   result<void> start_parts() {
-    release_news_ = conflux::feed_hub(door_->watchers, parts_.node, parts_.pool,
-                                      row_news_of(parts_.node));
     const auto& s = parts_.chosen;
     auto seals = conflux::make_sealer(
         {s.conflux.key_file, s.conflux.kms_url, s.conflux.kms_token.text,
@@ -105,7 +105,6 @@ private:
   const front_end_parts parts_;
   const std::shared_ptr<conflux::door> door_ =
       std::make_shared<conflux::door>();
-  std::shared_ptr<const void> release_news_;
 };
 
 } // namespace

@@ -5,7 +5,7 @@
 #include "protocols/common/metrics.hpp"
 #include "protocols/conflux/access/gate.hpp"
 #include "protocols/conflux/cluster/routes.hpp"
-#include "protocols/conflux/watch/hub.hpp"
+#include "protocols/conflux/watch/notices.hpp"
 
 /// Muster's metrics, and those with a counterpart by Conflux' names, too.
 namespace muster::conflux {
@@ -70,10 +70,10 @@ std::string text_of(const common::context& request,
         {"denied", shared.rates->denied.load()}})
     all.counter("conflux_authz_checks_total", "Authorization checks by result",
                 static_cast<double>(count), {{"result", verdict}});
-  if (shared.watchers)
+  if (shared.watches)
     all.gauge("conflux_watch_subscribers_total",
               "Watch subscribers on this node",
-              static_cast<double>(shared.watchers->watchers()));
+              static_cast<double>(shared.watches->subscribers.load()));
   if (tenants)
     for (const auto& one : tenants->tenants())
       all.gauge("conflux_configs_total", "Configs in the cluster, by tenant",

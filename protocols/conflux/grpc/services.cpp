@@ -13,11 +13,13 @@
 #include "actors/trace/propagation.hpp"
 #include "doors/conflux_v1.pb.h"
 #include "protocols/common/access/audit_record.hpp"
+#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/given.hpp"
 #include "protocols/conflux/watch/subscription.hpp"
+#include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::conflux {
 
@@ -28,8 +30,6 @@ namespace v1 = ::conflux::v1;
 constexpr milliseconds call_patience{5'000};
 /// For a stream's one request.
 constexpr milliseconds request_patience{10'000};
-/// A stream does not say when it has room again.
-constexpr milliseconds retry_every{50};
 constexpr milliseconds idle_look_every{15'000};
 
 struct service_parts {
@@ -282,7 +282,7 @@ constexpr unary_method unary_methods[] = {
 
 constexpr std::string_view watch_method = "/conflux.v1.WatcherService/Watch";
 
-rpc::message message_of(const notice& told) {
+std::string message_of(const notice& told) {
   constexpr std::array types{v1::ChangeEvent::UPSERT, v1::ChangeEvent::DELETE,
                              v1::ChangeEvent::LAGGED};
   const auto name = name_of_key(told.key).value_or(pb::Name{});
@@ -300,7 +300,7 @@ rpc::message message_of(const notice& told) {
     time.set_seconds(static_cast<std::int64_t>(told.time_ms / 1'000));
     time.set_nanos(static_cast<std::int32_t>(told.time_ms % 1'000 * 1'000'000));
   }
-  return {.text = out.SerializeAsString()};
+  return out.SerializeAsString();
 }
 
 /// Used by the connection's thread.
@@ -390,29 +390,37 @@ private:
         co_return error{errc::invalid_argument, "no WatchRequest was received"};
       if (const auto allowed = watches_->may_go_on(); !allowed)
         co_return allowed.error();
-      co_await watches_->wait(last - time.steady(), nullptr);
+      co_await watches_->wait(watches_->next_check(last - time.steady()));
     }
     const auto begun = co_await subscribe();
     if (!begun)
       co_return begun.error();
-    std::vector<notice_ptr> unsent;
-    while (!is_over_) {
-      // While the stream has no room, the hub keeps what comes.
-      if (unsent.empty())
-        unsent = watches_->take();
-      if (const auto allowed = watches_->may_go_on(); !allowed)
-        co_return allowed.error();
-      auto sent = unsent.begin();
-      while (sent != unsent.end() && to_->write(message_of(**sent)))
-        ++sent;
-      if (sent != unsent.begin()) {
-        unsent.erase(unsent.begin(), sent);
-        continue;
-      }
-      co_await watches_->wait(unsent.empty() ? idle_look_every : retry_every,
-                              nullptr);
+    frontend::stream_source source = [this](frontend::stream_sink& sink) {
+      return step(sink);
+    };
+    co_await frontend::pump(*watches_, *to_, std::move(source));
+    co_return ended_by_;
+  }
+
+  awaitable<frontend::next_call> step(frontend::stream_sink& sink) {
+    // While the stream has no room, the subscription keeps what comes.
+    const bool is_behind = !unsent_.empty();
+    if (!is_behind)
+      unsent_ = co_await watches_->take();
+    if (is_over_)
+      co_return std::nullopt;
+    if (auto allowed = watches_->may_go_on(); !allowed) {
+      ended_by_ = std::move(allowed.error());
+      co_return std::nullopt;
     }
-    co_return error{errc::cancelled, {}};
+    auto sent = unsent_.begin();
+    while (sent != unsent_.end() && !sink.is_full()
+           && sink.offer(message_of(**sent)))
+      ++sent;
+    unsent_.erase(unsent_.begin(), sent);
+    co_return is_behind&& unsent_.empty()
+        ? watches_->now()
+        : watches_->next_check(idle_look_every);
   }
 
   const parts_ptr parts_;
@@ -421,6 +429,8 @@ private:
   std::optional<common::traffic_control::place> place_;
   std::unique_ptr<subscription> watches_; ///< null: refused, or over
   std::string request_;
+  std::vector<notice_ptr> unsent_;
+  error ended_by_{errc::cancelled, {}};
   bool has_request_ = false;
   bool is_over_ = false;
 };

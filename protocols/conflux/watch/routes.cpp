@@ -12,6 +12,7 @@
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
 #include "protocols/conflux/watch/subscription.hpp"
+#include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::conflux {
 
@@ -76,15 +77,6 @@ std::string event_of(std::string_view type, const error& why) {
   return text;
 }
 
-std::string sent_event(std::string_view name, const std::string& data) {
-  constexpr std::size_t frame_bytes = 16;
-  std::string out;
-  out.reserve(name.size() + data.size() + frame_bytes);
-  out.append("event: ").append(name);
-  out.append("\ndata: ").append(data).append("\n\n");
-  return out;
-}
-
 /// What a client says on a WebSocket.
 struct order {
   bool subscribes = true;
@@ -138,6 +130,7 @@ public:
   }
 
 private:
+  awaitable<frontend::next_call> step(frontend::stream_sink& to);
   awaitable<std::string> obey(std::string message);
 
   common::context& request_;
@@ -149,30 +142,15 @@ private:
 };
 
 awaitable<void> http_watch::send_events(http::body_writer& to) {
-  auto text = sent_event("subscribed",
-                         event_of("SUBSCRIBED", std::exchange(first_, {})));
-  for (auto last = request_.node.time().steady();;) {
-    const auto taken = watches_.take();
-    const auto allowed = watches_.may_go_on();
-    if (!allowed)
-      text += sent_event("closed", event_of("CLOSED", allowed.error()));
-    else
-      for (const auto& one : taken)
-        text +=
-            sent_event(one->what == notice::kind::lagged ? "lagged" : "change",
-                       event_of(one));
-    const auto now = request_.node.time().steady();
-    if (text.empty() && now - last >= beat_every)
-      text = ":\n\n";
-    if (!text.empty())
-      last = now;
-    const bool is_open = co_await to.write(text);
-    if (!is_open || !allowed || request_.client_gone())
-      co_return;
-    text.clear();
-    text.shrink_to_fit();
-    co_await watches_.wait(last + beat_every - now, &request_.client);
-  }
+  return frontend::pump(
+      watches_, to, request_.client,
+      [this](frontend::stream_sink& sink) { return step(sink); }, beat_every);
+}
+
+awaitable<void> http_watch::talk(http::websocket& with) {
+  return frontend::pump(
+      watches_, with, request_.client,
+      [this](frontend::stream_sink& sink) { return step(sink); });
 }
 
 awaitable<std::string> http_watch::obey(std::string message) {
@@ -188,37 +166,28 @@ awaitable<std::string> http_watch::obey(std::string message) {
                   : event_of("REFUSED", added.error());
 }
 
-awaitable<void> http_watch::talk(http::websocket& with) {
-  std::vector<std::string> said;
+/// HTTP sinks refuse nothing: the pump waits for a slow client between steps.
+awaitable<frontend::next_call> http_watch::step(frontend::stream_sink& to) {
   if (has_keys())
-    said.push_back(event_of("SUBSCRIBED", std::exchange(first_, {})));
-  for (;;) {
-    order_bytes_ = 0;
-    auto orders = std::exchange(orders_, {});
-    for (auto& message : orders) {
-      auto answered = co_await obey(std::move(message));
-      said.push_back(std::move(answered));
-    }
-    orders = {};
-    const auto taken = watches_.take();
-    auto allowed = watches_.may_go_on();
-    if (is_flooded_)
-      allowed = fail(errc::resource_exhausted, "too many messages at once");
-    if (!allowed)
-      said.push_back(event_of("CLOSED", allowed.error()));
-    else
-      for (const auto& one : taken)
-        said.push_back(event_of(one));
-    for (const auto& one : said) {
-      const bool is_open = co_await with.write(one);
-      if (!is_open)
-        co_return;
-    }
-    if (!allowed || request_.client_gone())
-      co_return;
-    said = std::vector<std::string>{};
-    co_await watches_.wait(beat_every, &request_.client);
+    to.offer(event_of("SUBSCRIBED", std::exchange(first_, {})), "subscribed");
+  order_bytes_ = 0;
+  auto orders = std::exchange(orders_, {});
+  for (auto& message : orders) {
+    auto answered = co_await obey(std::move(message));
+    to.offer(std::move(answered));
   }
+  const auto taken = co_await watches_.take();
+  auto allowed = watches_.may_go_on();
+  if (is_flooded_)
+    allowed = fail(errc::resource_exhausted, "too many messages at once");
+  if (!allowed) {
+    to.offer(event_of("CLOSED", allowed.error()), "closed");
+    co_return std::nullopt;
+  }
+  for (const auto& one : taken)
+    to.offer(event_of(one),
+             one->what == notice::kind::lagged ? "lagged" : "change");
+  co_return watches_.next_check(beat_every);
 }
 
 /// Browsers cannot give these requests a header.
@@ -248,13 +217,9 @@ http::response answer_of(const http::request& request, bool talks,
       with.on_message = [one](std::string_view text) { one->hear(text); };
       return one->talk(with);
     });
-  auto out =
-      http::stream(200, "text/event-stream", [one](http::body_writer& to) {
-        return one->send_events(to);
-      });
+  auto out = frontend::sse_response(
+      [one](http::body_writer& to) { return one->send_events(to); });
   out.headers.emplace_back("Cache-Control", "no-store");
-  // nginx would hold events back otherwise.
-  out.headers.emplace_back("X-Accel-Buffering", "no");
   return out;
 }
 

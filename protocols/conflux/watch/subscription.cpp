@@ -1,16 +1,14 @@
 #include "protocols/conflux/watch/subscription.hpp"
 
 #include <algorithm>
-#include <mutex>
 #include <set>
 #include <utility>
-
-#include <boost/asio/post.hpp>
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/model/releases/numbers.hpp"
 #include "actors/core/model/releases/rules.hpp"
 #include "actors/core/model/table.hpp"
+#include "protocols/common/calls/actor_bridge.hpp"
 #include "protocols/conflux/access/gate.hpp"
 #include "protocols/conflux/operations/views.hpp"
 
@@ -30,94 +28,33 @@ notice notice_of(const pb::Release& release) {
           release.description(), release.time_ms(),         release.revision()};
 }
 
-/// Makes notices of rows. Those that come without their record, as after a
-/// snapshot, are read, one after the other.
-class hub_feed : public std::enable_shared_from_this<hub_feed> {
-public:
-  hub_feed(std::shared_ptr<hub> to, api::node& node, common::io_pool& pool)
-      : to_(std::move(to)), node_(node), pool_(pool) {}
+frontend::row_selector release_row(const pb::Name& name) {
+  return frontend::row_selector::one_key(
+      model::releases::home, model::releases::release_table,
+      key_codec::encode(name.tenant(), name.app(), name.env(), name.name()));
+}
 
-  void hear(const model::row_changed& row) {
-    pb::Name name;
-    if (!key_codec::decode(row.key, *name.mutable_tenant(), *name.mutable_app(),
-                           *name.mutable_env(), *name.mutable_name()))
-      return to_->lose_track();
-    auto key = path_text(name);
-    if (!to_->is_watched(key))
-      return;
-    pb::Release release;
-    if (row.removed)
-      tell(notice::kind::removed, std::move(key));
-    else if (row.record && release.ParseFromString(*row.record))
-      to_->tell(notice_of(release));
-    else
-      read_later(std::move(key));
+notice_ptr notice_in(const frontend::row_change& change) {
+  const auto* row = change.row;
+  pb::Release release;
+  if (row != nullptr && !row->removed && row->record
+      && release.ParseFromString(*row->record))
+    return std::make_shared<const notice>(notice_of(release));
+  pb::Name name;
+  key_codec::decode(change.rows.key, *name.mutable_tenant(),
+                    *name.mutable_app(), *name.mutable_env(),
+                    *name.mutable_name());
+  notice out{notice::kind::unread, path_text(name)};
+  if (row == nullptr) {
+    out.what = notice::kind::lagged;
+  } else if (row->removed) {
+    out.what = notice::kind::removed;
+    out.time_ms = to_unix_ms(common::actor_bridge::here().time().wall());
   }
-
-private:
-  void tell(notice::kind what, std::string key) {
-    to_->tell({what, std::move(key), 0, {}, to_unix_ms(node_.time().wall())});
-  }
-
-  void read_later(std::string key) {
-    const std::lock_guard held(lock_);
-    unread_.insert(std::move(key));
-    if (!std::exchange(is_reading_, true))
-      pool_.spawn([me = shared_from_this()] { return me->read_all(); });
-  }
-
-  /// Empty: there is none.
-  std::string next_unread() {
-    const std::lock_guard held(lock_);
-    is_reading_ = !unread_.empty();
-    return is_reading_ ? unread_.extract(unread_.begin()).value() : "";
-  }
-
-  awaitable<void> read_all() {
-    for (auto key = next_unread(); !key.empty(); key = next_unread()) {
-      pb::Read what;
-      *what.mutable_name() = name_of_key(key).value_or(pb::Name{});
-      what.set_release(true);
-      const auto meta = meta_of(node_);
-      const auto found = co_await read(node_, meta, std::move(what));
-      // One that is gone meanwhile is told by its own row.
-      if (found && !found->releases().empty())
-        to_->tell(notice_of(found->releases(0)));
-      else if (!found && found.error().code != errc::not_found)
-        tell(notice::kind::lagged, key);
-    }
-  }
-
-  const std::shared_ptr<hub> to_;
-  api::node& node_;
-  common::io_pool& pool_;
-  std::mutex lock_;
-  std::set<std::string> unread_; ///< only keys that are watched
-  bool is_reading_ = false;
-};
-
-std::function<void()>
-wake_from_afar(const std::shared_ptr<common::actor_bridge::inbox>& news) {
-  return [&io = common::actor_bridge::here().io(), weak = std::weak_ptr(news)] {
-    boost::asio::post(io, [weak] {
-      if (const auto alive = weak.lock())
-        alive->wake();
-    });
-  };
+  return std::make_shared<const notice>(std::move(out));
 }
 
 } // namespace
-
-std::shared_ptr<const void> feed_hub(std::shared_ptr<hub> to, api::node& node,
-                                     common::io_pool& pool,
-                                     const common::listen_to_rows& listen) {
-  return listen(model::releases::release_table,
-                [feed = std::make_shared<hub_feed>(std::move(to), node, pool)](
-                    partition_id from, const model::row_changed& row) {
-                  if (from == model::releases::home)
-                    feed->hear(row);
-                });
-}
 
 result<pb::Name> name_of_key(std::string_view key) {
   if (std::ranges::count(key, '/') != 3)
@@ -137,12 +74,11 @@ result<pb::Name> name_of_key(std::string_view key) {
 
 subscription::subscription(api::node& node, const door& shared,
                            common::admitted who)
-    : node_(node), shared_(shared), who_(std::move(who)), now_(who_.caller),
-      news_(common::actor_bridge::here().open_inbox()),
-      place_(shared.watchers, wake_from_afar(news_)) {}
+    : watcher(shared.watchers), node_(node), shared_(shared),
+      who_(std::move(who)), now_(who_.caller), place_(shared.watches) {}
 
 awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
-  if (const auto most = shared_.watchers->limits().keys;
+  if (const auto most = shared_.watches->keys;
       keys.empty() || keys.size() > most)
     co_return fail(errc::invalid_argument, "specify 1 to "
                                                + std::to_string(most)
@@ -168,7 +104,52 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
     if (!let_in)
       co_return let_in;
   }
-  co_return place_.add(keys);
+  auto added = place_.add(keys);
+  if (added)
+    for (const auto& key : keys)
+      watch(release_row(*name_of_key(key)));
+  co_return added;
+}
+
+void subscription::remove(std::span<const std::string> keys) {
+  place_.remove(keys);
+  for (const auto& key : keys) {
+    unread_.erase(key);
+    if (const auto name = name_of_key(key))
+      unwatch(release_row(*name));
+  }
+}
+
+void subscription::on_change(const frontend::row_change& change,
+                             std::size_t /*tag*/) {
+  const auto what = change.decoded(&notice_in);
+  if (what->what == notice::kind::unread)
+    unread_.insert(what->key);
+  else
+    place_.push(what);
+  wake();
+}
+
+awaitable<std::vector<notice_ptr>> subscription::take() {
+  // No more than the queue keeps; the rest follows in the next round.
+  for (auto left = watch_limits::kept; left != 0 && !unread_.empty(); --left) {
+    const auto key = std::move(unread_.extract(unread_.begin()).value());
+    pb::Read what;
+    *what.mutable_name() = name_of_key(key).value_or(pb::Name{});
+    what.set_release(true);
+    const auto meta = meta_of(node_);
+    const auto found = co_await read(node_, meta, std::move(what));
+    // A release that was removed meanwhile has an event of its own.
+    if (found && !found->releases().empty())
+      place_.push(
+          std::make_shared<const notice>(notice_of(found->releases(0))));
+    else if (!found && found.error().code != errc::not_found)
+      place_.push(
+          std::make_shared<const notice>(notice{notice::kind::lagged, key}));
+  }
+  if (!unread_.empty())
+    wake();
+  co_return place_.take();
 }
 
 result<void> subscription::look_at_rights() {
@@ -198,12 +179,9 @@ result<void> subscription::may_go_on() {
   return look_at_rights();
 }
 
-awaitable<void> subscription::wait(milliseconds longest,
-                                   http::client_link* client) {
-  const auto until =
-      node_.time().steady()
-      + (shared_.auth.any() ? std::min(longest, rights_every) : longest);
-  return client != nullptr ? news_->wait(until, *client) : news_->wait(until);
+steady_time subscription::next_check(milliseconds longest) const {
+  return now()
+         + (shared_.auth.any() ? std::min(longest, rights_every) : longest);
 }
 
 } // namespace muster::conflux

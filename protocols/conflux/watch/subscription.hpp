@@ -1,49 +1,44 @@
 #pragma once
 
-#include <memory>
+#include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "protocols/common/calls/actor_bridge.hpp"
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/row_news.hpp"
 #include "protocols/conflux/door.hpp"
-#include "protocols/conflux/watch/hub.hpp"
+#include "protocols/conflux/watch/notices.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 /// What all ways of watching have in common.
 namespace muster::conflux {
-
-/// Tells the hub of releases while the value that comes back lives.
-std::shared_ptr<const void> feed_hub(std::shared_ptr<hub> to, api::node& node,
-                                     common::io_pool& pool,
-                                     const common::listen_to_rows& listen);
 
 /// Of `tenant/app/env/name`.
 result<pb::Name> name_of_key(std::string_view key);
 
 /// One stream's watches, with its caller's rights. Used by the connection's
 /// thread; node and door outlive it.
-class subscription {
+class subscription final : public frontend::watcher {
 public:
   /// `who.caller.from` outlives it.
   subscription(api::node& node, const door& shared, common::admitted who);
 
   /// All of them, or none. They are in place when this has ended.
   awaitable<result<void>> add(std::vector<std::string> keys);
-  void remove(std::span<const std::string> keys) { place_.remove(keys); }
+  void remove(std::span<const std::string> keys);
 
-  std::vector<notice_ptr> take() { return place_.take(); }
+  /// The notices that have not been sent. Reads releases whose change came
+  /// without its record, as after a snapshot.
+  awaitable<std::vector<notice_ptr>> take();
   /// Else why the stream has to end: the node stops, or the caller has lost a
   /// right. Asked after each `take`, before anything is told.
   result<void> may_go_on();
 
-  /// Ends when there may be something to take, when it is time to look at the
-  /// rights, and after `longest`. `client` may be null.
-  awaitable<void> wait(milliseconds longest, http::client_link* client);
-  void wake() { news_->wake(); }
+  /// When `may_go_on` is due again: after `longest` at the latest.
+  steady_time next_check(milliseconds longest) const;
 
 private:
+  void on_change(const frontend::row_change& change, std::size_t tag) override;
   result<void> look_at_rights();
 
   api::node& node_;
@@ -51,8 +46,8 @@ private:
   const common::admitted who_;
   /// Who was found to have the right to all keys.
   access::caller now_;
-  const std::shared_ptr<common::actor_bridge::inbox> news_;
-  hub::watcher place_;
+  notice_queue place_;
+  std::set<std::string> unread_;
 };
 
 } // namespace muster::conflux

@@ -7,7 +7,7 @@
 #include <doctest/doctest.h>
 
 #include "protocols/conflux/graphql/plan.hpp"
-#include "protocols/conflux/watch/hub.hpp"
+#include "protocols/conflux/watch/notices.hpp"
 
 using namespace muster;
 using namespace muster::conflux;
@@ -17,12 +17,13 @@ namespace {
 
 using keys = std::vector<std::string>;
 
-notice release(std::string key, std::uint64_t version) {
-  return {notice::kind::upsert, std::move(key), version, {}, 0, version};
+notice_ptr release(std::string key, std::uint64_t version) {
+  return std::make_shared<const notice>(
+      notice{notice::kind::upsert, std::move(key), version, {}, 0, version});
 }
 
 /// `a:lagged a:3 b:4`
-std::string taken(hub::watcher& from) {
+std::string taken(notice_queue& from) {
   std::string out;
   for (const auto& one : from.take())
     out += (out.empty() ? "" : " ") + one->key + ":"
@@ -51,62 +52,54 @@ std::string repeated(std::string_view text, std::size_t count) {
 
 } // namespace
 
-TEST_CASE("watchers hear of their keys once, and are woken once") {
-  const auto all = std::make_shared<hub>();
-  int wakes = 0;
-  hub::watcher one(all, [&] { ++wakes; });
-  hub::watcher other(all, [] {});
+TEST_CASE("a stream gets each revision of its keys once") {
+  notice_queue one(std::make_shared<watch_limits>());
   REQUIRE(one.add(keys{"a", "b", "a"}));
-  REQUIRE(other.add(keys{"b"}));
   for (const auto& each : {release("a", 1), release("b", 2), release("c", 3),
                            release("b", 2), release("b", 1)})
-    all->tell(each);
-  CHECK(wakes == 1);
+    one.push(each);
   CHECK(taken(one) == "a:1 b:2");
-  CHECK(taken(other) == "b:2");
-  all->tell(release("a", 4));
-  all->tell(release("b", 5));
-  CHECK(wakes == 2);
+  one.push(release("a", 4));
+  one.push(release("b", 5));
   one.remove(keys{"a", "never"});
   CHECK(taken(one) == "b:5");
-  CHECK(!all->is_watched("a"));
-  all->stop();
-  CHECK(wakes == 3);
+  CHECK(one.keys() == keys{"b"});
 }
 
 TEST_CASE("a slow watcher keeps 128, and is told which keys have lost some") {
-  const auto all = std::make_shared<hub>();
-  hub::watcher slow(all, [] {});
+  notice_queue slow(std::make_shared<watch_limits>());
   REQUIRE(slow.add(keys{"a", "b", "c"}));
   for (std::uint64_t n = 1; n <= 128; ++n)
-    all->tell(release("b", n));
+    slow.push(release("b", n));
   CHECK(taken(slow).starts_with("b:1 b:2 "));
-  all->tell(release("a", 1));
+  slow.push(release("a", 1));
   for (std::uint64_t n = 201; n <= 329; ++n)
-    all->tell(release("b", n));
+    slow.push(release("b", n));
   const auto told = taken(slow);
   CHECK(told.starts_with("a:lagged b:lagged b:202 "));
   CHECK(told.ends_with(" b:329"));
   CHECK(taken(slow).empty());
-  all->lose_track();
-  CHECK(taken(slow) == "a:lagged b:lagged c:lagged");
+  // After a restore, revisions may start lower.
+  slow.push(std::make_shared<const notice>(notice{notice::kind::lagged, "b"}));
+  slow.push(release("b", 7));
+  CHECK(taken(slow) == "b:lagged b:7");
 }
 
 TEST_CASE("keys are added all or not at all, and given back") {
-  const auto all = std::make_shared<hub>(watch_limits{128, 2, 3});
-  hub::watcher one(all, [] {});
+  const auto all = std::make_shared<watch_limits>(2, 3);
+  notice_queue one(all);
   CHECK(!one.add(keys{"a", "b", "c"}));
-  CHECK(all->watchers() == 0);
+  CHECK(all->subscribers.load() == 0);
   {
-    hub::watcher other(all, [] {});
+    notice_queue other(all);
     REQUIRE(other.add(keys{"a", "b"}));
     CHECK(other.add(keys{"a"}));
     CHECK(!one.add(keys{"c", "d"}));
-    CHECK(!all->is_watched("c"));
-    CHECK(all->watchers() == 1);
+    CHECK(one.keys().empty());
+    CHECK(all->subscribers.load() == 1);
   }
   CHECK(one.add(keys{"c", "d"}));
-  CHECK(all->watchers() == 1);
+  CHECK(all->subscribers.load() == 1);
 }
 
 TEST_CASE("GraphQL's values are read as its specification has them") {
