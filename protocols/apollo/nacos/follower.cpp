@@ -1,12 +1,12 @@
 #include "protocols/apollo/nacos/follower.hpp"
 
 #include <algorithm>
+#include <span>
 #include <utility>
-#include <vector>
 
 #include <spdlog/spdlog.h>
 
-#include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/config_wait.hpp"
 
 namespace muster::apollo {
 
@@ -98,16 +98,11 @@ awaitable<bool> follower::watch(link& one) {
   const auto news = news_.lock();
   if (!news)
     co_return false;
-  const auto& config = one.stored.row().link();
-  api::open_config_group open;
-  open.meta = soon(node_);
-  open.space = config.namespace_id();
-  open.group = config.group();
-  const auto group = co_await common::ask(node_.namespaces(), std::move(open));
-  if (!group)
-    co_return false;
-  std::vector<std::string> names{config.data_id()};
-  const auto done = co_await news->watch(*group, std::move(names));
+  const auto config = key_of(one.stored.row().link());
+  const auto meta = soon(node_);
+  const common::asker by{node_, meta};
+  const auto done =
+      co_await common::watch_configs(by, *news, std::span(&config, 1));
   one.is_watched = done.has_value();
   co_return one.is_watched;
 }

@@ -44,23 +44,27 @@ awaitable<result<config_wait::items>> config_wait::compare_here() {
   co_return changed;
 }
 
-/// Watches all items, by group; each is registered when this returns.
 awaitable<result<void>> config_wait::watch() {
+  return watch_configs(by_, *inbox_, keys_);
+}
+
+awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
+                                      std::span<const key_view> keys) {
   std::map<std::pair<std::string_view, std::string_view>,
            std::vector<std::string>>
       groups;
-  for (const auto& key : keys_)
+  for (const auto& key : keys)
     groups[{key.space, key.group}].emplace_back(key.name);
   for (auto& [where, names] : groups) {
     // The request's own deadline is that of the hold; registering is quick.
     api::open_config_group open;
-    open.meta.trace = by_.meta.trace;
+    open.meta.trace = by.meta.trace;
     open.space = where.first;
     open.group = where.second;
-    const auto group = co_await ask(by_.node.namespaces(), std::move(open));
+    const auto group = co_await ask(by.node.namespaces(), std::move(open));
     if (!group)
       co_return std::unexpected(group.error());
-    const auto done = co_await inbox_->watch(*group, std::move(names));
+    const auto done = co_await inbox.watch(*group, std::move(names));
     if (!done)
       co_return std::unexpected(done.error());
   }

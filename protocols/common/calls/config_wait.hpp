@@ -3,6 +3,7 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -10,6 +11,11 @@
 #include "protocols/common/calls/node_calls.hpp"
 
 namespace muster::common {
+
+/// Registers `inbox` for changes of these configs, at their groups' actors. All
+/// are registered when this returns; compare only then.
+awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
+                                      std::span<const key_view> keys);
 
 /// Finds out which of several configs are not what a client has, and waits for
 /// that: what long polls and blocking queries are made of. One for each
