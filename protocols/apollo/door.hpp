@@ -14,13 +14,16 @@
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/common/requests/route.hpp"
 
+namespace muster::frontend {
+class watch_group;
+} // namespace muster::frontend
+
 /// What all of Apollo's requests work with.
 namespace muster::apollo {
 
 namespace ap = muster::pb::apollo;
 using boost::asio::awaitable;
 
-class hub;         // clients/hub.hpp
 class visit_log;   // clients/visits.hpp
 class token_meter; // access/gate.cpp
 class keeper;      // nacos/keeper.hpp
@@ -36,7 +39,7 @@ struct door : common::product_parts {
   common::auth_switches auth;
   std::shared_ptr<common::authenticator> who_is;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
-  std::shared_ptr<hub> waiting;
+  std::shared_ptr<frontend::watch_group> waiting;
   std::shared_ptr<visit_log> visits;
   std::shared_ptr<token_meter> rates;
   std::shared_ptr<keeper> chores;

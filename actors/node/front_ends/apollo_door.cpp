@@ -19,6 +19,7 @@
 #include "protocols/apollo/open_api/migration.hpp"
 #include "protocols/apollo/releasing/routes.hpp"
 #include "protocols/apollo/structure/routes.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster {
 
@@ -65,6 +66,8 @@ public:
     door_->who_is = parts_.who_is;
     door_->audit = parts_.audit;
     door_->rates = apollo::make_token_meter();
+    door_->waiting =
+        std::make_shared<frontend::watch_group>(parts_.node.watches());
   }
 
   std::string_view name() const override { return "Apollo"; }
@@ -82,7 +85,7 @@ public:
                    "that has no enabled access key",
                    s.shared.http_port);
     if (auto started = clients_.start(
-            parts_.node, parts_.pool, row_news_of(parts_.node),
+            parts_.node, parts_.pool,
             {s.shared_address(), s.shared.http_port, s.apollo.service_url},
             *door_);
         !started)

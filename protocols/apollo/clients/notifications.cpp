@@ -2,16 +2,14 @@
 #include <map>
 #include <utility>
 
-#include <boost/asio/redirect_error.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/core/base/text.hpp"
-#include "protocols/apollo/clients/hub.hpp"
+#include "protocols/apollo/clients/held_poll.hpp"
 #include "protocols/apollo/clients/inquiry.hpp"
 #include "protocols/apollo/clients/routes.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::apollo {
 
@@ -23,7 +21,7 @@ using std::chrono::seconds;
 constexpr seconds old_hold{30};
 constexpr std::size_t names_max = 1'000;
 
-using name_list = std::vector<hub::poll::name>;
+using name_list = std::vector<held_poll::name>;
 using notice_list = google::protobuf::RepeatedPtrField<ap::Notice>;
 
 /// `/notifications` has one name, and takes any other id for news.
@@ -64,7 +62,7 @@ result<name_list> v2_names(const common::params& query) {
       return invalid();
     if (name == nullptr || name->text().empty())
       continue;
-    hub::poll::name one{std::string(without_suffix(name->text())), *known};
+    held_poll::name one{std::string(without_suffix(name->text())), *known};
     const auto [at, is_new] =
         places.emplace(model::apollo::lower(one.asked), out.size());
     if (is_new)
@@ -82,7 +80,7 @@ result<name_list> v2_names(const common::params& query) {
 }
 
 /// Keeps nothing of the parameters but what a held poll needs.
-unless_refused<std::unique_ptr<hub::poll>>
+unless_refused<std::unique_ptr<held_poll>>
 enter(const common::context& c, version asked_by, cl::Read& what) {
   common::params query;
   if (const auto taken = query.parse(c.request.query); !taken)
@@ -102,9 +100,9 @@ enter(const common::context& c, version asked_by, cl::Read& what) {
   for (const auto& one : *names)
     asked.add_names(one.asked);
   const auto& client = who->client;
-  return std::make_unique<hub::poll>(*door_of(c).waiting, who->env,
-                                     client.app(), client.cluster(),
-                                     client.data_center(), std::move(*names));
+  return std::make_unique<held_poll>(door_of(c).waiting, who->env, client.app(),
+                                     client.cluster(), client.data_center(),
+                                     std::move(*names));
 }
 
 std::uint64_t newest_of(const notice_list& notices) {
@@ -135,21 +133,21 @@ http::response answer_with(version asked_by, const std::string& entries) {
                      asked_by == version::v2 ? "[" + entries + "]" : entries);
 }
 
-http::response answer_woken(version asked_by, const hub::poll& poll) {
+http::response answer_woken(version asked_by, const held_poll& poll) {
   notice_list notices;
-  *notices.Add() = *poll.news;
+  *notices.Add() = *poll.notice;
   std::string entry;
   common::json_out out(entry);
   add_entry(out, asked_by,
-            asked_by == version::v2 ? poll.names[poll.news_of].asked
-                                    : poll.news->place().name(),
+            asked_by == version::v2 ? poll.names[poll.notice_of].asked
+                                    : poll.notice->place().name(),
             notices);
   return answer_with(asked_by, entry);
 }
 
 /// All the news that the tables have, if any; and the poll learns what is none.
 std::optional<http::response> compare(version asked_by, const cl::Found& found,
-                                      std::uint64_t now_ms, hub::poll& poll) {
+                                      std::uint64_t now_ms, held_poll& poll) {
   std::string entries;
   common::json_out out(entries);
   int at = 0;
@@ -174,62 +172,68 @@ std::optional<http::response> compare(version asked_by, const cl::Found& found,
 }
 
 struct holding {
-  std::unique_ptr<hub::poll> poll;
-  std::string question; ///< a `cl::Read`, which is smaller so
-  steady_time until{};
+  version asked_by;
+  std::unique_ptr<held_poll> poll = {};
+  std::string question = {}; ///< a `cl::Read`, which is smaller serialized
+  std::optional<steady_time> until = {};
+  std::unique_ptr<http::response> response = {};
+
+  frontend::next_call finish(http::response with) {
+    response = std::make_unique<http::response>(std::move(with));
+    return std::nullopt;
+  }
 };
 
-/// Enters the hub first and reads the tables second, so no release is between.
-awaitable<std::optional<http::response>> look(common::context& c,
-                                              version asked_by, holding& held) {
-  const bool is_first = !held.poll;
+awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
+  auto& poll = *held.poll;
+  if (poll.notice)
+    co_return std::nullopt;
+  poll.is_notified = false;
   cl::Read what;
-  if (is_first) {
-    auto entered = enter(c, asked_by, what);
-    if (!entered)
-      co_return std::move(entered.error());
-    held.poll = std::move(*entered);
-    held.question = what.SerializeAsString();
-  } else {
-    what.ParseFromString(held.question);
-    held.poll->is_rung = false;
-  }
+  what.ParseFromString(held.question);
   const auto found = co_await look_up(c.node, what, c.request.meta.trace);
   if (!found)
-    co_return not_ready(found.error());
+    co_return held.finish(not_ready(found.error()));
   // Only now is the signature fresh.
-  if (is_first) {
+  if (!held.until) {
     if (auto refusal = turn_away(c, found->guard()))
-      co_return refusal;
+      co_return held.finish(std::move(*refusal));
     held.until =
         c.node.time().steady()
-        + (asked_by == version::v2 ? seconds{found->hold_s()} : old_hold);
+        + (held.asked_by == version::v2 ? seconds{found->hold_s()} : old_hold);
   }
-  // What rang meanwhile may be old: the tables are asked again.
-  held.poll->news.reset();
-  co_return compare(asked_by, *found, to_unix_ms(c.node.time().wall()),
-                    *held.poll);
+  // A notice that came meanwhile may be old: the tables are read again.
+  poll.notice.reset();
+  if (auto changed = compare(held.asked_by, *found,
+                             to_unix_ms(c.node.time().wall()), poll))
+    co_return held.finish(std::move(*changed));
+  co_return held.until;
+}
+
+/// Registers the poll. False if the request is refused.
+bool begin_poll(const common::context& c, holding& held) {
+  cl::Read what;
+  auto entered = enter(c, held.asked_by, what);
+  if (!entered) {
+    held.finish(std::move(entered.error()));
+    return false;
+  }
+  held.poll = std::move(*entered);
+  held.question = what.SerializeAsString();
+  return true;
 }
 
 awaitable<http::response> hold(common::context& c, version asked_by) {
-  holding held;
-  do {
-    if (auto answer = co_await look(c, asked_by, held))
-      co_return std::move(*answer);
-    auto& poll = *held.poll;
+  holding held{asked_by};
+  if (begin_poll(c, held)) {
+    frontend::compare_step step = [&c, &held] { return check_tables(c, held); };
     // A port that stops says that all its clients have gone.
-    if (!poll.is_rung && !c.client_gone()) {
-      poll.bell.expires_after(held.until - c.node.time().steady());
-      c.client.on_gone([&poll] { poll.bell.cancel(); });
-      boost::system::error_code cancelled;
-      co_await poll.bell.async_wait(
-          boost::asio::redirect_error(boost::asio::use_awaitable, cancelled));
-      c.client.on_gone({});
-    }
-    if (poll.news)
-      co_return answer_woken(asked_by, poll);
-  } while (held.poll->is_rung && !c.client_gone()
-           && c.node.time().steady() < held.until);
+    co_await frontend::long_poll(*held.poll, c.client, std::move(step));
+  }
+  if (held.response)
+    co_return std::move(*held.response);
+  if (held.poll->notice)
+    co_return answer_woken(asked_by, *held.poll);
   co_return not_modified();
 }
 

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "protocols/apollo/clients/hub.hpp"
 #include "protocols/apollo/clients/inquiry.hpp"
 #include "protocols/apollo/clients/visits.hpp"
 #include "protocols/apollo/lists.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 
 namespace muster::apollo {
 
@@ -110,7 +110,6 @@ awaitable<void> do_chores(api::node& node, std::string address,
 } // namespace
 
 result<void> config_service::start(api::node& node, common::io_pool& pool,
-                                   const common::listen_to_rows& listen,
                                    const settings& chosen, door& shared) {
   auto urls = urls_in(chosen.urls);
   if (!urls)
@@ -120,18 +119,7 @@ result<void> config_service::start(api::node& node, common::io_pool& pool,
       chosen.address.find_first_not_of("0.:[]") == std::string::npos;
   shared.own_address = cluster::address_text(
       takes_any ? node.facts().advertised_ip : chosen.address, chosen.port);
-  std::vector<boost::asio::io_context*> threads(pool.size());
-  for (std::size_t at = 0; at < threads.size(); ++at)
-    threads[at] = &pool.io(at);
-  shared.waiting = std::make_shared<hub>(threads);
   shared.visits = std::make_shared<visit_log>();
-  for (const auto table : clients_domain::told_tables)
-    news_.push_back(
-        listen(table, [to = shared.waiting](partition_id from,
-                                            const model::row_changed& row) {
-          if (from == model::apollo::home)
-            to->hear(row);
-        }));
   pool.spawn(
       [&node, address = shared.own_address, visits = shared.visits,
        stops = stops_] { return do_chores(node, address, visits, stops); });
@@ -140,14 +128,13 @@ result<void> config_service::start(api::node& node, common::io_pool& pool,
 
 void config_service::stop() {
   *stops_ = true;
-  news_.clear();
 }
 
 void add_client_metrics(common::metrics_registry& to, const door& shared) {
   to.add_value(
       "muster_apollo_held_polls", "Pending long polls of Apollo clients",
       "gauge",
-      [of = shared.waiting] { return static_cast<double>(of->held()); });
+      [of = shared.waiting] { return static_cast<double>(of->size()); });
   to.add_value(
       "muster_apollo_instances_waiting",
       "Apollo client reads waiting to be recorded in the instance list",

@@ -4,15 +4,13 @@
 #include <cstdint>
 #include <memory>
 #include <string>
-#include <vector>
 
 #include "protocols/apollo/door.hpp"
 #include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/row_news.hpp"
 
 namespace muster::apollo {
 
-/// What the config service does between requests: it hears notices, writes
+/// What the config service does between requests: it writes
 /// instances, and tells the other members where it is. Used by main's thread.
 class config_service {
 public:
@@ -24,14 +22,12 @@ public:
 
   /// Gives `shared` what the routes of this folder need.
   result<void> start(api::node& node, common::io_pool& pool,
-                     const common::listen_to_rows& listen,
                      const settings& chosen, door& shared);
   void stop();
 
 private:
   std::shared_ptr<std::atomic<bool>> stops_ =
       std::make_shared<std::atomic<bool>>(false);
-  std::vector<std::shared_ptr<const void>> news_;
 };
 
 /// Once that has started.
