@@ -1,5 +1,5 @@
 muster_optimize_less()
-muster_library(muster_protocols_console DEPS muster_protocols_http PCH net)
+muster_library(muster_protocols_console DEPS muster_protocols_http muster_frontend_watch PCH net)
 
 file(GLOB_RECURSE pages CONFIGURE_DEPENDS RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}/web" "web/*")
 list(TRANSFORM pages PREPEND "${CMAKE_CURRENT_SOURCE_DIR}/web/" OUTPUT_VARIABLE paths)

@@ -5,18 +5,24 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string>
+#include <string_view>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "actors/core/model/apollo/numbers.hpp"
+#include "actors/core/model/catalog/tables.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/console/parts.hpp"
 #include "protocols/console/session.hpp"
+#include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::console {
 
@@ -29,17 +35,45 @@ constexpr std::size_t calls_max = 32;
 /// a long list must not cost the node more than a short one.
 constexpr milliseconds pause_min{1'000}, pause_max{5'000};
 constexpr int pause_factor = 20;
+/// Replaces `pause_min` after an event.
+constexpr milliseconds event_pause_min{100};
 /// So that the page, and proxies, can tell a quiet node from a dead one.
 constexpr milliseconds beat_every{3'000};
 
+/// A table of partition 0 that the responses below a path are made from.
+struct row_source {
+  std::string_view path;
+  table_id table;
+  /// No other data changes these responses. They are still repeated after
+  /// `pause_max`, because a token's expiry or a lost majority has no event.
+  bool is_complete;
+};
+
+/// Configs, services, listeners, the audit log and the cluster's state have no
+/// row events, so their calls are only repeated.
+constexpr row_source row_sources[] = {
+    {"/v1/kv/", model::catalog::kv_table::id, true},
+    {"/v1/kv/", model::catalog::document_table::id, true},
+    {"/v1/session/", model::catalog::session_table::id, true},
+    {"/v1/session/", model::catalog::document_table::id, true},
+    {"/v1/acl/", model::catalog::document_table::id, true},
+    {"/nacos/v3/auth/", table_id::user, true},
+    {"/nacos/v3/auth/", table_id::role_binding, true},
+    {"/nacos/v3/auth/", table_id::permission, true},
+    {"/nacos/v3/console/core/namespace", table_id::name_space, false},
+    {"/openapi/v1/", model::apollo::notice_table, false}};
+
 /// Used by the connection's thread. Calls are made side by side, so that one
 /// which waits for a silent member holds up no other.
-class event_stream {
+class event_stream final : private frontend::watcher {
 public:
   event_stream(common::context& page, std::vector<call> calls)
-      : page_(page), place_(parts_of(page).streams) {
-    for (auto& one : calls)
+      : watcher(parts_of(page).watchers), page_(page),
+        place_(parts_of(page).streams) {
+    for (auto& one : calls) {
       watched_.push_back({std::move(one)});
+      watch_rows(watched_.size() - 1);
+    }
   }
 
   bool has_place() const noexcept { return static_cast<bool>(place_); }
@@ -50,23 +84,29 @@ private:
     call wanted;
     steady_time due = {};                 ///< never, while it is under way
     std::optional<std::size_t> told = {}; ///< hash of the last answer
+    steady_time earliest = {};            ///< replaces `due` once `has_changed`
+    std::vector<table_id> tables = {};
+    bool is_event_driven = false;
+    bool has_changed = false;
   };
 
-  steady_time now() const { return page_.node.time().steady(); }
-  void tell(std::string_view name, std::string_view data);
+  void watch_rows(std::size_t index);
+  void on_change(const frontend::row_change& change, std::size_t tag) override;
+  /// `name` is a literal.
+  void tell(std::string_view name, std::string data);
   awaitable<void> look_at(std::size_t index);
   /// Gives when the next one is due.
   steady_time begin_due_calls();
-  awaitable<void> serve(http::body_writer& to);
+  awaitable<frontend::next_call> step(frontend::stream_sink& to);
 
   common::context& page_;
   const common::held_permit place_;
   common::actor_bridge& bridge_ = common::actor_bridge::here();
-  const std::unique_ptr<common::actor_bridge::inbox> news_ =
-      bridge_.open_inbox();
   std::vector<watched> watched_;
   /// At most an answer of each call: none begins while the client is slow.
-  std::string unsent_;
+  std::vector<std::pair<std::string_view, std::string>> unsent_;
+  std::string session_;
+  api::account_book_ptr accounts_;
   steady_time last_told_{};
   std::size_t under_way_ = 0;
   boost::asio::steady_timer all_done_{
@@ -74,9 +114,32 @@ private:
   std::exception_ptr failure_;
 };
 
-void event_stream::tell(std::string_view name, std::string_view data) {
-  unsent_.append("event: ").append(name);
-  unsent_.append("\ndata: ").append(data).append("\n\n");
+void event_stream::watch_rows(std::size_t index) {
+  auto& one = watched_[index];
+  const std::string_view target = one.wanted.target;
+  const auto path = target.substr(0, target.find('?'));
+  for (const auto& source : row_sources)
+    if (path.starts_with(source.path)) {
+      watch(frontend::row_selector::whole_table(partition_id{0}, source.table));
+      one.tables.push_back(source.table);
+      one.is_event_driven = source.is_complete;
+    }
+  // Keys that are configs have no rows in the table of keys.
+  if (const auto& consul = parts_of(page_).consul;
+      consul && !consul->config_prefix.empty() && path.starts_with("/v1/kv/"))
+    one.is_event_driven = false;
+}
+
+void event_stream::on_change(const frontend::row_change& change,
+                             std::size_t /*tag*/) {
+  for (auto& one : watched_)
+    if (std::ranges::find(one.tables, change.rows.table) != one.tables.end()
+        && !std::exchange(one.has_changed, true))
+      wake();
+}
+
+void event_stream::tell(std::string_view name, std::string data) {
+  unsent_.emplace_back(name, std::move(data));
   last_told_ = now();
 }
 
@@ -104,9 +167,14 @@ awaitable<void> event_stream::look_at(std::size_t index) {
   };
   const auto ran =
       co_await common::offload_if_large(said.body.size(), std::move(encode));
-  one.due = now() + std::clamp(pause, pause_min, pause_max);
+  const bool is_settled = ran && (said.status == 200 || said.status == 404);
+  one.due = now()
+            + (one.is_event_driven && is_settled
+                   ? pause_max
+                   : std::clamp(pause, pause_min, pause_max));
+  one.earliest = now() + std::clamp(pause, event_pause_min, pause_max);
   if (ran && !data.empty())
-    tell("answer", data);
+    tell("answer", std::move(data));
 }
 
 steady_time event_stream::begin_due_calls() {
@@ -115,43 +183,56 @@ steady_time event_stream::begin_due_calls() {
       failure_ = thrown;
     if (--under_way_ == 0)
       all_done_.cancel();
-    news_->wake();
+    wake();
   };
   auto next = now() + pause_min;
   for (std::size_t i = 0; i < watched_.size(); ++i) {
-    if (watched_[i].due <= now()) {
-      watched_[i].due = steady_time::max();
-      ++under_way_;
-      boost::asio::co_spawn(bridge_.io(), look_at(i), ended);
+    auto& one = watched_[i];
+    const auto due = one.has_changed ? one.earliest : one.due;
+    if (due > now()) {
+      next = std::min(next, due);
+      continue;
     }
-    next = std::min(next, watched_[i].due);
+    one.due = one.earliest = steady_time::max();
+    one.has_changed = false;
+    ++under_way_;
+    boost::asio::co_spawn(bridge_.io(), look_at(i), ended);
   }
   return next;
 }
 
-awaitable<void> event_stream::serve(http::body_writer& to) {
+awaitable<frontend::next_call> event_stream::step(frontend::stream_sink& to) {
+  if (page_.client_gone() || failure_)
+    co_return std::nullopt;
   const auto& to_apis = *parts_of(page_).to_apis;
-  std::string session;
-  while (!page_.client_gone() && !failure_) {
-    // Strangers must not hold the places of those who are logged in.
-    const bool may_stay = !to_apis.asks_who() || to_apis.user_of(page_.request);
-    if (auto json = session_json(page_); json != session) {
-      session = std::move(json);
-      tell("session", session);
-    }
-    if (now() - last_told_ >= beat_every)
-      tell("beat", "null");
-    const auto events = std::exchange(unsent_, {});
-    const bool is_open = co_await to.write(events);
-    if (!is_open || !may_stay)
-      co_return;
-    co_await news_->wait(begin_due_calls(), page_.client);
+  // Strangers must not hold the places of those who are logged in.
+  const bool may_stay = !to_apis.asks_who() || to_apis.user_of(page_.request);
+  if (auto json = session_json(page_); json != session_) {
+    session_ = std::move(json);
+    tell("session", session_);
   }
+  // Any response may depend on the accounts, which lag behind their rows.
+  if (auto latest = page_.node.account_book(); latest != accounts_) {
+    accounts_ = std::move(latest);
+    for (auto& one : watched_)
+      one.has_changed = true;
+  }
+  if (now() - last_told_ >= beat_every)
+    tell("beat", "null");
+  for (auto& [name, data] : std::exchange(unsent_, {}))
+    to.offer(std::move(data), name);
+  if (!may_stay)
+    co_return std::nullopt;
+  co_return begin_due_calls();
 }
 
 awaitable<void> event_stream::run(http::body_writer& to) {
   try {
-    co_await serve(to);
+    frontend::stream_source source = [this](frontend::stream_sink& sink) {
+      return step(sink);
+    };
+    co_await frontend::pump(*this, to, page_.client, std::move(source),
+                            std::nullopt);
   } catch (...) {
     failure_ = std::current_exception();
   }
@@ -179,12 +260,8 @@ awaitable<http::response> watch(common::context& c,
   if (!events->has_place())
     co_return refuse(503, "too many console pages are open on this node; close "
                           "some or use another node");
-  auto answer =
-      http::stream(200, "text/event-stream",
-                   [events](http::body_writer& to) { return events->run(to); });
-  // nginx would hold events back otherwise.
-  answer.headers.emplace_back("X-Accel-Buffering", "no");
-  co_return answer;
+  co_return frontend::sse_response(
+      [events](http::body_writer& to) { return events->run(to); });
 }
 
 } // namespace muster::console

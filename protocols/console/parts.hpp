@@ -8,6 +8,10 @@
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/console/relay.hpp"
 
+namespace muster::frontend {
+class watch_group;
+} // namespace muster::frontend
+
 namespace muster::console {
 
 /// What the console's requests share. Made by the wiring, immutable then.
@@ -29,6 +33,7 @@ struct parts final : common::product_parts {
 
   /// One for each page that is in sight somewhere.
   mutable common::permits streams{128};
+  std::shared_ptr<frontend::watch_group> watchers;
 };
 
 inline const parts& parts_of(const common::context& c) noexcept {

@@ -15,6 +15,7 @@
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/consul/v1/base/door.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/nacos/http/oauth.hpp"
 #include "protocols/probing/networks.hpp"
 
@@ -136,6 +137,8 @@ common::product console_page(const front_end_parts& from,
   }
   parts->to_apis = std::make_unique<const console::relay>(
       products, &reach_of, http_of(from), from.node);
+  parts->watchers =
+      std::make_shared<frontend::watch_group>(from.node.watches());
   parts->context_path = s.server.context_path;
   parts->is_tls = s.tls.is_on();
   parts->has_audit = from.audit != nullptr;
