@@ -50,7 +50,7 @@ private:
   using clock = std::chrono::steady_clock;
   struct due {
     std::list<message> ready;
-    bool closing; ///< nothing comes after those
+    bool closing;          ///< nothing comes after those
     bool has_room = false; ///< the queue is at most half full
   };
   /// What became of a message; the thread has something to do after `begun`
