@@ -1,0 +1,1 @@
+muster_test(watch_test PCH net DEPS muster_frontend_watch muster_runtime muster_storage_memory)
