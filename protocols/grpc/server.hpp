@@ -14,6 +14,7 @@
 
 namespace muster::common {
 class io_pool;
+class send_budget;
 } // namespace muster::common
 namespace muster::net {
 class tls_context;
@@ -64,6 +65,8 @@ struct server_settings {
   milliseconds receive_timeout{60'000};
   stream_limits streams;
   keepalive pings;
+  /// For responses that wait for their client; null means no limit.
+  std::shared_ptr<common::send_budget> send_budget;
 };
 
 /// Handlers by HTTP/2 path ("/Service/method"). Unknown paths are answered

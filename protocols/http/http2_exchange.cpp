@@ -37,8 +37,10 @@ std::optional<method> method_of(std::string_view name) {
 
 } // namespace
 
-http2::session_settings http2_settings(const limits& of) {
+http2::session_settings http2_settings(const server_settings& server) {
+  const auto& of = server.limits;
   http2::session_settings s;
+  s.send_budget = server.send_budget;
   s.streams_max = streams_max;
   s.head_bytes_max = of.head_bytes_max;
   s.answers_long_heads = true;
@@ -181,6 +183,7 @@ void http2_exchange::reject() {
 }
 
 asio::awaitable<void> http2_exchange::answer() {
+  home_->core().settings.cors.trust_listed_origin(request_);
   call_.check(request_);
   if (home_->draining())
     on_drain();

@@ -14,8 +14,8 @@
 
 namespace muster::http {
 
-/// What HTTP/2 sessions may take of a server with these limits.
-http2::session_settings http2_settings(const limits& of);
+/// What HTTP/2 sessions may take of a server with these settings.
+http2::session_settings http2_settings(const server_settings& server);
 
 /// One request over HTTP/2: what `session` does for those over HTTP/1.1. Its
 /// stream holds it, and its handler until there is an answer.

@@ -16,7 +16,12 @@
 #include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/common/requests/route.hpp"
+#include "protocols/http/cors.hpp"
 #include "protocols/net/greeting.hpp"
+
+namespace muster::common {
+class send_budget;
+} // namespace muster::common
 
 /// The HTTP front-end, in the clear and by TLS. Sources: RFC 9110, 9112, 9113.
 namespace muster::http {
@@ -49,6 +54,9 @@ struct server_settings {
   /// no route. Each keeps its path rules and error format, and its bodies are
   /// never read as forms. The tables must outlive the server.
   std::vector<std::span<const common::product>> mounted = {};
+  /// For responses that wait for their client; null means no limit.
+  std::shared_ptr<common::send_budget> send_budget = {};
+  cors_policy cors = {};
 };
 
 /// One port with its sessions, and the way from a request to a row of the

@@ -30,7 +30,9 @@ constexpr std::string_view http2_preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 session::session(std::shared_ptr<worker> home, tcp_socket socket,
                  net::admission::place place)
     : place_(std::move(place)), worker_(std::move(home)),
-      stream_(std::move(socket)), call_(*worker_) {
+      stream_(std::move(socket)), call_(*worker_),
+      unsent_(worker_->core().settings.send_budget.get(),
+              [this] { on_evicted(); }) {
   worker_->add(*this);
 }
 
@@ -336,6 +338,7 @@ asio::awaitable<bool> session::answer() {
     if (ending_)
       set_gone();
   }
+  worker_->core().settings.cors.trust_listed_origin(request);
   call_.check(request);
   phase_ = phase::handling;
   deadline_ = io_time::max();
@@ -356,7 +359,7 @@ asio::awaitable<bool> session::answer() {
   if (tail.empty() && keep
       && scratch_->out.size() < worker_->core().settings.limits.out_bytes_max)
     co_return true;
-  if (send_some(tail) != sent::all && !co_await send_rest(tail))
+  if (send_some(tail) != sent::all && !co_await send_rest(tail, &r))
     co_return false;
   co_return keep;
 }
@@ -407,7 +410,7 @@ asio::awaitable<void> session::reject() {
   const auto r = call_.reject(s.request);
   const auto tail = queue(r, false, steady_clock::now());
   auto rest = tail;
-  if (send_some(rest) == sent::all || co_await send_rest(rest))
+  if (send_some(rest) == sent::all || co_await send_rest(rest, &r))
     co_await linger();
 }
 

@@ -9,6 +9,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/intrusive/list_hook.hpp>
 
+#include "protocols/common/limits/send_budget.hpp"
 #include "protocols/http/request_call.hpp"
 #include "protocols/http/worker.hpp"
 #include "protocols/net/byte_stream.hpp"
@@ -78,7 +79,10 @@ private:
 
   // Writing.
   sent send_some(std::string_view& tail);
-  asio::awaitable<bool> send_rest(std::string_view tail);
+  asio::awaitable<bool> send_rest(std::string_view tail,
+                                  const response* tail_of = nullptr);
+  void charge_unsent(const response* tail_of);
+  void on_evicted();
   asio::awaitable<void> linger();
 
   void look_for_close();
@@ -105,6 +109,8 @@ private:
   bool ending_ = false;
   bool close_watched_ = false;
   bool bytes_behind_ = false; ///< pipelined bytes hide the client's close
+  /// Last, because other threads may call `on_evicted` until it is destroyed.
+  common::send_budget::claim unsent_;
 };
 
 } // namespace muster::http

@@ -78,8 +78,9 @@ asio::awaitable<void> session::send_live(const response& r) {
   if (co_await flush()) {
     talks_ = true;
     // The client waits for the answer before it says more.
-    websocket_call call{stream_, scratch_->request, r.live->talk,
-                        [this] { set_gone(); }, ending_};
+    websocket_call call{stream_,      scratch_->request,
+                        r.live->talk, [this] { set_gone(); },
+                        ending_,      unsent_};
     co_await serve_websocket(std::move(call));
   }
   live_ = live::over;

@@ -1,10 +1,15 @@
 #include "protocols/http/session.hpp"
 
 #include <algorithm>
+#include <memory>
+#include <string>
 #include <utility>
+#include <variant>
 
 #include <poll.h>
 #include <sys/socket.h>
+
+#include <boost/asio/post.hpp>
 
 #include "protocols/net/waiting.hpp"
 
@@ -38,6 +43,7 @@ session::sent session::send_some(std::string_view& tail) {
       return sent::some;
     if (step != net::io_step::done)
       return sent::broken;
+    unsent_.sent(bytes);
     const auto of_out = std::min(bytes, parts[0].iov_len);
     out_sent_ += of_out;
     tail.remove_prefix(bytes - of_out);
@@ -50,29 +56,67 @@ session::sent session::send_some(std::string_view& tail) {
 }
 
 /// Sends the rest as the client takes it. False: it takes nothing, or is gone.
-asio::awaitable<bool> session::send_rest(std::string_view tail) {
+asio::awaitable<bool> session::send_rest(std::string_view tail,
+                                         const response* tail_of) {
   const auto left = [&] {
     return scratch_->out.size() - out_sent_ + tail.size();
   };
   const auto timeout = worker_->core().settings.limits.write_timeout;
   phase_ = phase::writing;
+  charge_unsent(tail_of);
   for (auto before = left() + 1;;) {
     if (left() < before)
       deadline_ = steady_clock::now() + timeout;
     before = left();
     boost::system::error_code ec;
     co_await net::wait_for(stream_.socket(), tcp_socket::wait_write, ec);
-    if (ec || timed_out_)
-      co_return false;
-    const auto state = send_some(tail);
+    const auto state = ec || timed_out_ ? sent::broken : send_some(tail);
+    if (state == sent::some)
+      continue;
+    unsent_.release();
     if (state == sent::broken)
       co_return false;
-    if (state == sent::all)
-      break;
+    break;
   }
   phase_ = phase::handling;
   deadline_ = io_time::max();
   co_return true;
+}
+
+/// Counts what stays in memory until the client has read the response.
+void session::charge_unsent(const response* tail_of) {
+  common::unsent_memory memory;
+  memory.add(scratch_->in.capacity() + scratch_->body.capacity()
+             + scratch_->out.capacity());
+  if (tail_of != nullptr) {
+    if (tail_of->rendered)
+      memory.add_shared(*tail_of->rendered);
+    if (const auto* own = std::get_if<std::string>(&tail_of->body))
+      memory.add(own->capacity());
+    else if (const auto& shared = std::get<1>(tail_of->body))
+      memory.add_shared(*shared);
+  }
+  unsent_.update(memory.total(), [&memory](common::unsent_memory& into) {
+    into = std::move(memory);
+  });
+}
+
+/// On any thread. Whatever waits for the socket fails and ends the session.
+void session::on_evicted() {
+  asio::post(worker_->io(), [weak = weak_from_this()] {
+    const auto me = weak.lock();
+    if (!me)
+      return;
+    me->cut_off_ = true;
+    auto& socket = me->stream_.socket();
+    // A reset also frees the socket's buffer. Asio's destructor would undo
+    // this option if it were set through Asio.
+    const ::linger reset{1, 0};
+    ::setsockopt(socket.native_handle(), SOL_SOCKET, SO_LINGER, &reset,
+                 sizeof reset);
+    boost::system::error_code ignored;
+    socket.shutdown(tcp_socket::shutdown_both, ignored);
+  });
 }
 
 /// Closing with unread bytes would destroy the answer on its way (RFC 9112,

@@ -36,19 +36,20 @@ class socket_layer {
 public:
   using executor_type = net::executor;
 
-  explicit socket_layer(net::byte_stream& over) : over_(over) {}
+  explicit socket_layer(websocket_call& call)
+      : over_(call.over), unsent_(call.unsent) {}
   executor_type get_executor() { return over_.socket().get_executor(); }
   net::byte_stream& stream() { return over_; }
 
   template <class Buffers, class Token>
   auto async_read_some(const Buffers& into, Token&& token) {
     return asio::async_compose<Token, void(error_code, std::size_t)>(
-        transfer<Buffers, true>{over_, into}, token, over_.socket());
+        transfer<Buffers, true>{over_, unsent_, into}, token, over_.socket());
   }
   template <class Buffers, class Token>
   auto async_write_some(const Buffers& from, Token&& token) {
     return asio::async_compose<Token, void(error_code, std::size_t)>(
-        transfer<Buffers, false>{over_, from}, token, over_.socket());
+        transfer<Buffers, false>{over_, unsent_, from}, token, over_.socket());
   }
 
 private:
@@ -56,6 +57,7 @@ private:
   template <class Buffers, bool Reads>
   struct transfer {
     net::byte_stream& over;
+    common::send_budget::claim& unsent;
     Buffers buffers;
     bool begun = false;
 
@@ -94,7 +96,9 @@ private:
           return over.read(static_cast<char*>(part.data()), part.size());
         } else {
           const iovec bytes{const_cast<void*>(part.data()), part.size()};
-          return over.write({&bytes, 1});
+          const auto done = over.write({&bytes, 1});
+          unsent.sent(done.bytes);
+          return done;
         }
       }
       return {};
@@ -102,6 +106,7 @@ private:
   };
 
   net::byte_stream& over_;
+  common::send_budget::claim& unsent_;
 };
 
 /// What Beast calls when both sides have closed.
@@ -127,7 +132,7 @@ auto resume(error_code& ec) {
 class server_socket final : public websocket {
 public:
   explicit server_socket(websocket_call& call)
-      : call_(call), stream_(call.over), read_over_(stream_.get_executor()) {
+      : call_(call), stream_(call), read_over_(stream_.get_executor()) {
     stream_.read_message_max(message_bytes_max);
     stream_.set_option(beast::websocket::stream_base::timeout{
         handshake_max, silence_max, true});
@@ -149,8 +154,12 @@ public:
       co_return false;
     error_code ec;
     stream_.text(is_text);
+    call_.unsent.update(bytes.size(), [bytes](common::unsent_memory& memory) {
+      memory.add(bytes.size());
+    });
     co_await stream_.async_write(asio::buffer(bytes.data(), bytes.size()),
                                  resume(ec));
+    call_.unsent.release();
     co_return !ec;
   }
 

@@ -2,6 +2,7 @@
 
 #include <functional>
 
+#include "protocols/common/limits/send_budget.hpp"
 #include "protocols/common/requests/http_types.hpp"
 #include "protocols/net/byte_stream.hpp"
 
@@ -16,6 +17,8 @@ struct websocket_call {
   std::function<void()> on_gone;
   /// True: the server stops.
   const bool& ending;
+  /// The connection's; holds a message while it is being sent.
+  common::send_budget::claim& unsent;
 };
 
 /// Answers the request, lets the handler talk, then closes. Returns when the

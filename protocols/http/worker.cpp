@@ -39,7 +39,7 @@ struct worker::sessions {
 worker::worker(std::shared_ptr<server_core> core, std::size_t index)
     : core_(std::move(core)), index_(index), sweeper_(io().get_executor()),
       sweep_interval_(sweep_interval(core_->settings.limits)),
-      http2_(http2_settings(core_->settings.limits),
+      http2_(http2_settings(core_->settings),
              [this](http2::stream& to) {
                auto made =
                    std::make_shared<http2_exchange>(shared_from_this(), to);

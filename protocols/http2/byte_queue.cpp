@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocols/common/limits/send_budget.hpp"
+
 namespace muster::http2 {
 
 namespace {
@@ -25,6 +27,19 @@ void byte_queue::add(const shared_text& whole, std::string_view part) {
   }
   long_.push_back({text_.size(), whole, part});
   long_bytes_ += part.size();
+  whole_bytes_ += whole->size();
+}
+
+void byte_queue::describe(common::unsent_memory& into) const {
+  into.add(text_.size());
+  for (auto i = long_at_; i < long_.size(); ++i)
+    into.add_shared(*long_[i].whole);
+}
+
+void byte_queue::pop_long() noexcept {
+  auto& whole = long_[long_at_++].whole;
+  whole_bytes_ -= whole->size();
+  whole.reset();
 }
 
 std::size_t byte_queue::text_run() const noexcept {
@@ -47,7 +62,7 @@ void byte_queue::move_to(byte_queue& other, std::size_t bytes) {
     long_bytes_ -= size;
     bytes -= size;
     if (next.part.empty())
-      long_[long_at_++].whole.reset();
+      pop_long();
   }
   forget_gone();
 }
@@ -82,7 +97,7 @@ void byte_queue::drop(std::size_t bytes) {
     long_bytes_ -= size;
     bytes -= size;
     if (next.part.empty())
-      long_[long_at_++].whole.reset();
+      pop_long();
   }
   forget_gone();
 }
@@ -113,6 +128,7 @@ void byte_queue::clear() {
   long_.clear();
   long_at_ = 0;
   long_bytes_ = 0;
+  whole_bytes_ = 0;
 }
 
 } // namespace muster::http2

@@ -9,6 +9,10 @@
 
 #include <sys/uio.h>
 
+namespace muster::common {
+class unsent_memory;
+} // namespace muster::common
+
 namespace muster::http2 {
 
 /// Bytes on their way out, in order. Short ones are copied into one text, long
@@ -32,6 +36,10 @@ public:
     return text_.size() - text_at_ + long_bytes_;
   }
   bool empty() const noexcept { return size() == 0; }
+  /// The memory that the queue keeps alive. A shared text counts in full for
+  /// each of its parts.
+  std::size_t held() const noexcept { return text_.size() + whole_bytes_; }
+  void describe(common::unsent_memory& into) const;
 
   /// The first `bytes`, which must be there, go to the end of `other`.
   void move_to(byte_queue& other, std::size_t bytes);
@@ -49,6 +57,7 @@ private:
   };
   /// Bytes of `text_` before the first long piece.
   std::size_t text_run() const noexcept;
+  void pop_long() noexcept;
   void forget_gone();
 
   std::size_t kept_;
@@ -57,6 +66,7 @@ private:
   std::vector<piece> long_;
   std::size_t long_at_ = 0; ///< likewise
   std::size_t long_bytes_ = 0;
+  std::size_t whole_bytes_ = 0; ///< of the texts that `long_` refers to
 };
 
 } // namespace muster::http2

@@ -244,6 +244,8 @@ ssize_t callbacks::read_body(nghttp2_session* h2, std::int32_t id,
                              std::uint32_t* flags, nghttp2_data_source* source,
                              void*) {
   auto& one = *static_cast<stream*>(source->ptr);
+  if (one.dropped_)
+    return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
   const auto left = one.body_.size();
   if (left == 0 && !one.finished_) {
     one.waiting_ = true;
@@ -269,9 +271,12 @@ int callbacks::send_body(nghttp2_session*, nghttp2_frame* frame,
   if (me.out_.size() >= me.home_->settings.out_bytes_max)
     return NGHTTP2_ERR_WOULDBLOCK;
   auto& one = *static_cast<stream*>(source->ptr);
+  if (one.dropped_)
+    return NGHTTP2_ERR_TEMPORAL_CALLBACK_FAILURE;
   return guarded([&] {
     me.out_.add(view_of(head, frame_head_size));
     one.body_.move_to(me.out_, size);
+    me.recount(one);
     if (one.telling_ && one.body_.size() <= one.tell_below_) {
       one.telling_ = false;
       me.sent_.push_back(frame->hd.stream_id);

@@ -43,7 +43,8 @@ session::session(std::shared_ptr<worker> home, net::byte_stream to,
       name_(std::make_shared<const std::string>(std::move(name))),
       to_(std::move(to)), timer_(to_.socket().get_executor()),
       resets_(home_->settings.resets), chatter_(home_->settings.chatter),
-      now_(clock_now()), heard_(now_), idle_(now_) {}
+      now_(clock_now()), heard_(now_), idle_(now_),
+      unsent_(home_->settings.send_budget.get(), [this] { on_evicted(); }) {}
 
 session::~session() {
   nghttp2_session_del(h2_);
@@ -73,6 +74,9 @@ void session::begin_turn() {
 
 void session::end_turn() {
   write_all();
+  unsent_.update(
+      phase_ == phase::closed ? 0 : held_ + out_.held(),
+      [this](common::unsent_memory& into) { describe_unsent(into); });
   in_turn_ = false;
   tell_owners();
 }
@@ -219,6 +223,7 @@ bool session::write_out() {
     const auto put = to_.write(std::span(pieces).first(out_.peek(pieces)));
     if (put.step == io_step::done) {
       out_.drop(put.bytes);
+      unsent_.sent(put.bytes);
       continue;
     }
     if (put.step == io_step::wants_write) {
@@ -234,6 +239,57 @@ bool session::write_out() {
   return true;
 }
 
+// -- the budget of unsent responses -------------------------------------------
+
+/// One connection may hold half of the budget, or a single response of any
+/// size. Beyond that its new large responses are reset, so that a client that
+/// asks for too much at once still gets the earlier ones.
+void session::on_queued(stream& one) {
+  const auto before = one.held_;
+  recount(one);
+  auto* budget = home_->settings.send_budget.get();
+  if (budget == nullptr || held_ <= budget->max() / 2
+      || one.held_ <= before + common::send_budget::small_bytes_max
+      || held_ - one.held_ <= common::send_budget::small_bytes_max)
+    return;
+  common::unsent_memory exact; // counts a shared response once
+  describe_unsent(exact);
+  common::unsent_memory own;
+  one.body_.describe(own);
+  if (exact.total() <= std::max(budget->max() / 2, own.total() + out_.size()))
+    return;
+  budget->count_eviction();
+  one.dropped_ = true;
+  one.body_ = byte_queue();
+  recount(one);
+  one.reset(reset_code::enhance_your_calm);
+}
+
+void session::recount(stream& one) noexcept {
+  held_ -= one.held_;
+  one.held_ = one.closed_ ? 0 : one.body_.held();
+  held_ += one.held_;
+}
+
+void session::describe_unsent(common::unsent_memory& into) const {
+  out_.describe(into);
+  for (const auto& one : streams_)
+    one->body_.describe(into);
+}
+
+/// On any thread.
+void session::on_evicted() {
+  asio::post(to_.socket().get_executor(), [weak = weak_from_this()] {
+    const auto me = weak.lock();
+    if (!me)
+      return;
+    // A reset also frees the socket's buffer.
+    boost::system::error_code ignored;
+    me->to_.socket().set_option(asio::socket_base::linger(true, 0), ignored);
+    me->abort();
+  });
+}
+
 // -- streams ------------------------------------------------------------------
 
 stream& session::open_stream(std::int32_t id) {
@@ -247,6 +303,7 @@ stream& session::open_stream(std::int32_t id) {
 void session::end_stream(stream& one, reset_code why) {
   one.closed_ = true;
   one.closed_with_ = why;
+  recount(one);
   auto& place = streams_[one.place_];
   ended_.push_back(std::move(place));
   if (&place != &streams_.back()) {

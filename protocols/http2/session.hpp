@@ -10,6 +10,7 @@
 
 #include <nghttp2/nghttp2.h>
 
+#include "protocols/common/limits/send_budget.hpp"
 #include "protocols/http2/idle_resets.hpp"
 #include "protocols/http2/worker.hpp"
 #include "protocols/net/admission.hpp"
@@ -68,6 +69,12 @@ private:
   bool write_out();
   void tell_owners();
 
+  // The budget of unsent responses.
+  void on_queued(stream& one);
+  void recount(stream& one) noexcept;
+  void describe_unsent(common::unsent_memory& into) const;
+  void on_evicted();
+
   // Streams.
   stream& open_stream(std::int32_t id);
   void end_stream(stream& one, reset_code why);
@@ -117,6 +124,7 @@ private:
   net::io_time close_at_ = net::io_time::max();
   net::io_time refuse_at_ = net::io_time::max(); ///< the second GOAWAY
   std::size_t greeted_ = 0; ///< bytes of the client's preface
+  std::size_t held_ = 0;    ///< by the bodies of all streams
   unsigned early_pings_ = 0;
 
   phase phase_ = phase::greeting;
@@ -126,6 +134,8 @@ private:
   bool pinging_ = false;  ///< the client owes a sign of life
   bool draining_ = false; ///< the first GOAWAY is on its way
   bool leaving_ = false;  ///< closes as soon as all is written
+  /// Last, because other threads may call `on_evicted` until it is destroyed.
+  common::send_budget::claim unsent_;
 };
 
 } // namespace muster::http2

@@ -4,9 +4,14 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 
 #include "actors/core/base/clock.hpp"
 #include "protocols/net/sockets.hpp"
+
+namespace muster::common {
+class send_budget;
+} // namespace muster::common
 
 namespace muster::http2 {
 
@@ -50,6 +55,8 @@ struct session_settings {
   bool answers_long_heads = false;
   /// Made ahead of what the client's socket takes.
   std::size_t out_bytes_max = 256U << 10U;
+  /// For responses that wait for their client; null means no limit.
+  std::shared_ptr<common::send_budget> send_budget;
 
   /// From the first byte on, until the client has confirmed our settings.
   milliseconds start_timeout{10'000};

@@ -58,6 +58,7 @@ void stream::respond_only(const field_list& head) {
 void stream::send() {
   if (closed_)
     return;
+  session_.on_queued(*this);
   if (std::exchange(waiting_, false))
     nghttp2_session_resume_data(session_.h2_, id_);
   session_.send_soon();

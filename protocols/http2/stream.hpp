@@ -111,6 +111,7 @@ private:
   net::io_time expires_ = net::io_time::max();
   std::size_t unreleased_ = 0;
   std::size_t tell_below_ = 0;
+  std::size_t held_ = 0; ///< its part of the session's `held_`
   reset_code closed_with_ = reset_code::no_error;
   bool complete_ = false;
   bool cut_ = false;
@@ -118,6 +119,7 @@ private:
   bool finished_ = false;
   bool waiting_ = false; ///< nghttp2 was told that there is no data now
   bool telling_ = false; ///< wants `on_sent`
+  bool dropped_ = false; ///< its body was discarded; a reset is on its way
   bool closed_ = false;
 };
 

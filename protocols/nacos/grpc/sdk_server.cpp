@@ -28,6 +28,7 @@ rpc::server_settings shell_settings(const sdk_server_settings& s) {
   out.calls_max = s.calls_max;
   out.streams = s.streams;
   out.pings = s.keepalive;
+  out.send_budget = s.send_budget;
   return out;
 }
 

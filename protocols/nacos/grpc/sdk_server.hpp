@@ -37,6 +37,7 @@ struct sdk_server_settings {
   std::size_t bytes_max = 512U << 20U;
   rpc::stream_limits streams;
   rpc::keepalive keepalive;
+  std::shared_ptr<common::send_budget> send_budget; ///< null: no limit
   fuzzy_bounds fuzzy_configs;
   fuzzy_bounds fuzzy_services;
   milliseconds request_timeout{5'000};

@@ -88,8 +88,10 @@ handled parts(context& c) {
   co_return http::stream(
       200, "text/event-stream",
       [n, &c](http::body_writer& to) -> boost::asio::awaitable<void> {
+        const std::string padding(
+            c.request.params().find("large") ? 1U << 20U : 0U, ' ');
         for (int i = 0; i < n; ++i)
-          if (!co_await to.write("part " + std::to_string(i) + "\n"))
+          if (!co_await to.write("part " + std::to_string(i) + padding + "\n"))
             break;
         if (c.request.params().find("fails"))
           throw std::runtime_error("in the middle");

@@ -6,6 +6,7 @@
 #include <doctest/doctest.h>
 #include <openssl/ssl.h>
 
+#include "protocols/common/limits/send_budget.hpp"
 #include "protocols/net/tls_context.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/http/fixture.hpp"
@@ -194,4 +195,35 @@ TEST_CASE("products decide about slashes and HEAD") {
   CHECK(refused.has("Allow: GET\r\n"));
   CHECK(s.client().get("/items/a%2Fb").status == 400);
   CHECK(s.client().get("/keys/kv/a%00").status == 400);
+}
+
+TEST_CASE("a stream or WebSocket that is not read loses to other clients") {
+  static constexpr std::size_t half = std::size_t{4} << 20U;
+  const auto budget = std::make_shared<common::send_budget>(2 * half);
+  http::server_settings settings;
+  settings.port = 0;
+  settings.send_budget = budget;
+  running_server s(settings);
+  auto client = s.client();
+  SUBCASE("a streamed response") {
+    client.send("GET /parts/100?large=1 HTTP/1.1\r\nHost: t\r\n\r\n");
+  }
+  SUBCASE("a WebSocket") {
+    client.send(upgrade);
+    REQUIRE(client.read_until("\r\n\r\n").contains(accepted));
+    // A masked text frame of 512 KiB, which the handler sends back.
+    std::string large("\x81\xff\0\0\0\0\0\x08\0\0\0\0\0\0", 14);
+    large.append(std::size_t{512} << 10U, 'x');
+    for (int i = 0; i < 32; ++i)
+      client.send(large);
+  }
+  // Until the socket is full, the client may still count as the latest one.
+  CHECK(eventually([&] {
+    common::send_budget::claim first(budget.get(), [] {});
+    common::send_budget::claim second(budget.get(), [] {});
+    for (auto* other : {&first, &second})
+      other->update(half, [](common::unsent_memory& m) { m.add(half); });
+    return s.server->connections() == 0 && budget->evictions() > 0;
+  }));
+  CHECK(budget->in_use() == 0);
 }
