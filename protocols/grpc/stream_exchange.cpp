@@ -89,6 +89,8 @@ stream_exchange::written stream_exchange::enqueue(message& one) {
     return written::refused;
   queue_.push_back(std::move(one));
   queued_bytes_ += bytes;
+  if (sending_) // otherwise it leaves the queue at once
+    unsent_.update(queue_, queued_bytes_);
   if (std::exchange(sending_, true))
     return written::queued;
   began_ = now;
@@ -126,6 +128,7 @@ void stream_exchange::begin_close(error status) {
     return;
   queue_.clear();
   queued_bytes_ = 0;
+  unsent_.update(queue_, queued_bytes_);
 }
 
 /// The messages that may go out now.
@@ -140,6 +143,7 @@ stream_exchange::due stream_exchange::take_due() {
   }
   sending_ = !out.ready.empty();
   began_ = clock::now();
+  unsent_.update(queue_, queued_bytes_);
   return out;
 }
 

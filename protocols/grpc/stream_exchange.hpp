@@ -10,6 +10,7 @@
 
 #include "protocols/grpc/core.hpp"
 #include "protocols/grpc/framing.hpp"
+#include "protocols/grpc/queue_claim.hpp"
 #include "protocols/http2/stream.hpp"
 
 namespace muster::rpc {
@@ -84,6 +85,7 @@ private:
   bool closing_ = false;
   bool stalled_ = false;
   error status_;
+  queue_claim unsent_{core_->settings.send_budget.get(), to_->thread(), *this};
 };
 
 } // namespace muster::rpc

@@ -2,11 +2,14 @@
 #include <doctest/doctest.h>
 
 #include <chrono>
+#include <memory>
 #include <string>
 #include <thread>
 #include <vector>
 
+#include "protocols/common/limits/send_budget.hpp"
 #include "tests/support/grpc_client.hpp"
+#include "tests/support/poll.hpp"
 #include "tests/unit/grpc/fixture.hpp"
 
 using namespace muster;
@@ -201,6 +204,34 @@ TEST_CASE("the queue to a client that does not read is bounded") {
   CHECK(queued < 100);
   // Others do not notice.
   CHECK(client.call(echo, "x").status.ok());
+}
+
+TEST_CASE("a stream's queue is charged to the budget of unsent responses") {
+  static constexpr std::size_t half = std::size_t{16} << 20U;
+  const auto budget = std::make_shared<common::send_budget>(2 * half);
+  rpc::server_settings settings;
+  settings.streams.queued_bytes_max = 4 * half;
+  settings.send_budget = budget;
+  rpc_fixture f(settings);
+  grpc_client client(f.port());
+  const auto stream = client.open(talk, false);
+  const auto seen = f.wait_stream();
+  // The connection itself holds only a message or two.
+  int written = 0;
+  for (; written < 200 && budget->in_use() < half; ++written)
+    seen->out->write({.text = std::string(half / 16, 'x')});
+  REQUIRE(written < 200);
+  // While its window still grows, the client may count as the latest reader.
+  CHECK(poll_until(
+      [&] {
+        common::send_budget::claim first(budget.get(), [] {});
+        common::send_budget::claim second(budget.get(), [] {});
+        for (auto* other : {&first, &second})
+          other->update(half, [](common::unsent_memory& m) { m.add(half); });
+        const std::lock_guard lock(seen->mutex);
+        return seen->ended;
+      },
+      patience));
 }
 
 TEST_CASE("a client that does not read is cut off after its time") {
