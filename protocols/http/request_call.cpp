@@ -327,6 +327,11 @@ response request_call::reject(const request& asked) {
 
 response request_call::say_no(const request& asked) {
   const auto why = *std::exchange(refusal_, std::nullopt);
+  // No route has the method OPTIONS, so every preflight arrives here.
+  if (why.kind == refusal_kind::wrong_method
+      || why.kind == refusal_kind::not_found)
+    if (auto allowed = home_.core().settings.cors.preflight(asked))
+      return std::move(*allowed);
   is_delayed_ = why.kind == refusal_kind::over_limit;
   home_.core().count_refusal(why.kind);
   return home_.core().dispatcher.refuse(why, owner_, asked);
@@ -368,6 +373,7 @@ void request_call::take_id(const request& asked) {
 
 /// Tells the client by what it finds its request in logs and traces.
 void request_call::add_ids(const request& asked, response& to) const {
+  home_.core().settings.cors.add_headers(asked, to);
   if (!id_.empty())
     to.headers.emplace_back(common::request_id_header, id_);
   if (is_traced_)
