@@ -89,6 +89,21 @@
 # Maximum number of open connections. Further connections are refused.
 #server.http.max-connections: 50000
 
+# Origins of web pages that may call the HTTP APIs on all ports (CORS), such as
+# https://shop.example, separated by commas. * allows every origin. If the list
+# is empty, CORS is off.
+#server.http.cors.allowed-origins: ""
+
+# Methods and request headers that those pages may use. Empty allows all.
+#server.http.cors.allowed-methods: ""
+#server.http.cors.allowed-headers: ""
+
+# Let browsers send cookies and client certificates. Never applies to *.
+#server.http.cors.allow-credentials: false
+
+# Seconds for which a browser may cache the response to a preflight request.
+#server.http.cors.max-age: 18000
+
 ## SDK gRPC port
 
 # Distance between the main port and the gRPC port. Nacos SDKs expect 1000.
@@ -554,6 +569,11 @@
 # Lower the default sizes of the largest config and request to what the memory
 # limit allows. The container image turns this on.
 #limits.fit-request-sizes: false
+
+# Memory for responses that clients have not read yet, on all ports together.
+# At the limit, the clients that have gone longest without reading are
+# disconnected.
+#limits.unsent-responses: 512MB
 
 # Memory for caching configs, so that reads do not go to disk.
 #storage.config-cache-size: 128MB

@@ -16,6 +16,7 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
+from robustness import slow_readers
 from support import grpc_connection as h2
 from support.checks import run_checks
 from support.nacos_payload import decode, encode
@@ -523,4 +524,5 @@ if __name__ == "__main__":
                          large_instances_are_rendered_in_workers, large_listeners_run_in_workers,
                          large_policies_are_parsed_in_workers, searches_match_long_patterns,
                          transactions_stop_at_the_read_limit,
-                         consul_fields_have_limits, nacos_fields_have_limits]))
+                         consul_fields_have_limits, nacos_fields_have_limits,
+                         *slow_readers.CHECKS]))

@@ -7,6 +7,7 @@
 # minutes: 10
 # covers: protocols/apollo/ protocols/conflux/ protocols/console/ protocols/consul/ protocols/dns/
 # covers: protocols/memquorum/ protocols/nacos/ tests/cross_api/ tests/apollo/ tests/conflux/
+# covers: protocols/http/
 # asan: yes
 # tsan: yes
 exec python3 "$ROOT/tests/cross_api/run.py" "$@"

@@ -23,6 +23,7 @@ struct door;
 
 namespace muster::common {
 class oidc_log_in;
+class send_budget;
 } // namespace muster::common
 
 namespace muster::consul {
@@ -50,6 +51,8 @@ struct front_end_parts {
   raft::state_store& tables;                 ///< for back-ups
   /// The current exposure report as JSON. Any thread.
   std::function<std::string()> exposure;
+  /// The memory for unsent responses, which all ports share.
+  std::shared_ptr<common::send_budget> send_budget = {};
   /// What Consul's API and DNS share; null if that is off.
   std::shared_ptr<consul::v1::door> consul = {};
   /// What that API and the console share; likewise.
@@ -75,6 +78,10 @@ public:
   /// the rest. Also if it was never opened.
   virtual void stop(milliseconds grace) = 0;
 };
+
+/// For `front_end_parts::send_budget`; also registers its metrics.
+std::shared_ptr<common::send_budget>
+make_send_budget(const front_end_parts& parts);
 
 /// The main port: HTTP of Nacos and of Muster itself, with Nacos' UDP pushes.
 std::unique_ptr<front_end> make_main_port(const front_end_parts& parts);
@@ -103,6 +110,7 @@ std::unique_ptr<front_end> make_shared_ports(const front_end_parts& parts);
 /// All of them, in the order in which they are opened and stopped.
 inline std::vector<std::unique_ptr<front_end>>
 make_front_ends(front_end_parts parts) {
+  parts.send_budget = make_send_budget(parts);
   parts.consul = make_consul_door(parts.chosen);
   parts.consul_http = make_consul_parts(parts);
   parts.apollo = make_apollo_parts(parts.chosen);

@@ -1,12 +1,38 @@
 #pragma once
 
 #include <algorithm>
+#include <string>
+#include <string_view>
+#include <vector>
 
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
+#include "actors/node/settings/values.hpp"
 #include "protocols/http/server.hpp"
 
 namespace muster {
+
+inline http::cors_policy cors_of(const settings& s) {
+  const auto list = [](std::string_view text) {
+    std::vector<std::string> out;
+    for (const auto each : values::split(text, ',')) {
+      auto one = values::trim(each);
+      if (one.ends_with('/')) // as copied from a browser's address bar
+        one.remove_suffix(1);
+      if (!one.empty())
+        out.emplace_back(one);
+    }
+    return out;
+  };
+  return {.origins = list(s.cors.origins),
+          .methods = list(s.cors.methods),
+          .headers = list(s.cors.headers),
+          .allows_credentials = s.cors.credentials,
+          .max_age = s.cors.max_age,
+          // The console's page, whose session is a cookie.
+          .closed_paths = {"/ui/", s.console.context_path + "/ui/",
+                           s.server.context_path + "/ui/"}};
+}
 
 /// Of the main port; other ports of HTTP have its limits and its TLS.
 inline http::server_settings http_of(const front_end_parts& parts) {
@@ -33,6 +59,8 @@ inline http::server_settings http_of(const front_end_parts& parts) {
   o.traffic = parts.traffic;
   o.audit = parts.audit;
   o.tls = parts.http_tls;
+  o.send_budget = parts.send_budget;
+  o.cors = cors_of(s);
   return o;
 }
 

@@ -17,6 +17,7 @@
 #include "actors/node/security/strict_routes.hpp"
 #include "protocols/common/calls/lock_calls.hpp"
 #include "protocols/common/calls/questions.hpp"
+#include "protocols/common/limits/send_budget.hpp"
 #include "protocols/console/routes.hpp"
 #include "protocols/console/session.hpp"
 #include "protocols/consul/http/routes.hpp"
@@ -213,6 +214,21 @@ private:
 };
 
 } // namespace
+
+std::shared_ptr<common::send_budget>
+make_send_budget(const front_end_parts& parts) {
+  auto budget =
+      std::make_shared<common::send_budget>(parts.chosen.memory.unsent_bytes);
+  parts.metrics->add_value(
+      "muster_unsent_response_bytes",
+      "Memory of responses that wait for their clients, on all ports", "gauge",
+      [budget] { return static_cast<double>(budget->in_use()); });
+  parts.metrics->add_value(
+      "muster_unsent_response_evictions_total",
+      "Connections and streams ended because of limits.unsent-responses",
+      "counter", [budget] { return static_cast<double>(budget->evictions()); });
+  return budget;
+}
 
 std::unique_ptr<front_end> make_main_port(const front_end_parts& parts) {
   return std::make_unique<main_port>(parts);

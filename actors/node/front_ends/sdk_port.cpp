@@ -62,6 +62,7 @@ public:
     wanted.who_is = parts_.who_is;
     wanted.traffic = parts_.traffic;
     wanted.audit = parts_.audit;
+    wanted.send_budget = parts_.send_budget;
     wanted.tls = parts_.sdk_tls.context;
     wanted.plain_too = parts_.sdk_tls.plain_too;
     auto opened = nacos::remote::sdk_server::open(

@@ -79,6 +79,7 @@ private:
     wanted.memory_bytes_max = s.memory.grpc_receive_bytes;
     wanted.calls_max =
         std::min<std::size_t>(wanted.calls_max, s.memory.requests_max);
+    wanted.send_budget = parts_.send_budget;
     wanted.streams.stalled_after = s.grpc.push_timeout;
     wanted.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,
                     s.grpc.permit_keep_alive_time};

@@ -295,6 +295,23 @@ void warn_of_nacos_defaults(exposure_report& report, const settings& s) {
     warn("console", "NACOS_AUTH_CONSOLE_ENABLE");
 }
 
+/// Pages reach the node through their visitors' browsers, so neither a firewall
+/// nor a loopback address keeps them out.
+void warn_of_cors(exposure_report& report, const settings& s) {
+  const auto& origins = s.cors.origins;
+  if (origins.find_first_not_of(", ") == std::string::npos)
+    return;
+  const bool is_any = origins.contains('*');
+  auto text = "CORS lets web pages from " + (is_any ? "any origin" : origins)
+              + " call every HTTP API through their visitors' browsers, with "
+                "the permissions of anonymous callers or of a token that the "
+                "page has (server.http.cors.allowed-origins)";
+  if (s.cors.credentials)
+    text += is_any ? ". allow-credentials does not apply to *"
+                   : ". Browsers also send cookies and client certificates";
+  report.warnings.push_back(std::move(text));
+}
+
 void write_texts(common::json_out& out, std::span<const std::string> texts) {
   for (const auto& each : texts)
     out.value(each);
@@ -334,6 +351,7 @@ exposure_report report_exposure(const settings& s, bool is_member) {
     apis.push_back(exposure::cluster_port(s));
   exposure::warn_of_open_addresses(out);
   exposure::warn_of_nacos_defaults(out, s);
+  exposure::warn_of_cors(out, s);
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <concepts>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -319,6 +320,25 @@ inline bool is_network(std::string_view text) {
   return !parts.empty() && parts.size() <= 2 && values::ip_address(parts[0])
          && (parts.size() == 1
              || values::number(parts[1]).value_or(bits + 1) <= bits);
+}
+
+/// As a browser sends it in `Origin`, or `*`.
+inline bool is_origin(std::string_view text) {
+  const auto scheme = text.find("://");
+  if (scheme == std::string_view::npos || scheme == 0)
+    return text == "*";
+  text.remove_prefix(scheme + 3);
+  if (text.ends_with('/'))
+    text.remove_suffix(1);
+  return !text.contains('*') && !text.contains('/')
+         && parse_host_port(text, 80);
+}
+
+inline std::optional<std::string_view> parse_origins(std::string_view text) {
+  for (const auto each : values::split(text, ','))
+    if (const auto one = values::trim(each); !one.empty() && !is_origin(one))
+      return std::nullopt;
+  return text;
 }
 
 inline bool is_resolver(std::string_view text) {

@@ -31,6 +31,10 @@ std::vector<mode_conflict> apply_security_mode(loaded_settings& loaded) {
   forbid(s.cluster.plaintext, "cluster.plaintext", "'true'",
          "lets anyone who reaches the cluster port change all data; members "
          "need cluster.join-token or cluster.tls.*");
+  forbid(s.cors.origins.contains('*'), "server.http.cors.allowed-origins",
+         "'*'",
+         "lets every web page try passwords and read the responses through "
+         "its visitors' browsers, unlike a list of origins");
   auth.enabled = true;
   auth.admin_enabled = true;
   auth.console_enabled = true;

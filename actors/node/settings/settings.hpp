@@ -127,6 +127,14 @@ struct settings {
     std::uint32_t connections_max = 50000;
   } http;
 
+  /// Which web pages may call the HTTP APIs. Lists are separated by commas.
+  struct cors_group {
+    std::string origins;          ///< empty = CORS is off; `*` = any
+    std::string methods, headers; ///< empty = any
+    bool credentials = false;     ///< Nacos' default is true
+    seconds max_age{18000};
+  } cors;
+
   struct grpc_group {
     std::string address;              ///< bind; empty = server.address
     std::uint16_t port_offset = 1000; ///< SDK port = server.port + this
@@ -329,7 +337,7 @@ struct settings {
     std::uint32_t connections_per_address = 0;
   } limits;
 
-  /// Only `limit` is a setting; `fit_to_memory` derives the others from it.
+  /// `fit_to_memory` lowers the sizes to what `limit` allows.
   struct memory_group {
     std::uint64_t limit = 0; ///< 0 = the cgroup's
     /// Off by default, because released programs rely on the largest sizes.
@@ -339,6 +347,8 @@ struct settings {
     /// For each port: requests in progress, and gRPC messages that arrive.
     std::uint64_t request_bytes = 512U << 20U;
     std::uint64_t grpc_receive_bytes = 1U << 30U;
+    /// For all ports together: responses that wait for their clients.
+    std::uint64_t unsent_bytes = 512U << 20U;
     /// Lowers a port's own limit on requests in progress.
     std::uint64_t requests_max = UINT64_MAX;
   } memory;

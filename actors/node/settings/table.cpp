@@ -93,6 +93,17 @@ constexpr row rows[] = {
     "server.http.max-payload-size", 1024, 1024 * mib),
   number<&s::http, &s::http_group::connections_max>(
     "server.http.max-connections|server.tomcat.max-connections", 1, many),
+  lenient(parsed<&s::cors, &s::cors_group::origins, parse_origins>(
+    "server.http.cors.allowed-origins|console.cors.allowed-origins",
+    "comma-separated origins such as https://shop.example:8443, or *")),
+  text<&s::cors, &s::cors_group::methods>(
+    "server.http.cors.allowed-methods|console.cors.allowed-methods"),
+  text<&s::cors, &s::cors_group::headers>(
+    "server.http.cors.allowed-headers|console.cors.allowed-headers"),
+  lenient(flag<&s::cors, &s::cors_group::credentials>(
+    "server.http.cors.allow-credentials|console.cors.allow-credentials")),
+  lenient(number<&s::cors, &s::cors_group::max_age>(
+    "server.http.cors.max-age|console.cors.max-age", 0, 365 * second_max)),
 
   // -- TLS towards clients ----------------------------------------------------
   flag<&s::tls, &s::client_tls_group::enabled>(
@@ -172,6 +183,8 @@ constexpr row rows[] = {
   size<&s::memory, &s::memory_group::limit>("limits.memory", 0, 1024 * bytes_max),
   flag<&s::memory, &s::memory_group::fits_request_sizes>(
     "limits.fit-request-sizes"),
+  size<&s::memory, &s::memory_group::unsent_bytes>(
+    "limits.unsent-responses", mib, 1024 * bytes_max),
   // Its files of rules count wherever there are some.
   accepted("plugin.control.manager.type"),
 

@@ -67,7 +67,8 @@ TEST_CASE("spellings of one name") {
     {"db.pool.config.maximumPoolSize", "db.*"},
     {"nacos.core.auth.ldap.userDn", "core.auth.ldap.userDn"},
     {"console.ui.dir", "console.ui.*"},
-    {"console.cors.max-age", "console.*"},
+    {"console.remote.server.context-path", "console.*"},
+    {"nacos.console.cors.max-age", "server.http.cors.max-age"},
   };
   for (const auto& row : rows) {
     CAPTURE(row.written);

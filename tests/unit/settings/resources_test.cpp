@@ -74,6 +74,7 @@ TEST_CASE("a memory limit lowers defaults, but no explicit setting") {
   CHECK(loaded.values.config.content_bytes_max == 10 * mib);
   CHECK(loaded.values.grpc.inbound_bytes_max == 10 * mib);
   CHECK(loaded.values.http.body_bytes_max == 32 * mib);
+  CHECK(loaded.values.memory.unsent_bytes == 40 * mib);
 
   loaded = test::load({"--limits.fit-request-sizes=true"}).value();
   fit_to_memory(loaded, 256 * mib);
@@ -81,6 +82,7 @@ TEST_CASE("a memory limit lowers defaults, but no explicit setting") {
   CHECK(loaded.values.storage.block_cache_bytes == 3 * mib);
   CHECK(loaded.values.storage.write_buffer_bytes == 3 * mib);
   CHECK(loaded.values.http.body_bytes_max == 6 * mib);
+  CHECK(loaded.values.memory.unsent_bytes == 24 * mib);
   CHECK(loaded.values.config.content_bytes_max == 3 * mib);
   CHECK(loaded.values.grpc.inbound_bytes_max == 3 * mib);
 
