@@ -42,45 +42,54 @@ std::string self_signed(const std::string& name) {
   return {text, static_cast<std::size_t>(size)};
 }
 
-/// The first who asks has it made.
-reply make_root(const call& c, reply (*then)(call&)) {
-  const auto domain = draw_uuid();
+json::object make_root(const call& c) {
+  // Shaped like a UUID, and the same on every node and after a restart.
+  auto domain = hex(sha256(c.at.datacenter).substr(0, 16));
+  for (const auto dash : {8U, 13U, 18U, 23U})
+    domain.insert(dash, 1, '-');
   const auto pem = self_signed(domain + ".consul");
   std::string id;
   for (const char byte : sha256(pem).substr(0, 20))
     id += (id.empty() ? "" : ":") + hex({&byte, 1});
-  const json::object root{
-      {"ID", id},
-      {"Name", "Consul CA Primary Cert"},
-      {"SerialNumber", 1},
-      {"SigningKeyID", id},
-      {"ExternalTrustDomain", domain},
-      {"NotBefore", time_text(to_unix_ms(c.now))},
-      {"NotAfter", time_text(to_unix_ms(c.now + root_lasts))},
-      {"RootCert", pem},
-      {"IntermediateCerts", nullptr},
-      {"Active", true},
-      {"PrivateKeyType", "ec"},
-      {"PrivateKeyBits", 256}};
-  return after(edit(c).put(roots, active, root).take(), then);
+  return {{"ID", id},
+          {"Name", "Consul CA Primary Cert"},
+          {"SerialNumber", 1},
+          {"SigningKeyID", id},
+          {"ExternalTrustDomain", domain},
+          {"NotBefore", time_text(to_unix_ms(c.now))},
+          {"NotAfter", time_text(to_unix_ms(c.now + root_lasts))},
+          {"RootCert", pem},
+          {"IntermediateCerts", nullptr},
+          {"Active", true},
+          {"PrivateKeyType", "ec"},
+          {"PrivateKeyBits", 256},
+          {"CreateIndex", 1},
+          {"ModifyIndex", 1}};
+}
+
+/// Reading the root needs no token, so it must not write. Earlier versions
+/// stored one; without that, each process keeps its own in memory.
+json::object active_root(const call& c) {
+  if (auto stored = find_document(c, roots, active))
+    return std::move(*stored);
+  static const json::object own = make_root(c);
+  return own;
 }
 
 std::string trust_domain(const json::object& root) {
   return text_of(root, "ExternalTrustDomain") + ".consul";
 }
 
-/// Harnesses of tests wait for one before they begin.
+/// Consul's test harness waits for a root before it begins.
 reply list_roots(call& c) {
-  const auto root = find_document(c, roots, active);
-  if (!root)
-    return make_root(c, list_roots);
+  const auto root = active_root(c);
   if (c.get("pem") == "true")
     return reply{.type = "application/pem-certificate-chain",
-                 .body = text_of(*root, "RootCert")}
+                 .body = text_of(root, "RootCert")}
         .of_documents(c, roots);
-  return answer({{"ActiveRootID", root->at("ID")},
-                 {"TrustDomain", trust_domain(*root)},
-                 {"Roots", json::array(1, *root)}})
+  return answer({{"ActiveRootID", root.at("ID")},
+                 {"TrustDomain", trust_domain(root)},
+                 {"Roots", json::array(1, root)}})
       .of_documents(c, roots);
 }
 
@@ -106,12 +115,10 @@ reply chain(call& c) {
        {"service-router", "service-splitter", "service-resolver"})
     if (c.stored->find_document(entries_of(routes), name))
       return no_mesh(c);
-  const auto root = find_document(c, roots, active);
-  if (!root)
-    return make_root(c, chain);
+  const auto root = active_root(c);
   const auto& dc = c.at.datacenter;
   const auto id = name + ".default.default." + dc;
-  const auto sni = name + ".default." + dc + ".internal." + trust_domain(*root);
+  const auto sni = name + ".default." + dc + ".internal." + trust_domain(root);
   const json::object none;
   json::object nodes, targets, out;
   nodes["resolver:" + id] = {
