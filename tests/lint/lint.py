@@ -63,7 +63,8 @@ DIRECTIONS = {
                           GRPC + DISK + ("yaml-cpp/", "CLI/")),
     "protocols/net/": (("actors/core/base/", "actors/tls/", "protocols/common/",
                         "protocols/net/"), GRPC + DISK + UI),
-    "protocols/http2/": (("actors/core/base/", "protocols/net/", "protocols/http2/"),
+    "protocols/http2/": (("actors/core/base/", "protocols/common/limits/", "protocols/net/",
+                          "protocols/http2/"),
                          CAF + GRPC + DISK + UI + ("boost/beast",)),
     "protocols/http/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/net/",
                          "protocols/http2/", "protocols/http/", "muster/"), GRPC + DISK),
@@ -296,20 +297,50 @@ def sleeping_tests(tree):
             yield f"{name}:{line}: {what}: wait for a condition (tests/support)"
 
 
+ASSERTION = re.compile(r"\b(?:CHECK|REQUIRE|FAIL)(?:_[A-Z_]+)?\s*\(")
+CALLED_NAME = re.compile(r"\b(\w+)\s*[(<]")
+
+
+def function_bodies(source):
+    """Yields (first line, name, code) of every function; a test case is named by its macro."""
+    lines = strip(source).splitlines()
+    for first, last, head in functions(source):
+        name = re.search(r"(\w*)\s*\(", head)
+        code = "\n".join(lines[first - 1:last])
+        yield first, name.group(1) if name else "", code[code.find("{"):]
+
+
+def cases_without_assertion(source, helper_sources=()):
+    """Lines of the test cases that neither assert nor call a function that does."""
+    own = list(function_bodies(source))
+    bodies = own + [each for text in helper_sources for each in function_bodies(text)]
+    asserting = set()
+
+    def asserts(code):
+        return ASSERTION.search(code) or not asserting.isdisjoint(CALLED_NAME.findall(code))
+
+    while more := {name for _, name, code in bodies if name not in asserting and asserts(code)}:
+        asserting |= more
+    return [line for line, name, code in own if name.startswith("TEST_CASE") and not asserts(code)]
+
+
+def test_helpers_of(tree, name):
+    """The test headers that a file includes, also indirectly, and their sources."""
+    found = [name]
+    for each in found:
+        found += {stem + ending
+                  for stem in re.findall(r'#include "(tests/[^"]+)\.hpp"', tree.text(each))
+                  for ending in (".hpp", ".cpp") if stem + ending in tree.files} - set(found)
+    return found[1:]
+
+
 def tests_assert(tree):
-    case = re.compile(r'^TEST_CASE(?:_\w+)?\(', re.M)
-    check = re.compile(r"\b(?:CHECK|REQUIRE|FAIL|WARN)\w*\s*\(|\b(?:check|expect|verify)\w*\s*[(<]"
-                       r"|\bSUBCASE\b")
     for name in tree.of("_test.cpp", under="tests/"):
-        text = strip(tree.text(name))
-        first = case.search(text)
-        if first and check.search(text, 0, first.start()):
-            continue  # its helpers check
-        for match in case.finditer(text):
-            end = case.search(text, match.end())
-            if not check.search(text, match.end(), end.start() if end else len(text)):
-                line = text.count("\n", 0, match.start()) + 1
-                yield f"{name}:{line}: a test without a check"
+        source = tree.text(name)
+        if not cases_without_assertion(source):
+            continue
+        for line in cases_without_assertion(source, map(tree.text, test_helpers_of(tree, name))):
+            yield f"{name}:{line}: a test case without an assertion"
 
 
 def settings_are_obeyed(tree):
@@ -408,10 +439,20 @@ def self_check(_):
     for text, bad in ASKS:
         if bool(BRACED_ASK.search(text)) != bad:
             yield f"tests/lint/lint.py: {text!r}: {'not ' if bad else ''}found"
+    for source, expected in CASES:
+        if (found := cases_without_assertion(source)) != expected:
+            yield f"tests/lint/lint.py: {source!r}: {found} instead of {expected}"
     for text, bad in RETURNS:
         if bool(RETURNED_AWAIT.search(text)) != bad:
             yield f"tests/lint/lint.py: {text!r}: {'not ' if bad else ''}found"
 
+
+CASES = [
+    ('void f() { CHECK(x); }\nTEST_CASE("a") { f(); }\nTEST_CASE("b") { g(); }\n', [3]),
+    ('void f() { REQUIRE_EQ(x, y); }\nvoid g() { f(); }\nTEST_CASE("a") { g(); }\n', []),
+    ('TEST_CASE("a") { SUBCASE("b") { WARN(x); } }\n', [1]),
+    ('void check_all() {}\nTEST_CASE("a") { check_all(); }\n', [2]),
+]
 
 RETURNS = [
     ("co_return sent() == all\n  || co_await rest();", True),
