@@ -20,6 +20,9 @@ SETTLE_S_MAX = 30
 INTERRUPTION_MS_MIN = 500
 # Paced load writes less, so the members compare their tables after fewer writes.
 PACED_COMPARE_EVERY = "25"
+# What the comparer logs when replicas differ. Its metrics would not survive a kill.
+DIVERGENCE_MESSAGES = ("its replica will be rebuilt", "the replicas differ and no")
+COMPARER = ROOT / "actors/runtime/raft/comparer.cpp"
 
 
 def p99(values):
@@ -167,6 +170,7 @@ class Stage:
         figures = {
             "operations": int(sums["operations"]), "unknown": int(sums["unknown"]),
             "violations": int(sums["violations"]), "undecided": int(sums["undecided"]),
+            # An upper bound: every lost write is a violation, but not the reverse.
             "acked_writes": acknowledged, "lost": int(sums["violations"]),
             "changes_told": told, **self._outage_figures(), **self.figures}
         if self.refusals_s:
@@ -225,9 +229,11 @@ class Stage:
         """Members compare their tables all the time, and say so if they differ."""
         if self.expects_differences:
             return
+        for message in DIVERGENCE_MESSAGES:
+            assert message in COMPARER.read_text(), f"{COMPARER.name} no longer logs {message!r}"
         for node, begin in self._logs_begin.items():
             wrong = [line for line in node.log_text()[begin:].splitlines()
-                     if " tables " in line and "majority" in line]
+                     if any(message in line for message in DIVERGENCE_MESSAGES)]
             assert not wrong, f"{node.name} found tables that differ: {wrong[0]}"
 
     def _wait_for_listeners(self, final):
