@@ -42,14 +42,14 @@ class Wanted:
     sequence  its id; a question of DNS is the sequence `dns:ID` with the one step 1
     places    separated by blanks; a path covers what is below it, `*` stands for one of its parts
               and `**` for any number; `body` covers all paths, and `**` alone the whole answer
-    instead   if given, a pattern that the beginning of what is answered there has to match
+    instead   a pattern that the beginning of what is answered there has to match
     """
 
     sequence: str
     steps: Sequence[int]
     places: str
     reason: str
-    instead: str = ""
+    instead: str
 
     def covers(self, difference: Difference) -> bool:
         got = difference.got if isinstance(difference.got, str) else json.dumps(difference.got)

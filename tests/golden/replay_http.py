@@ -255,6 +255,9 @@ class Differences:
     def unused(self, ids):
         return [s for s in self.steps if s[0] in ids and s not in self.used]
 
+    def unused_rules(self):
+        return [rule for index, rule in enumerate(self.rules) if index not in self.used]
+
 
 # -- comparing -------------------------------------------------------------------
 
@@ -412,6 +415,9 @@ def replay_all(options, port):
     for step in differences.unused(sequences):
         replay.failed += 1
         print(f"FAIL: difference {step} was never looked at")
+    for rule in [] if options.only else differences.unused_rules():
+        replay.failed += 1
+        print(f"FAIL: no step matches the rule for {rule['paths']}: {rule['reason']}")
     print(f"{replay.equal} equal, {replay.purpose} different on purpose")
     print(f"{replay.equal + replay.purpose} passed, "
           f"{replay.failed} failed, 0 skipped")

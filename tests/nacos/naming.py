@@ -86,6 +86,13 @@ def bad_input_changes_nothing() -> None:
             by.is_refused(cause, "PUT", "ops/switches", entry=entry, value=value)
         assert state() == before
 
+        # As in Nacos, any word but "true" means persistent. The golden replay cannot show this.
+        odd = AT | {"serviceName": "odd"}
+        by.does("POST", "/v1/ns/instance", **odd, ephemeral="maybe")
+        by.does("DELETE", "/v1/ns/instance", **odd)  # only an ephemeral instance would go
+        wait_until(lambda: [each["ephemeral"] for each in by.does(
+            "GET", "instance/list", serviceName="odd")] == [False], PATIENCE_S, "it is persistent")
+
 
 def overrides_outlive_the_instance_for_their_time() -> None:
     with server({"naming.clean.empty-service.expired-time": 0}) as node:
