@@ -8,6 +8,9 @@
 
 #include <prometheus/metric_family.h>
 
+#include "actors/api/jobs.hpp"
+#include "protocols/common/metric_list.hpp"
+
 namespace muster {
 
 namespace {
@@ -131,6 +134,29 @@ milliseconds leaderless_for(const runtime::partition_figures& of,
   return since == 0 ? milliseconds{0} : now - steady_time{milliseconds{since}};
 }
 
+std::vector<MetricFamily> job_metrics(const api::job_host& host) {
+  common::metric_list out;
+  for (const auto& job : host.status()) {
+    // Prometheus reserves the label `job`.
+    const common::metric_labels name{{"name", job.name}};
+    out.gauge("muster_job_active",
+              "1 if the background job runs on this node; 0 if it runs on the "
+              "leader and this node is a follower",
+              job.is_active ? 1 : 0, name);
+    out.counter("muster_job_rounds_total",
+                "Rounds that the background job has completed on this node",
+                static_cast<double>(job.rounds), name);
+    out.counter("muster_job_failures_total",
+                "Rounds of the background job that failed",
+                static_cast<double>(job.failures), name);
+    out.gauge("muster_job_last_success_timestamp_seconds",
+              "When a round of the background job last succeeded on this node; "
+              "0 if none has",
+              static_cast<double>(to_unix_ms(job.last_success)) / 1000, name);
+  }
+  return out.take();
+}
+
 class collector : public prometheus::Collectable {
 public:
   explicit collector(const runtime::node& node) : node_(node) {}
@@ -158,6 +184,8 @@ public:
     all.push_back(members());
     all.push_back(leaderless());
     all.push_back(serving());
+    for (auto& family : job_metrics(node_.job_host()))
+      all.push_back(std::move(family));
     return all;
   }
 

@@ -205,6 +205,9 @@ def directions_of(name):
     if folder == "protocols/":
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
+    if name.startswith("protocols/") and "protocols/common/" in allowed and (
+            folder != "protocols/common/"):
+        allowed += ("protocols/frontend/jobs/",)
     if not name.startswith("actors/core/"):  # spans read the clock
         allowed += ("actors/trace/",)
     return folder, (allowed, forbidden)

@@ -15,6 +15,7 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/common/metrics.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/net/greeting.hpp"
 
 namespace muster::apollo {
@@ -56,6 +57,8 @@ struct front_end_parts {
   std::shared_ptr<consul::http_parts> consul_http = {};
   /// What Apollo's door and the console share; null if that is off.
   std::shared_ptr<apollo::door> apollo = {};
+
+  frontend::job_context jobs() const { return {node, node.job_host(), pool}; }
 };
 
 /// A port with what answers there, or several that belong together. Used by

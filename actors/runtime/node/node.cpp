@@ -23,6 +23,7 @@
 #include "actors/runtime/client/spawn_connection.hpp"
 #include "actors/runtime/cluster/leave.hpp"
 #include "actors/runtime/cluster/membership.hpp"
+#include "actors/runtime/jobs/job_registry.hpp"
 #include "actors/runtime/node/row_relay.hpp"
 #include "actors/runtime/node/store_keeper.hpp"
 #include "actors/runtime/node/supervisor.hpp"
@@ -235,6 +236,7 @@ struct node::impl {
   mutable std::mutex serving_mutex;
   mutable std::condition_variable serving;
   node_context context;
+  job_registry jobs{handles, context.time};
   caf::actor_system_config config;
   caf::actor_system system;
   caf::actor peer_receiver;
@@ -274,7 +276,9 @@ result<void> node::start() {
               i.parts_up.fetch_and(~impl::partitions_up);
             }
           },
-      .distro_ready = [&i] { i.ready(impl::distro_up); }};
+      .distro_ready = [&i] { i.ready(impl::distro_up); },
+      .jobs = i.jobs,
+      .node = *this};
   i.context.members = i.first_members();
   if (parts.cluster) {
     close_broker_at_end(i.system);
@@ -359,6 +363,7 @@ void node::drain() {
 
 void node::stop() {
   auto& i = *impl_;
+  i.jobs.close();
   if (!i.supervisor)
     return;
   drain();
@@ -393,6 +398,9 @@ const clock& node::time() const {
 }
 const api::node_facts& node::facts() const {
   return impl_->options.facts;
+}
+api::job_host& node::job_host() const {
+  return impl_->jobs;
 }
 const node_figures& node::figures() const {
   return impl_->handles.figures;
@@ -575,6 +583,9 @@ std::vector<std::pair<std::string, caf::actor>> node::actors() const {
   add("partition_server", h.partition_server.load());
   for (const auto& p : h.proxies)
     add("partition_proxy", p.load());
+  add("job_supervisor", impl_->jobs.supervisor.load());
+  for (const auto& each : impl_->jobs.slots())
+    add("job", each->actor());
   add("log_writer", h.writer.load());
   for (const auto& w : h.workers)
     add("state_worker", w.load());

@@ -17,6 +17,10 @@
 #include "actors/runtime/node/housekeeper.hpp"
 #include "actors/runtime/node/supervisor.hpp"
 
+namespace muster::api {
+class job_host;
+} // namespace muster::api
+
 /// A whole node behind `api::node`: the actor system and everything in it.
 namespace muster::runtime {
 
@@ -133,6 +137,9 @@ public:
   std::shared_ptr<const void> listen_to_rows(
       table_id table,
       std::function<void(partition_id, const model::row_changed&)> tell);
+
+  /// Runs background jobs until the node stops.
+  api::job_host& job_host() const;
 
   const node_figures& figures() const;
 

@@ -16,6 +16,7 @@
 #include "actors/runtime/cluster/joiner.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/cluster/placement.hpp"
+#include "actors/runtime/jobs/job_actors.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
 #include "actors/runtime/naming/namespaces.hpp"
 #include "actors/runtime/node/supervisor_state.hpp"
@@ -103,6 +104,13 @@ void supervisor_state::add_worker(std::size_t index) {
   });
 }
 
+void supervisor_state::add_jobs() {
+  add("job_supervisor", parts_->jobs.supervisor, [this] {
+    return spawn_job_supervisor(parts_->node, parts_->context.owners,
+                                parts_->jobs);
+  });
+}
+
 void supervisor_state::add_proxies() {
   auto& h = parts_->handles;
   for (std::uint64_t p = 1; p <= parts_->partitions; ++p)
@@ -153,6 +161,7 @@ void supervisor_state::start(supervisor_parts parts) {
   add("balancer", h.balancer, [this, &h] {
     return spawn_balancer(self_->system(), {parts_->context, h});
   });
+  add_jobs();
   if (auto* shown = parts_->context.shown)
     add("instance_journal", shown->writer, [this, &h, shown] {
       return spawn_instance_journal(self_->system(), parts_->context, *shown,

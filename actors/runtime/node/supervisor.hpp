@@ -14,6 +14,8 @@
 /// Starts the node's own actors and starts them anew when they die.
 namespace muster::runtime {
 
+class job_registry;
+
 /// What the supervisor works with. References outlive it.
 struct supervisor_parts {
   node_context& context;
@@ -31,6 +33,8 @@ struct supervisor_parts {
   std::function<void(bool)> partitions_usable;
   /// Called by any thread, each time distro knows what its peers know.
   std::function<void()> distro_ready;
+  job_registry& jobs;
+  api::node& node;
 };
 
 /// To the supervisor: this stream's actor ends with the node.

@@ -8,6 +8,7 @@
 
 #include "actors/core/raft/members.hpp"
 #include "actors/runtime/base/exit_text.hpp"
+#include "actors/runtime/jobs/job_registry.hpp"
 #include "actors/runtime/node/supervisor_state.hpp"
 
 namespace muster::runtime {
@@ -70,6 +71,7 @@ bool supervisor_state::replica_ended(const caf::down_msg& m) {
   const partition_id p{static_cast<std::uint64_t>(found - replicas_.begin())};
   *found = nullptr;
   parts_->handles.replicas[p.value].store({});
+  parts_->jobs.set_leadership(p, 0);
   tell([&](replica_lifecycle& life, steady_time at) {
     life.ended(p, exit_text(m.reason), at);
   });
@@ -247,7 +249,11 @@ void supervisor_state::start_replica(partition_id p) {
        .time = parts_->context.time,
        .figures = h.figures.partitions[p.value],
        .times = parts_->cluster ? parts_->cluster->times : replica_times{},
-       .starter = caf::actor{self_}});
+       .starter = caf::actor{self_},
+       .on_leadership =
+           [&registry = parts_->jobs, p](std::uint64_t term) {
+             registry.set_leadership(p, term);
+           }});
   h.replicas[p.value].store(replica);
   replicas_[p.value] = caf::actor_cast<caf::actor>(replica);
   self_->monitor(replicas_[p.value]);

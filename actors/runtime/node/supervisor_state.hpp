@@ -77,6 +77,7 @@ private:
   template <class Handle, class Spawn>
   void add(const char* what, api::handle_cell<Handle>& cell, Spawn spawn);
   void add_cluster();
+  void add_jobs();
   void add_proxies();
   void add_worker(std::size_t index);
 

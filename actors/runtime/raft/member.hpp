@@ -13,6 +13,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/fenced_proposal.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/core/cluster/rebalance.hpp"
@@ -102,6 +103,7 @@ struct replica_ready {
 using member_actor = api::replica_actor::extend<
     caf::reacts_to<raft_tick>, caf::reacts_to<raft_in>,
     caf::replies_to<propose_here>::with<model::outcome>,
+    caf::replies_to<api::propose_in_term>::with<model::outcome>,
     caf::replies_to<read_here>::with<log_index>,
     caf::replies_to<get_group>::with<group_status>,
     caf::replies_to<change_group>::with<api::done>,
@@ -159,6 +161,9 @@ struct replica_parts {
   std::size_t proposal_bytes_max = 256U << 20;
   /// Told once with `replica_ready`.
   caf::actor starter;
+  /// Called with the term once this replica leads and has applied all entries
+  /// of earlier terms, and with 0 when it steps down. Must not block.
+  std::function<void(std::uint64_t)> on_leadership;
 };
 
 member_actor spawn_replica(caf::actor_system& system, replica_parts parts);

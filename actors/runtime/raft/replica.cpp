@@ -114,6 +114,7 @@ void replica_state::loaded(const raft::stored_group& stored,
 }
 
 void replica_state::on_tick() {
+  report_leadership();
   if (parts_->was_removed != nullptr && *parts_->was_removed)
     core_->trust_sole_voter();
   if (given_up_) {
@@ -199,7 +200,21 @@ caf::result<model::outcome> replica_state::propose(const propose_here& m) {
 }
 
 caf::result<model::outcome>
-replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other) {
+replica_state::propose(const api::propose_in_term& m) {
+  if (const auto fine = check(*m.command); !fine)
+    return api::to_caf(fine.error());
+  if (m.term == 0 || m.term != reported_term_)
+    return api::to_caf({errc::unavailable, "the partition's leader changed"});
+  if (spdlog::should_log(spdlog::level::debug))
+    spdlog::debug("write requested on this node: {}",
+                  model::describe(*m.command));
+  // Like a write from another member, it is never passed on.
+  return take(m.command, true, m.term);
+}
+
+caf::result<model::outcome>
+replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other,
+                    std::uint64_t only_in_term) {
   if (!leads())
     return api::to_caf({errc::unavailable, "the partition has no leader yet"});
   trace::span traced(trace::context_of(*command), "raft commit",
@@ -216,7 +231,7 @@ replica_state::take(std::shared_ptr<const pb::Command> command, bool by_other) {
     self_->send(self_, flush_proposals{});
   bytes_in_progress_ += payload->size();
   collected_.push_back({std::move(command), std::move(payload), reply{self_},
-                        by_other, std::move(traced)});
+                        by_other, std::move(traced), only_in_term});
   return caf::delegated<model::outcome>{};
 }
 
@@ -233,8 +248,12 @@ void replica_state::flush() {
   }
   for (auto& c : std::exchange(collected_, {})) {
     const auto bytes = c.payload->size();
-    const auto position = leads() ? core_->propose(std::move(c.payload))
-                                  : fail(errc::unavailable, "not the leader");
+    const bool may_append =
+        leads()
+        && (c.only_in_term == 0 || c.only_in_term == core_->term().value);
+    const auto position = may_append
+                              ? core_->propose(std::move(c.payload))
+                              : fail(errc::unavailable, "not the leader");
     if (!position) {
       bytes_in_progress_ -= bytes;
       c.traced.fail(position.error().code);
@@ -264,7 +283,9 @@ void replica_state::on_written(const log_written& m) {
 
 void replica_state::on_applied(const applied_upto& m) {
   applied_ = std::max(applied_, m.position.index);
+  applied_term_ = std::max(applied_term_, m.position.term);
   note_figures();
+  report_leadership();
   answer_reads();
   forwarder_->answer_late();
   // The no-op of the own term is applied: nothing older is left to catch up.
@@ -353,8 +374,16 @@ void replica_state::carry_out(raft::output out) {
     answer_reads();
 }
 
+void replica_state::report_leadership() {
+  const std::uint64_t term =
+      leads() && applied_term_ == core_->term() ? applied_term_.value : 0;
+  if (std::exchange(reported_term_, term) != term)
+    parts_->on_leadership(term);
+}
+
 /// Role or leader changed.
 void replica_state::lead_or_follow() {
+  report_leadership();
   if (spdlog::should_log(spdlog::level::debug))
     spdlog::debug("partition {}, term {}: {}", parts_->partition.value,
                   core_->term().value,
@@ -441,6 +470,7 @@ replica_impl::behavior_type replica(replica_ptr self,
       [&s](raft_tick) { s.on_tick(); },
       [&s](const raft_in& m) { s.on_messages(m); },
       [&s](const propose_here& m) { return s.propose(m); },
+      [&s](const api::propose_in_term& m) { return s.propose(m); },
       [&s](const read_here& m) { return s.read(m); },
       [&s](const log_written& m) { s.on_written(m); },
       [&s](const applied_upto& m) { s.on_applied(m); },

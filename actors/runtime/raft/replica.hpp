@@ -42,6 +42,7 @@ public:
   // replica.cpp: the leader's side.
   caf::result<model::outcome> propose(const api::propose& m);
   caf::result<model::outcome> propose(const propose_here& m);
+  caf::result<model::outcome> propose(const api::propose_in_term& m);
   caf::result<log_index> read(const api::read_barrier& m);
   caf::result<log_index> read(const read_here& m);
   caf::result<log_index> begin_read(bool by_other);
@@ -77,6 +78,7 @@ private:
     /// Another member passed it on, and does so again if need be.
     bool passed = false;
     trace::span traced = {};
+    std::uint64_t only_in_term = 0; ///< 0: in any
   };
   struct waiting_read {
     std::uint64_t context;
@@ -99,6 +101,7 @@ private:
   void announce();
   void note_figures();
   void lead_or_follow();
+  void report_leadership();
   void hand_over_to_any();
   bool leads() const {
     return has_input() && core_->current_role() == raft::role::leader;
@@ -113,7 +116,8 @@ private:
   /// Whether it may be written: it makes sense, and all members apply it.
   result<void> check(const pb::Command& command) const;
   caf::result<model::outcome> take(std::shared_ptr<const pb::Command> command,
-                                   bool by_other);
+                                   bool by_other,
+                                   std::uint64_t only_in_term = 0);
 
   // replica_snapshots.cpp
   void send_to(node_id follower);
@@ -137,6 +141,8 @@ private:
   std::vector<waiting_read> reads_;
   std::uint64_t read_context_ = 0;
   log_index applied_;
+  term_id applied_term_;
+  std::uint64_t reported_term_ = 0;
   bool announced_ = false;
   bool announcing_ = false;
 

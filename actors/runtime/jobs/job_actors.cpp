@@ -1,0 +1,198 @@
+#include "actors/runtime/jobs/job_actors.hpp"
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+#include <vector>
+
+#include <caf/actor_system.hpp>
+#include <caf/atom.hpp>
+#include <caf/event_based_actor.hpp>
+#include <spdlog/spdlog.h>
+
+#include "actors/core/base/backoff.hpp"
+#include "actors/runtime/base/exit_text.hpp"
+#include "actors/runtime/node/row_relay.hpp"
+
+namespace muster::runtime {
+
+namespace {
+
+/// The node's state has no event. It is checked this often, but only while it
+/// holds back a round that is due.
+constexpr milliseconds job_state_poll_interval{25};
+
+struct job_dependencies {
+  api::node& node;
+  event_directory& subscribers;
+};
+
+/// Feeds the events of a job's slot into its schedule, and launches the rounds.
+class job_actor final : public caf::event_based_actor {
+public:
+  job_actor(caf::actor_config& config, job_dependencies with,
+            std::shared_ptr<job_slot> slot, std::uint64_t generation,
+            caf::actor_addr parent)
+      : caf::event_based_actor(config), with_(with), slot_(std::move(slot)),
+        generation_(generation), parent_(std::move(parent)) {}
+
+  caf::behavior make_behavior() override {
+    set_down_handler([this](const caf::down_msg&) { quit(); });
+    if (const auto parent = caf::actor_cast<caf::actor>(parent_))
+      monitor(parent);
+    else
+      quit();
+    // Subscribing before the first round leaves no gap.
+    for (const auto table : slot_->spec().tables)
+      subscriptions_.push_back(
+          relay_rows(with_.node, with_.subscribers, table,
+                     [slot = slot_](partition_id, const model::row_changed&) {
+                       slot->rows_changed();
+                     }));
+    return {[this](caf::update_atom) { advance(); },
+            [this](caf::tick_atom) {
+              if (timer_ && *timer_ <= with_.node.time().steady())
+                timer_.reset();
+              advance();
+            }};
+  }
+
+  void on_exit() override { subscriptions_.clear(); }
+
+private:
+  void advance() {
+    auto events = slot_->take_events(generation_);
+    if (events.must_quit)
+      quit();
+    if (!events.is_started)
+      return;
+    const auto now = with_.node.time().steady();
+    if (!schedule_)
+      schedule_.emplace(slot_->spec().scope, slot_->spec().timing,
+                        events.has_round);
+    schedule_->set_term(events.term);
+    if (events.result)
+      schedule_->finish(*events.result, now);
+    if (events.is_woken)
+      schedule_->wake();
+    if (events.rows_changed)
+      schedule_->rows_changed();
+    const auto due = schedule_->next_round();
+    if (!due)
+      return;
+    if (*due > now)
+      set_timer(*due, now);
+    else if (!node_state_allows_round())
+      set_timer(now + job_state_poll_interval, now);
+    else
+      slot_->launch(generation_, schedule_->begin(), std::move(events.stop));
+  }
+
+  bool node_state_allows_round() const {
+    switch (slot_->spec().state) {
+    case api::runs_while::serving:
+      return with_.node.state() == api::node_state::serving;
+    case api::runs_while::open:
+      return !api::is_closed(with_.node);
+    case api::runs_while::running:
+      break;
+    }
+    return true;
+  }
+
+  void set_timer(steady_time at, steady_time now) {
+    if (timer_ && *timer_ <= at)
+      return;
+    timer_ = at;
+    delayed_send(this, at - now, caf::tick_atom::value);
+  }
+
+  const job_dependencies with_;
+  const std::shared_ptr<job_slot> slot_;
+  const std::uint64_t generation_;
+  const caf::actor_addr parent_;
+  std::vector<std::shared_ptr<const void>> subscriptions_;
+  std::optional<jobs::schedule> schedule_;
+  std::optional<steady_time> timer_; ///< the earliest tick that is pending
+};
+
+class job_supervisor final : public caf::event_based_actor {
+public:
+  job_supervisor(caf::actor_config& config, job_dependencies with,
+                 job_registry* registry)
+      : caf::event_based_actor(config), with_(with), registry_(registry) {}
+
+  caf::behavior make_behavior() override {
+    set_down_handler([this](const caf::down_msg& m) { on_child_down(m); });
+    // A job that is added from now on notifies this actor. Without this, one
+    // could slip in before the node's supervisor has stored the handle.
+    registry_->supervisor.store(caf::actor{this});
+    start_children();
+    return {[this](caf::update_atom) { start_children(); }};
+  }
+
+  void on_exit() override {
+    registry_->supervisor.store({});
+    children_.clear();
+  }
+
+private:
+  struct child {
+    caf::actor running;
+    backoff delay;
+    steady_time not_before{};
+  };
+
+  void start_children() {
+    const auto now = with_.node.time().steady();
+    std::erase_if(children_,
+                  [](const auto& each) { return each.first->is_stopped(); });
+    for (const auto& slot : registry_->slots()) {
+      auto& c = children_[slot];
+      if (c.running || now < c.not_before)
+        continue;
+      c.running = system().spawn<job_actor>(with_, slot,
+                                            slot->next_generation(), address());
+      c.delay.started(now);
+      monitor(c.running);
+      slot->set_actor(c.running);
+    }
+  }
+
+  void on_child_down(const caf::down_msg& m) {
+    const auto found = std::ranges::find_if(children_, [&](const auto& each) {
+      return each.second.running && each.second.running.address() == m.source;
+    });
+    if (found == children_.end())
+      return;
+    auto& [slot, c] = *found;
+    if (slot->is_stopped()) {
+      children_.erase(found);
+      return;
+    }
+    const auto now = with_.node.time().steady();
+    const auto wait = c.delay.died(now);
+    c.running = nullptr;
+    c.not_before = now + wait;
+    spdlog::error("job {} stopped ({}); restarting it in {} ms",
+                  slot->spec().name, exit_text(m.reason), wait.count());
+    delayed_send(this, wait, caf::update_atom::value);
+  }
+
+  const job_dependencies with_;
+  job_registry* const registry_;
+  std::map<std::shared_ptr<job_slot>, child> children_;
+};
+
+} // namespace
+
+caf::actor spawn_job_supervisor(api::node& node, event_directory& subscribers,
+                                job_registry& registry) {
+  return node.system().spawn<job_supervisor>(
+      job_dependencies{node, subscribers}, &registry);
+}
+
+} // namespace muster::runtime

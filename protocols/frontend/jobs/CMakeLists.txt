@@ -1,0 +1,1 @@
+muster_library(muster_frontend_jobs DEPS muster_protocols_common PCH net)
