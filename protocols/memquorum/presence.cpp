@@ -1,8 +1,10 @@
 #include "protocols/memquorum/presence.hpp"
 
+#include <future>
 #include <utility>
 
 #include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/memquorum/engines.hpp"
 
 namespace muster::memquorum {
@@ -14,7 +16,7 @@ constexpr milliseconds beat_every{1'000};
 constexpr milliseconds write_timeout{1'000};
 constexpr milliseconds hand_over_every{100};
 constexpr std::size_t hand_over_rounds = 10;
-constexpr milliseconds leave_patience{4'000};
+constexpr milliseconds leave_timeout{4'000};
 
 std::string joined(const std::vector<std::uint32_t>& shards) {
   std::string out;
@@ -45,15 +47,57 @@ naming::instance_ptr dead_engine(const api::node& node) {
   return nullptr;
 }
 
-class engine_life {
+api::request_meta presence_meta(const api::node& node) {
+  return {{}, node.time().steady() + write_timeout};
+}
+
+service_key engines_key() {
+  return {std::string(engines_service.space),
+          std::string(engines_service.group),
+          std::string(engines_service.name)};
+}
+
+awaitable<bool> deregister_engine(api::node& node, std::string ip,
+                                  std::uint16_t port) {
+  const auto meta = presence_meta(node);
+  const common::asker by{node, meta};
+  const auto service = engines_key();
+  const common::instance_at where{ip, port};
+  auto client = client_at(ip, port);
+  const auto done =
+      co_await common::remove_instance(by, service, std::move(client), where);
+  co_return done.has_value();
+}
+
+/// An instance that was in its own node's care would stay for half a minute.
+awaitable<bool> remove_dead_engine(frontend::job_round& round) {
+  const auto dead = dead_engine(round.node());
+  if (!dead)
+    co_return true;
+  co_return co_await deregister_engine(round.node(), dead->ip, dead->port);
+}
+
+/// Members and shards have no events. An engine that misses heartbeats expires,
+/// so retries do not back off.
+api::job_spec presence_spec(const char* name, jobs::scope scope) {
+  return {.name = name,
+          .scope = scope,
+          .timing = {.interval = check_interval,
+                     .retry_min = check_interval,
+                     .retry_max = check_interval},
+          .state = api::runs_while::open};
+}
+
+} // namespace
+
+class engine_registration {
 public:
-  engine_life(api::node& node, presence_settings chosen)
+  engine_registration(api::node& node, presence_settings chosen)
       : node_(node), chosen_(std::move(chosen)), started_(now_text()),
         client_(client_at(node.facts().advertised_ip, chosen_.grpc_port)) {}
 
-  /// What fails is done at the next look.
-  awaitable<void> look() {
-    const auto meta = soon();
+  awaitable<bool> refresh() {
+    const auto meta = presence_meta(node_);
     const common::asker by{node_, meta};
     auto now = as_it_is();
     if (now != told_) {
@@ -62,37 +106,32 @@ public:
       const auto done = co_await common::register_instance(
           by, service_, client_, std::move(dated));
       told_ = done ? std::move(now) : naming::instance{};
-    } else if (node_.time().steady() >= beat_at_) {
+      co_return done.has_value();
+    }
+    if (node_.time().steady() >= beat_at_) {
       beat_at_ = node_.time().steady() + beat_every;
       const auto beat =
           co_await common::beat_instance(by, service_, client_, std::nullopt);
       if (beat && !beat->known)
         told_ = {};
+      co_return beat.has_value();
     }
+    co_return true;
   }
 
-  /// An instance that was in its own node's care would stay for half a minute.
-  awaitable<void> remove_dead() {
-    const bool leads = role_of(node_, node_.members()->self) == "LEADER";
-    const auto dead = leads ? dead_engine(node_) : nullptr;
-    if (!dead)
-      co_return;
-    const auto meta = soon();
-    const common::asker by{node_, meta};
-    const common::instance_at where{dead->ip, dead->port};
-    auto client = client_at(dead->ip, dead->port);
-    co_await common::remove_instance(by, service_, std::move(client), where);
+  static awaitable<void> leave(std::shared_ptr<engine_registration> self,
+                               std::shared_ptr<std::promise<void>> left) {
+    auto& node = self->node_;
+    // If this fails, the instance expires.
+    co_await deregister_engine(node, node.facts().advertised_ip,
+                               self->chosen_.grpc_port);
+    const auto pause = common::actor_bridge::here().open_inbox();
+    for (std::size_t n = 0; n < hand_over_rounds && self->hand_over(n); ++n)
+      co_await pause->wait(node.time().steady() + hand_over_every);
+    left->set_value();
   }
 
-  /// If this fails, the instance runs out.
-  awaitable<void> withdraw() {
-    const auto meta = soon();
-    const common::asker by{node_, meta};
-    const common::instance_at where{node_.facts().advertised_ip,
-                                    chosen_.grpc_port};
-    co_await common::remove_instance(by, service_, client_, where);
-  }
-
+private:
   /// False: it leads nothing that another could take.
   bool hand_over(std::size_t round) const {
     bool asked = false;
@@ -107,11 +146,6 @@ public:
       asked = true;
     }
     return asked;
-  }
-
-private:
-  api::request_meta soon() const {
-    return {{}, node_.time().steady() + write_timeout};
   }
 
   std::string now_text() const {
@@ -144,50 +178,34 @@ private:
   const presence_settings chosen_;
   const std::string started_;
   const std::string client_;
-  const service_key service_{std::string(engines_service.space),
-                             std::string(engines_service.group),
-                             std::string(engines_service.name)};
+  const service_key service_ = engines_key();
   naming::instance told_;
   steady_time beat_at_{};
 };
 
-awaitable<void> live(api::node& node, presence_settings chosen,
-                     std::shared_ptr<const std::atomic<bool>> leaves,
-                     std::shared_ptr<std::promise<void>> left) {
-  engine_life life(node, std::move(chosen));
-  const auto pause = common::actor_bridge::here().open_inbox();
-  while (!*leaves) {
-    if (!api::is_closed(node)) {
-      co_await life.look();
-      co_await life.remove_dead();
-    }
-    co_await pause->wait(node.time().steady() + check_interval);
-  }
-  co_await life.withdraw();
-  for (std::size_t n = 0; n < hand_over_rounds && life.hand_over(n); ++n)
-    co_await pause->wait(node.time().steady() + hand_over_every);
-  left->set_value();
-}
-
-} // namespace
-
-presence::presence(api::node& node, common::io_pool& pool,
-                   presence_settings chosen)
-    : leaves_(std::make_shared<std::atomic<bool>>(false)) {
-  auto left = std::make_shared<std::promise<void>>();
-  left_ = left->get_future();
-  pool.spawn([&node, chosen = std::move(chosen), leaves = leaves_, left] {
-    return live(node, chosen, leaves, left);
-  });
-}
-
-presence::~presence() {
-  *leaves_ = true;
+presence::presence(frontend::job_context context, presence_settings chosen)
+    : pool_(context.pool), registration_(std::make_shared<engine_registration>(
+                               context.node, std::move(chosen))),
+      heartbeat_(context,
+                 presence_spec("memquorum-presence", jobs::scope::every_node)),
+      cleanup_(context,
+               presence_spec("memquorum-dead-engines", jobs::scope::leader)) {
+  heartbeat_.start(
+      [own = registration_](frontend::job_round&) { return own->refresh(); });
+  cleanup_.start(&remove_dead_engine);
 }
 
 void presence::leave() {
-  *leaves_ = true;
-  left_.wait_for(leave_patience);
+  const auto deadline = std::chrono::steady_clock::now() + leave_timeout;
+  cleanup_.stop();
+  // A round in progress could register the engine again.
+  heartbeat_.stop_within(2 * write_timeout);
+  const auto left = std::make_shared<std::promise<void>>();
+  const auto has_left = left->get_future();
+  pool_.spawn([own = registration_, left] {
+    return engine_registration::leave(own, left);
+  });
+  has_left.wait_until(deadline);
 }
 
 } // namespace muster::memquorum

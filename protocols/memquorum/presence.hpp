@@ -1,14 +1,11 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
-#include <future>
 #include <memory>
 #include <string>
 
-#include "actors/api/node.hpp"
-#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::memquorum {
 
@@ -19,22 +16,23 @@ struct presence_settings {
   std::function<void(partition_id, node_id)> hand_over;
 };
 
-/// Keeps this node registered as an engine, with its role and its shards.
-/// Used by main's thread.
+class engine_registration;
+
+/// Keeps this node registered as an engine, with its role and its shards. The
+/// leader also deregisters the engines of members that are down. Owned by the
+/// front end, and used by the main thread.
 class presence {
 public:
-  presence(api::node& node, common::io_pool& pool, presence_settings chosen);
-  presence(const presence&) = delete;
-  presence& operator=(const presence&) = delete;
-  ~presence();
+  presence(frontend::job_context context, presence_settings chosen);
 
-  /// Takes the node out of the registry and gives away the groups that it
-  /// leads. Blocks, for seconds at most; the pool must still run.
+  /// Deregisters the node and transfers the leaderships that it holds. Blocks
+  /// for a few seconds at most; the pool must still run.
   void leave();
 
 private:
-  std::shared_ptr<std::atomic<bool>> leaves_;
-  std::future<void> left_;
+  common::io_pool& pool_;
+  const std::shared_ptr<engine_registration> registration_;
+  frontend::job heartbeat_, cleanup_;
 };
 
 } // namespace muster::memquorum

@@ -96,7 +96,7 @@ public:
     if (named.empty())
       named = node.facts().advertised_ip + "-" + std::to_string(port);
     presence_.emplace(
-        node, parts_.pool,
+        parts_.jobs(),
         memquorum::presence_settings{std::move(named), port,
                                      [&node](partition_id group, node_id heir) {
                                        hand_over(node, group, heir);
@@ -135,7 +135,7 @@ private:
     auto input = memquorum::kafka::start_input(
         {s.memquorum.kafka_servers, s.memquorum.kafka_topic,
          s.memquorum.kafka_group, s.memquorum.kafka_properties_file},
-        parts_.node, parts_.pool, *parts_.metrics);
+        parts_.jobs(), *parts_.metrics);
     if (!input)
       return std::unexpected(std::move(input.error()));
     kafka_ = std::move(*input);

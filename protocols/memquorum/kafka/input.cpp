@@ -5,12 +5,11 @@
 #include <condition_variable>
 #include <fstream>
 #include <functional>
-#include <future>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <sstream>
-#include <thread>
+#include <stop_token>
 #include <utility>
 
 #include <spdlog/spdlog.h>
@@ -32,6 +31,7 @@ constexpr milliseconds try_again_after{200};
 constexpr milliseconds patience{15'000};
 constexpr milliseconds commit_every{1'000};
 constexpr milliseconds level_every{5'000};
+constexpr milliseconds rejoin_after{1'000};
 constexpr milliseconds stop_within{2'000};
 
 /// What the thread shares with those who watch and stop it.
@@ -39,7 +39,6 @@ struct shared_state {
   const std::shared_ptr<complaints> told = std::make_shared<complaints>();
   std::atomic<std::uint64_t> read{0}, applied{0}, refused{0}, beginnings{0};
   std::atomic<std::uint64_t> partitions{0}, lag{0};
-  std::promise<void> has_ended;
 };
 
 /// Answers that io threads put, and the input's thread waits for.
@@ -337,55 +336,43 @@ private:
   steady_time commit_at_{}, level_at_{};
 };
 
-/// Joins the group whenever this node reaches all shards.
-void read_topic(const shard_access& shards, shared_state& shared,
+/// One round of the job: joins the group if this node reaches all shards, and
+/// reads until something fails or the job stops.
+bool read_topic(const shard_access& shards, shared_state& shared,
                 const properties& given, const std::string& topic,
-                std::unique_ptr<prober> looks) {
-  std::unique_ptr<consumer> member;
-  for (auto wait = poll_for; shards.pause(wait);) {
-    member.reset();
-    // The node may be gone, if that took long.
-    if (shards.stop.stop_requested())
-      return;
-    if (shards.node.state() != api::node_state::serving
-        && shards.node.state() != api::node_state::draining)
-      continue;
-    if (!shards.positions(topic))
-      continue;
-    auto joined = consumer::join(given, topic, shared.told);
-    if (joined)
-      member = std::move(*joined);
-    const auto ended =
-        joined ? membership(shards, shared, topic, *member, *looks).run()
-               : std::unexpected(joined.error());
-    if (!ended && !shards.stop.stop_requested())
-      shared.told->add("leaving and rejoining the consumer group: "
-                       + ended.error().message);
-    wait = milliseconds{1'000};
-  }
+                prober& looks) {
+  if (!shards.positions(topic))
+    return false;
+  const auto joined = consumer::join(given, topic, shared.told);
+  const auto ended =
+      joined ? membership(shards, shared, topic, **joined, looks).run()
+             : std::unexpected(joined.error());
+  if (!ended && !shards.stop.stop_requested())
+    shared.told->add("leaving and rejoining the consumer group: "
+                     + ended.error().message);
+  return ended.has_value();
 }
 
-/// When it closes, librdkafka may wait for a name server or a broker beyond any
-/// bound. Then the thread is left to the end of the process.
-class running_input {
-public:
-  running_input(std::shared_ptr<shared_state> shared, std::jthread thread)
-      : shared_(std::move(shared)), thread_(std::move(thread)) {}
+/// When it closes, librdkafka may wait for a name server or a broker without
+/// any limit. Then the thread is left to the end of the process.
+struct running_input {
+  running_input(frontend::job_context context,
+                std::shared_ptr<shared_state> state)
+      : shared(std::move(state)),
+        job(context, {.name = "memquorum-kafka-input",
+                      .timing = {.retry_min = rejoin_after,
+                                 .retry_max = rejoin_after}}) {}
   running_input(const running_input&) = delete;
   running_input& operator=(const running_input&) = delete;
 
   ~running_input() {
-    thread_.request_stop();
-    if (shared_->has_ended.get_future().wait_for(stop_within)
-        != std::future_status::ready)
-      thread_.detach();
+    job.stop_within(stop_within);
     // An abandoned consumer may outlive the log, even if the thread has ended.
-    shared_->told->silence();
+    shared->told->silence();
   }
 
-private:
-  std::shared_ptr<shared_state> shared_;
-  std::jthread thread_;
+  std::shared_ptr<shared_state> shared;
+  frontend::job job;
 };
 
 result<properties> properties_of(const input_settings& wanted) {
@@ -448,8 +435,8 @@ void show(const std::shared_ptr<shared_state>& shared,
 } // namespace
 
 result<std::shared_ptr<const void>>
-start_input(const input_settings& wanted, api::node& node,
-            common::io_pool& pool, common::metrics_registry& metrics) {
+start_input(const input_settings& wanted, frontend::job_context context,
+            common::metrics_registry& metrics) {
   auto given = properties_of(wanted);
   if (!given)
     return std::unexpected(given.error());
@@ -461,16 +448,15 @@ start_input(const input_settings& wanted, api::node& node,
   warn_about_limitations(*given);
   auto shared = std::make_shared<shared_state>();
   show(shared, metrics);
-  std::jthread thread(
-      [&node, &pool, count = shard_count(node), shared, topic = wanted.topic,
-       all = std::move(*given),
-       first = std::move(*looks)](const std::stop_token& stop) mutable {
-        read_topic({node, pool, count, stop}, *shared, all, topic,
-                   std::move(first));
-        shared->has_ended.set_value();
-      });
-  return std::make_shared<const running_input>(std::move(shared),
-                                               std::move(thread));
+  auto out = std::make_shared<running_input>(context, shared);
+  out->job.start_blocking([context, count = shard_count(context.node), shared,
+                           topic = wanted.topic, all = std::move(*given),
+                           probe = std::shared_ptr<prober>(std::move(*looks))](
+                              frontend::job_round& round) {
+    return read_topic({context.node, context.pool, count, round.stop_token()},
+                      *shared, all, topic, *probe);
+  });
+  return out;
 }
 
 } // namespace muster::memquorum::kafka

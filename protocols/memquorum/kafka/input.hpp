@@ -4,13 +4,9 @@
 #include <string>
 
 #include "actors/core/base/result.hpp"
-
-namespace muster::api {
-class node;
-} // namespace muster::api
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::common {
-class io_pool;
 class metrics_registry;
 } // namespace muster::common
 
@@ -25,7 +21,7 @@ struct input_settings {
 /// is dropped; that takes 2 s at most and is to be done before the pool stops.
 /// An error is one of the settings: brokers that do not answer are waited for.
 result<std::shared_ptr<const void>>
-start_input(const input_settings& wanted, api::node& node,
-            common::io_pool& pool, common::metrics_registry& metrics);
+start_input(const input_settings& wanted, frontend::job_context context,
+            common::metrics_registry& metrics);
 
 } // namespace muster::memquorum::kafka
