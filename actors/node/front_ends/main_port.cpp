@@ -15,13 +15,13 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/node_metrics.hpp"
 #include "actors/node/security/strict_routes.hpp"
-#include "protocols/common/calls/lock_calls.hpp"
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/console/routes.hpp"
 #include "protocols/console/session.hpp"
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/http/server.hpp"
 #include "protocols/muster/health.hpp"
+#include "protocols/muster/lock_jobs.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/muster/status.hpp"
 #include "protocols/nacos/clients/survey.hpp"
@@ -120,7 +120,7 @@ public:
     if (!pushes)
       return std::unexpected(pushes.error());
     pushes_ = std::move(*pushes);
-    locks_ = common::keep_locks(parts_.node, parts_.pool, *parts_.metrics);
+    locks_ = admin::start_lock_jobs(parts_.jobs(), *parts_.metrics);
     parts_.metrics->add(pushes_->metrics());
     const auto switches = std::make_shared<nacos::naming_switches>();
     auto checks = nacos::check_runner::start(

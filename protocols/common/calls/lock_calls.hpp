@@ -10,8 +10,9 @@
 /// Locks, for all doors that offer them. Coroutines are as in node_calls.hpp.
 namespace muster::common {
 
-class io_pool;
 class metrics_registry;
+
+inline constexpr partition_id lock_partition{0};
 
 struct lock_outcome {
   bool is_done = false;
@@ -25,10 +26,7 @@ awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change);
 /// As this node has them applied.
 awaitable<result<pb::Locks>> read_locks(asker by, pb::LocksRead what);
 
-/// Ends the locks whose time is over while this node leads partition 0, and
-/// enters the metrics of locks. Runs until what it returns is dropped, which
-/// is to be done before the pool stops.
-std::shared_ptr<const void> keep_locks(api::node& node, io_pool& pool,
-                                       metrics_registry& metrics);
+/// Registers the counters of `change_lock`.
+void add_lock_metrics(metrics_registry& metrics);
 
 } // namespace muster::common

@@ -28,7 +28,7 @@ std::string state_of(std::string_view /*key*/, const LockRecord& row) {
 using locks_by_version = lookup_index<table_id{121}, version_of>;
 using locks_by_state = counting_index<table_id{122}, state_of>;
 using lock_table =
-    table<table_id{120}, LockRecord, locks_by_version, locks_by_state>;
+    table<lock_domain::locks, LockRecord, locks_by_version, locks_by_state>;
 
 std::uint64_t count_held(const state_reader& state) {
   const auto count = state.get(locks_by_state::id, "held");

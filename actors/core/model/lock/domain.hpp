@@ -21,7 +21,8 @@ struct lock_domain {
   /// Of a query's answer, and of a sweep.
   static constexpr std::uint32_t rows_max = 1'000;
 
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr table_id locks{120};
+  static constexpr std::array told_tables{locks};
   using commands = packed_command<number, pb::LockChange>;
   using queries = packed_query<number, pb::LocksRead, pb::Locks>;
 

@@ -67,6 +67,9 @@ public:
 
   void swept() { sweep_.Clear(); }
 
+  /// Nothing becomes due until `hear` gets new rows.
+  bool is_idle() const { return timers_.empty() && size() == 0; }
+
 private:
   struct timer {
     std::uint64_t version = 0;
