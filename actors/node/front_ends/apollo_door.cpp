@@ -88,11 +88,11 @@ public:
         !started)
       return started;
     auto chores =
-        apollo::start_keeper(parts_.node, parts_.pool, row_news_of(parts_.node),
-                             *door_, s.apollo.mirror_namespace);
+        apollo::start_keeper(parts_.jobs(), *door_, s.apollo.mirror_namespace);
     if (!chores)
       return std::unexpected(chores.error());
     door_->chores = std::move(*chores);
+    clients_.start_job(parts_.jobs(), *door_);
     apollo::add_client_metrics(*parts_.metrics, *door_);
     add_client_routes(products, door_, !s.conflux.enabled);
     add_products(products, door_);

@@ -14,7 +14,6 @@ namespace muster::apollo {
 
 namespace {
 
-constexpr milliseconds start_every{100};
 constexpr milliseconds write_every{1'000};
 constexpr milliseconds poll_interval{60'000};
 
@@ -71,7 +70,7 @@ awaitable<bool> has_old_visits(api::node& node) {
              < to_unix_ms(node.time().wall());
 }
 
-awaitable<void> write_visits(api::node& node, visit_log& visits) {
+awaitable<bool> write_visits(api::node& node, visit_log& visits) {
   cl::Change what;
   *what.mutable_visits() = visits.take();
   const auto done = co_await write(node, what);
@@ -79,33 +78,35 @@ awaitable<void> write_visits(api::node& node, visit_log& visits) {
     visits.dropped += done->dropped();
   else
     visits.give_back(what.visits());
+  co_return done.has_value();
 }
 
-awaitable<void> do_chores(api::node& node, std::string address,
-                          std::shared_ptr<visit_log> visits,
-                          std::shared_ptr<const std::atomic<bool>> stops) {
-  const auto pause = common::actor_bridge::here().open_inbox();
-  steady_time look_at{};
-  while (!*stops) {
-    if (api::is_closed(node)) {
-      co_await pause->wait(node.time().steady() + start_every);
-      continue;
-    }
+/// Stores this node's address, and the clients that have read from it.
+class instance_writer {
+public:
+  instance_writer(std::string address, std::shared_ptr<visit_log> visits)
+      : address_(std::move(address)), visits_(std::move(visits)) {}
+
+  awaitable<bool> run(api::node& node) {
+    bool is_shown = true;
     bool has_old = false;
-    if (node.time().steady() >= look_at) {
-      const bool is_shown = co_await show_door(node, address);
+    if (node.time().steady() >= check_at_) {
+      is_shown = co_await show_door(node, address_);
       has_old = co_await has_old_visits(node);
       if (is_shown && !has_old)
-        look_at = node.time().steady() + poll_interval;
+        check_at_ = node.time().steady() + poll_interval;
     }
-    if (has_old || visits->waiting() > 0)
-      co_await write_visits(node, *visits);
-    // In short waits, so that a stop is not held up.
-    const auto until = node.time().steady() + write_every;
-    while (!*stops && node.time().steady() < until)
-      co_await pause->wait(node.time().steady() + write_every / 4);
+    bool is_written = true;
+    if (has_old || visits_->waiting() > 0)
+      is_written = co_await write_visits(node, *visits_);
+    co_return (is_shown && is_written);
   }
-}
+
+private:
+  const std::string address_;
+  const std::shared_ptr<visit_log> visits_;
+  steady_time check_at_{};
+};
 
 } // namespace
 
@@ -132,14 +133,24 @@ result<void> config_service::start(api::node& node, common::io_pool& pool,
           if (from == model::apollo::home)
             to->hear(row);
         }));
-  pool.spawn(
-      [&node, address = shared.own_address, visits = shared.visits,
-       stops = stops_] { return do_chores(node, address, visits, stops); });
   return {};
 }
 
+void config_service::start_job(frontend::job_context context,
+                               const door& shared) {
+  job_.emplace(context, api::job_spec{.name = "apollo-instances",
+                                      .timing = {.interval = write_every,
+                                                 .retry_min = write_every},
+                                      .state = api::runs_while::open});
+  job_->start(
+      [state = std::make_shared<instance_writer>(
+           shared.own_address, shared.visits)](frontend::job_round& round) {
+        return state->run(round.node());
+      });
+}
+
 void config_service::stop() {
-  *stops_ = true;
+  job_.reset();
   news_.clear();
 }
 

@@ -1,14 +1,15 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "protocols/apollo/door.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/row_news.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {
 
@@ -26,11 +27,12 @@ public:
   result<void> start(api::node& node, common::io_pool& pool,
                      const common::listen_to_rows& listen,
                      const settings& chosen, door& shared);
+  /// Call it after `start`.
+  void start_job(frontend::job_context context, const door& shared);
   void stop();
 
 private:
-  std::shared_ptr<std::atomic<bool>> stops_ =
-      std::make_shared<std::atomic<bool>>(false);
+  std::optional<frontend::job> job_;
   std::vector<std::shared_ptr<const void>> news_;
 };
 

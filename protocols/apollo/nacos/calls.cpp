@@ -95,6 +95,17 @@ awaitable<result<nx::Changed>> change_nacos(api::node& node, nx::Change what) {
       node, meta, links_domain::number, what.SerializeAsString()));
 }
 
+awaitable<result<nx::Changed>> change_nacos(const frontend::job_round& round,
+                                            nx::Change what) {
+  *what.mutable_by() = author_named("nacos");
+  auto change = frontend::packed(round.node(), model::apollo::home,
+                                 links_domain::number, what);
+  const auto done = co_await round.propose(std::move(change));
+  if (!done)
+    co_return std::unexpected(done.error());
+  co_return parsed<nx::Changed>(done->data);
+}
+
 awaitable<result<nx::Found>> read_versions(api::node& node,
                                            nx::Read::Versions what) {
   const auto partition = partition_of(node, what.config());

@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include <boost/asio/post.hpp>
 #include <spdlog/spdlog.h>
 
 #include "protocols/common/calls/ask.hpp"
@@ -12,8 +13,8 @@ namespace muster::apollo {
 
 namespace {
 
-/// How long the watches may outlast the lead.
-constexpr milliseconds look_every{1'000};
+/// Every reason to stop waiting is an event, so this only has to be long.
+constexpr std::chrono::hours link_wait_max{1};
 
 key_view key_of(const ap::Link& config) {
   return {config.namespace_id(), config.group(), config.data_id()};
@@ -21,29 +22,35 @@ key_view key_of(const ap::Link& config) {
 
 } // namespace
 
-void follower::start(common::io_pool& pool,
-                     const common::listen_to_rows& listen) {
-  const auto self = shared_from_this();
-  listening_ = listen(model::apollo_nacos_domain::link_news_table,
-                      [self](partition_id, const model::row_changed&) {
-                        self->has_other_links_ = true;
-                        self->job_.wake();
-                      });
-  job_.start(pool, pool.next(),
-             [self](bool is_first) { return self->do_round(is_first); });
+follower::follower(frontend::job_context context)
+    : node_(context.node),
+      job_(context, {.name = "apollo-nacos-links",
+                     .scope = jobs::scope::leader,
+                     .tables = {model::apollo_nacos_domain::link_news_table}}) {
+}
+
+void follower::start() {
+  job_.start([self = shared_from_this()](frontend::job_round& round) {
+    return self->do_round(round);
+  });
 }
 
 void follower::stop() {
-  listening_.reset();
   job_.stop();
 }
 
+void follower::drop_watches() {
+  if (const auto old = std::exchange(news_, {}).lock())
+    old->wake();
+}
+
 /// A link that fails stays due, and does not hold up those behind it.
-awaitable<bool> follower::do_round(bool is_first) {
-  if (is_first)
-    news_.reset();
-  if (has_other_links_.exchange(false) || news_.expired())
-    if (!co_await read_links()) {
+awaitable<bool> follower::do_round(const frontend::job_round& round) {
+  if (round.is_first())
+    drop_watches();
+  if (std::exchange(has_other_links_, false) || round.rows_changed()
+      || news_.expired())
+    if (!co_await read_links(round)) {
       has_other_links_ = true;
       co_return false;
     }
@@ -52,11 +59,11 @@ awaitable<bool> follower::do_round(bool is_first) {
     auto& one = entry.second;
     if (!std::exchange(one.is_due, false))
       continue;
-    bool is_done = job_.leads();
+    bool is_done = !round.is_superseded();
     if (is_done && !one.is_watched)
       is_done = co_await watch(one);
     if (is_done)
-      is_done = co_await follow(one);
+      is_done = co_await follow(round, one);
     if (!is_done) {
       one.is_due = true;
       is_all = false;
@@ -65,7 +72,7 @@ awaitable<bool> follower::do_round(bool is_first) {
   co_return is_all;
 }
 
-awaitable<bool> follower::read_links() {
+awaitable<bool> follower::read_links(const frontend::job_round& round) {
   const auto meta = soon(node_);
   if (!co_await catch_up(node_, meta))
     co_return false;
@@ -81,7 +88,7 @@ awaitable<bool> follower::read_links() {
   // Watches end only with their inbox.
   if (news_.expired() || std::cmp_less(still, links_.size())) {
     links_.clear();
-    news_.reset();
+    drop_watches();
   }
   for (const auto& one : found->links())
     links_.try_emplace(one.row().id(), link{one});
@@ -89,7 +96,9 @@ awaitable<bool> follower::read_links() {
     const inbox_ptr news = common::actor_bridge::here().open_inbox();
     news_ = news;
     common::io_pool::spawn_here(
-        [self = shared_from_this(), news] { return hear(self, news); });
+        [self = shared_from_this(), news, stop = round.stop_token()] {
+          return hear(self, news, stop);
+        });
   }
   co_return true;
 }
@@ -112,7 +121,7 @@ awaitable<bool> follower::watch(link& one) {
   co_return one.is_watched;
 }
 
-awaitable<bool> follower::follow(link& one) {
+awaitable<bool> follower::follow(const frontend::job_round& round, link& one) {
   const auto& row = one.stored.row();
   nx::Read::Versions what;
   *what.mutable_config() = row.link();
@@ -127,7 +136,7 @@ awaitable<bool> follower::follow(link& one) {
     nx::Change next;
     next.mutable_follow()->set_namespace_id(row.id());
     *next.mutable_follow()->mutable_version() = std::move(*version);
-    const auto done = co_await change_nacos(node_, std::move(next));
+    const auto done = co_await change_nacos(round, std::move(next));
     if (!done) {
       // It may have gone with its namespace or its application.
       if (done.error().code == errc::not_found)
@@ -145,7 +154,15 @@ awaitable<bool> follower::follow(link& one) {
   co_return true;
 }
 
-awaitable<void> follower::hear(std::shared_ptr<follower> self, inbox_ptr news) {
+awaitable<void> follower::hear(std::shared_ptr<follower> self, inbox_ptr news,
+                               std::stop_token term_ended) {
+  auto& io = common::actor_bridge::here().io();
+  const auto wake = [weak = std::weak_ptr(news)] {
+    if (const auto waiting = weak.lock())
+      waiting->wake();
+  };
+  const std::stop_callback on_term_end(
+      term_ended, [&io, wake] { boost::asio::post(io, wake); });
   while (self->news_.lock() == news) {
     for (const auto& fired : news->take_configs())
       for (auto& [_, one] : self->links_)
@@ -153,12 +170,13 @@ awaitable<void> follower::hear(std::shared_ptr<follower> self, inbox_ptr news) {
           one.is_due = true;
           self->job_.wake();
         }
-    if (news->take_lost() || news->take_overflow() || !self->job_.leads()) {
+    if (news->take_lost() || news->take_overflow()
+        || term_ended.stop_requested()) {
       self->news_.reset();
       self->job_.wake();
       break;
     }
-    co_await news->wait(self->node_.time().steady() + look_every);
+    co_await news->wait(self->node_.time().steady() + link_wait_max);
   }
 }
 

@@ -1,13 +1,13 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <stop_token>
 
 #include "protocols/apollo/nacos/calls.hpp"
 #include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/leader_job.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {
 
@@ -17,9 +17,9 @@ namespace muster::apollo {
 /// Works on one thread of the pool.
 class follower : public std::enable_shared_from_this<follower> {
 public:
-  explicit follower(api::node& node) : node_(node), job_(node) {}
+  explicit follower(frontend::job_context context);
 
-  void start(common::io_pool& pool, const common::listen_to_rows& listen);
+  void start();
   /// Before the pool stops.
   void stop();
 
@@ -31,16 +31,17 @@ private:
     bool is_due = true;
   };
 
-  awaitable<bool> do_round(bool is_first);
-  awaitable<bool> read_links();
+  awaitable<bool> do_round(const frontend::job_round& round);
+  awaitable<bool> read_links(const frontend::job_round& round);
   awaitable<bool> watch(link& one);
-  awaitable<bool> follow(link& one);
-  static awaitable<void> hear(std::shared_ptr<follower> self, inbox_ptr news);
+  awaitable<bool> follow(const frontend::job_round& round, link& one);
+  void drop_watches();
+  static awaitable<void> hear(std::shared_ptr<follower> self, inbox_ptr news,
+                              std::stop_token term_ended);
 
   api::node& node_;
-  common::leader_job job_;
-  std::shared_ptr<const void> listening_;
-  std::atomic<bool> has_other_links_{false};
+  frontend::job job_;
+  bool has_other_links_ = false;
   std::map<std::uint64_t, link> links_; ///< by the id of the namespace
   /// Has the watches. `hear` owns it, so that it ends on its thread.
   std::weak_ptr<common::actor_bridge::inbox> news_;

@@ -8,7 +8,6 @@
 
 #include "actors/core/model/config/managed_write.hpp"
 #include "protocols/apollo/nacos/follower.hpp"
-#include "protocols/common/calls/ask_each.hpp"
 #include "protocols/common/calls/node_calls.hpp"
 
 namespace muster::apollo {
@@ -73,26 +72,24 @@ void warn_of(const nx::Shown& shown, const char* why) {
 }
 
 /// Side by side. `owed` outlives the coroutine.
-awaitable<bool> show_all(api::node& node, const nx::Owed& owed) {
+awaitable<bool> show_all(const frontend::job_round& round,
+                         const nx::Owed& owed) {
+  const auto& node = round.node();
   std::vector<const nx::Shown*> sent;
-  std::vector<api::replica_actor> replicas;
+  std::vector<frontend::proposal> commands;
   for (const auto& shown : owed.configs())
     if (const auto* why =
             model::why_unnameable(model::apollo::nacos_key(shown.config()))) {
       warn_of(shown, why);
     } else {
       sent.push_back(&shown);
-      replicas.push_back(node.replica(partition_of(node, shown.config())));
+      nx::Change what;
+      *what.mutable_show() = shown;
+      commands.push_back(frontend::packed(node,
+                                          partition_of(node, shown.config()),
+                                          links_domain::number, what));
     }
-  const auto make = [&node, &sent](std::size_t i) {
-    nx::Change what;
-    *what.mutable_show() = *sent[i];
-    auto command = std::make_shared<muster::pb::Command>();
-    command->set_time_ms(to_unix_ms(node.time().wall()));
-    model::pack(links_domain::number, what, *command);
-    return api::propose{soon(node), std::move(command)};
-  };
-  const auto said = co_await common::ask_each(std::move(replicas), make);
+  const auto said = co_await round.propose_each(std::move(commands));
   bool is_all = true;
   for (std::size_t i = 0; i < said.size(); ++i)
     if (!said[i] || said[i]->code != errc::ok)
@@ -108,17 +105,19 @@ awaitable<bool> show_all(api::node& node, const nx::Owed& owed) {
 /// The mirror, on one thread of the pool; and who follows the links.
 class keeper : public std::enable_shared_from_this<keeper> {
 public:
-  keeper(api::node& node, nx::Rules rules)
-      : node_(node), rules_(std::move(rules)), job_(node),
-        links_(std::make_shared<follower>(node)) {}
+  keeper(frontend::job_context context, nx::Rules rules)
+      : node_(context.node), rules_(std::move(rules)),
+        job_(context, {.name = "apollo-nacos-mirror",
+                       .scope = jobs::scope::leader,
+                       .tables = {model::apollo::notice_table,
+                                  links_domain::progress_table}}),
+        links_(std::make_shared<follower>(context)) {}
 
-  void start(common::io_pool& pool, const common::listen_to_rows& listen) {
-    job_.wake_on(listen, model::apollo::notice_table);
-    job_.wake_on(listen, links_domain::progress_table);
-    job_.start(pool, pool.next(), [self = shared_from_this()](bool /*first*/) {
-      return self->mirror();
+  void start() {
+    job_.start([self = shared_from_this()](frontend::job_round& round) {
+      return self->mirror(round);
     });
-    links_->start(pool, listen);
+    links_->start();
   }
 
   void stop() {
@@ -129,7 +128,7 @@ public:
 private:
   /// One step. Each that is done changes the row of progress, and so calls for
   /// the next.
-  awaitable<bool> mirror() {
+  awaitable<bool> mirror(const frontend::job_round& round) {
     nx::Read what;
     *what.mutable_owed() = rules_;
     const auto found = co_await read_nacos(node_, std::move(what));
@@ -143,27 +142,27 @@ private:
       for (const auto& space : owed.taken())
         warn_of_taken(space);
       for (const auto& space : owed.wanted())
-        if (!co_await claim(space))
+        if (!co_await claim(round, space))
           co_return false;
       if (!owed.has_then())
         co_return true;
-      if (!co_await show_all(node_, owed))
+      if (!co_await show_all(round, owed))
         co_return false;
       *next.mutable_passed() = owed.then();
     }
-    const auto done = co_await change_nacos(node_, std::move(next));
+    const auto done = co_await change_nacos(round, std::move(next));
     co_return done.has_value();
   }
 
   /// A new claim sets the cursor back, so what this page left out comes later.
-  awaitable<bool> claim(std::string space) {
+  awaitable<bool> claim(const frontend::job_round& round, std::string space) {
     const auto is_used = co_await has_configs(node_, space);
     if (!is_used)
       co_return false;
     nx::Change what;
     what.mutable_claim()->set_space(space);
     what.mutable_claim()->set_has_configs(*is_used);
-    const auto done = co_await change_nacos(node_, std::move(what));
+    const auto done = co_await change_nacos(round, std::move(what));
     if (done && done->is_taken())
       warn_of_taken(space);
     co_return done.has_value();
@@ -179,20 +178,19 @@ private:
 
   api::node& node_;
   const nx::Rules rules_;
-  common::leader_job job_;
+  frontend::job job_;
   const std::shared_ptr<follower> links_;
   std::set<std::string> warned_;
 };
 
-result<std::shared_ptr<keeper>>
-start_keeper(api::node& node, common::io_pool& pool,
-             const common::listen_to_rows& listen, const door& shared,
-             const std::string& mirror_space) {
+result<std::shared_ptr<keeper>> start_keeper(frontend::job_context context,
+                                             const door& shared,
+                                             const std::string& mirror_space) {
   auto rules = rules_of(shared, mirror_space);
   if (!rules)
     return std::unexpected(std::move(rules.error()));
-  auto out = std::make_shared<keeper>(node, std::move(*rules));
-  out->start(pool, listen);
+  auto out = std::make_shared<keeper>(context, std::move(*rules));
+  out->start();
   return out;
 }
 
