@@ -87,14 +87,13 @@ private:
       return std::unexpected(seals.error());
     door_->seals = std::move(*seals);
     auto courier = conflux::start_courier(
-        parts_.node, parts_.pool, row_news_of(parts_.node),
-        {s.conflux.webhook_networks, s.conflux.webhook_ca});
+        parts_.jobs(), {s.conflux.webhook_networks, s.conflux.webhook_ca});
     if (!courier)
       return std::unexpected(courier.error());
     door_->webhooks = std::move(*courier);
-    door_->chores =
-        std::make_shared<conflux::keeper>(parts_.node, s.conflux.collect_every);
-    door_->chores->start(parts_.pool, row_news_of(parts_.node));
+    door_->chores = std::make_shared<conflux::keeper>(parts_.jobs(),
+                                                      s.conflux.collect_every);
+    door_->chores->start();
     return {};
   }
 

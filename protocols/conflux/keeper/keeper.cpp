@@ -9,8 +9,6 @@
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/releases/mirror.hpp"
 #include "actors/core/model/releases/rules.hpp"
-#include "protocols/common/calls/ask_each.hpp"
-#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/node_calls.hpp"
 
 namespace muster::conflux {
@@ -19,8 +17,8 @@ namespace {
 
 namespace releases = model::releases;
 using mirror_domain = model::release_mirror_domain;
-using command_ptr = std::shared_ptr<muster::pb::Command>;
-using outcomes = std::vector<result<model::outcome>>;
+using frontend::job_round;
+using proposal_list = std::vector<frontend::proposal>;
 
 constexpr milliseconds ask_timeout{5'000};
 constexpr std::size_t known_namespaces_max = 10'000;
@@ -33,36 +31,27 @@ api::request_meta soon(const api::node& node) {
   return {{}, node.time().steady() + ask_timeout};
 }
 
-command_ptr new_command(const api::node& node) {
-  auto command = std::make_shared<muster::pb::Command>();
-  command->set_time_ms(now_ms(node));
-  return command;
-}
-
 awaitable<result<pb::Found>> read_now(api::node& node, pb::Read what,
                                       freshness how) {
   const auto meta = soon(node);
   co_return co_await read(node, meta, std::move(what), how);
 }
 
-awaitable<result<pb::Changed>> change_now(api::node& node, pb::Change what) {
-  const auto meta = soon(node);
+frontend::proposal own_change(const api::node& node, pb::Change what) {
   what.set_actor("conflux");
-  co_return co_await change(node, meta, std::move(what));
+  return frontend::packed(node, releases::home, releases::domain_number, what);
 }
 
-/// Side by side. `all` outlives the coroutine.
-awaitable<outcomes>
-propose_all(api::node& node,
-            const std::vector<std::pair<partition_id, command_ptr>>& all) {
-  std::vector<api::replica_actor> replicas;
-  replicas.reserve(all.size());
-  for (const auto& [partition, _] : all)
-    replicas.push_back(node.replica(partition));
-  const auto make = [meta = soon(node), &all](std::size_t i) {
-    return api::propose{meta, all[i].second};
-  };
-  co_return co_await common::ask_each(std::move(replicas), make);
+awaitable<result<pb::Changed>> change_now(const job_round& round,
+                                          pb::Change what) {
+  auto one = own_change(round.node(), std::move(what));
+  const auto done = co_await round.propose(std::move(one));
+  if (!done)
+    co_return std::unexpected(done.error());
+  pb::Changed out;
+  if (!out.ParseFromString(done->data))
+    co_return fail(errc::internal, "cannot decode the result of the write");
+  co_return out;
 }
 
 // -- mirrors ------------------------------------------------------------------
@@ -83,14 +72,11 @@ awaitable<result<pb::Mirrors>> read_owed(api::node& node, std::string from) {
   co_return std::move(*owed);
 }
 
-std::pair<partition_id, command_ptr> command_of(const api::node& node,
-                                                const pb::Mirror& mirror) {
-  auto command = new_command(node);
-  model::pack(mirror_domain::number, mirror, *command);
+frontend::proposal command_of(const api::node& node, const pb::Mirror& mirror) {
   const auto key = releases::nacos_key(mirror);
-  return {model::config_partition(key.namespace_id(), key.group(),
-                                  node.facts().partitions),
-          std::move(command)};
+  const auto partition = model::config_partition(
+      key.namespace_id(), key.group(), node.facts().partitions);
+  return frontend::packed(node, partition, mirror_domain::number, mirror);
 }
 
 void note_mirrored(const pb::Mirror& mirror, const std::string& note,
@@ -110,14 +96,14 @@ void note_mirrored(const pb::Mirror& mirror, const std::string& note,
 }
 
 /// Notes in `done` those that are. -> those that need more places for grays
-awaitable<std::vector<pb::Mirror*>> send(api::node& node,
+awaitable<std::vector<pb::Mirror*>> send(const job_round& round,
                                          std::vector<pb::Mirror*> all,
                                          pb::Change::Mirrored& done) {
-  std::vector<std::pair<partition_id, command_ptr>> commands;
+  proposal_list commands;
   commands.reserve(all.size());
   for (const auto* mirror : all)
-    commands.push_back(command_of(node, *mirror));
-  const auto said = co_await propose_all(node, commands);
+    commands.push_back(command_of(round.node(), *mirror));
+  const auto said = co_await round.propose_each(std::move(commands));
   std::vector<pb::Mirror*> again;
   for (std::size_t i = 0; i < all.size(); ++i) {
     if (said[i] && said[i]->code == errc::ok) {
@@ -131,54 +117,50 @@ awaitable<std::vector<pb::Mirror*>> send(api::node& node,
 }
 
 /// Nacos serves configs of any namespace, but its console only listed ones.
-awaitable<bool> list_namespaces(api::node& node, const pb::Mirrors& owed,
+awaitable<bool> list_namespaces(const job_round& round, const pb::Mirrors& owed,
                                 std::set<std::string>& known) {
   if (known.size() > known_namespaces_max)
     known.clear();
-  std::vector<std::pair<partition_id, command_ptr>> commands;
+  proposal_list commands;
   for (const auto& mirror : owed.mirrors()) {
     if (mirror.is_deleted() || known.contains(mirror.tenant())
         || model::why_unnameable(releases::nacos_key(mirror)))
       continue;
     known.insert(mirror.tenant());
-    auto command = new_command(node);
+    auto command = std::make_shared<muster::pb::Command>();
+    command->set_time_ms(now_ms(round.node()));
     command->mutable_namespace_put()->set_id(mirror.tenant());
     command->mutable_namespace_put()->set_name(mirror.tenant());
     command->mutable_namespace_put()->set_description("A tenant of Conflux");
-    commands.emplace_back(releases::home, std::move(command));
+    commands.push_back({releases::home, std::move(command)});
   }
-  const auto said = co_await propose_all(node, commands);
+  const auto said = co_await round.propose_each(std::move(commands));
   if (std::ranges::all_of(said, &result<model::outcome>::has_value))
     co_return true;
   known.clear();
   co_return false;
 }
 
-awaitable<bool> mirror_page(api::node& node, pb::Mirrors& owed) {
+awaitable<bool> mirror_page(const job_round& round, pb::Mirrors& owed) {
   pb::Change done;
   auto& list = *done.mutable_mirrored();
   std::vector<pb::Mirror*> left(owed.mutable_mirrors()->pointer_begin(),
                                 owed.mutable_mirrors()->pointer_end());
-  left = co_await send(node, std::move(left), list);
-  co_await send(node, std::move(left), list);
+  left = co_await send(round, std::move(left), list);
+  co_await send(round, std::move(left), list);
   const bool is_all = list.releases_size() == owed.mirrors_size();
   if (list.releases().empty())
     co_return is_all;
-  const auto noted = co_await change_now(node, std::move(done));
+  const auto noted = co_await change_now(round, std::move(done));
   co_return is_all&& noted.has_value();
 }
 
 // -- chores -------------------------------------------------------------------
 
-std::vector<std::pair<partition_id, command_ptr>>
-chores_due(const api::node& node, const pb::Found& owed) {
-  std::vector<std::pair<partition_id, command_ptr>> out;
+proposal_list chores_due(const api::node& node, const pb::Found& owed) {
+  proposal_list out;
   pb::Change what;
-  what.set_actor("conflux");
-  const auto add = [&] {
-    model::pack(releases::domain_number, what,
-                *out.emplace_back(releases::home, new_command(node)).second);
-  };
+  const auto add = [&] { out.push_back(own_change(node, what)); };
   for (const auto& proposal : owed.proposals()) {
     what.mutable_decide()->set_proposal(proposal.id());
     what.mutable_decide()->set_to(pb::Proposal::EXECUTED);
@@ -199,20 +181,21 @@ result<void> unless_gone(const error& why) {
   return why.code == errc::not_found ? result<void>{} : std::unexpected(why);
 }
 
-awaitable<result<void>> collect_in(api::node& node, const pb::Config& config,
+awaitable<result<void>> collect_in(const job_round& round,
+                                   const pb::Config& config,
                                    pb::Collected& sum) {
   pb::Change what;
   // What stood in its way may be gone by now.
   if (config.mirror_note() == releases::name_is_taken) {
     what.set_mirror_again(config.id());
-    if (const auto done = co_await change_now(node, what); !done)
+    if (const auto done = co_await change_now(round, what); !done)
       co_return unless_gone(done.error());
   }
   what.set_prune(config.id());
   for (bool is_more =
            config.versions() > 1 && !config.retention().rules().empty();
        is_more;) {
-    const auto done = co_await change_now(node, what);
+    const auto done = co_await change_now(round, what);
     if (!done)
       co_return unless_gone(done.error());
     sum.set_versions(sum.versions() + done->pruned().versions());
@@ -222,19 +205,18 @@ awaitable<result<void>> collect_in(api::node& node, const pb::Config& config,
   co_return result<void>{};
 }
 
-awaitable<result<void>> collect_all(api::node& node,
-                                    const common::leader_job& job,
+awaitable<result<void>> collect_all(const job_round& round,
                                     pb::Collected& sum) {
   pb::Read what;
   what.mutable_configs_below();
   do {
-    const auto page = co_await read_now(node, what, freshness::latest);
+    const auto page = co_await read_now(round.node(), what, freshness::latest);
     if (!page)
       co_return std::unexpected(page.error());
     for (const auto& config : page->configs()) {
-      if (job.is_stopped())
+      if (round.is_superseded())
         co_return fail(errc::cancelled, "the node was stopped");
-      if (auto done = co_await collect_in(node, config, sum); !done)
+      if (auto done = co_await collect_in(round, config, sum); !done)
         co_return done;
     }
     what.set_from(page->next());
@@ -242,41 +224,45 @@ awaitable<result<void>> collect_all(api::node& node,
   co_return result<void>{};
 }
 
-awaitable<bool> collect(api::node& node, const common::leader_job& job) {
+awaitable<bool> collect(const job_round& round) {
+  const auto& node = round.node();
   pb::Change report;
   auto& sum = *report.mutable_collected();
   sum.set_time_ms(now_ms(node));
   const auto began = node.time().steady();
-  if (const auto done = co_await collect_all(node, job, sum); !done)
+  if (const auto done = co_await collect_all(round, sum); !done)
     sum.set_failure(done.error().message);
   sum.set_duration_ms(static_cast<std::uint64_t>((node.time().steady() - began)
                                                  / milliseconds{1}));
   if (sum.versions() > 0)
     spdlog::info("Conflux: deleted {} old versions ({} bytes)", sum.versions(),
                  sum.bytes());
-  const auto noted = co_await change_now(node, std::move(report));
+  const auto noted = co_await change_now(round, std::move(report));
   co_return noted.has_value();
 }
 
 } // namespace
 
-keeper::keeper(api::node& node, milliseconds collect_every)
-    : node_(node),
+keeper::keeper(frontend::job_context context, milliseconds collect_every)
+    : node_(context.node),
       collect_every_ms_(static_cast<std::uint64_t>(collect_every.count())),
-      started_ms_(now_ms(node)), mirrors_(node), chores_(node),
-      collection_(node) {}
+      started_ms_(now_ms(node_)),
+      mirrors_(context,
+               {.name = "conflux-nacos-mirror",
+                .scope = jobs::scope::leader,
+                .tables = {releases::release_table, releases::chore_table}}),
+      chores_(context, {.name = "conflux-rollouts",
+                        .scope = jobs::scope::leader,
+                        .tables = {releases::chore_table}}),
+      // On every node, because any of them runs a collection on request.
+      collection_(context, {.name = "conflux-collection"}) {}
 
-void keeper::start(common::io_pool& pool,
-                   const common::listen_to_rows& listen) {
-  mirrors_.wake_on(listen, releases::release_table);
-  mirrors_.wake_on(listen, releases::chore_table);
-  chores_.wake_on(listen, releases::chore_table);
-  const auto thread = pool.next();
+void keeper::start() {
   const auto self = shared_from_this();
-  mirrors_.start(pool, thread, [self](bool) { return self->mirror(); });
-  chores_.start(pool, thread, [self](bool) { return self->do_chores(); });
-  collection_.start(pool, thread,
-                    [self](bool) { return self->collect_if_due(); });
+  mirrors_.start([self](job_round& round) { return self->mirror(round); });
+  chores_.start([self](job_round& round) { return self->do_chores(round); });
+  collection_.start(
+      [self](job_round& round) { return self->collect_if_due(round); });
 }
 
 void keeper::stop() {
@@ -286,7 +272,7 @@ void keeper::stop() {
 
 void keeper::collect_soon() {
   ++collections_asked_;
-  collection_.wake_anywhere();
+  collection_.wake();
 }
 
 bool keeper::is_collecting() const {
@@ -300,42 +286,42 @@ std::uint64_t keeper::next_collection_ms(std::uint64_t last_ms) const {
 }
 
 /// What fails stays owed, and does not hold up the pages behind it.
-awaitable<bool> keeper::mirror() {
+awaitable<bool> keeper::mirror(job_round& round) {
   bool is_all = true;
   std::string from;
   do {
     auto owed = co_await read_owed(node_, std::move(from));
     if (!owed)
       co_return false;
-    if (!co_await list_namespaces(node_, *owed, known_namespaces_))
+    if (!co_await list_namespaces(round, *owed, known_namespaces_))
       co_return false;
-    if (!co_await mirror_page(node_, *owed))
+    if (!co_await mirror_page(round, *owed))
       is_all = false;
     from = owed->next();
-  } while (!from.empty() && mirrors_.leads());
+  } while (!from.empty() && !round.is_superseded());
   co_return is_all&& from.empty();
 }
 
 /// Each that is done changes the table of chores, and so calls for the next.
-awaitable<bool> keeper::do_chores() {
+awaitable<bool> keeper::do_chores(job_round& round) {
   pb::Read what;
   what.set_chores(true);
   const auto owed = co_await read_now(node_, std::move(what), freshness::here);
   if (!owed)
     co_return false;
-  const auto due = chores_due(node_, *owed);
+  auto due = chores_due(node_, *owed);
   if (due.empty() && !owed->configs().empty())
-    chores_.wake_at(owed->configs(0).promote_at_ms());
-  const auto said = co_await propose_all(node_, due);
+    round.wake_at(owed->configs(0).promote_at_ms());
+  const auto said = co_await round.propose_each(std::move(due));
   co_return std::ranges::all_of(said, [](const result<model::outcome>& one) {
     return one && one->code == errc::ok;
   });
 }
 
-awaitable<bool> keeper::collect_if_due() {
+awaitable<bool> keeper::collect_if_due(job_round& round) {
   const std::uint64_t asked = collections_asked_;
   if (asked == collections_served_) {
-    if (!collection_.leads() || collect_every_ms_ == 0)
+    if (round.term() == 0 || collect_every_ms_ == 0)
       co_return true;
     pb::Read what;
     what.set_collected(true);
@@ -344,14 +330,15 @@ awaitable<bool> keeper::collect_if_due() {
     if (!last)
       co_return false;
     const auto due_ms = next_collection_ms(last->collected().time_ms());
-    collection_.wake_at(due_ms);
-    if (due_ms > now_ms(node_))
+    if (due_ms > now_ms(node_)) {
+      round.wake_at(due_ms);
       co_return true;
+    }
   }
   if (collect_every_ms_ != 0)
-    collection_.wake_at(next_collection_ms(now_ms(node_)));
+    round.wake_at(next_collection_ms(now_ms(node_)));
   is_collecting_ = true;
-  const bool is_noted = co_await collect(node_, collection_);
+  const bool is_noted = co_await collect(round);
   is_collecting_ = false;
   if (is_noted)
     collections_served_ = asked;

@@ -6,8 +6,8 @@
 #include <set>
 #include <string>
 
-#include "protocols/common/calls/leader_job.hpp"
 #include "protocols/conflux/door.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::conflux {
 
@@ -16,13 +16,13 @@ namespace muster::conflux {
 /// and collects old versions. What is owed stands in the tables, so the next
 /// leader goes on. While nothing is, it reads no table.
 ///
-/// Works on one thread of the pool; its public members are for any.
+/// Each job runs on one thread of the pool; the public members are for any.
 class keeper : public std::enable_shared_from_this<keeper> {
 public:
   /// `collect_every` 0: only when asked.
-  keeper(api::node& node, milliseconds collect_every);
+  keeper(frontend::job_context context, milliseconds collect_every);
 
-  void start(common::io_pool& pool, const common::listen_to_rows& listen);
+  void start();
   /// Before the pool stops.
   void stop();
 
@@ -33,9 +33,9 @@ public:
   std::uint64_t next_collection_ms(std::uint64_t last_ms) const;
 
 private:
-  awaitable<bool> mirror();
-  awaitable<bool> do_chores();
-  awaitable<bool> collect_if_due();
+  awaitable<bool> mirror(frontend::job_round& round);
+  awaitable<bool> do_chores(frontend::job_round& round);
+  awaitable<bool> collect_if_due(frontend::job_round& round);
 
   api::node& node_;
   const std::uint64_t collect_every_ms_;
@@ -43,8 +43,8 @@ private:
   std::atomic<std::uint64_t> collections_asked_{0};
   std::atomic<std::uint64_t> collections_served_{0};
   std::atomic<bool> is_collecting_{false};
-  common::leader_job mirrors_, chores_, collection_;
-  std::set<std::string> known_namespaces_; ///< of its own thread
+  frontend::job mirrors_, chores_, collection_;
+  std::set<std::string> known_namespaces_; ///< used by `mirrors_`
 };
 
 } // namespace muster::conflux

@@ -14,7 +14,6 @@
 #include "actors/accounts/oidc/url.hpp"
 #include "actors/core/base/outbound_header.hpp"
 #include "actors/core/model/releases/numbers.hpp"
-#include "protocols/common/calls/leader_job.hpp"
 #include "protocols/conflux/webhooks/messages.hpp"
 #include "protocols/http_client/fetch.hpp"
 #include "protocols/probing/networks.hpp"
@@ -77,18 +76,22 @@ struct reach {
 /// target holds up no other.
 class courier : public std::enable_shared_from_this<courier> {
 public:
-  courier(api::node& node, reach within)
-      : node_(node), reach_(std::move(within)), job_(node) {}
+  /// The job runs on every node, so that a former leader still records the
+  /// outcome of its calls.
+  courier(frontend::job_context context, reach within)
+      : node_(context.node), reach_(std::move(within)),
+        job_(context, {.name = "conflux-webhooks",
+                       .tables = {model::releases::delivery_table}}) {}
   courier(const courier&) = delete;
   courier& operator=(const courier&) = delete;
   ~courier() = default;
 
   const probing::networks& allowed() const { return reach_.allowed; }
 
-  void start(common::io_pool& pool, const common::listen_to_rows& listen) {
-    job_.wake_on(listen, model::releases::delivery_table);
-    job_.start(pool, pool.next(),
-               [self = shared_from_this()](bool) { return self->do_round(); });
+  void start() {
+    job_.start([self = shared_from_this()](frontend::job_round& round) {
+      return self->do_round(round);
+    });
   }
 
   void stop() {
@@ -116,15 +119,15 @@ private:
     return {{}, node_.time().steady() + store_timeout};
   }
 
-  awaitable<bool> do_round() {
+  awaitable<bool> do_round(frontend::job_round& round) {
     const bool are_recorded = co_await record_ends();
     if (!job_.leads())
       co_return are_recorded;
-    const bool are_begun = co_await begin_calls();
+    const bool are_begun = co_await begin_calls(round);
     co_return (are_recorded && are_begun);
   }
 
-  awaitable<bool> begin_calls() {
+  awaitable<bool> begin_calls(frontend::job_round& round) {
     const auto asks = meta();
     pb::Read what;
     what.set_deliveries(true);
@@ -135,7 +138,7 @@ private:
       if (!page)
         co_return false;
       if (const auto again_ms = begin_due(*page); again_ms != never) {
-        job_.wake_at(again_ms);
+        round.wake_at(again_ms);
         break;
       }
       what.set_from(page->next());
@@ -192,7 +195,7 @@ private:
       if (const auto own = flights_.find(hook.id()); own != flights_.end())
         own->second.end = std::move(end);
     }
-    job_.wake_anywhere();
+    job_.wake();
   }
 
   std::vector<std::pair<std::uint64_t, pb::Change>> ends() {
@@ -227,15 +230,13 @@ private:
 
   api::node& node_;
   const reach reach_;
-  common::leader_job job_;
+  frontend::job job_;
   std::mutex mutex_;
   std::map<std::uint64_t, flight> flights_; ///< by webhook
 };
 
-result<std::shared_ptr<courier>>
-start_courier(api::node& node, common::io_pool& pool,
-              const common::listen_to_rows& listen,
-              const courier_settings& chosen) {
+result<std::shared_ptr<courier>> start_courier(frontend::job_context context,
+                                               const courier_settings& chosen) {
   auto allowed = probing::networks::parse(chosen.networks);
   if (!allowed)
     return fail(errc::invalid_argument,
@@ -246,8 +247,8 @@ start_courier(api::node& node, common::io_pool& pool,
   if (!trusted && !chosen.ca_file.empty())
     return std::unexpected(trusted.error());
   auto out = std::make_shared<courier>(
-      node, reach{std::move(*allowed), std::move(trusted)});
-  out->start(pool, listen);
+      context, reach{std::move(*allowed), std::move(trusted)});
+  out->start();
   return out;
 }
 

@@ -4,9 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/common/calls/io_pool.hpp"
-#include "protocols/common/calls/row_news.hpp"
 #include "protocols/conflux/door.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 /// Makes the calls of webhooks that are owed, while this node leads: each at
 /// least once, and one at a time for a webhook.
@@ -17,10 +16,8 @@ struct courier_settings {
   std::string ca_file;  ///< empty: the system's
 };
 
-result<std::shared_ptr<courier>>
-start_courier(api::node& node, common::io_pool& pool,
-              const common::listen_to_rows& listen,
-              const courier_settings& chosen);
+result<std::shared_ptr<courier>> start_courier(frontend::job_context context,
+                                               const courier_settings& chosen);
 
 /// Calls off what is on its way. Before the pool is stopped.
 void stop_courier(courier& which);
