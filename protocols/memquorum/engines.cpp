@@ -5,13 +5,13 @@
 
 #include "actors/api/readiness.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/common/calls/leadership.hpp"
 
 namespace muster::memquorum {
 
 namespace {
 
 constexpr partition_id first_group{0};
-constexpr milliseconds poll_interval{20};
 /// Then the next heir is asked for, or the same one again.
 constexpr milliseconds heir_patience{1'500};
 
@@ -58,14 +58,6 @@ result<std::vector<node_id>> wanted_leaders(const api::node& node,
     return fail(errc::failed_precondition,
                 "that node is down or is not a voter");
   return std::vector{named->member};
-}
-
-awaitable<result<model::outcome>> ask_to_lead(common::asker by, node_id heir) {
-  api::change_member order{by.meta, api::change_member::what::lead, {}};
-  const auto members = by.node.members();
-  if (const auto* who = members->find(heir))
-    order.who = *who;
-  return common::ask(by.node.placement(), std::move(order));
 }
 
 } // namespace
@@ -152,24 +144,20 @@ awaitable<result<node_id>> move_leadership(common::asker by, std::string to) {
   const auto wanted = wanted_leaders(by.node, to);
   if (!wanted)
     co_return std::unexpected(wanted.error());
-  const auto& time = by.node.time();
-  const auto pause = common::actor_bridge::here().open_inbox();
-  std::size_t asked = 0;
-  for (steady_time ask_at{}; time.steady() < by.meta.deadline;) {
-    const auto leader = leader_of(by.node, first_group);
-    if (std::ranges::find(*wanted, leader) != wanted->end())
-      co_return leader;
-    if (time.steady() >= ask_at) {
-      ask_at = time.steady() + heir_patience;
-      const auto heir = (*wanted)[asked++ % wanted->size()];
-      const auto told = co_await ask_to_lead(by, heir);
-      if (!told && asked == 1)
-        co_return std::unexpected(told.error());
-    }
-    co_await pause->wait(time.steady() + poll_interval);
+  const auto leader = leader_of(by.node, first_group);
+  if (std::ranges::find(*wanted, leader) != wanted->end())
+    co_return leader;
+  common::leadership_transfer transfer{
+      {},
+      by.meta.deadline,
+      {errc::unknown, "the leadership transfer has not completed yet"},
+      heir_patience};
+  const auto members = by.node.members();
+  for (const auto id : *wanted) {
+    const auto* who = members->find(id);
+    transfer.candidates.push_back(who ? *who : api::member{});
   }
-  co_return fail(errc::unknown,
-                 "the leadership transfer has not completed yet");
+  co_return co_await common::transfer_leadership(by, std::move(transfer));
 }
 
 void add_raft_metrics(const api::node& node, common::metric_list& out) {

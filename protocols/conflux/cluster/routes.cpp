@@ -3,15 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/this_coro.hpp>
-#include <boost/asio/use_awaitable.hpp>
-
 #include "actors/api/readiness.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "actors/core/model/releases/numbers.hpp"
 #include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/leadership.hpp"
 #include "protocols/conflux/access/administration.hpp"
 #include "protocols/conflux/access/rights.hpp"
 #include "protocols/conflux/http/answers.hpp"
@@ -222,19 +219,18 @@ awaitable<result<answer>> transfer(const call& by, json::object given) {
   if (const auto let_in = admit_change(by, cluster_act::change_config); !let_in)
     co_return std::unexpected(let_in.error());
   const auto next = successor(by.node, given["target_node_id"]);
-  const auto told = co_await change_member(by, kind::lead, next);
-  if (!told)
-    co_return told;
-  const auto end = by.node.time().steady() + hand_over_max;
-  boost::asio::steady_timer pause(co_await boost::asio::this_coro::executor);
-  while (leader_of(by.node) != next->id) {
-    if (by.node.time().steady() > end)
-      co_return fail(
-          errc::unknown,
-          "the leadership transfer was requested but has not completed yet");
-    pause.expires_after(milliseconds{20});
-    co_await pause.async_wait(boost::asio::use_awaitable);
-  }
+  if (!next)
+    co_return std::unexpected(next.error());
+  const common::asker caller{by.node, by.meta};
+  common::leadership_transfer wanted{
+      {*next},
+      by.node.time().steady() + hand_over_max,
+      {errc::unknown,
+       "the leadership transfer was requested but has not completed yet"}};
+  const auto led =
+      co_await common::transfer_leadership(caller, std::move(wanted));
+  if (!led)
+    co_return std::unexpected(led.error());
   co_return leader_answer(by.node);
 }
 

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "actors/core/base/host_port.hpp"
+#include "protocols/common/calls/leadership.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/core/handlers.hpp"
 
@@ -12,8 +13,6 @@ namespace {
 
 using common::json_out;
 using member_change = api::change_member::what;
-
-constexpr milliseconds look_every{50};
 
 /// What these groups of Nacos hold is in partition 0. No name means all.
 constexpr std::array<std::string_view, 7> first_group_names{
@@ -81,24 +80,23 @@ or_error<api::change_member> read_order(const context& c) {
 }
 
 awaitable<result<void>> carry_out(context& c, api::change_member order) {
+  if (order.kind == member_change::lead) {
+    const common::asker by{c.node, order.meta};
+    common::leadership_transfer wanted{
+        {order.who},
+        order.meta.deadline,
+        {errc::unavailable, order.who.address()
+                                + " did not become the leader; check that it "
+                                  "is running and try again"}};
+    const auto led =
+        co_await common::transfer_leadership(by, std::move(wanted));
+    co_return led ? result<void>{} : std::unexpected(led.error());
+  }
   const auto done = co_await common::ask(c.node.placement(), order);
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
     co_return fail(done->code, done->message);
-  // So far the leader was only told to hand over.
-  const auto pause = common::actor_bridge::here().open_inbox();
-  while (order.kind == member_change::lead
-         && c.node.group(partition_id{0}).leader != order.who.id) {
-    const auto now = c.node.time().steady();
-    if (now >= order.meta.deadline
-        || c.node.state() != api::node_state::serving)
-      co_return fail(errc::unavailable,
-                     order.who.address()
-                         + " did not become the leader; check that it is "
-                           "running and try again");
-    co_await pause->wait(now + look_every);
-  }
   co_return result<void>{};
 }
 
