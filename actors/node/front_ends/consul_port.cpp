@@ -106,9 +106,7 @@ public:
                                            parts_.metrics);
     if (auto started = http_->start(); !started)
       return started;
-    parts_.pool.spawn([&node = parts_.node, shared = shared_] {
-      return consul::tend_catalog(node, shared);
-    });
+    catalog_jobs_ = consul::start_catalog_jobs(parts_.jobs(), shared_);
     return run_checks();
   }
 
@@ -123,6 +121,7 @@ public:
   }
 
   void stop(milliseconds grace) override {
+    catalog_jobs_.reset();
     shared_->stops = true;
     stop_.request_stop();
     checks_.reset();
@@ -163,6 +162,7 @@ private:
   const front_end_parts parts_;
   std::stop_source stop_;
   const std::shared_ptr<consul::http_parts> shared_ = parts_.consul_http;
+  std::shared_ptr<const void> catalog_jobs_;
   common::product product_;
   std::unique_ptr<http::server> http_;
   std::unique_ptr<consul::checks::runner> checks_;

@@ -8,6 +8,7 @@
 
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
+#include "protocols/common/calls/leadership.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
 #include "protocols/consul/v1/base/values.hpp"
@@ -22,7 +23,7 @@ namespace {
 constexpr partition_id catalog_partition{0};
 constexpr milliseconds leader_wait{7'000};
 constexpr milliseconds tend_every{1'000};
-constexpr unsigned reap_every = 60; ///< times that
+constexpr milliseconds token_expiry_interval{60'000};
 constexpr milliseconds majority_wait{1'000};
 
 /// Logs once each time plain keys start to hide the configs. Returns whether
@@ -38,18 +39,6 @@ bool warn_of_hidden_configs(const v1::call& c, bool were_hidden) {
   return are_hidden;
 }
 
-awaitable<void> sync_agents(effects by) {
-  std::string cursor;
-  do {
-    const auto change = v1::sync_agent_state(*by.node.catalog(), cursor);
-    if (!change)
-      continue;
-    const auto done = co_await by.change(*change);
-    if (!done)
-      co_return;
-  } while (!cursor.empty() && !by.parts.stops);
-}
-
 bool is_expired_timer(const pb::CatalogChange& change) {
   return change.has_deregistration() || change.check_update().has_renewals();
 }
@@ -63,6 +52,79 @@ bool warn_of_node_id_conflict(const v1::call& c, bool had_conflict) {
                  c.at.node_id, v1::quote(other));
   return !other.empty();
 }
+
+/// The rounds of two jobs, which use separate members.
+class catalog_maintenance {
+public:
+  catalog_maintenance(api::node& node, std::shared_ptr<const http_parts> parts)
+      : node_(node), parts_(std::move(parts)),
+        expire_at_(node.time().steady() + token_expiry_interval),
+        sync_at_(node.time().steady() + sync_interval()) {}
+
+  /// On every node, because the leader may have Consul's API disabled.
+  awaitable<bool> maintain(frontend::job_round& round) {
+    const effects by{node_, *parts_};
+    co_await by.announce();
+    if (!parts_->is_announced)
+      round.wake_after(tend_every / 10);
+    const common::params none;
+    v1::call c{*parts_->door, none};
+    refresh(c, node_);
+    are_configs_hidden_ = warn_of_hidden_configs(c, are_configs_hidden_);
+    has_id_conflict_ = warn_of_node_id_conflict(c, has_id_conflict_);
+    if (node_.time().steady() < expire_at_)
+      co_return true;
+    if (const auto expired = v1::reap_tokens(c)) {
+      const auto done = co_await by.change(*expired);
+      if (!done)
+        co_return false;
+    }
+    expire_at_ = node_.time().steady() + token_expiry_interval;
+    co_return true;
+  }
+
+  awaitable<bool> sync_agents(frontend::job_round& round) {
+    if (const auto now = node_.time().steady(); now >= sync_at_) {
+      std::string cursor;
+      do {
+        std::vector<frontend::proposal> page;
+        if (const auto change = v1::sync_agent_state(*node_.catalog(), cursor))
+          page.push_back({catalog_partition, command_of(node_, *change)});
+        const auto done = co_await round.propose_each(std::move(page));
+        if (!done.empty() && !done.front())
+          co_return false;
+      } while (!cursor.empty());
+      sync_at_ = now + sync_interval();
+    }
+    round.wake_after(sync_at_ - node_.time().steady());
+    co_return true;
+  }
+
+private:
+  /// Also without deferred outputs, the state of deleted checks has to go.
+  milliseconds sync_interval() const {
+    const milliseconds wanted = parts_->door->check_update_interval;
+    return wanted > milliseconds{0} ? std::max(wanted, tend_every)
+                                    : token_expiry_interval;
+  }
+
+  api::node& node_;
+  const std::shared_ptr<const http_parts> parts_;
+  bool are_configs_hidden_ = false;
+  bool has_id_conflict_ = false;
+  steady_time expire_at_;
+  steady_time sync_at_;
+};
+
+struct catalog_jobs {
+  explicit catalog_jobs(frontend::job_context context)
+      : own_entries(context, {.name = "consul-catalog",
+                              .timing = {.interval = tend_every}}),
+        agent_sync(context, {.name = "consul-agent-sync",
+                             .scope = jobs::scope::leader}) {}
+
+  frontend::job own_entries, agent_sync;
+};
 
 } // namespace
 
@@ -119,18 +181,22 @@ awaitable<v1::outcome> effects::order(const v1::member_order& what) const {
         errc::failed_precondition,
         "this node is standalone, so it has no Raft peers to change"};
   const auto meta = one_ask(node, trace);
-  api::change_member message{meta, what.leads ? kind::lead : kind::remove,
-                             what.who};
+  if (what.leads) {
+    const common::asker by{node, meta};
+    common::leadership_transfer wanted{
+        {what.who},
+        meta.deadline,
+        {errc::deadline_exceeded, "leadership transfer timeout"}};
+    const auto led =
+        co_await common::transfer_leadership(by, std::move(wanted));
+    if (!led)
+      co_return v1::outcome{led.error().code, led.error().message};
+    co_return v1::outcome{};
+  }
+  api::change_member message{meta, kind::remove, what.who};
   const auto done = co_await common::ask(node.placement(), std::move(message));
   if (!done)
     co_return v1::outcome{done.error().code, done.error().message};
-  const auto pause = common::actor_bridge::here().open_inbox();
-  while (what.leads && node.group(catalog_partition).leader != what.who.id) {
-    if (node.time().steady() >= meta.deadline || parts.stops)
-      co_return v1::outcome{errc::deadline_exceeded,
-                            "leadership transfer timeout"};
-    co_await pause->wait(node.time().steady() + milliseconds(20));
-  }
   co_return v1::outcome{done->code, done->message};
 }
 
@@ -169,39 +235,17 @@ awaitable<void> effects::announce() const {
   parts.is_announced = true;
 }
 
-awaitable<void> tend_catalog(api::node& node,
-                             std::shared_ptr<const http_parts> parts) {
-  const effects by{node, *parts};
-  const common::params none;
-  const auto pause = common::actor_bridge::here().open_inbox();
-  bool are_configs_hidden = false;
-  // Also without deferred outputs, the state of deleted checks has to go.
-  const auto sync_every = parts->door->check_update_interval > milliseconds{0}
-                              ? parts->door->check_update_interval
-                              : reap_every * tend_every;
-  auto synced_at = node.time().steady();
-  bool has_id_conflict = false;
-  for (unsigned round = 1; !parts->stops; ++round) {
-    if (node.state() == api::node_state::serving) {
-      co_await by.announce();
-      v1::call c{*parts->door, none};
-      refresh(c, node);
-      are_configs_hidden = warn_of_hidden_configs(c, are_configs_hidden);
-      has_id_conflict = warn_of_node_id_conflict(c, has_id_conflict);
-      if (round % reap_every == 0)
-        if (const auto expired = v1::reap_tokens(c))
-          co_await by.change(*expired);
-      if (node.time().steady() - synced_at >= sync_every) {
-        if (const auto now = c.cluster(); now.leader == now.members->self) {
-          synced_at = node.time().steady();
-          co_await sync_agents(by);
-        }
-      }
-    }
-    co_await pause->wait(
-        node.time().steady()
-        + (parts->is_announced ? tend_every : tend_every / 10));
-  }
+std::shared_ptr<const void>
+start_catalog_jobs(frontend::job_context context,
+                   const std::shared_ptr<const http_parts>& parts) {
+  const auto state = std::make_shared<catalog_maintenance>(context.node, parts);
+  auto out = std::make_shared<catalog_jobs>(context);
+  out->own_entries.start(
+      [state](frontend::job_round& round) { return state->maintain(round); });
+  out->agent_sync.start([state](frontend::job_round& round) {
+    return state->sync_agents(round);
+  });
+  return out;
 }
 
 awaitable<void> propose_check_results(api::node& node,

@@ -8,6 +8,7 @@
 #include "actors/api/messages.hpp"
 #include "protocols/consul/http/parts.hpp"
 #include "protocols/consul/v1/base/call.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::consul {
 
@@ -39,9 +40,12 @@ struct effects {
   awaitable<void> announce() const;
 };
 
-/// Keeps doing that, and removes tokens whose time is over, until `parts` stop.
-awaitable<void> tend_catalog(api::node& node,
-                             std::shared_ptr<const http_parts> parts);
+/// Starts the jobs that keep this node announced, remove expired tokens and
+/// sync the agents' state. They stop when the result is destroyed, which must
+/// happen before the pool stops.
+std::shared_ptr<const void>
+start_catalog_jobs(frontend::job_context context,
+                   const std::shared_ptr<const http_parts>& parts);
 
 /// Proposes what the health checks found. Expired timers are proposed only if a
 /// majority responds now, because otherwise heartbeats may be waiting for it.
