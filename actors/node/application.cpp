@@ -247,7 +247,7 @@ struct application::parts {
     if (!mirror)
       return;
     metrics->add(mirror);
-    mirror->start(*pool);
+    mirror->start({*node, node->job_host(), *pool});
   }
 
   /// Logs the exposure report, and returns its source for the console.
@@ -259,7 +259,7 @@ struct application::parts {
       spdlog::warn("{}", each);
     if (switches_of(chosen).any()
         || !chosen.security.initial_admin_password.text.empty())
-      monitor = std::make_shared<account_monitor>(*node, chosen, audit);
+      monitor = std::make_shared<account_monitor>(*node, *pool, chosen, audit);
     return [fixed = std::move(report), source = monitor] {
       return exposure_json(fixed, source ? source->warnings()
                                          : std::vector<std::string>{});
@@ -281,7 +281,7 @@ struct application::parts {
     keep_audit_log();
     keep_mirror();
     if (seed)
-      seed->start(*pool);
+      seed->start({*node, node->job_host(), *pool});
     front_ends = make_front_ends({chosen,
                                   *node,
                                   *pool,

@@ -1,7 +1,5 @@
 #include "actors/node/database/config_seed.hpp"
 
-#include <condition_variable>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -63,36 +61,39 @@ config_seed::config_seed(std::vector<imports::record> records,
                          const storage::data_dir& directory)
     : records_(std::move(records)), node_(node), directory_(directory) {}
 
-void config_seed::start(common::io_pool& pool) {
-  thread_ = std::jthread(
-      [this, &pool](const std::stop_token& token) { run(pool, token); });
+void config_seed::start(frontend::job_context context) {
+  job_.emplace(context,
+               api::job_spec{.name = "config-seed",
+                             .timing = {.retry_min = seed_retry_interval,
+                                        .retry_max = seed_retry_interval},
+                             .state = api::runs_while::running});
+  job_->start_blocking(
+      [this, &pool = context.pool](frontend::job_round& round) {
+        return is_done_ || run(pool, round);
+      });
 }
 
 void config_seed::stop() {
-  thread_ = {};
+  job_.reset();
 }
 
-void config_seed::run(common::io_pool& pool, const std::stop_token& stop) {
-  std::mutex mutex;
-  std::condition_variable_any sleeper;
-  std::unique_lock lock(mutex);
-  std::string last_warning;
-  for (;;) {
-    const auto done = step(initial_import(
-        {node_, pool, stop, "config.seed-dir", seed_done_marker}));
-    if (done && *done)
-      break;
-    if (stop.stop_requested())
-      return;
-    if (!done && done.error().message != last_warning) {
-      last_warning = done.error().message;
-      spdlog::warn("config.seed-dir: the import will be retried: {}",
-                   last_warning);
-    }
-    sleeper.wait_for(lock, stop,
-                     done ? seed_poll_interval : seed_retry_interval,
-                     [] { return false; });
+bool config_seed::run(common::io_pool& pool, frontend::job_round& round) {
+  const auto done = step(initial_import(
+      {node_, pool, round.stop_token(), "config.seed-dir", seed_done_marker}));
+  if (done && *done) {
+    open_node();
+  } else if (done) {
+    round.wake_after(seed_poll_interval);
+  } else if (!round.is_superseded() && done.error().message != last_warning_) {
+    last_warning_ = done.error().message;
+    spdlog::warn("config.seed-dir: the import will be retried: {}",
+                 last_warning_);
   }
+  return done.has_value();
+}
+
+void config_seed::open_node() {
+  is_done_ = true;
   records_ = std::vector<imports::record>();
   // Without the note, the next start finds the outcome in the markers.
   if (const auto done = directory_.store_note(seed_note, "done"); !done)

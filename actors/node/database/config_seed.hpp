@@ -2,12 +2,13 @@
 
 #include <cstdint>
 #include <memory>
-#include <stop_token>
-#include <thread>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "actors/node/database/initial_import.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster {
 
@@ -16,7 +17,7 @@ class data_dir;
 class engine;
 } // namespace storage
 
-/// Imports `config.seed-dir` into a new cluster, on a thread of its own, and
+/// Imports `config.seed-dir` into a new cluster, in a blocking job, and
 /// keeps the node closed until then. Used by the main thread.
 class config_seed {
 public:
@@ -28,12 +29,13 @@ public:
   config_seed(std::vector<imports::record> records, runtime::node& node,
               const storage::data_dir& directory);
 
-  void start(common::io_pool& pool);
+  void start(frontend::job_context context);
   /// Call it before the pool and the node stop.
   void stop();
 
 private:
-  void run(common::io_pool& pool, const std::stop_token& stop);
+  bool run(common::io_pool& pool, frontend::job_round& round);
+  void open_node();
   /// True once the node can open.
   result<bool> step(initial_import cluster);
   result<void> decide(const initial_import& cluster) const;
@@ -42,7 +44,9 @@ private:
   std::vector<imports::record> records_;
   runtime::node& node_;
   const storage::data_dir& directory_;
-  std::jthread thread_;
+  std::string last_warning_;
+  bool is_done_ = false;
+  std::optional<frontend::job> job_; ///< last: it ends before what it uses
 };
 
 } // namespace muster

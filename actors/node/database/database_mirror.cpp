@@ -1,7 +1,8 @@
 #include "actors/node/database/database_mirror.hpp"
 
-#include <condition_variable>
-#include <thread>
+#include <algorithm>
+#include <optional>
+#include <stop_token>
 
 #include <prometheus/metric_family.h>
 #include <spdlog/spdlog.h>
@@ -12,6 +13,7 @@
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/metric_list.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster {
 
@@ -21,6 +23,8 @@ using prometheus::MetricFamily;
 
 /// Changes that come within one pause share a transaction.
 constexpr milliseconds round_pause{100};
+/// A node that leads nothing only checks that the database is still there.
+constexpr milliseconds follower_pause{1'000};
 constexpr milliseconds retry_pause_max{2'000};
 constexpr milliseconds repeat_warning_after{60'000};
 
@@ -50,25 +54,35 @@ std::optional<database_url> url_of(const settings& s) {
   return std::move(*url);
 }
 
-class mirror_thread final : public database_mirror {
+class mirror_job final : public database_mirror {
 public:
-  mirror_thread(database_url url, std::chrono::days history_kept,
-                runtime::node& node, raft::log_store& logs,
-                raft::state_store& tables)
+  mirror_job(database_url url, std::chrono::days history_kept,
+             runtime::node& node, raft::log_store& logs,
+             raft::state_store& tables)
       : node_(node), is_first_start_(is_first_start(logs, tables)),
         database_(std::move(url), node.facts().partitions, stop_.get_token()),
         rounds_({node.figures(), node.time(), logs, tables, database_,
                  history_kept, stop_.get_token()}) {}
-  ~mirror_thread() override { stop_.request_stop(); }
+  ~mirror_job() override { stop_.request_stop(); }
 
-  void start(common::io_pool& pool) override {
-    thread_ = std::jthread([this, &pool] { run(pool); });
+  void start(const frontend::job_context& context) override {
+    job_.emplace(context,
+                 api::job_spec{.name = "sql-mirror",
+                               .wakes_on_any_leadership = true,
+                               .timing = {.interval = follower_pause,
+                                          .retry_min = 2 * round_pause,
+                                          .retry_max = retry_pause_max},
+                               .state = api::runs_while::running});
+    job_->start_blocking(
+        [this, &pool = context.pool](frontend::job_round& round) {
+          return run(pool, round);
+        });
   }
 
   void stop() override {
     stop_.request_stop();
-    if (thread_.joinable())
-      thread_.join();
+    job_.reset();
+    database_.disconnect();
   }
 
   std::vector<MetricFamily> Collect() const override {
@@ -103,19 +117,23 @@ public:
   }
 
 private:
-  void run(common::io_pool& pool) {
-    std::mutex mutex;
-    std::condition_variable_any sleeper;
-    std::unique_lock lock(mutex);
-    auto pause = round_pause;
-    while (!stop_.stop_requested()) {
-      const auto done = step(pool);
-      if (!done && !stop_.stop_requested())
+  bool run(common::io_pool& pool, frontend::job_round& round) {
+    const auto done = step(pool);
+    if (!done) {
+      if (!stop_.stop_requested())
         note_failure(done.error());
-      pause = done ? round_pause : std::min(2 * pause, retry_pause_max);
-      sleeper.wait_for(lock, stop_.get_token(), pause, [] { return false; });
+      return false;
     }
-    database_.disconnect();
+    // The mirror follows the logs of the partitions, which have no row events.
+    if (standing_ != standing::mirroring || leads_any_partition())
+      round.wake_after(round_pause);
+    return true;
+  }
+
+  bool leads_any_partition() const {
+    return std::ranges::any_of(
+        node_.figures().partitions,
+        [](const auto& each) { return each.leads.get() != 0; });
   }
 
   result<void> step(common::io_pool& pool) {
@@ -161,7 +179,7 @@ private:
   runtime::figure errors_;
   std::string last_warning_;
   steady_time warned_at_;
-  std::jthread thread_;
+  std::optional<frontend::job> job_; ///< last: it ends before what it uses
 };
 
 } // namespace
@@ -173,7 +191,7 @@ make_database_mirror(const settings& chosen, runtime::node& node,
   if (!url)
     return nullptr;
   node.keep_closed(true);
-  return std::make_shared<mirror_thread>(
+  return std::make_shared<mirror_job>(
       std::move(*url), std::chrono::days(chosen.config.retention_days), node,
       logs, tables);
 }

@@ -9,18 +9,18 @@
 namespace muster {
 
 struct settings;
-namespace common {
-class io_pool;
-} // namespace common
+namespace frontend {
+struct job_context;
+} // namespace frontend
 namespace runtime {
 class node;
 } // namespace runtime
 
-/// Keeps the PostgreSQL of `db.url` up to date, on a thread of its own, and
+/// Keeps the PostgreSQL of `db.url` up to date, in a blocking job, and
 /// shows the metrics `muster_db_*`. Started and stopped by main's thread.
 class database_mirror : public prometheus::Collectable {
 public:
-  virtual void start(common::io_pool& pool) = 0;
+  virtual void start(const frontend::job_context& context) = 0;
   /// Before the pool and the node stop. Does not wait for the database.
   virtual void stop() = 0;
 };

@@ -40,11 +40,17 @@ void propose_password(api::node& node, const std::string& user,
 
 } // namespace
 
-account_monitor::account_monitor(runtime::node& node, const settings& s,
+account_monitor::account_monitor(runtime::node& node, common::io_pool& pool,
+                                 const settings& s,
                                  std::shared_ptr<audit::recorder> audit_log)
     : node_(node), initial_password_(s.security.initial_admin_password),
       is_strict_(s.security.is_strict()), directory_(s.storage.data_dir),
-      audit_log_(std::move(audit_log)) {
+      audit_log_(std::move(audit_log)),
+      job_({node, node.job_host(), pool},
+           {.name = "account-monitor",
+            // A password reset is requested through a file, without an event.
+            .timing = {.interval = account_poll_interval},
+            .state = api::runs_while::running}) {
   const auto deadline = node_.time().steady() + proposal_timeout;
   while (!check() && has_accounts() && node_.time().steady() < deadline)
     pause({}, pending_poll_interval);
@@ -52,18 +58,22 @@ account_monitor::account_monitor(runtime::node& node, const settings& s,
   // anonymous caller could become the administrator first.
   if (!checked_ && !initial_password_.text.empty())
     node_.keep_closed(true, runtime::import_source::administrator);
-  thread_ = std::jthread([this](const std::stop_token& stop) {
-    while (!stop.stop_requested()) {
-      serve_password_reset(directory_, [&](const password_reset& request) {
-        auto outcome = reset_password(request, stop);
-        report_reset(request.user, outcome);
-        return outcome;
-      });
-      const bool is_checked = check();
-      open_node_if_due(is_checked);
-      pause(stop, is_checked ? account_poll_interval : pending_poll_interval);
-    }
+  job_.start_blocking([this](frontend::job_round& round) {
+    run(round);
+    return true;
   });
+}
+
+void account_monitor::run(frontend::job_round& round) {
+  serve_password_reset(directory_, [&](const password_reset& request) {
+    auto outcome = reset_password(request, round.stop_token());
+    report_reset(request.user, outcome);
+    return outcome;
+  });
+  const bool is_checked = check();
+  open_node_if_due(is_checked);
+  if (!is_checked)
+    round.wake_after(pending_poll_interval);
 }
 
 std::vector<std::string> account_monitor::warnings() const {
@@ -72,7 +82,7 @@ std::vector<std::string> account_monitor::warnings() const {
 }
 
 void account_monitor::stop() {
-  thread_ = {};
+  job_.stop();
 }
 
 /// A node that is starting may still import the accounts from a database.

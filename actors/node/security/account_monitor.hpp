@@ -7,12 +7,12 @@
 #include <optional>
 #include <stop_token>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
 #include "actors/node/security/password_reset.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::accounts {
 class book;
@@ -33,14 +33,14 @@ namespace muster {
 /// `nacos`/`nacos`. It fixes both with `security.initial-admin-password`, and
 /// warns if that is not set. It also carries out `musterd --reset-password`.
 ///
-/// It has a thread of its own because hashing a password blocks.
+/// It runs in a blocking job, because hashing a password blocks.
 class account_monitor {
 public:
   /// On a node that already serves, the first check and its change are done
   /// when this returns. Any other node stays closed until then, if an initial
   /// password is set. The node outlives the call to `stop`. `audit_log`
   /// may be null.
-  account_monitor(runtime::node& node, const settings& s,
+  account_monitor(runtime::node& node, common::io_pool& pool, const settings& s,
                   std::shared_ptr<audit::recorder> audit_log);
 
   /// The warnings that apply now. Any thread.
@@ -48,6 +48,7 @@ public:
   void stop();
 
 private:
+  void run(frontend::job_round& round);
   /// False while the node does not serve or a change is pending.
   bool check();
   bool has_accounts() const;
@@ -74,7 +75,7 @@ private:
   mutable std::mutex mutex_;
   std::condition_variable_any stopped_;
   std::vector<std::string> warnings_;
-  std::jthread thread_;
+  frontend::job job_; ///< last: it ends before what it uses
 };
 
 } // namespace muster
