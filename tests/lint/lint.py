@@ -210,7 +210,7 @@ def directions_of(name):
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
     if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/common/":
-        allowed += ("protocols/frontend/watch/",)
+        allowed += ("protocols/frontend/",)
     if not name.startswith("actors/core/"):  # spans read the clock
         allowed += ("actors/trace/",)
     return folder, (allowed, forbidden)

@@ -1,12 +1,13 @@
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "protocols/apollo/door.hpp"
 #include "protocols/common/calls/io_pool.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {
 
@@ -23,11 +24,12 @@ public:
   /// Gives `shared` what the routes of this folder need.
   result<void> start(api::node& node, common::io_pool& pool,
                      const settings& chosen, door& shared);
+  /// Call it after `start`.
+  void start_job(frontend::job_context context, const door& shared);
   void stop();
 
 private:
-  std::shared_ptr<std::atomic<bool>> stops_ =
-      std::make_shared<std::atomic<bool>>(false);
+  std::optional<frontend::job> job_;
 };
 
 /// Once that has started.
