@@ -85,7 +85,7 @@ public:
                    "that has no enabled access key",
                    s.shared.http_port);
     if (auto started = clients_.start(
-            parts_.node, parts_.pool,
+            parts_.node,
             {s.shared_address(), s.shared.http_port, s.apollo.service_url},
             *door_);
         !started)

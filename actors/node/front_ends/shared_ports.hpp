@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "actors/node/front_ends/front_end.hpp"
-#include "protocols/common/calls/row_news.hpp"
 #include "protocols/common/requests/route.hpp"
 #include "protocols/grpc/server.hpp"
 
@@ -46,11 +45,5 @@ void add_apollo_for_console(std::vector<common::product>& products,
 /// Apollo's products for the main port, once that API is open.
 std::vector<common::product>
 apollo_for_main_port(const std::shared_ptr<const apollo::door>& door);
-
-inline common::listen_to_rows row_news_of(runtime::node& node) {
-  return [&node](table_id table, common::row_listener tell) {
-    return node.listen_to_rows(table, std::move(tell));
-  };
-}
 
 } // namespace muster

@@ -24,7 +24,6 @@
 #include "actors/runtime/cluster/leave.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/jobs/job_registry.hpp"
-#include "actors/runtime/node/row_relay.hpp"
 #include "actors/runtime/node/store_keeper.hpp"
 #include "actors/runtime/node/supervisor.hpp"
 #include "actors/runtime/peer/peer.hpp"
@@ -542,12 +541,6 @@ void node::serve_clients(std::shared_ptr<api::client_streams> streams) {
 void node::serve_questions(
     std::shared_ptr<const api::question_handler> handler) {
   impl_->handles.questions = std::move(handler);
-}
-
-std::shared_ptr<const void> node::listen_to_rows(
-    table_id table,
-    std::function<void(partition_id, const model::row_changed&)> tell) {
-  return relay_rows(*this, impl_->context.owners, table, std::move(tell));
 }
 
 result<api::connection_actor>

@@ -137,11 +137,6 @@ public:
   /// Says who answers other members' front-ends from now on; null: nobody.
   void serve_questions(std::shared_ptr<const api::question_handler> handler);
 
-  /// As `relay_rows`.
-  std::shared_ptr<const void> listen_to_rows(
-      table_id table,
-      std::function<void(partition_id, const model::row_changed&)> tell);
-
   /// Runs background jobs until the node stops.
   api::job_host& job_host() const;
 

@@ -110,7 +110,7 @@ private:
 
 } // namespace
 
-result<void> config_service::start(api::node& node, common::io_pool& pool,
+result<void> config_service::start(api::node& node,
                                    const settings& chosen, door& shared) {
   auto urls = urls_in(chosen.urls);
   if (!urls)

@@ -6,7 +6,6 @@
 #include <string>
 
 #include "protocols/apollo/door.hpp"
-#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {
@@ -22,7 +21,7 @@ public:
   };
 
   /// Gives `shared` what the routes of this folder need.
-  result<void> start(api::node& node, common::io_pool& pool,
+  result<void> start(api::node& node,
                      const settings& chosen, door& shared);
   /// Call it after `start`.
   void start_job(frontend::job_context context, const door& shared);
