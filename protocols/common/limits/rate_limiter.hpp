@@ -56,13 +56,23 @@ public:
   rate_limiter& operator=(const rate_limiter&) = delete;
 
   /// As `token_bucket::take`. A rule always comes with the same rate.
+  /// For `grace` after a key's first request, nothing is refused.
   milliseconds take(rule_number rule, std::string_view key, const rate& of,
-                    steady_time now);
+                    steady_time now, milliseconds grace = {});
+
+  /// For quotas per fixed window, such as a clock minute: counts one request
+  /// unless that window already has `limit`. A limit of 0 means none.
+  bool take_in_window(rule_number rule, std::string_view key,
+                      std::uint64_t window, std::uint64_t limit);
+  std::uint64_t taken_in_window(rule_number rule, std::string_view key,
+                                std::uint64_t window) const;
 
   std::size_t keys() const;
 
 private:
   struct part;
+  part& part_of(std::string_view full_key) const;
+
   const std::size_t part_keys_max_;
   const std::size_t part_count_;
   const std::unique_ptr<part[]> parts_;

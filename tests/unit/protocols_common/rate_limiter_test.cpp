@@ -170,3 +170,12 @@ TEST_CASE("a network is what one party has") {
   CHECK(network_of("2001:db8:0:1::1") != network_of("2001:db8:0:2::1"));
   CHECK(network_of("no address") != network_of("another one"));
 }
+
+TEST_CASE("a key is not refused during its grace period") {
+  rate_limiter limiter;
+  const steady_time first{};
+  const milliseconds grace{500};
+  for (int i = 0; i < 3; ++i)
+    CHECK(limiter.take(0, "a", {}, first, grace) == milliseconds{0});
+  CHECK(limiter.take(0, "a", {}, first + grace, grace) > milliseconds{0});
+}
