@@ -1,5 +1,8 @@
 #include "actors/node/interfaces.hpp"
 
+#include <algorithm>
+#include <iterator>
+#include <mutex>
 #include <string_view>
 #include <utility>
 
@@ -51,8 +54,9 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
           admin::backup_product(std::move(backup))};
 }
 
-std::string list_requests() {
-  std::string out;
+namespace {
+
+std::vector<common::product> main_port_tables() {
   const settings defaults;
   const auto& path = defaults.server.context_path;
   auto products =
@@ -64,7 +68,112 @@ std::string list_requests() {
   products.push_back(admin::status_product({}));
   products.push_back(admin::exposure_product({}));
   products.push_back(console::signpost_product(nullptr));
-  for (const auto& product : products)
+  return products;
+}
+
+std::vector<api_tables> shared_port_tables() {
+  return {conflux_tables(), memquorum_tables(), apollo_tables()};
+}
+
+std::string list_shared_ports() {
+  std::string out;
+  for (const auto& tables : shared_port_tables()) {
+    for (const auto& product : tables.http)
+      for (const auto& row : product.routes) {
+        out.append(product.name).append(" ");
+        out.append(http::to_string(row.verb)).append(" ");
+        out.append(product.context_path).append(row.pattern).append("\n");
+      }
+    for (const auto& one : tables.grpc)
+      for (const auto& method : one.methods) {
+        out.append(one.product).append(" gRPC ").append(method.service);
+        out.append("/").append(method.name).append("\n");
+      }
+  }
+  return out;
+}
+
+std::string_view scope_name(common::scope where) {
+  constexpr std::string_view names[] = {"open",    "admin",    "console",
+                                        "public",  "accounts", "metrics",
+                                        "product", "anonymous"};
+  static_assert(std::size(names)
+                == std::to_underlying(common::scope::anonymous) + 1U);
+  return names[std::to_underlying(where)];
+}
+
+/// `front` has the fields up to the path; `traits` begin with a space each.
+void add_permission_line(std::string& out, std::string_view front,
+                         const common::permission& needs, std::string traits) {
+  constexpr std::string_view actions[] = {"none", "read", "list", "write"};
+  if (needs.is_rate_limited())
+    traits += " rate-limited";
+  if (needs.checked_in_handler)
+    traits += " checked-in-handler";
+  if (needs.what == common::action::none
+      && needs.strict == common::strict_rule::unchanged)
+    traits += " same-in-strict-mode";
+  out.append(front).append("\t").append(scope_name(needs.where)).append("\t");
+  out.append(actions[std::to_underlying<common::action>(needs.what)]);
+  out.append("\t").append(traits, traits.empty() ? 0 : 1).append("\n");
+}
+
+void add_permissions(std::string& out, const std::string& listener,
+                     const common::product& product) {
+  for (const auto& row : product.routes) {
+    auto front = listener;
+    front.append("\t").append(product.name).append("\t");
+    front.append(http::to_string(row.verb)).append("\t");
+    front.append(product.context_path).append(row.pattern);
+    std::string traits = row.long_poll ? " held" : "";
+    if (row.has(common::route_trait::io_thread))
+      traits += " io-thread";
+    if (row.has(common::route_trait::check_target))
+      traits += " check-target";
+    add_permission_line(out, front, row.needs, std::move(traits));
+  }
+}
+
+} // namespace
+
+std::string list_permissions() {
+  std::string out;
+  for (const auto& product : main_port_tables())
+    add_permissions(out, "main", product);
+  add_permissions(out, "console", console::page_product(nullptr));
+  add_permissions(out, "consul", consul::listed_product());
+  for (const auto& type : nacos::remote::message_types())
+    if (type.from != nacos::remote::source::cluster)
+      add_permission_line(out, "sdk\tnacos\tgRPC\t" + std::string(type.name),
+                          type.needs, {});
+  for (const auto& tables : shared_port_tables()) {
+    for (const auto& product : tables.http)
+      add_permissions(out, "shared", product);
+    for (const auto& one : tables.grpc)
+      for (const auto& method : one.methods)
+        add_permission_line(out,
+                            "shared-grpc\t" + std::string(one.product)
+                                + "\tgRPC\t" + one.path_of(method),
+                            method.needs,
+                            method.stream != nullptr ? " held" : "");
+  }
+  return out;
+}
+
+void declare_secret_paths() {
+  // Once, because a test may start several nodes in one process.
+  static std::once_flag once;
+  std::call_once(once, [] {
+    auto into = std::back_inserter(common::secret_paths());
+    std::ranges::copy(consul::paths_with_secrets, into);
+    for (const auto& tables : shared_port_tables())
+      std::ranges::copy(tables.secret_paths, into);
+  });
+}
+
+std::string list_requests() {
+  std::string out;
+  for (const auto& product : main_port_tables())
     for (const auto& row : product.routes) {
       out += "http ";
       out += http::to_string(row.verb);
@@ -89,8 +198,7 @@ std::string list_requests() {
     // What only servers send each other is refused at this port.
     if (type.from != nacos::remote::source::cluster)
       add_message(type.name);
-  return out + consul::list_routes() + list_conflux_routes()
-         + list_memquorum_routes() + list_apollo_routes();
+  return out + consul::list_routes() + list_shared_ports();
 }
 
 } // namespace muster

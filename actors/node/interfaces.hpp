@@ -1,10 +1,13 @@
 #pragma once
 
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
+#include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/pipeline/grpc_api.hpp"
 
 namespace muster::admin {
 struct backup_parts;
@@ -36,9 +39,22 @@ http_products(std::shared_ptr<const nacos::http_parts> nacos,
 /// connection. Then Consul's routes, as `consul::list_routes` has them. The
 /// console page's own routes are `console METHOD PATH`.
 std::string list_requests();
-/// Its last parts: `DOOR METHOD PATH` for each route of these doors.
-std::string list_apollo_routes();
-std::string list_conflux_routes();
-std::string list_memquorum_routes();
+/// For the same routes, gRPC methods and messages, one line of tab-separated
+/// fields each: listener, product, method, path, scope, action, and traits.
+std::string list_permissions();
+
+/// Tells logs and traces which paths of any product hold credentials. Call it
+/// before a listener starts.
+void declare_secret_paths();
+
+/// The tables of a product on the shared ports, without their dependencies.
+struct api_tables {
+  std::vector<common::product> http = {};
+  std::vector<pipeline::grpc_api> grpc = {};
+  std::span<const common::secret_path> secret_paths = {};
+};
+api_tables apollo_tables();
+api_tables conflux_tables();
+api_tables memquorum_tables();
 
 } // namespace muster

@@ -221,6 +221,9 @@ int run(int argc, char** argv, storage::environment_factory environment) {
     case start_mode::list_interfaces:
       std::printf("%s%s", loaded->text.c_str(), list_requests().c_str());
       return EXIT_SUCCESS;
+    case start_mode::list_permissions:
+      std::printf("%s", list_permissions().c_str());
+      return EXIT_SUCCESS;
     case start_mode::check_config:
       return check(*loaded);
     case start_mode::recovery_report:

@@ -47,6 +47,13 @@ http::response refuse(const common::refusal& why,
                       const http::request& request) {
   if (why.kind == common::refusal_kind::wrong_method)
     return respond({errc::invalid_argument, why.detail});
+  if (why.is_closed) {
+    auto out = respond({errc::unavailable,
+                        "this server is starting or cannot write to its "
+                        "storage; retry on another node"});
+    out.headers.clear(); // the listener adds Retry-After
+    return out;
+  }
   return framework_error(common::status_of(why.kind), why.detail, request);
 }
 
@@ -93,6 +100,13 @@ common::product product_of(std::span<const common::route> rows,
           .parts = std::move(shared),
           .paths = {.slashes_in_values = true, .ignores_last_slash = true},
           .name_resources = &audit_resources};
+}
+
+common::product open_api_product(std::span<const common::route> rows,
+                                 std::shared_ptr<const door> shared) {
+  auto out = product_of(rows, std::move(shared));
+  out.authenticate = &identify;
+  return out;
 }
 
 } // namespace muster::apollo

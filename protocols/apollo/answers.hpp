@@ -27,8 +27,12 @@ http::response framework_error(unsigned status, std::string_view cause,
 /// `2024-01-15T10:30:00.123+0000`
 std::string date_text(std::uint64_t unix_ms);
 
-/// `shared` is null where routes are only listed.
+/// `shared` is null where routes are only listed. The rows are those of
+/// clients, whose handlers check access keys.
 common::product product_of(std::span<const common::route> rows,
                            std::shared_ptr<const door> shared);
+/// The same for rows of the Open API, which `identify` authenticates.
+common::product open_api_product(std::span<const common::route> rows,
+                                 std::shared_ptr<const door> shared);
 
 } // namespace muster::apollo

@@ -12,6 +12,7 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/model/apollo/names.hpp"
 #include "protocols/common/access/authorizer.hpp"
+#include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/common/requests/route.hpp"
 
 /// What all of Apollo's requests work with.
@@ -20,10 +21,9 @@ namespace muster::apollo {
 namespace ap = muster::pb::apollo;
 using boost::asio::awaitable;
 
-class hub;         // clients/hub.hpp
-class visit_log;   // clients/visits.hpp
-class token_meter; // access/gate.cpp
-class keeper;      // nacos/keeper.hpp
+class hub;       // clients/hub.hpp
+class visit_log; // clients/visits.hpp
+class keeper;    // nacos/keeper.hpp
 
 /// Shared by all threads.
 struct door : common::product_parts {
@@ -38,7 +38,7 @@ struct door : common::product_parts {
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
   std::shared_ptr<hub> waiting;
   std::shared_ptr<visit_log> visits;
-  std::shared_ptr<token_meter> rates;
+  std::shared_ptr<common::rate_limiter> rates; ///< of tokens
   std::shared_ptr<keeper> chores;
   /// The console's copy. Its requests show no token: their `caller` is who is
   /// logged in, and where there are no accounts they are the user `apollo`'s.

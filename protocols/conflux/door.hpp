@@ -51,6 +51,13 @@ struct call {
   const api::request_meta& meta;
   const access::caller& caller;
   std::string idempotency_key = {};
+  /// Tells the admission chain that the handler has checked the permission.
+  bool* is_checked = nullptr;
+
+  void mark_checked() const noexcept {
+    if (is_checked != nullptr)
+      *is_checked = true;
+  }
 };
 
 enum class freshness : std::uint8_t {

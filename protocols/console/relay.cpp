@@ -8,6 +8,7 @@
 #include "protocols/common/requests/cookies.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/requests/response_writer.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/http/request_audit.hpp"
 #include "protocols/http/request_call.hpp"
 #include "protocols/http/worker_call.hpp"
@@ -86,7 +87,8 @@ private:
       return no(refusal_kind::not_found,
                 "this path is not available through the console");
     const auto& row = *found.route->row;
-    if (row.long_poll && request.params().find("index"))
+    if (by.tables_.originals[found.route->index].row->long_poll
+        && request.params().find("index"))
       return no(refusal_kind::malformed,
                 "blocking queries are not available through the console");
     const auto own = row.body_bytes_max;
@@ -109,6 +111,7 @@ relay::tables relay::reachable(std::span<const common::product> products,
     for (const auto& row : owner.routes)
       if (const auto needs = reach_of(owner, row)) {
         rows.emplace_back(row).needs = *needs;
+        rows.back().long_poll = false; // the relay makes no blocking calls
         out.originals.push_back({&row, &owner});
       }
     auto& product = out.products.emplace_back(owner);
@@ -156,14 +159,19 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
   } else {
     request.meta.deadline =
         page.node.time().steady() + limits_.request_deadline;
+    // The session is checked by the relay's row, all else by the original one.
+    pipeline::request_access admitted(unlimited_.chain(), *one.to->row,
+                                      *one.to->owner, request, admission.who,
+                                      page.client, limits_.rights_every);
     common::context inner{page.node,
                           request,
                           page.client,
                           page.metrics,
                           original.owner->parts.get(),
-                          original.row};
+                          original.row,
+                          &admitted};
     if (http::runs_on_io_thread(*original.row, request)) {
-      made = co_await original.row->call(inner);
+      made = co_await admitted.call(inner);
     } else {
       http::worker_call in_worker(inner);
       auto done = co_await in_worker.run();
@@ -171,6 +179,8 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
         co_return answer{503, done.error().message};
       made = std::move(*done);
     }
+    if (const auto late = admitted.refusal(inner, made))
+      made = checks.refuse(*late, one.to->owner, request);
   }
   // Consul's handlers name their own token; the person says more.
   if (admission.who.by.who)
@@ -193,9 +203,9 @@ bool relay::would_admit(const http::request& page, const call& wanted) const {
   const auto known =
       auth_.recognise(one.to->row->needs.where, access::door::http,
                       page.peer_ip, read_session(one.request));
-  const auto resources =
-      http::request_dispatcher::name_resources(*one.to, one.request);
-  return known && *known && !unlimited_.look_again(*one.to, **known, resources);
+  const pipeline::http_view view(*one.to->row, *one.to->owner, one.request);
+  return known && *known
+         && !unlimited_.chain().authorize(view, (*known)->caller);
 }
 
 access::principal_ptr relay::user_of(const http::request& page) const {

@@ -16,6 +16,7 @@ namespace muster::console {
 namespace {
 
 using boost::asio::awaitable;
+using common::always_public;
 using common::context;
 using common::json_value;
 using http::method;
@@ -106,24 +107,36 @@ awaitable<response> show_file(context& c) {
 
 /// None needs a permission: that of each call is asked for by the relay.
 constexpr common::route page_rows[] = {
-    {method::get, "/", {}, {}, &show_page},
-    {method::get, "/ui/{file...}", {}, {}, &show_file},
-    {method::get, "/ui/api/session", {}, {}, &show_session},
-    {method::post, "/ui/api/session", {}, {}, &with_json<log_in>},
-    {method::del, "/ui/api/session", {}, {}, &with_json<log_out>},
+    common::route{method::get, "/", always_public, {}, &show_page}.with(
+        common::route_trait::check_target),
+    {method::get, "/ui/{file...}", always_public, {}, &show_file},
+    {method::get, "/ui/api/session", always_public, {}, &show_session},
+    {method::post, "/ui/api/session", always_public, {}, &with_json<log_in>},
+    {method::del, "/ui/api/session", always_public, {}, &with_json<log_out>},
     {method::post,
      "/ui/api/consul-token",
-     {},
+     always_public,
      {},
      &with_json<keep_consul_token>},
     {method::del,
      "/ui/api/consul-token",
-     {},
+     always_public,
      {},
      &with_json<forget_consul_token>},
-    {method::post, "/ui/api/call", {}, {}, &with_json<make_call>, any_size},
-    {method::post, "/ui/api/may", {}, {}, &with_json<may>},
-    {method::post, "/ui/api/watch", {}, {}, &with_json<watch>, 0, true},
+    {method::post,
+     "/ui/api/call",
+     always_public,
+     {},
+     &with_json<make_call>,
+     any_size},
+    {method::post, "/ui/api/may", always_public, {}, &with_json<may>},
+    {method::post,
+     "/ui/api/watch",
+     always_public,
+     {},
+     &with_json<watch>,
+     0,
+     true},
 };
 
 /// As the browser calls this machine, if that can stand in a page as it is.
@@ -157,7 +170,8 @@ awaitable<response> show_signpost(context& c) {
 }
 
 constexpr common::route signpost_rows[] = {
-    {method::get, "/", {}, {}, &show_signpost}};
+    common::route{method::get, "/", always_public, {}, &show_signpost}.with(
+        common::route_trait::check_target)};
 
 } // namespace
 

@@ -2,9 +2,9 @@
 
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "actors/core/audit/text.hpp"
-#include "actors/trace/propagation.hpp"
 #include "protocols/common/access/audit_record.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/http/request_dispatcher.hpp"
@@ -27,17 +27,6 @@ record::Outcome outcome_of(unsigned status, const response& answer,
   return is_done ? record::DONE : record::FAILED;
 }
 
-record::Operation operation_of(method verb) {
-  switch (verb) {
-  case method::post:
-    return record::CREATE;
-  case method::del:
-    return record::DELETE;
-  default:
-    return record::UPDATE;
-  }
-}
-
 /// `role=dev username=ann`
 std::string detail_of(const audit_words& words, const request& asked) {
   std::string out;
@@ -46,7 +35,7 @@ std::string detail_of(const audit_words& words, const request& asked) {
       out.append(out.empty() ? "" : " ").append(name).append("=");
       out.append(value->substr(0, audit::text_bytes_max));
     }
-  return audit::clip(out);
+  return out;
 }
 
 } // namespace
@@ -59,24 +48,17 @@ std::optional<record> audit_record_of(const common::bound_route& to,
   common::audited_request what{.needs = to.row->needs,
                                .outcome = outcome_of(status, answer, words),
                                .who = asked.caller,
-                               .changes = operation_of(asked.verb)};
+                               .changes = common::audit_operation(asked.verb)};
   if (!common::is_audited(what))
     return std::nullopt;
   if (what.outcome != record::DONE)
     what.claimed = to.owner->read_credentials(asked).user;
   const auto resources = request_dispatcher::name_resources(to, asked);
-  auto out = common::audit_record(what, resources);
-  if (resources.empty())
-    out.set_detail(detail_of(words, asked));
-  out.set_address(std::string(asked.peer_ip));
-  if (const auto from = asked.source_ip(); from != asked.peer_ip)
-    out.set_claimed_address(audit::clip(from));
-  out.set_door("http");
-  out.set_request(std::string(to_string(asked.verb)) + " "
-                  + to.owner->context_path + std::string(to.row->pattern));
-  out.set_code(status);
-  out.set_trace_id(trace::trace_id(asked.meta.trace));
-  return out;
+  const auto detail = resources.empty() ? detail_of(words, asked) : "";
+  auto how = common::audit_exchange(
+      asked, to.owner->context_path + std::string(to.row->pattern), status);
+  how.detail = detail;
+  return common::audit_record(what, resources, std::move(how));
 }
 
 } // namespace muster::http

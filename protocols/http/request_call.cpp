@@ -14,8 +14,8 @@
 #include "protocols/common/requests/params.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/requests/response_writer.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 #include "protocols/http/access_log.hpp"
-#include "protocols/http/held_request.hpp"
 #include "protocols/http/params_check.hpp"
 #include "protocols/http/request_audit.hpp"
 #include "protocols/http/request_log.hpp"
@@ -192,10 +192,10 @@ void request_call::take(admission found) {
   refusal_ = std::move(found.refused);
   needs_log_in_ = found.needs_log_in;
   who_ = std::move(found.who);
-  // In these two scopes the handler decides who the caller is.
-  const auto where = route_->row->needs.where;
+  // In these scopes the caller is not known yet.
+  const common::scope where = route_->row->needs.where;
   if (!refusal_ && !needs_log_in_ && where != common::scope::always
-      && where != common::scope::product)
+      && where != common::scope::anonymous && where != common::scope::product)
     body_share_.release();
 }
 
@@ -268,20 +268,20 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
   auto& core = home_.core();
   if (row.long_poll && !take_place())
     co_return response{};
-  std::optional<held_request> held;
-  client_link* client = &by;
-  if (row.long_poll && core.dispatcher.is_guarded(row))
-    client = &held.emplace(home_, *route_, asked, who_, by);
+  pipeline::request_access admitted(core.dispatcher.chain(), row,
+                                    *route_->owner, asked, who_, by,
+                                    core.settings.limits.rights_every);
   common::context context{core.node,
                           asked,
-                          *client,
+                          admitted.client(),
                           core.registry.get(),
                           route_->owner->parts.get(),
-                          &row};
+                          &row,
+                          &admitted};
   std::optional<worker_call> in_worker;
   response made;
   if (runs_on_io_thread(row, asked)) {
-    made = co_await row.call(context);
+    made = co_await admitted.call(context);
   } else if (const auto most = core.settings.limits.requests_max;
              core.in_work() > most - most / 4) {
     // The last quarter is kept for heartbeats and health checks.
@@ -293,12 +293,13 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
     else
       refuse(refusal_kind::busy, std::move(done.error().message));
   }
-  if (made.live && !(held && held->refused())) {
+  if (!refusal_)
+    refusal_ = admitted.refusal(context, made);
+  if (made.live && !refusal_) {
     add_ids(asked, made);
     co_await by.send_live(made);
+    refusal_ = admitted.refusal(context, made); // for the logs and metrics
   }
-  if (held)
-    refusal_ = held->refused();
   co_return made;
 }
 

@@ -17,6 +17,7 @@
 #include "protocols/common/metrics.hpp"
 #include "protocols/common/requests/route.hpp"
 #include "protocols/common/requests/router.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 /// From a request's head to the row that answers it, or to a refusal.
 namespace muster::http {
@@ -60,18 +61,14 @@ public:
   bool has_valid_token(const common::bound_route& to,
                        const http::request& head) const;
 
-  /// Whether it matters who calls the row.
-  bool is_guarded(const common::route& row) const noexcept {
-    return row.needs.what != common::action::none
-           && auth_.guards(row.needs.where);
+  pipeline::chain chain() const noexcept {
+    return {node_, auth_, traffic_.get()};
   }
   /// What a request to the row asks for, in the words of permissions.
   static std::vector<std::string> name_resources(const common::bound_route& to,
-                                                 const http::request& request);
-  /// What stands against a caller of before by the accounts of now.
-  std::optional<common::refusal>
-  look_again(const common::bound_route& to, const common::admitted& who,
-             const std::vector<std::string>& resources) const;
+                                                 const http::request& request) {
+    return pipeline::http_view(*to.row, *to.owner, request).resources();
+  }
 
   /// The refusal in the form of `owner` (null: the first product's).
   response refuse(const common::refusal& why, const common::product* owner,
@@ -89,18 +86,10 @@ private:
   };
 
   void mount(std::span<const common::product> products);
-  std::optional<common::refusal> find_obstacle(const common::route& row) const;
-  common::shown_credentials shown_by(const common::bound_route& to,
-                                     const http::request& request) const;
-  admission admit(const common::bound_route& to, http::request& request,
-                  result<common::admitted> known) const;
-  bool limits_requests() const noexcept {
-    return traffic_ && traffic_->limits_requests();
-  }
-  template <class Namer>
   std::optional<common::refusal>
-  refuse_unless_allowed(const common::route& row, const access::caller& who,
-                        Namer&& name_resources) const;
+  find_obstacle(const common::route& row, const http::request& request) const;
+  admission take(const common::route& row, http::request& request,
+                 pipeline::verdict found) const;
 
   common::router router_;
   std::deque<common::router> mounted_;

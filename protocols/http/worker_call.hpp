@@ -10,16 +10,16 @@
 /// search or import delays the other connections of an I/O thread.
 namespace muster::http {
 
-/// True for requests that wait on their connection, for health checks, and for
-/// the frequent requests of clients unless their body is large.
+/// True for requests that wait on their connection, and for rows with
+/// `route_trait::io_thread` unless the request is large.
 bool runs_on_io_thread(const common::route& row, const request& asked);
 
 /// One call of a handler on a worker loop. It must outlive a live response.
 class worker_call {
 public:
   explicit worker_call(const common::context& from)
-      : context_{from.node,    from.request, client_,
-                 from.metrics, from.parts,   from.row} {}
+      : context_{from.node,  from.request, client_,       from.metrics,
+                 from.parts, from.row,     from.admission} {}
   worker_call(const worker_call&) = delete;
 
   /// Fails if the workers are overloaded; the handler has not run then.

@@ -5,10 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "actors/core/audit/ports.hpp"
+#include "actors/api/node.hpp"
 #include "actors/core/raft/quick_reader.hpp"
-#include "protocols/common/access/authorizer.hpp"
-#include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/common/requests/route.hpp"
 
 /// What all of MemQuorum's requests work with, whichever way they come.
@@ -27,10 +25,6 @@ struct process_calls {
 
 /// Shared by all threads.
 struct door : common::product_parts {
-  common::auth_switches auth;
-  std::shared_ptr<common::authenticator> who_is;
-  std::shared_ptr<common::traffic_control> traffic; ///< null: no limits
-  std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
   std::shared_ptr<stream_news> news;
   const raft::quick_reader* tables = nullptr;
   std::string first_log_level;
@@ -45,19 +39,25 @@ using common::permission;
 using common::resource;
 using common::scope;
 
-inline constexpr permission anybody{};
+constexpr permission on(action what, resource of, std::string_view name) {
+  return {.where = scope::accounts,
+          .what = what,
+          .of = of,
+          .fixed_name = name,
+          .subject = common::audit_subject::other};
+}
+
+inline constexpr permission anybody = common::always_public;
 /// Of the user or the topic that the request names.
-inline constexpr permission read{scope::accounts, action::read,
-                                 resource::config, "memquorum"};
-inline constexpr permission write{scope::accounts, action::write,
-                                  resource::config, "memquorum"};
-inline constexpr permission see_cluster{scope::accounts, action::read,
-                                        resource::identity, "memquorum"};
+inline constexpr auto read = on(action::read, resource::config, "memquorum");
+inline constexpr auto write = on(action::write, resource::config, "memquorum");
+inline constexpr auto see_cluster =
+    on(action::read, resource::identity, "memquorum");
 /// Nothing below `console/` can be granted.
-inline constexpr permission inspect{scope::accounts, action::read,
-                                    resource::fixed, "console/memquorum"};
-inline constexpr permission administer{scope::accounts, action::write,
-                                       resource::fixed, "console/memquorum"};
+inline constexpr auto inspect =
+    on(action::read, resource::fixed, "console/memquorum");
+inline constexpr auto administer =
+    on(action::write, resource::fixed, "console/memquorum");
 inline constexpr permission scrape{scope::metrics, action::read,
                                    resource::fixed, "nacos/metrics"};
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/api/readiness.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/frontend/pipeline/readiness.hpp"
 
 namespace muster::memquorum {
 
@@ -128,12 +128,13 @@ awaitable<node_id> find_leader(common::asker by, std::uint32_t shard) {
 }
 
 std::optional<std::string> trouble_of(const api::node& node) {
-  if (auto reason = api::not_ready_reason(node); !reason.empty())
-    return reason;
-  for (const auto group : groups_here(node))
-    if (leader_of(node, group).value == 0)
-      return group_name(group) + " has no leader";
-  return std::nullopt;
+  const auto groups = groups_here(node);
+  auto found = pipeline::readiness_of(node, {.leaders = groups});
+  if (found.is_ready())
+    return std::nullopt;
+  if (found.leaderless != nullptr)
+    return group_name(*found.leaderless) + " has no leader";
+  return std::move(found.reason);
 }
 
 std::vector<node_id> heirs_of(const api::node& node, partition_id group) {

@@ -398,25 +398,36 @@ constexpr common::route row(method verb, std::string_view path,
 constexpr std::string_view one_key = "/api/v1/memory/users/{userId}/keys/{key}";
 constexpr std::string_view logger = "/actuator/loggers/{name}";
 
+using common::route_trait::io_thread;
+using common::route_trait::probe;
+
 constexpr common::route rows[] = {
-    row(method::post, one_key, may::write, &set, set_bytes_max),
-    row(method::get, one_key, may::read, &get),
-    row(method::del, one_key, may::write, &erase),
-    row(method::get, "/api/v1/memory/users/{userId}/keys", may::read, &list),
-    row(method::post, "/api/v1/memory/set", may::write, &set, set_bytes_max),
-    row(method::post, "/api/v1/memory/get", may::read, &get),
-    row(method::post, "/api/v1/memory/delete", may::write, &erase),
-    row(method::post, "/api/v1/memory/list", may::read, &list),
-    row(method::get, "/api/v1/memory/health", may::anybody, &health),
-    row(method::get, "/api/v1/memory/shards", may::see_cluster, &shards),
+    row(method::post, one_key, may::write, &set, set_bytes_max).with(io_thread),
+    row(method::get, one_key, may::read, &get).with(io_thread),
+    row(method::del, one_key, may::write, &erase).with(io_thread),
+    row(method::get, "/api/v1/memory/users/{userId}/keys", may::read, &list)
+        .with(io_thread),
+    row(method::post, "/api/v1/memory/set", may::write, &set, set_bytes_max)
+        .with(io_thread),
+    row(method::post, "/api/v1/memory/get", may::read, &get).with(io_thread),
+    row(method::post, "/api/v1/memory/delete", may::write, &erase)
+        .with(io_thread),
+    row(method::post, "/api/v1/memory/list", may::read, &list).with(io_thread),
+    row(method::get, "/api/v1/memory/health", may::anybody, &health)
+        .with(probe),
+    row(method::get, "/api/v1/memory/shards", may::see_cluster, &shards)
+        .with(io_thread),
     row(method::get, "/api/v1/memory/cluster/status", may::see_cluster,
-        &cluster_status),
+        &cluster_status)
+        .with(io_thread),
     row(method::post, "/api/v1/admin/shutdown", may::administer, &shut_down),
     row(method::post, "/api/v1/admin/transfer-leadership", may::administer,
         &transfer_leadership),
-    row(method::get, "/actuator/health", may::anybody, &liveness),
-    row(method::get, "/actuator/health/liveness", may::anybody, &liveness),
-    row(method::get, "/actuator/health/readiness", may::anybody, &readiness),
+    row(method::get, "/actuator/health", may::anybody, &liveness).with(probe),
+    row(method::get, "/actuator/health/liveness", may::anybody, &liveness)
+        .with(probe),
+    row(method::get, "/actuator/health/readiness", may::anybody, &readiness)
+        .with(probe),
     row(method::get, "/actuator/prometheus", may::scrape, &scrape),
     row(method::get, logger, may::inspect, &show_logger),
     row(method::post, logger, may::administer, &change_logger),

@@ -6,9 +6,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/memory/domain.hpp"
-#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/memquorum/engines.hpp"
-#include "protocols/memquorum/grpc_guard.hpp"
 #include "protocols/memquorum/subscriptions.hpp"
 #include "protocols/memquorum/values.hpp"
 
@@ -18,8 +16,6 @@ namespace {
 namespace grpc_api {
 
 using common::asker;
-
-constexpr milliseconds call_timeout{5'000};
 
 // -- MemQuorumService ---------------------------------------------------------
 
@@ -225,30 +221,39 @@ auto handle(asker by, auto& asked, const door& shared) {
     return Handler(by, asked, shared);
 }
 
+template <class Request>
+result<pipeline::decoded_request> decode(std::string_view bytes) {
+  auto asked = std::make_shared<Request>();
+  if (!asked->ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
+    return fail(errc::invalid_argument, "cannot parse the request");
+  auto resource = resource_of(*asked);
+  return pipeline::decoded_request{std::move(asked), std::move(resource)};
+}
+
 template <auto Handler>
-awaitable<void> unary(api::node& node, const door& shared, const grpc_row& row,
-                      rpc::unary_call& call) {
-  grpc_guard guard(node, shared, row.method, row.needs, call.peer());
-  decltype(request_of(Handler)) asked;
-  const auto bytes = call.request();
-  result<void> fine;
-  if (asked.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
-    fine = guard.admit(call.header("authorization"), resource_of(asked));
-  else
-    fine = fail(errc::invalid_argument, "cannot parse the request");
-  if (fine) {
-    const api::request_meta meta{{}, node.time().steady() + call_timeout};
-    const asker by{node, meta};
-    auto answer = co_await handle<Handler>(by, asked, shared);
-    if (answer) {
-      guard.record(outcome_of(*answer));
-      call.finish({answer->SerializeAsString()});
-      co_return;
-    }
-    fine = std::unexpected(std::move(answer.error()));
-  }
-  guard.record(fine.error().code);
-  call.fail(std::move(fine.error()));
+awaitable<result<std::string>> respond(pipeline::grpc_call& call,
+                                       const rpc::unary_call& /*from*/) {
+  auto& asked = call.decoded<decltype(request_of(Handler))>();
+  const asker by{call.node(), call.meta()};
+  const auto& shared = static_cast<const door&>(*call.parts());
+  auto answer = co_await handle<Handler>(by, asked, shared);
+  if (!answer)
+    co_return std::unexpected(std::move(answer.error()));
+  call.reported = outcome_of(*answer);
+  co_return answer->SerializeAsString();
+}
+
+template <auto Handler>
+constexpr pipeline::grpc_method
+unary(std::string_view service, std::string_view name,
+      const common::permission& needs,
+      pb::AuditRecord::Operation changes = pb::AuditRecord::CREATE) {
+  return {.service = service,
+          .name = name,
+          .needs = needs,
+          .unary = &respond<Handler>,
+          .decode = &decode<decltype(request_of(Handler))>,
+          .changes = changes};
 }
 
 constexpr auto* request_vote =
@@ -256,48 +261,36 @@ constexpr auto* request_vote =
 constexpr auto* append_entries =
     &turn_down<wire::AppendEntriesResponse, wire::AppendEntriesRequest>;
 
-constexpr grpc_row rows[] = {
-    {"MemQuorumService", "Set", may::write, &unary<&set>},
-    {"MemQuorumService", "Get", may::read, &unary<&get>},
-    {"MemQuorumService", "Delete", may::write, &unary<&erase>},
-    {"MemQuorumService", "List", may::read, &unary<&list>},
-    {"PartitionService", "Produce", may::write, &unary<&produce>},
-    {"PartitionService", "Read", may::read, &unary<&read>},
-    {"PartitionService", "Sync", may::write, &unary<&sync>},
-    {"PartitionService", "Subscribe", may::read},
-    {"RaftService", "RequestVote", may::see_cluster, &unary<request_vote>},
-    {"RaftService", "AppendEntries", may::see_cluster, &unary<append_entries>},
-    {"ClusterService", "HealthCheck", may::anybody, &unary<&check_health>},
-    {"ClusterService", "GetClusterStatus", may::see_cluster,
-     &unary<&cluster_status>},
+constexpr pipeline::grpc_method rows[] = {
+    unary<&set>("MemQuorumService", "Set", may::write),
+    unary<&get>("MemQuorumService", "Get", may::read),
+    unary<&erase>("MemQuorumService", "Delete", may::write,
+                  pb::AuditRecord::DELETE),
+    unary<&list>("MemQuorumService", "List", may::read),
+    unary<&produce>("PartitionService", "Produce", may::write),
+    unary<&read>("PartitionService", "Read", may::read),
+    unary<&sync>("PartitionService", "Sync", may::write),
+    {.service = "PartitionService",
+     .name = "Subscribe",
+     .needs = may::read,
+     .stream = &open_subscription,
+     .decode = &decode<wire::SubscribeRequest>,
+     .counts_as_connection = true},
+    unary<request_vote>("RaftService", "RequestVote", may::see_cluster),
+    unary<append_entries>("RaftService", "AppendEntries", may::see_cluster),
+    unary<&check_health>("ClusterService", "HealthCheck", may::anybody),
+    unary<&cluster_status>("ClusterService", "GetClusterStatus",
+                           may::see_cluster),
 };
 
 } // namespace grpc_api
 } // namespace
 
-std::span<const grpc_row> grpc_rows() {
-  return grpc_api::rows;
-}
-
-void add_grpc_methods(rpc::method_table& methods, api::node& node,
-                      const std::shared_ptr<const door>& shared) {
-  for (const auto& row : grpc_api::rows) {
-    auto& handler =
-        methods["/" + std::string(grpc_package) + "." + std::string(row.service)
-                + "/" + std::string(row.method)];
-    if (row.call == nullptr)
-      handler =
-          rpc::stream_handler([&node, shared](std::shared_ptr<rpc::stream> to) {
-            return open_subscription(node, shared, std::move(to));
-          });
-    else
-      handler =
-          rpc::unary_handler([&node, shared, &row](rpc::unary_call& call) {
-            common::io_pool::spawn_here([&node, shared, &row, &call] {
-              return row.call(node, *shared, row, call);
-            });
-          });
-  }
+pipeline::grpc_api grpc_services(std::shared_ptr<const door> shared) {
+  return {.product = "memquorum",
+          .package = "com.github.sydowma.memquorum",
+          .methods = grpc_api::rows,
+          .parts = std::move(shared)};
 }
 
 } // namespace muster::memquorum

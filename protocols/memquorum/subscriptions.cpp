@@ -8,7 +8,6 @@
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/request_id.hpp"
-#include "protocols/memquorum/grpc_guard.hpp"
 
 namespace muster::memquorum {
 
@@ -33,11 +32,10 @@ std::uint64_t draw_member() {
 class subscription final : public rpc::stream_events,
                            public std::enable_shared_from_this<subscription> {
 public:
-  subscription(api::node& node, std::shared_ptr<const door> shared,
-               std::shared_ptr<rpc::stream> to)
-      : node_(node), shared_(std::move(shared)), to_(std::move(to)),
-        guard_(node, *shared_, "Subscribe", may::read, to_->peer()),
-        authorization_(to_->header("authorization")) {}
+  explicit subscription(std::shared_ptr<pipeline::grpc_call> call)
+      : node_(call->node()),
+        shared_(std::static_pointer_cast<const door>(call->parts())),
+        to_(call->stream()), call_(std::move(call)) {}
   subscription(const subscription&) = delete;
   subscription& operator=(const subscription&) = delete;
   ~subscription() override {
@@ -45,20 +43,16 @@ public:
       shared_->news->remove(*waker_);
   }
 
-  void on_message(std::string_view message) override {
+  void on_message(std::string_view /*message*/) override {
     if (std::exchange(is_asked_, true))
       return;
-    if (auto fine = begin(message); !fine)
+    if (auto fine = begin(); !fine)
       return end_with(std::move(fine.error()));
     common::io_pool::spawn_here(
         [self = shared_from_this()] { return serve(self); });
   }
 
-  bool on_half_close() override {
-    if (!is_asked_)
-      end_with({errc::invalid_argument, "no request was received"});
-    return true;
-  }
+  bool on_half_close() override { return true; }
 
   void on_end() override {
     is_over_ = true;
@@ -70,17 +64,11 @@ private:
 
   void end_with(error why) {
     is_over_ = true;
-    guard_.record(why.code);
-    to_->close(std::move(why));
+    call_->close(std::move(why));
   }
 
-  result<void> begin(std::string_view message) {
-    wire::SubscribeRequest asked;
-    if (!asked.ParseFromArray(message.data(), static_cast<int>(message.size())))
-      return fail(errc::invalid_argument, "cannot parse the request");
-    if (auto fine = guard_.admit(authorization_, topic_resource(asked.topic()));
-        !fine)
-      return fine;
+  result<void> begin() {
+    const auto& asked = call_->decoded<wire::SubscribeRequest>();
     const auto shard = shard_named(node_, asked.partition(), asked.topic());
     if (!shard)
       return std::unexpected(shard.error());
@@ -94,12 +82,6 @@ private:
   }
 
   result<void> listen() {
-    if (shared_->traffic) {
-      auto place = shared_->traffic->connect(guard_.address());
-      if (!place)
-        return std::unexpected(std::move(place.error()));
-      place_.emplace(std::move(*place));
-    }
     auto wake = [&io = common::actor_bridge::here().io(),
                  weak = weak_from_this()] {
       boost::asio::post(io, [weak] {
@@ -143,7 +125,7 @@ private:
     if (node_.state() == api::node_state::draining)
       end_with({errc::unavailable,
                 "this node is stopping; subscribe on another node"});
-    else if (auto still = guard_.still_admits(); !still)
+    else if (auto still = call_->check_access(); !still)
       end_with(std::move(still.error()));
     return !is_over_;
   }
@@ -218,11 +200,9 @@ private:
   api::node& node_;
   const std::shared_ptr<const door> shared_;
   const std::shared_ptr<rpc::stream> to_;
-  grpc_guard guard_;
-  const std::string authorization_;
+  const std::shared_ptr<pipeline::grpc_call> call_;
   const std::unique_ptr<common::actor_bridge::inbox> inbox_ =
       common::actor_bridge::here().open_inbox();
-  std::optional<common::traffic_control::place> place_;
   std::optional<stream_news::wakers::iterator> waker_;
   std::uint32_t shard_ = 0;
   stored::Change change_;
@@ -286,9 +266,8 @@ wire::Entry to_wire(stored::Entry entry) {
 }
 
 std::shared_ptr<rpc::stream_events>
-open_subscription(api::node& node, std::shared_ptr<const door> shared,
-                  std::shared_ptr<rpc::stream> to) {
-  return std::make_shared<subscription>(node, std::move(shared), std::move(to));
+open_subscription(const std::shared_ptr<pipeline::grpc_call>& call) {
+  return std::make_shared<subscription>(call);
 }
 
 } // namespace muster::memquorum

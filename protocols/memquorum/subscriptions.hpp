@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "doors/memquorum.pb.h"
+#include "protocols/frontend/pipeline/grpc_api.hpp"
 #include "protocols/grpc/call.hpp"
 #include "protocols/memquorum/door.hpp"
 #include "protocols/memquorum/shards.hpp"
@@ -48,7 +49,6 @@ wire::Entry to_wire(stored::Entry entry);
 
 /// Of `PartitionService.Subscribe`.
 std::shared_ptr<rpc::stream_events>
-open_subscription(api::node& node, std::shared_ptr<const door> shared,
-                  std::shared_ptr<rpc::stream> to);
+open_subscription(const std::shared_ptr<pipeline::grpc_call>& call);
 
 } // namespace muster::memquorum

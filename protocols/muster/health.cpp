@@ -10,6 +10,7 @@
 
 #include "actors/api/node.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/pipeline/readiness.hpp"
 
 namespace muster::admin {
 
@@ -21,8 +22,6 @@ using common::context;
 using common::json_out;
 
 constexpr milliseconds loop_silence_max{5'000};
-/// An election is no reason to send clients away.
-constexpr milliseconds leaderless_max{5'000};
 
 struct health_parts final : common::product_parts {
   health_sources from;
@@ -55,18 +54,18 @@ std::string loop_trouble(const context& c) {
 
 std::string node_trouble(const context& c) {
   return c.node.state() != node_state::impaired
-             ? parts_of(c).from.not_ready_reason()
+             ? pipeline::readiness_of(c.node).reason
              : "";
 }
 
 std::string storage_trouble(const context& c) {
   return c.node.state() == node_state::impaired
-             ? parts_of(c).from.not_ready_reason()
+             ? pipeline::readiness_of(c.node).reason
              : "";
 }
 
 std::string cluster_trouble(const context& c) {
-  return parts_of(c).from.leaderless_for(leaderless_max) != 0
+  return parts_of(c).from.leaderless_for(pipeline::usual_election_time) != 0
              ? "a partition has no leader; check that a majority of the "
                "members is running and connected"
              : "";
@@ -141,7 +140,11 @@ awaitable<http::response> as_batata(context& c) {
 }
 
 constexpr common::route probe(std::string_view path, common::handler call) {
-  return {http::method::get, path, {}, common::compat_switch::none, call};
+  return {.verb = http::method::get,
+          .pattern = path,
+          .needs = common::always_public,
+          .call = call,
+          .traits = common::route_trait::probe};
 }
 
 constexpr common::route own_rows[] = {probe("/health", &by_component),

@@ -17,9 +17,6 @@ struct health_sources {
   /// How many partitions that are held here have had no leader for so long. Any
   /// thread.
   std::function<std::size_t(milliseconds)> leaderless_for = {};
-  /// Why the node's own state makes it not ready; empty if it does not. Any
-  /// thread.
-  std::function<std::string()> not_ready_reason = {};
 };
 
 /// Adds `/health` and what is below it, and Batata's `/v3/console/health`,

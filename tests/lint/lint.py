@@ -125,6 +125,11 @@ DIRECTIONS = {
     "protocols/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/http/",
                     "protocols/grpc/", "muster/"), DISK + ("boost/beast",)),
 }
+DIRECTIONS["protocols/frontend/pipeline/"] = (
+    ("actors/core/", "actors/api/", "protocols/common/", "protocols/grpc/",
+     "protocols/frontend/pipeline/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
+PIPELINE_USERS = tuple(f"protocols/{folder}/" for folder in (
+    "http", "nacos", "consul/http", "apollo", "conflux", "memquorum", "console", "muster"))
 
 BANNED = {
     r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\b": "nothing may block",
@@ -205,6 +210,8 @@ def directions_of(name):
     if folder == "protocols/":
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
+    if folder in PIPELINE_USERS:
+        allowed += ("protocols/frontend/pipeline/",)
     if not name.startswith("actors/core/"):  # spans read the clock
         allowed += ("actors/trace/",)
     return folder, (allowed, forbidden)

@@ -33,7 +33,7 @@ void add_products(std::vector<common::product>& products,
         audit_routes(), app_routes(), namespace_routes(), server_routes(),
         item_routes(), transfer_routes(), release_routes(), instance_routes(),
         migration_routes(), link_routes()})
-    products.push_back(product_of(rows, door));
+    products.push_back(open_api_product(rows, door));
 }
 
 /// These come first: the router tries patterns in turn.
@@ -64,13 +64,13 @@ public:
     door_->auth = switches_of(parts_.chosen);
     door_->who_is = parts_.who_is;
     door_->audit = parts_.audit;
-    door_->rates = apollo::make_token_meter();
+    door_->rates = std::make_shared<common::rate_limiter>();
   }
 
   std::string_view name() const override { return "Apollo"; }
 
   result<void> open(std::vector<common::product>& products,
-                    rpc::method_table& /*methods*/) override {
+                    std::vector<pipeline::grpc_api>& /*grpc_apis*/) override {
     if (door_->envs.empty())
       return fail(
           errc::invalid_argument,
@@ -113,11 +113,11 @@ private:
 
 } // namespace
 
-std::string list_apollo_routes() {
-  std::vector<common::product> products;
-  add_client_routes(products, nullptr, true);
-  add_products(products, nullptr);
-  return list_routes(products);
+api_tables apollo_tables() {
+  api_tables out{.secret_paths = apollo::paths_with_secrets};
+  add_client_routes(out.http, nullptr, true);
+  add_products(out.http, nullptr);
+  return out;
 }
 
 void add_apollo_for_console(std::vector<common::product>& products,

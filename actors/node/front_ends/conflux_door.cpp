@@ -53,11 +53,11 @@ public:
   std::string_view name() const override { return "Conflux"; }
 
   result<void> open(std::vector<common::product>& products,
-                    rpc::method_table& methods) override {
+                    std::vector<pipeline::grpc_api>& grpc_apis) override {
     if (auto started = start_parts(); !started)
       return started;
     add_routes(products, door_);
-    add_methods(methods);
+    grpc_apis.push_back(conflux::grpc_services(door_));
     return {};
   }
 
@@ -98,10 +98,6 @@ private:
     return {};
   }
 
-  void add_methods(rpc::method_table& methods) {
-    conflux::add_services(methods, parts_.node, door_, parts_.traffic);
-  }
-
   const front_end_parts parts_;
   const std::shared_ptr<conflux::door> door_ =
       std::make_shared<conflux::door>();
@@ -110,12 +106,9 @@ private:
 
 } // namespace
 
-std::string list_conflux_routes() {
-  std::vector<common::product> products;
-  add_routes(products, nullptr);
-  auto out = list_routes(products);
-  for (const auto path : conflux::grpc_method_paths())
-    out.append("conflux gRPC ").append(path.substr(1)).append("\n");
+api_tables conflux_tables() {
+  api_tables out{.grpc = {conflux::grpc_services(nullptr)}};
+  add_routes(out.http, nullptr);
   return out;
 }
 

@@ -9,6 +9,7 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/node/interfaces.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/access/authenticator.hpp"
@@ -103,6 +104,7 @@ std::unique_ptr<front_end> make_shared_ports(const front_end_parts& parts);
 /// All of them, in the order in which they are opened and stopped.
 inline std::vector<std::unique_ptr<front_end>>
 make_front_ends(front_end_parts parts) {
+  declare_secret_paths();
   parts.consul = make_consul_door(parts.chosen);
   parts.consul_http = make_consul_parts(parts);
   parts.apollo = make_apollo_parts(parts.chosen);

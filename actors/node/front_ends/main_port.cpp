@@ -101,9 +101,7 @@ void add_monitoring(std::vector<common::product>& to,
   const auto leaderless = [&node = from.node](milliseconds at_least) {
     return count_leaderless(node, at_least);
   };
-  const auto reason = [&node = from.node] { return node.not_ready_reason(); };
-  admin::add_health(to, {&from.pool, leaderless, reason},
-                    s.server.context_path);
+  admin::add_health(to, {&from.pool, leaderless}, s.server.context_path);
   to.push_back(
       admin::status_product([&node = from.node] { return node.balancer(); }));
   to.push_back(admin::exposure_product(from.exposure));

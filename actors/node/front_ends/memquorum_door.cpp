@@ -10,7 +10,6 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/model/memory/domain.hpp"
-#include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/shared_ports.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/settings/logging.hpp"
@@ -75,10 +74,10 @@ public:
   std::string_view name() const override { return "MemQuorum"; }
 
   result<void> open(std::vector<common::product>& products,
-                    rpc::method_table& methods) override {
+                    std::vector<pipeline::grpc_api>& grpc_apis) override {
     const auto shared = make_door();
     products.push_back(memquorum::http_product(shared));
-    memquorum::add_grpc_methods(methods, parts_.node, shared);
+    grpc_apis.push_back(memquorum::grpc_services(shared));
     listening_ = parts_.node.listen_to_rows(
         model::memory_domain::streams,
         [news = news_](partition_id partition, const model::row_changed& row) {
@@ -116,10 +115,6 @@ public:
 private:
   std::shared_ptr<const memquorum::door> make_door() const {
     auto out = std::make_shared<memquorum::door>();
-    out->auth = switches_of(parts_.chosen);
-    out->who_is = parts_.who_is;
-    out->traffic = parts_.traffic;
-    out->audit = parts_.audit;
     out->news = news_;
     out->tables = dynamic_cast<const raft::quick_reader*>(&parts_.tables);
     out->first_log_level = parts_.chosen.log.level;
@@ -153,14 +148,9 @@ private:
 
 } // namespace
 
-std::string list_memquorum_routes() {
-  const auto product = memquorum::http_product(nullptr);
-  auto out = list_routes({&product, 1});
-  for (const auto& row : memquorum::grpc_rows()) {
-    out.append("memquorum gRPC ").append(row.service).append("/");
-    out.append(row.method).append("\n");
-  }
-  return out;
+api_tables memquorum_tables() {
+  return {{memquorum::http_product(nullptr)},
+          {memquorum::grpc_services(nullptr)}};
 }
 
 std::unique_ptr<shared_door> make_memquorum_door(const front_end_parts& parts) {

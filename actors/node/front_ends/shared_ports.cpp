@@ -19,14 +19,14 @@ public:
       : parts_(std::move(parts)), doors_(std::move(doors)) {}
 
   result<void> open() override {
-    rpc::method_table methods;
+    std::vector<pipeline::grpc_api> grpc_apis;
     for (const auto& door : doors_)
-      if (auto opened = door->open(products_, methods); !opened)
+      if (auto opened = door->open(products_, grpc_apis); !opened)
         return opened;
     if (auto opened = open_http(); !opened)
       return opened;
     if (parts_.chosen.has_shared_grpc())
-      if (auto opened = open_grpc(std::move(methods)); !opened)
+      if (auto opened = open_grpc(grpc_apis); !opened)
         return opened;
     for (const auto& door : doors_)
       door->on_listening();
@@ -68,8 +68,14 @@ private:
     return http_->start();
   }
 
-  result<void> open_grpc(rpc::method_table methods) {
+  result<void> open_grpc(std::span<const pipeline::grpc_api> apis) {
     const auto& s = parts_.chosen;
+    auto methods = pipeline::serve_grpc(
+        apis, {parts_.node,
+               {switches_of(s), parts_.node, parts_.who_is},
+               parts_.traffic,
+               parts_.audit,
+               parts_.metrics});
     rpc::server_settings wanted;
     wanted.address = s.shared_address();
     wanted.port = s.shared.grpc_port;
@@ -99,17 +105,6 @@ private:
 };
 
 } // namespace
-
-std::string list_routes(std::span<const common::product> products) {
-  std::string out;
-  for (const auto& product : products)
-    for (const auto& row : product.routes) {
-      out.append(product.name).append(" ");
-      out.append(http::to_string(row.verb)).append(" ");
-      out.append(product.context_path).append(row.pattern).append("\n");
-    }
-  return out;
-}
 
 std::unique_ptr<front_end> make_shared_ports(const front_end_parts& parts) {
   std::vector<std::unique_ptr<shared_door>> doors;

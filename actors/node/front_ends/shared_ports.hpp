@@ -9,7 +9,7 @@
 #include "actors/node/front_ends/front_end.hpp"
 #include "protocols/common/calls/row_news.hpp"
 #include "protocols/common/requests/route.hpp"
-#include "protocols/grpc/server.hpp"
+#include "protocols/frontend/pipeline/grpc_api.hpp"
 
 /// Products whose clients expect the same two ports: they share the one of
 /// HTTP by path, and the one of gRPC by service.
@@ -24,15 +24,12 @@ public:
   /// Starts what it does on its own, and adds what it answers. What it adds
   /// may use the door until that is destroyed.
   virtual result<void> open(std::vector<common::product>& products,
-                            rpc::method_table& methods) = 0;
+                            std::vector<pipeline::grpc_api>& grpc_apis) = 0;
   /// Both ports take clients.
   virtual void on_listening() {}
   /// Before the ports are closed; also if it was never opened.
   virtual void stop() = 0;
 };
-
-/// `PRODUCT METHOD PATH`, a line for each route.
-std::string list_routes(std::span<const common::product> products);
 
 /// Null if it is off.
 std::unique_ptr<shared_door> make_apollo_door(const front_end_parts& parts);

@@ -9,12 +9,11 @@
 namespace muster {
 
 /// Makes HTTP routes deny by default, for `security.mode=strict`. The original
-/// products leave some routes open even with authentication on, and a route
-/// that states no permission is open too.
+/// products leave some routes open even with authentication on.
 class strict_routes {
 public:
-  /// Gives every such route a permission, except for health probes and what a
-  /// login needs. The products then refer to routes that this object owns.
+  /// Gives every such route the permission of its `strict_rule`. The products
+  /// then refer to routes that this object owns.
   void apply(std::span<common::product> products);
 
 private:

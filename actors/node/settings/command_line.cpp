@@ -53,6 +53,7 @@ struct flags {
   std::string config, file_or_members, mode;
   bool check = false;
   bool list = false;
+  bool list_permissions = false;
   bool startup_script = false;
   /// Value and key of the flags that are nothing but a short name of a key.
   struct named {
@@ -140,6 +141,8 @@ void declare(CLI::App& app, flags& into) {
                "Validate the settings, print a summary and exit");
   app.add_flag("--list-interfaces", into.list,
                "List all flags, settings, routes and messages, and exit");
+  app.add_flag("--list-permissions", into.list_permissions,
+               "List the permission of every route and gRPC method, and exit");
   app.add_flag("-s", into.startup_script)->group("");
   app.set_version_flag("--version", std::string(version_text()));
   improve_help(app, into);
@@ -263,6 +266,10 @@ result<command_line> parse_command_line(int argc, const char* const* argv) {
   if (given.list) {
     out.mode = start_mode::list_interfaces;
     out.text = list_commands(app, "musterd") + keys::listing();
+    return out;
+  }
+  if (given.list_permissions) {
+    out.mode = start_mode::list_permissions;
     return out;
   }
   collect(given, out);

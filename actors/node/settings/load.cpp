@@ -392,7 +392,8 @@ result<loaded_settings> load(int argc, const char* const* argv,
   out.mode = line->mode;
   out.text = std::move(line->text);
   out.warnings = std::move(line->warnings);
-  if (out.mode == start_mode::print || out.mode == start_mode::list_interfaces)
+  if (out.mode == start_mode::print || out.mode == start_mode::list_interfaces
+      || out.mode == start_mode::list_permissions)
     return out;
 
   out.file = line->file.empty() ? default_file() : line->file;

@@ -502,6 +502,7 @@ enum class start_mode : std::uint8_t {
   print,        ///< `--help`, `--version`: print `text`, then end
   /// `--list-interfaces`: print `text` and what the server answers, then end
   list_interfaces,
+  list_permissions, ///< `--list-permissions`: print them, then end
   /// See actors/node/recovery/commands.hpp. `text` is the option's value.
   recovery_report,
   force_new_cluster,

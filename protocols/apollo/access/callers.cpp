@@ -442,7 +442,8 @@ std::optional<std::uint64_t> moment_in(call& in, std::string_view name,
 }
 
 std::span<const common::route> caller_routes() {
-  return caller_api::rows;
+  static constexpr auto all = on_accounts(caller_api::rows);
+  return all;
 }
 
 } // namespace muster::apollo

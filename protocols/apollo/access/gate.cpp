@@ -1,49 +1,22 @@
 #include "protocols/apollo/access/gate.hpp"
 
-#include <mutex>
 #include <optional>
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
-#include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/structure.hpp"
-#include "actors/trace/propagation.hpp"
 #include "protocols/apollo/access/rights.hpp"
 #include "protocols/apollo/access/secrets.hpp"
 #include "protocols/apollo/answers.hpp"
+#include "protocols/common/access/audit_record.hpp"
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/common/requests/origin.hpp"
 #include "protocols/common/text/words.hpp"
 
 namespace muster::apollo {
-
-/// How often each token that has a limit came to this node. Any thread.
-class token_meter {
-public:
-  /// `grace` from its first request on, all pass.
-  bool take(const std::string& token, std::uint32_t per_second,
-            milliseconds grace, steady_time now) {
-    const std::lock_guard held(lock_);
-    if (uses_.size() >= tokens_max && !uses_.contains(token))
-      uses_.clear();
-    auto& one = uses_.try_emplace(token, use{now, {}}).first->second;
-    const bool has_room =
-        one.bucket.take({.count = per_second}, now) == milliseconds{0};
-    return has_room || (grace > milliseconds{0} && now < one.first + grace);
-  }
-
-private:
-  struct use {
-    steady_time first;
-    common::token_bucket bucket;
-  };
-  static constexpr std::size_t tokens_max = 100'000;
-  std::mutex lock_;
-  text_map<use> uses_;
-};
 
 namespace {
 
@@ -235,12 +208,15 @@ bool is_within_rate(const common::context& request, const acc::Standing& who) {
   const bool is_consumer = who.has_consumer();
   const auto limit =
       is_consumer ? who.consumer().rate_limit() : who.token().rate_limit();
-  return limit == 0
-         || door_of(request).rates->take(
-             is_consumer ? "c" + std::to_string(who.consumer().id())
-                         : "u" + std::to_string(who.token().id()),
-             limit, milliseconds{is_consumer ? 1'000 : 0},
-             request.node.time().steady());
+  if (limit == 0)
+    return true;
+  const auto id = is_consumer ? who.consumer().id() : who.token().id();
+  // As in Apollo, a consumer is not limited during its first second.
+  return door_of(request).rates->take(is_consumer ? 0 : 1, std::to_string(id),
+                                      {.count = limit},
+                                      request.node.time().steady(),
+                                      milliseconds{is_consumer ? 1'000 : 0})
+         == milliseconds{0};
 }
 
 http::response too_often(std::string_view cause, const http::request& asked) {
@@ -263,27 +239,34 @@ http::response deny(const error& why, std::string_view field,
   return out;
 }
 
+common::product_caller rejected(http::response with) {
+  return {.rejection = std::move(with)};
+}
+
 } // namespace
 
-awaitable<std::variant<visitor, http::response>>
-identify(const common::context& request, audience wanted) {
+awaitable<common::product_caller> identify(const common::context& request) {
+  const auto wanted =
+      (request.row->needs.product_flags & row_flag::for_people) != 0
+          ? audience::people
+          : audience::anybody;
   auto& asked = request.request;
   const auto field = common::trim(asked.header("Authorization"));
   auto shown = shown_by(request, field, wanted);
   if (!shown)
     shown = co_await log_in(request, field);
   if (!*shown)
-    co_return deny(shown->error(), field, asked);
+    co_return rejected(deny(shown->error(), field, asked));
   auto standing = co_await load_standing(request, std::move(**shown));
   if (!standing)
-    co_return deny(standing.error(), field, asked);
+    co_return rejected(deny(standing.error(), field, asked));
   std::optional<guarded_apps> guarded;
   // Consumers are created by an administrator and read everything, as in
   // Apollo.
   if (!standing->has_consumer() && !standing->is_administrator()) {
     auto loaded = co_await load_guarded(request);
     if (!loaded)
-      co_return deny(loaded.error(), field, asked);
+      co_return rejected(deny(loaded.error(), field, asked));
     guarded = std::move(*loaded);
   }
   auto who = visitor_of(std::move(*standing), std::move(guarded));
@@ -297,12 +280,16 @@ identify(const common::context& request, audience wanted) {
   // For the access log, and for the audit log of refusals.
   asked.caller = who.caller;
   if (!is_within_rate(request, who.more->standing))
-    co_return too_often("Too Many Requests, the flow is limited", asked);
+    co_return rejected(
+        too_often("Too Many Requests, the flow is limited", asked));
   if (wanted == audience::people && who.is == visitor::kind::consumer)
-    co_return respond({errc::permission_denied,
-                       "Access is denied: consumer tokens cannot "
-                       "use this route; authenticate as a user"});
-  co_return who;
+    co_return rejected(respond({errc::permission_denied,
+                                "Access is denied: consumer tokens cannot "
+                                "use this route; authenticate as a user"}));
+  common::product_caller out;
+  out.is_account = who.more->standing.has_user();
+  out.principal = std::make_shared<const visitor>(std::move(who));
+  co_return out;
 }
 
 bool is_user(const api::node& node, std::string_view name) {
@@ -328,32 +315,12 @@ void tell_audit(const common::context& request, const visitor& who,
   using record = pb::AuditRecord;
   const auto& log = door_of(request).audit;
   const auto& asked = request.request;
-  const auto pattern = request.row->pattern;
-  const bool posts_question = asked.verb == http::method::post
-                              && (asked.path.ends_with("/items/diff")
-                                  || asked.path.ends_with("/items/validation")
-                                  || pattern.ends_with("/comparison"));
-  const bool only_reads = asked.verb == http::method::get
-                          || asked.verb == http::method::head || posts_question;
+  const auto flags = request.row->needs.product_flags;
+  const bool only_reads = request.row->verb == http::method::get
+                          || (flags & row_flag::only_reads) != 0;
   // The listener tells of refusals.
   if (!log || only_reads || status == 403)
     return;
-  record out;
-  out.set_user(who.caller.who->name);
-  out.set_address(std::string(asked.peer_ip));
-  if (const auto from = asked.source_ip(); from != asked.peer_ip)
-    out.set_claimed_address(audit::clip(from));
-  out.set_door(door_of(request).is_consoles ? "console" : "http");
-  out.set_request(
-      std::string(to_string(asked.verb)).append(" ").append(pattern));
-  out.set_operation(asked.verb == http::method::post  ? record::CREATE
-                    : asked.verb == http::method::del ? record::DELETE
-                                                      : record::UPDATE);
-  const bool is_of_rights = pattern.contains("/role")
-                            || pattern.contains("/user")
-                            || pattern.contains("/consumers");
-  out.set_subject(is_of_rights ? record::ACCOUNTS : record::CONFIG);
-  out.set_resource(audit_resources(*request.row, asked).front());
   std::string detail;
   if (who.is == visitor::kind::consumer && !author.empty())
     detail.append(" operator=").append(author);
@@ -365,15 +332,21 @@ void tell_audit(const common::context& request, const visitor& who,
         detail.append(" ").append(name).append("=").append(*value);
   if (!who.more->subject.empty())
     detail.append(" ").append(who.more->subject);
-  out.set_detail(audit::clip(common::trim(detail)));
-  out.set_outcome(status < 400 ? record::DONE : record::FAILED);
-  out.set_code(status);
-  out.set_trace_id(trace::trace_id(asked.meta.trace));
-  log->add(std::move(out));
-}
-
-std::shared_ptr<token_meter> make_token_meter() {
-  return std::make_shared<token_meter>();
+  auto needs = request.row->needs;
+  needs.recorded = common::audited::change;
+  const common::audited_request what{
+      .needs = needs,
+      .outcome = status < 400 ? record::DONE : record::FAILED,
+      .who = who.caller,
+      .changes = common::audit_operation(asked.verb),
+      .subject = (flags & row_flag::changes_accounts) != 0 ? record::ACCOUNTS
+                                                           : record::CONFIG};
+  auto how = common::audit_exchange(asked, request.row->pattern, status);
+  how.detail = common::trim(detail);
+  if (door_of(request).is_consoles)
+    how.transport = "console";
+  log->add(common::audit_record(what, audit_resources(*request.row, asked),
+                                std::move(how)));
 }
 
 } // namespace muster::apollo

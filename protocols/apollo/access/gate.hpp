@@ -4,11 +4,11 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "actors/core/access/caller.hpp"
 #include "protocols/apollo/door.hpp"
+#include "protocols/common/requests/loggable_path.hpp"
 
 /// Who calls the Open API, and what they may do.
 namespace muster::apollo {
@@ -33,6 +33,16 @@ enum class audience : std::uint8_t {
   people,  ///< what Apollo keeps for its portal and super administrators
 };
 
+/// The `product_flags` of Apollo's permissions.
+namespace row_flag {
+/// The row is for `audience::people`.
+inline constexpr std::uint8_t for_people = 1U << 0U;
+/// The audit log records it as a change of accounts, not of configs.
+inline constexpr std::uint8_t changes_accounts = 1U << 1U;
+/// It changes nothing, although its method is not GET.
+inline constexpr std::uint8_t only_reads = 1U << 2U;
+} // namespace row_flag
+
 struct visitor {
   enum class kind : std::uint8_t { consumer, user_token, user };
   kind is = kind::consumer;
@@ -50,11 +60,10 @@ struct visitor {
   std::vector<std::string> own_apps() const;
 };
 
-/// Once for a request; then this node has applied all that was acknowledged
-/// before it. A response: it is turned away (401, 429, 503; 403 for a
-/// consumer where `people` are wanted).
-awaitable<std::variant<visitor, http::response>>
-identify(const common::context& request, audience wanted);
+/// The Open API's authenticator; its principal is a `visitor`. Afterwards this
+/// node has applied all that was acknowledged before the request. It rejects
+/// with 401, 429 or 503, and with 403 a consumer on a row for people.
+awaitable<common::product_caller> identify(const common::context& request);
 
 /// Whether a consumer may name that user as its operator, or as an owner.
 bool is_user(const api::node& node, std::string_view name);
@@ -68,6 +77,8 @@ std::vector<std::string> audit_resources(const common::route& row,
 void tell_audit(const common::context& request, const visitor& who,
                 std::string_view author, unsigned status);
 
-std::shared_ptr<token_meter> make_token_meter();
+/// A consumer's token is part of one route's path.
+inline constexpr common::secret_path paths_with_secrets[] = {
+    {"/openapi/v1/consumers/", "by-appId"}};
 
 } // namespace muster::apollo

@@ -308,7 +308,8 @@ constexpr std::array rows{
 } // namespace
 
 std::span<const common::route> permission_routes() {
-  return permission_api::rows;
+  static constexpr auto all = on_accounts(permission_api::rows);
+  return all;
 }
 
 } // namespace muster::apollo

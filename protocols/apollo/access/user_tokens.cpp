@@ -337,7 +337,8 @@ constexpr std::array rows{
 } // namespace
 
 std::span<const common::route> user_token_routes() {
-  return user_token_api::rows;
+  static constexpr auto all = on_accounts(user_token_api::rows);
+  return all;
 }
 
 } // namespace muster::apollo

@@ -175,13 +175,17 @@ awaitable<http::response> serve_as(common::context& c) {
 constexpr auto get = http::method::get;
 constexpr common::route rows[] = {
     APOLLO_CLIENT_ROWS(get, "/configs/{appId}/{cluster}/{namespace}",
-                       .call = &serve_as<form::config>),
+                       by_access_key, .call = &serve_as<form::config>,
+                       .traits = common::route_trait::io_thread),
     APOLLO_CLIENT_ROWS(get, "/configfiles/{appId}/{cluster}/{namespace}",
-                       .call = &serve_as<form::properties>),
+                       by_access_key, .call = &serve_as<form::properties>,
+                       .traits = common::route_trait::io_thread),
     APOLLO_CLIENT_ROWS(get, "/configfiles/json/{appId}/{cluster}/{namespace}",
-                       .call = &serve_as<form::json>),
+                       by_access_key, .call = &serve_as<form::json>,
+                       .traits = common::route_trait::io_thread),
     APOLLO_CLIENT_ROWS(get, "/configfiles/raw/{appId}/{cluster}/{namespace}",
-                       .call = &serve_as<form::raw>)};
+                       by_access_key, .call = &serve_as<form::raw>,
+                       .traits = common::route_trait::io_thread)};
 
 } // namespace config_api
 } // namespace

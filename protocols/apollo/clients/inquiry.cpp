@@ -15,6 +15,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::apollo {
 
@@ -120,6 +121,7 @@ awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
 
 std::optional<http::response> turn_away(const common::context& c,
                                         const cl::Guard& guard) {
+  c.admission->is_checked = true;
   // In strict mode the route states a permission.
   const bool requires_key =
       c.row != nullptr && c.row->needs.what != common::action::none;

@@ -54,10 +54,19 @@ std::optional<http::response> turn_away(const common::context& c,
 http::response not_ready(const error& why);
 http::response not_modified();
 
+/// The handler checks the access key with `turn_away`, in the same read that
+/// finds the configs.
+inline constexpr common::permission by_access_key{
+    .where = common::scope::product,
+    .what = common::action::none,
+    .strict = common::strict_rule::product_credential,
+    .checked_in_handler = true};
+
 } // namespace muster::apollo
 
 /// A row for clients, at the root and below each environment.
-#define APOLLO_CLIENT_ROWS(VERB, PATTERN, ...)                                 \
-  {.verb = VERB, .pattern = PATTERN, .needs = {}, __VA_ARGS__}, {              \
-    .verb = VERB, .pattern = "/envs/{env}" PATTERN, .needs = {}, __VA_ARGS__   \
+#define APOLLO_CLIENT_ROWS(VERB, PATTERN, NEEDS, ...)                          \
+  {.verb = VERB, .pattern = PATTERN, .needs = NEEDS, __VA_ARGS__}, {           \
+    .verb = VERB, .pattern = "/envs/{env}" PATTERN, .needs = NEEDS,            \
+    __VA_ARGS__                                                                \
   }

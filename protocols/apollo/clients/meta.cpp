@@ -1,9 +1,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/api/readiness.hpp"
 #include "protocols/apollo/clients/inquiry.hpp"
 #include "protocols/apollo/clients/routes.hpp"
+#include "protocols/frontend/pipeline/readiness.hpp"
 
 namespace muster::apollo {
 
@@ -101,32 +101,54 @@ awaitable<http::response> tell_version(common::context& c) {
 /// Clients are served without a leader, and by a standalone node that cannot
 /// write to its disk.
 awaitable<http::response> health(common::context& c) {
-  const bool is_up = c.node.state() == api::node_state::impaired
-                         ? !api::is_closed(c.node)
-                         : api::not_ready_reason(c.node).empty();
+  const bool is_up =
+      pipeline::readiness_of(c.node, {.writable_storage = false}).is_ready();
   co_return http::reply(
       is_up ? 200 : 503,
       "application/vnd.spring-boot.actuator.v3+json;charset=UTF-8",
       is_up ? R"({"status":"UP"})" : R"({"status":"OUT_OF_SERVICE"})");
 }
 
+/// Clients do not sign the request that finds the servers.
+constexpr common::permission discovery{.where = common::scope::anonymous,
+                                       .what = common::action::none,
+                                       .strict =
+                                           common::strict_rule::unchanged};
+constexpr common::permission server_facts{common::scope::anonymous,
+                                          common::action::none};
+
+using common::route_trait::io_thread;
 constexpr auto get = http::method::get;
 constexpr auto post = http::method::post;
 constexpr common::route rows[] = {
-    APOLLO_CLIENT_ROWS(get, "/", .call = &list<config | admin>),
-    APOLLO_CLIENT_ROWS(get, "/services/config", .call = &list<config>),
-    APOLLO_CLIENT_ROWS(post, "/services/config", .call = &list<config>),
+    APOLLO_CLIENT_ROWS(get, "/", discovery, .call = &list<config | admin>,
+                       .traits = common::route_trait::check_target),
+    APOLLO_CLIENT_ROWS(get, "/services/config", discovery,
+                       .call = &list<config>, .traits = io_thread),
+    APOLLO_CLIENT_ROWS(post, "/services/config", discovery,
+                       .call = &list<config>, .traits = io_thread),
     // Java's client asks so if the meta address ends with a slash.
-    APOLLO_CLIENT_ROWS(get, "//services/config", .call = &list<config>),
-    APOLLO_CLIENT_ROWS(get, "/services/admin", .call = &list<admin>),
-    APOLLO_CLIENT_ROWS(post, "/services/admin", .call = &list<admin>),
-    APOLLO_CLIENT_ROWS(get, "/services/meta", .call = &list<0>),
-    APOLLO_CLIENT_ROWS(post, "/services/meta", .call = &list<0>),
-    APOLLO_CLIENT_ROWS(get, "/apollo/net", .call = &tell_net),
-    APOLLO_CLIENT_ROWS(get, "/apollo/server", .call = &tell_server),
-    APOLLO_CLIENT_ROWS(get, "/apollo/version", .call = &tell_version)};
+    APOLLO_CLIENT_ROWS(get, "//services/config", discovery,
+                       .call = &list<config>),
+    APOLLO_CLIENT_ROWS(get, "/services/admin", server_facts,
+                       .call = &list<admin>, .traits = io_thread),
+    APOLLO_CLIENT_ROWS(post, "/services/admin", server_facts,
+                       .call = &list<admin>, .traits = io_thread),
+    APOLLO_CLIENT_ROWS(get, "/services/meta", server_facts, .call = &list<0>,
+                       .traits = io_thread),
+    APOLLO_CLIENT_ROWS(post, "/services/meta", server_facts, .call = &list<0>,
+                       .traits = io_thread),
+    APOLLO_CLIENT_ROWS(get, "/apollo/net", server_facts, .call = &tell_net),
+    APOLLO_CLIENT_ROWS(get, "/apollo/server", server_facts,
+                       .call = &tell_server),
+    APOLLO_CLIENT_ROWS(get, "/apollo/version", server_facts,
+                       .call = &tell_version)};
 constexpr common::route health_rows[] = {
-    {.verb = get, .pattern = "/health", .needs = {}, .call = &health}};
+    {.verb = get,
+     .pattern = "/health",
+     .needs = common::always_public,
+     .call = &health,
+     .traits = common::route_trait::probe}};
 
 } // namespace meta_api
 } // namespace

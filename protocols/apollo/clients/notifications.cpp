@@ -239,9 +239,9 @@ awaitable<http::response> hold_as(common::context& c) {
 }
 
 constexpr common::route rows[] = {
-    APOLLO_CLIENT_ROWS(http::method::get, "/notifications",
+    APOLLO_CLIENT_ROWS(http::method::get, "/notifications", by_access_key,
                        .call = &hold_as<version::old>, .long_poll = true),
-    APOLLO_CLIENT_ROWS(http::method::get, "/notifications/v2",
+    APOLLO_CLIENT_ROWS(http::method::get, "/notifications/v2", by_access_key,
                        .call = &hold_as<version::v2>, .long_poll = true)};
 
 } // namespace notification_api

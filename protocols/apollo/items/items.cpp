@@ -318,6 +318,7 @@ step sync_items(call& in) {
 /// Rows of their own would hide the items that have these words as keys.
 step act_on_items(call& in) {
   const auto action = in.path("action");
+  in.only_reads = action == "diff" || action == "validation";
   if (action == "diff")
     return compare_items(in);
   if (action == "synchronize")

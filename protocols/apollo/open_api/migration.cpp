@@ -47,8 +47,10 @@ step compare(call& in) {
 constexpr std::array rows{
     row<take, audience::people, body_is::anything>(http::method::post, APOLLO_V1
                                                    "/envs/{env}/migration"),
-    row<compare, audience::people, body_is::anything>(
-        http::method::post, APOLLO_V1 "/envs/{env}/migration/comparison")};
+    flagged(
+        row_flag::only_reads,
+        row<compare, audience::people, body_is::anything>(
+            http::method::post, APOLLO_V1 "/envs/{env}/migration/comparison"))};
 
 } // namespace migration_api
 } // namespace

@@ -9,6 +9,7 @@
 #include "protocols/apollo/access/rights.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::apollo {
 
@@ -192,11 +193,11 @@ step change_step(std::uint32_t domain, std::string what, sequel then) {
 }
 
 awaitable<http::response> run(operation& what, common::context& request,
-                              audience wanted, body_is body) {
-  auto seen = co_await identify(request, wanted);
-  if (auto* turned_away = std::get_if<http::response>(&seen))
-    co_return std::move(*turned_away);
-  call in(request, std::get<visitor>(std::move(seen)));
+                              body_is body) {
+  const auto* who = static_cast<const visitor*>(request.admission->principal());
+  if (who == nullptr)
+    co_return respond({errc::internal, "the request was not authenticated"});
+  call in(request, *who);
   if (body == body_is::json) {
     std::function<void()> parse = [&in] { in.read_body(); };
     const auto ran = co_await common::offload_if_large(
@@ -212,7 +213,8 @@ awaitable<http::response> run(operation& what, common::context& request,
   const auto& fault = in.fault();
   auto answer =
       fault ? respond(*fault) : std::get<http::response>(std::move(now.next));
-  tell_audit(request, in.who, in.last_author(), answer.status);
+  if (!in.only_reads)
+    tell_audit(request, in.who, in.last_author(), answer.status);
   co_return answer;
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <array>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -79,6 +81,9 @@ public:
   /// For rows whose bodies are JSON.
   void read_body();
 
+  /// Set by an operation whose row also serves changes, for the audit log.
+  bool only_reads = false;
+
 private:
   template <class Value>
   Value converted(std::string_view name, std::optional<Value> value,
@@ -141,11 +146,11 @@ step propose(const typename Domain::change& what) {
 enum class body_is : std::uint8_t { json, anything };
 
 awaitable<http::response> run(operation& what, common::context& request,
-                              audience wanted, body_is body);
+                              body_is body);
 
-template <operation& What, audience Wanted, body_is Body>
+template <operation& What, body_is Body>
 awaitable<http::response> serve(common::context& request) {
-  return run(What, request, Wanted, Body);
+  return run(What, request, Body);
 }
 
 inline constexpr std::size_t body_bytes_max = std::size_t{8} << 20U;
@@ -157,9 +162,29 @@ constexpr common::route row(http::method verb, std::string_view pattern,
                             std::size_t bytes_max = body_bytes_max) {
   return {.verb = verb,
           .pattern = pattern,
-          .needs = {.recorded = common::audited::nothing},
-          .call = &serve<What, Wanted, Body>,
+          .needs = {.where = common::scope::product,
+                    .what = common::action::none,
+                    .recorded = common::audited::nothing,
+                    .strict = common::strict_rule::unchanged,
+                    .product_flags = Wanted == audience::people
+                                         ? row_flag::for_people
+                                         : std::uint8_t{0}},
+          .call = &serve<What, Body>,
           .body_bytes_max = bytes_max};
+}
+
+/// `one`, with a `row_flag` added.
+constexpr common::route flagged(std::uint8_t flag, common::route one) {
+  one.needs.product_flags |= flag;
+  return one;
+}
+
+/// A table whose changes are all changes of accounts.
+template <std::size_t Size>
+constexpr auto on_accounts(std::array<common::route, Size> rows) {
+  for (auto& one : rows)
+    one = flagged(row_flag::changes_accounts, one);
+  return rows;
 }
 
 } // namespace muster::apollo

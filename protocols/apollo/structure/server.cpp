@@ -189,7 +189,8 @@ constexpr std::array server_rows{
     row<find_settings, people>(get, APOLLO_PORTAL_DB "/find-all-config"),
     row<find_settings, people>(get, APOLLO_CONFIG_DB "/find-all-config"),
     row<system_info, people>(get, APOLLO_V1 "/system-info"),
-    row<health, people>(get, APOLLO_V1 "/system-info/health")};
+    row<health, people>(get, APOLLO_V1 "/system-info/health")
+        .with(common::route_trait::check_target)};
 
 } // namespace
 

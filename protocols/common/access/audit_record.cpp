@@ -1,6 +1,9 @@
 #include "protocols/common/access/audit_record.hpp"
 
+#include <utility>
+
 #include "actors/core/audit/text.hpp"
+#include "actors/trace/propagation.hpp"
 
 namespace muster::common {
 
@@ -15,8 +18,9 @@ bool is_change(const audited_request& what) {
 }
 
 record::Subject subject_of(const audited_request& what) {
-  // Its rows borrow the scope of accounts and the kind of configs.
-  if (what.needs.fixed_name.ends_with("memquorum"))
+  if (what.subject)
+    return *what.subject;
+  if (what.needs.subject == audit_subject::other)
     return record::OTHER;
   if (what.needs.where == scope::accounts
       || what.needs.recorded == audited::log_in
@@ -54,7 +58,8 @@ bool is_audited(const audited_request& what) {
 }
 
 record audit_record(const audited_request& what,
-                    std::span<const std::string> resources) {
+                    std::span<const std::string> resources,
+                    audited_exchange how) {
   record out;
   if (what.who.who && !what.who.who->name.empty())
     out.set_user(what.who.who->name);
@@ -68,7 +73,37 @@ record audit_record(const audited_request& what,
     out.set_operation(what.changes);
   out.set_resource(resources.empty() ? std::string(what.needs.fixed_name)
                                      : audit::clip(joined_names(resources)));
+  out.set_door(std::string(how.transport));
+  out.set_request(std::move(how.request));
+  out.set_address(std::string(how.address));
+  if (how.claimed_address != how.address)
+    out.set_claimed_address(audit::clip(how.claimed_address));
+  out.set_code(how.code);
+  out.set_trace_id(trace::trace_id(how.trace));
+  out.set_detail(audit::clip(how.detail));
   return out;
+}
+
+record::Operation audit_operation(http::method verb) noexcept {
+  switch (verb) {
+  case http::method::post:
+    return record::CREATE;
+  case http::method::del:
+    return record::DELETE;
+  default:
+    return record::UPDATE;
+  }
+}
+
+audited_exchange audit_exchange(const http::request& asked,
+                                std::string_view pattern, unsigned status) {
+  return {.transport = "http",
+          .request =
+              std::string(to_string(asked.verb)).append(" ").append(pattern),
+          .address = asked.peer_ip,
+          .claimed_address = asked.source_ip(),
+          .code = status,
+          .trace = asked.meta.trace};
 }
 
 } // namespace muster::common

@@ -18,6 +18,7 @@ bool authorizer::guards(scope where) const noexcept {
     return switches_.metrics;
   case scope::always:
   case scope::product:
+  case scope::anonymous:
     return false;
   }
   return true;

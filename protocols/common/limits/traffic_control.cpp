@@ -20,11 +20,6 @@ constexpr milliseconds second{1000};
 constexpr std::string_view no_point = "none";
 constexpr std::string_view connection = "Connection";
 
-/// Whether each address and user has its limit there.
-bool counts_for_all(const permission& needs) noexcept {
-  return needs.where != scope::always && needs.where != scope::metrics;
-}
-
 std::string text_of(std::string_view whose, std::uint32_t limit) {
   return "tps" + std::string(whose) + " over limit :" + std::to_string(limit);
 }
@@ -139,7 +134,7 @@ std::optional<overload> traffic_control::take(kind of, std::string_view point,
 std::optional<overload> traffic_control::arrive(std::string_view point,
                                                 const permission& needs,
                                                 std::string_view address) {
-  if (limits_.address_requests == 0 || !counts_for_all(needs))
+  if (limits_.address_requests == 0 || !needs.is_rate_limited())
     return std::nullopt;
   return take(kind::address, point, network_of(address),
               limits_.address_requests);
@@ -148,7 +143,7 @@ std::optional<overload> traffic_control::arrive(std::string_view point,
 std::optional<overload> traffic_control::go_on(std::string_view point,
                                                const permission& needs,
                                                const access::caller& who) {
-  if (limits_.user_requests != 0 && counts_for_all(needs) && who.who
+  if (limits_.user_requests != 0 && needs.is_rate_limited() && who.who
       && !who.who->name.empty())
     if (auto over =
             take(kind::user, point, who.who->name, limits_.user_requests))

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -18,6 +19,10 @@
 namespace muster::api {
 class node;
 } // namespace muster::api
+
+namespace muster::pipeline {
+class request_access;
+} // namespace muster::pipeline
 
 /// One declarative table per product; router, authorizer, metrics labels
 /// and the list of APIs are made from it.
@@ -44,6 +49,8 @@ struct context {
   const product_parts* parts = nullptr;
   /// The row, for a handler that serves several.
   const route* row = nullptr;
+  /// The admission of this request. Set by the listener.
+  pipeline::request_access* admission = nullptr;
 
   bool client_gone() const noexcept { return client.gone(); }
 };
@@ -62,6 +69,8 @@ enum class scope : std::uint8_t {
   metrics,
   /// The product has tokens of its own, and sets the caller by them.
   product,
+  /// Like `always`, but the request limits apply.
+  anonymous,
 };
 using access::action;
 /// What names the resource the permission is asked for. Requests say it in
@@ -87,15 +96,82 @@ enum class audited : std::uint8_t {
   nothing, ///< a sign of life
 };
 
+/// A member without a default: an initializer that omits it does not compile.
+template <class Value>
+class stated {
+public:
+  constexpr stated(Value value) noexcept : value_(value) {}
+  constexpr operator Value() const noexcept { return value_; }
+
+private:
+  Value value_;
+};
+
+/// What `security.mode=strict` requires on a route whose action is `none`.
+enum class strict_rule : std::uint8_t {
+  login,
+  unchanged,          ///< stays public, or authenticates every caller itself
+  product_credential, ///< the action becomes `read`, which the product enforces
+  administrator,
+};
+
+/// How the audit log classifies a request.
+enum class audit_subject : std::uint8_t { by_resource, other };
+
+/// What a route or gRPC method requires of its caller. There is no default.
 struct permission {
-  scope where = scope::always;
-  action what = action::none;
+  stated<scope> where;
+  stated<action> what;
   resource of = resource::none;
   /// For `resource::fixed`. Else what the audit log calls the resource, where
   /// requests name none.
   std::string_view fixed_name = {};
   audited recorded = audited::by_action;
+  strict_rule strict = strict_rule::login;
+  audit_subject subject = audit_subject::by_resource;
+  /// Only the handler knows the resource, so it completes the check. A
+  /// successful response without that check is replaced by an error.
+  bool checked_in_handler = false;
+  /// Bits that the product's own authenticator interprets.
+  std::uint8_t product_flags = 0;
+
+  /// False for probes, logins and metrics, which must not fail because of what
+  /// other callers do.
+  constexpr bool is_rate_limited() const noexcept {
+    return where != scope::always && where != scope::metrics;
+  }
+  /// Whether the request is served by a node that is starting or impaired.
+  /// Creating the first administrator is not: an import may bring the real one.
+  constexpr bool is_served_while_closed() const noexcept {
+    return (!is_rate_limited() || where == scope::anonymous)
+           && recorded != audited::change;
+  }
 };
+
+/// Needs no credentials, except for a login in strict mode.
+inline constexpr permission public_unless_strict{scope::always, action::none};
+/// Needs no credentials in any mode.
+inline constexpr permission always_public{.where = scope::always,
+                                          .what = action::none,
+                                          .strict = strict_rule::unchanged};
+/// For routes that accept a login. `name` is the resource in the audit log.
+constexpr permission public_login(std::string_view name = {}) {
+  auto out = always_public;
+  out.fixed_name = name;
+  out.recorded = audited::log_in;
+  return out;
+}
+
+/// Facts about a route, as bits.
+namespace route_trait {
+/// Short and frequent: the handler runs on the connection's I/O thread unless
+/// the body is large. Other handlers run on a worker loop.
+inline constexpr unsigned io_thread = 1U << 0U;
+/// Health checks and webhooks that Muster sends may call it.
+inline constexpr unsigned check_target = 1U << 1U;
+/// A health probe, which also responds while the workers are busy.
+inline constexpr unsigned probe = io_thread | check_target;
+} // namespace route_trait
 
 /// Which compatibility switch turns a route off.
 enum class compat_switch : std::uint8_t { none, client, admin, console };
@@ -121,6 +197,19 @@ struct route {
   bool long_poll = false;
   /// What rules of limits call its requests; empty = none is for them.
   std::string_view point = {};
+  unsigned traits = 0; ///< of `route_trait`
+  /// Parameters that turn an `io_thread` request into a bulk operation, which
+  /// runs on a worker loop.
+  std::span<const std::string_view> bulk_params = {};
+
+  constexpr bool has(unsigned trait) const noexcept {
+    return (traits & trait) == trait;
+  }
+  constexpr route with(unsigned more_traits) const noexcept {
+    auto out = *this;
+    out.traits |= more_traits;
+    return out;
+  }
 };
 
 /// Why a request is answered without its handler.
@@ -153,6 +242,8 @@ struct refusal {
   std::string allow;
   /// When to come again, for `busy` and `over_limit`.
   std::chrono::seconds retry_after{1};
+  /// For `busy`: the node is starting or cannot write to its storage.
+  bool is_closed = false;
 };
 
 /// The body of a refusal in the product's own form. `request` has target, path
@@ -201,6 +292,21 @@ struct audit_words {
   bool (*says_not_done)(std::string_view body) = nullptr;
 };
 
+/// The result of a product's own authentication.
+struct product_caller {
+  /// The rejection in the product's format; none if the caller is accepted.
+  std::optional<http::response> rejection = {};
+  /// For the handler, which knows its type.
+  std::shared_ptr<const void> principal = {};
+  /// `request.caller` is one of the node's accounts, so the limit per user
+  /// applies.
+  bool is_account = false;
+};
+/// Authenticates a request by the product's own tokens, enforces the row's
+/// permission and sets `request.caller`. Runs on the handler's thread.
+using product_authenticator =
+    boost::asio::awaitable<product_caller> (*)(const context&);
+
 /// One product on a listener. Views must outlive the server.
 struct product {
   std::string_view name;
@@ -216,6 +322,8 @@ struct product {
   resource_namer name_resources = nullptr;
   credential_reader read_credentials = &read_bearer;
   audit_words audit = {};
+  /// Called before every handler in `scope::product`. May be null.
+  product_authenticator authenticate = nullptr;
 };
 
 } // namespace muster::common

@@ -3,8 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "actors/core/audit/text.hpp"
-#include "actors/trace/propagation.hpp"
+#include "protocols/common/access/audit_record.hpp"
 #include "protocols/conflux/access/rights.hpp"
 
 namespace muster::conflux {
@@ -71,6 +70,7 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
 
 result<void> admit(const call& by, act wants, const pb::Name& what,
                    const pb::Tenant* tenant) {
+  by.mark_checked();
   auto verdict = authorize(by, wants, what, tenant);
   if (!verdict)
     tell_audit(by, wants, what, &verdict.error());
@@ -95,51 +95,32 @@ void tell_audit(const call& by, act does, const pb::Name& of,
                 const error* failure, std::string_view detail) {
   if (!by.shared.audit)
     return;
-  record out;
-  if (by.caller.who)
-    out.set_user(by.caller.who->name);
-  out.set_address(std::string(by.caller.from));
-  out.set_door(by.caller.through == access::door::grpc ? "grpc" : "http");
-  // The log folds repeated refusals by this: not those of two tenants.
-  out.set_request("conflux " + std::string(name_of(does))
-                  + (is_plain_name(of.tenant()) ? " in " + of.tenant() : ""));
-  out.set_operation(operation_of(does));
-  out.set_subject(does == act::admin ? record::OTHER : record::CONFIG);
-  out.set_resource(audit::clip("conflux" + object_of(of)));
-  out.set_trace_id(trace::trace_id(by.meta.trace));
-  std::string told(detail);
+  const common::permission needs{common::scope::accounts, common::action::none};
+  common::audited_request what{.needs = needs,
+                               .who = by.caller,
+                               .subject = does == act::admin ? record::OTHER
+                                                             : record::CONFIG};
+  std::string text(detail);
   if (failure != nullptr) {
     const bool is_refused = failure->code == errc::permission_denied
                             || failure->message.starts_with(too_often);
-    out.set_outcome(is_refused ? record::DENIED : record::FAILED);
-    out.set_code(static_cast<std::uint32_t>(failure->code));
-    told.append(told.empty() ? "" : ": ").append(failure->message);
+    what.outcome = is_refused ? record::DENIED : record::FAILED;
+    text.append(text.empty() ? "" : ": ").append(failure->message);
   }
-  out.set_detail(audit::clip(told));
+  const auto resource = "conflux" + object_of(of);
+  auto out = common::audit_record(
+      what, {&resource, 1},
+      {.transport = by.caller.through == access::door::grpc ? "grpc" : "http",
+       // The log folds repeated refusals by this: not those of two tenants.
+       .request = "conflux " + std::string(name_of(does))
+                  + (is_plain_name(of.tenant()) ? " in " + of.tenant() : ""),
+       .address = by.caller.from,
+       .code = static_cast<std::uint32_t>(failure != nullptr ? failure->code
+                                                             : errc::ok),
+       .trace = by.meta.trace,
+       .detail = text});
+  out.set_operation(operation_of(does));
   by.shared.audit->add(std::move(out));
-}
-
-bool rate_meter::take(const std::string& tenant, std::uint64_t minute,
-                      std::uint64_t most) {
-  const std::lock_guard held(lock_);
-  // A thread that read the clock just before the minute turned does not turn it
-  // back; a clock that was set back does.
-  if (minute != minute_ && minute + 1 != minute_) {
-    counts_.clear();
-    minute_ = minute;
-  }
-  auto& count = counts_[tenant];
-  if (most != 0 && count >= most)
-    return false;
-  ++count;
-  return true;
-}
-
-std::uint64_t rate_meter::taken(const std::string& tenant,
-                                std::uint64_t minute) const {
-  const std::lock_guard held(lock_);
-  const auto found = counts_.find(tenant);
-  return minute > minute_ || found == counts_.end() ? 0 : found->second;
 }
 
 std::uint64_t minute_of(const api::node& node) {

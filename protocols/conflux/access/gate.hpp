@@ -2,12 +2,10 @@
 
 #include <atomic>
 #include <cstdint>
-#include <functional>
-#include <map>
-#include <mutex>
 #include <string>
 #include <string_view>
 
+#include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/conflux/door.hpp"
 
 /// Who may do what in a tenant, and how often.
@@ -41,18 +39,19 @@ void tell_audit(const call& by, act does, const pb::Name& of,
 class rate_meter {
 public:
   /// Counts one, unless that minute has had `most` already. 0: any number.
-  bool take(const std::string& tenant, std::uint64_t minute,
-            std::uint64_t most);
-  std::uint64_t taken(const std::string& tenant, std::uint64_t minute) const;
+  bool take(std::string_view tenant, std::uint64_t minute, std::uint64_t most) {
+    return by_tenant_.take_in_window(0, tenant, minute, most);
+  }
+  std::uint64_t taken(std::string_view tenant, std::uint64_t minute) const {
+    return by_tenant_.taken_in_window(0, tenant, minute);
+  }
 
   /// What `admit` has decided about rights.
   std::atomic<std::uint64_t> allowed{0};
   std::atomic<std::uint64_t> denied{0};
 
 private:
-  mutable std::mutex lock_;
-  std::uint64_t minute_ = 0;
-  std::map<std::string, std::uint64_t, std::less<>> counts_;
+  common::rate_limiter by_tenant_;
 };
 
 std::uint64_t minute_of(const api::node& node);

@@ -12,7 +12,7 @@ using common::route;
 using http::method;
 
 constexpr std::size_t body_bytes_max = std::size_t{16} << 10;
-constexpr common::permission logs_in{.recorded = common::audited::log_in};
+constexpr auto logs_in = common::public_login();
 
 constexpr route row(method verb, std::string_view path,
                     const common::permission& needs, common::handler call) {

@@ -7,7 +7,6 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "actors/api/readiness.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "actors/core/model/releases/numbers.hpp"
@@ -16,6 +15,7 @@
 #include "protocols/conflux/access/rights.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
+#include "protocols/frontend/pipeline/readiness.hpp"
 
 /// Conflux has one Raft group. Here that is the partition with its data.
 namespace muster::conflux {
@@ -26,11 +26,10 @@ namespace cluster_api {
 using model::releases::home;
 using kind = api::change_member::what;
 
-/// An election is no reason to send clients away.
-constexpr milliseconds leaderless_max{5'000};
 constexpr milliseconds hand_over_max{5'000};
 
 result<void> admit(const call& by, cluster_act wants) {
+  by.mark_checked();
   if (may(by.caller, wants))
     return {};
   return fail(errc::permission_denied,
@@ -260,31 +259,31 @@ awaitable<result<answer>> restore(const call& by, json::object /*given*/) {
                             "restore FILE --data DIR` with an empty directory");
 }
 
-/// Empty: nothing.
-std::string trouble_of(const api::node& node) {
-  if (auto reason = api::not_ready_reason(node); !reason.empty())
-    return reason;
-  if (!node.facts().standalone
-      && node.group(home).last_contact > leaderless_max)
-    return "no contact with a leader";
-  return {};
-}
-
 json::object stamped(const api::node& node, std::string_view state) {
   return {{"status", state},
           {"timestamp", time_text(to_unix_ms(node.time().wall()))}};
 }
 
+http::response health_response(const api::node& node,
+                               const pipeline::readiness_needs& needs,
+                               std::string_view good, std::string_view bad) {
+  const auto found = pipeline::readiness_of(node, needs);
+  auto body = stamped(node, found.is_ready() ? good : bad);
+  if (!found.is_ready())
+    body["message"] = found.reason;
+  return respond(found.is_ready() ? 200 : 503, body);
+}
+
+/// Configs are served without a leader, and without writing to disk.
 awaitable<http::response> health(common::context& c) {
-  co_return respond(200, stamped(c.node, "healthy"));
+  co_return health_response(c.node, {.writable_storage = false}, "healthy",
+                            "unhealthy");
 }
 
 awaitable<http::response> ready(common::context& c) {
-  const auto trouble = trouble_of(c.node);
-  auto body = stamped(c.node, trouble.empty() ? "ready" : "not_ready");
-  if (!trouble.empty())
-    body["message"] = trouble;
-  co_return respond(trouble.empty() ? 200 : 503, body);
+  const pipeline::readiness_needs needs{
+      .leaders = {&home, 1}, .election_time = pipeline::usual_election_time};
+  co_return health_response(c.node, needs, "ready", "not_ready");
 }
 
 using common::route;
@@ -307,10 +306,12 @@ constexpr route sends(std::string_view path, method verb = method::post) {
 }
 
 constexpr route rows[] = {
-    get("/health", {}, &health),
-    get("/ready", {}, &ready),
+    get("/health", common::always_public, &health)
+        .with(common::route_trait::probe),
+    get("/ready", common::always_public, &ready)
+        .with(common::route_trait::probe),
     get("/metrics", reads_metrics, &show_metrics),
-    get("/_cluster/status", {}, &status),
+    get("/_cluster/status", common::public_unless_strict, &status),
     get("/_cluster/leader", reads, &serve<leader>),
     get("/_cluster/nodes", reads, &serve<list_nodes>),
     sends<add_node>("/_cluster/nodes"),

@@ -4,15 +4,12 @@
 #include <array>
 #include <functional>
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
-#include "actors/trace/propagation.hpp"
 #include "doors/conflux_v1.pb.h"
-#include "protocols/common/access/audit_record.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/http/answers.hpp"
@@ -25,76 +22,14 @@ namespace {
 
 namespace v1 = ::conflux::v1;
 
-constexpr milliseconds call_patience{5'000};
 /// For a stream's one request.
 constexpr milliseconds request_patience{10'000};
 /// A stream does not say when it has room again.
 constexpr milliseconds retry_every{50};
 constexpr milliseconds idle_look_every{15'000};
 
-struct service_parts {
-  api::node& node;
-  std::shared_ptr<const door> shared;
-  std::shared_ptr<common::traffic_control> traffic;
-};
-using parts_ptr = std::shared_ptr<const service_parts>;
-
-/// Of `ipv4:1.2.3.4:80` or `ipv6:%5B::1%5D:80`.
-std::string address_of(std::string_view peer) {
-  peer.remove_prefix(peer.find(':') + 1);
-  auto out = common::path_decode(peer.substr(0, peer.rfind(':')));
-  std::erase_if(out, [](char c) { return c == '[' || c == ']'; });
-  return out;
-}
-
-/// A call as it arrives.
-struct arrival {
-  std::string_view method;
-  const common::permission& needs;
-  std::string_view address; ///< outlives the caller that is made of it
-  std::string_view authorization;
-};
-
-void audit_stranger(const door& shared, const arrival& what) {
-  if (!shared.audit)
-    return;
-  const access::caller nobody{
-      .who = nullptr, .through = access::door::grpc, .from = what.address};
-  auto record = common::audit_record(
-      {what.needs, muster::pb::AuditRecord::DENIED, nobody}, {});
-  record.set_door("grpc");
-  record.set_request(std::string(what.method));
-  record.set_code(std::to_underlying(errc::unauthenticated));
-  shared.audit->add(std::move(record));
-}
-
-/// What the listener of HTTP does before a handler runs.
-result<common::admitted> let_in(const service_parts& parts,
-                                const arrival& what) {
-  if (api::is_closed(parts.node))
-    return fail(errc::unavailable,
-                "this node is not serving requests; retry on another node");
-  const bool is_limited = parts.traffic && parts.traffic->limits_requests();
-  if (is_limited)
-    if (auto over = parts.traffic->arrive({}, what.needs, what.address))
-      return fail(errc::resource_exhausted, std::move(over->message));
-  const auto& shared = *parts.shared;
-  const common::authorizer auth(shared.auth, parts.node, shared.who_is);
-  const auto stranger =
-      fail(errc::unauthenticated, "missing or invalid token; send the metadata "
-                                  "'authorization: Bearer TOKEN'");
-  const auto no_names = [] { return std::vector<std::string>{}; };
-  auto who = auth.recognise(what.needs.where, access::door::grpc, what.address,
-                            {.token = common::bearer_token(what.authorization)})
-                 .value_or(stranger);
-  if (who && !auth.decide(what.needs, who->caller, no_names))
-    who = stranger;
-  if (!who && who.error().code == errc::unauthenticated)
-    audit_stranger(shared, what);
-  if (who && is_limited)
-    if (auto over = parts.traffic->go_on({}, what.needs, who->caller))
-      return fail(errc::resource_exhausted, std::move(over->message));
-  return who;
+const door& shared_by(const pipeline::grpc_call& of) {
+  return static_cast<const door&>(*of.parts());
 }
 
 template <class Message>
@@ -217,70 +152,20 @@ awaitable<result<std::string>> release(const call& by,
   co_return out.SerializeAsString();
 }
 
-/// Answers its call in any case, also if the coroutine is cut off.
-class unary_job {
-public:
-  unary_job(parts_ptr parts, rpc::unary_call& asked)
-      : parts_(std::move(parts)), asked_(&asked) {}
-  unary_job(const unary_job&) = delete;
-  ~unary_job() {
-    if (asked_ != nullptr)
-      asked_->fail({errc::unknown, "the outcome of the call is unknown"});
-  }
-
-  awaitable<void> run(std::string_view name, const common::permission& needs,
-                      method& does) {
-    const auto address = address_of(asked_->peer());
-    const auto who = let_in(
-        *parts_, {name, needs, address, asked_->header("authorization")});
-    if (!who)
-      co_return std::exchange(asked_, nullptr)->fail(who.error());
-    const api::request_meta meta{
-        trace::parse_traceparent(asked_->header("traceparent"))
-            .value_or(trace_context{}),
-        parts_->node.time().steady() + call_patience};
-    const call by{parts_->node, *parts_->shared, meta, who->caller,
-                  std::string(asked_->header("x-idempotency-key"))};
-    auto done = co_await does(by, *asked_);
-    auto* asked = std::exchange(asked_, nullptr);
-    if (done)
-      asked->finish({.text = std::move(*done)});
-    else
-      asked->fail(std::move(done.error()));
-  }
-
-private:
-  const parts_ptr parts_;
-  rpc::unary_call* asked_; ///< null once it is answered
-};
-
-void add_unary(rpc::method_table& to, const parts_ptr& parts,
-               std::string_view name, const common::permission& needs,
-               method& does) {
-  to[std::string(name)] =
-      rpc::unary_handler([parts, name, &needs, &does](rpc::unary_call& asked) {
-        common::io_pool::spawn_here(
-            [job = std::make_shared<unary_job>(parts, asked), name, &needs,
-             &does] { return job->run(name, needs, does); });
-      });
+template <method& Does>
+awaitable<result<std::string>> serve_unary(pipeline::grpc_call& admitted,
+                                           const rpc::unary_call& asked) {
+  const call by{admitted.node(),
+                shared_by(admitted),
+                admitted.meta(),
+                admitted.caller(),
+                std::string(asked.header("x-idempotency-key")),
+                &admitted.is_checked};
+  auto done = co_await Does(by, asked);
+  co_return done;
 }
 
-struct unary_method {
-  std::string_view path;
-  const common::permission& needs;
-  method& does;
-};
-
-constexpr unary_method unary_methods[] = {
-    {"/conflux.v1.ConfigService/FetchConfig", reads, fetch_config},
-    {"/conflux.v1.ManagementService/PublishConfig", writes,
-     release<v1::PublishConfigRequest, publish>},
-    {"/conflux.v1.ManagementService/RollbackConfig", writes,
-     release<v1::RollbackConfigRequest, rollback>}};
-
 // -- Watch --------------------------------------------------------------------
-
-constexpr std::string_view watch_method = "/conflux.v1.WatcherService/Watch";
 
 rpc::message message_of(const notice& told) {
   constexpr std::array types{v1::ChangeEvent::UPSERT, v1::ChangeEvent::DELETE,
@@ -306,39 +191,21 @@ rpc::message message_of(const notice& told) {
 /// Used by the connection's thread.
 class grpc_watch final : public rpc::stream_events {
 public:
-  grpc_watch(parts_ptr parts, std::shared_ptr<rpc::stream> to)
-      : parts_(std::move(parts)), to_(std::move(to)),
-        address_(address_of(to_->peer())) {}
-
-  /// While the stream's handler runs. False: it was refused.
-  bool open() {
-    auto who = let_in(
-        *parts_, {watch_method, reads, address_, to_->header("authorization")});
-    if (who && parts_->traffic) {
-      if (auto place = parts_->traffic->hold())
-        place_.emplace(std::move(*place));
-      else
-        who = std::unexpected(std::move(place.error()));
-    }
-    if (!who) {
-      to_->close(std::move(who.error()));
-      return false;
-    }
-    watches_ = std::make_unique<subscription>(parts_->node, *parts_->shared,
-                                              std::move(*who));
-    return true;
-  }
+  explicit grpc_watch(std::shared_ptr<pipeline::grpc_call> admitted)
+      : call_(std::move(admitted)), to_(call_->stream()),
+        watches_(std::make_unique<subscription>(
+            call_->node(), shared_by(*call_), call_->monitor())) {}
 
   awaitable<void> run() {
     auto why = co_await serve();
-    to_->close(std::move(why));
+    call_->close(std::move(why));
     watches_.reset();
   }
 
 private:
   void on_message(std::string_view message) override {
     if (std::exchange(has_request_, true))
-      return to_->close(
+      return call_->close(
           {errc::invalid_argument, "Watch accepts only one request"});
     request_ = message;
     wake();
@@ -384,7 +251,7 @@ private:
 
   /// Gives why the stream ends.
   awaitable<error> serve() {
-    const auto& time = parts_->node.time();
+    const auto& time = call_->node().time();
     for (const auto last = time.steady() + request_patience; !has_request_;) {
       if (is_over_ || time.steady() >= last)
         co_return error{errc::invalid_argument, "no WatchRequest was received"};
@@ -415,40 +282,42 @@ private:
     co_return error{errc::cancelled, {}};
   }
 
-  const parts_ptr parts_;
+  const std::shared_ptr<pipeline::grpc_call> call_;
   const std::shared_ptr<rpc::stream> to_;
-  const std::string address_;
-  std::optional<common::traffic_control::place> place_;
-  std::unique_ptr<subscription> watches_; ///< null: refused, or over
+  std::unique_ptr<subscription> watches_; ///< null once it is over
   std::string request_;
   bool has_request_ = false;
   bool is_over_ = false;
 };
 
-} // namespace
-
-void add_services(rpc::method_table& to, api::node& node,
-                  std::shared_ptr<const door> shared,
-                  std::shared_ptr<common::traffic_control> traffic) {
-  const auto parts = std::make_shared<const service_parts>(
-      service_parts{node, std::move(shared), std::move(traffic)});
-  for (const auto& each : unary_methods)
-    add_unary(to, parts, each.path, each.needs, each.does);
-  to[std::string(watch_method)] =
-      rpc::stream_handler([parts](std::shared_ptr<rpc::stream> opened) {
-        auto one = std::make_shared<grpc_watch>(parts, std::move(opened));
-        if (one->open())
-          common::io_pool::spawn_here([one] { return one->run(); });
-        return one;
-      });
+std::shared_ptr<rpc::stream_events>
+open_watch(const std::shared_ptr<pipeline::grpc_call>& admitted) {
+  auto one = std::make_shared<grpc_watch>(admitted);
+  common::io_pool::spawn_here([one] { return one->run(); });
+  return one;
 }
 
-std::vector<std::string_view> grpc_method_paths() {
-  std::vector<std::string_view> out;
-  for (const auto& each : unary_methods)
-    out.push_back(each.path);
-  out.push_back(watch_method);
-  return out;
+constexpr pipeline::grpc_method grpc_methods[] = {
+    {"conflux.v1.ConfigService", "FetchConfig", checked_reads,
+     &serve_unary<fetch_config>},
+    {"conflux.v1.ManagementService", "PublishConfig", writes,
+     &serve_unary<release<v1::PublishConfigRequest, publish>>},
+    {"conflux.v1.ManagementService", "RollbackConfig", writes,
+     &serve_unary<release<v1::RollbackConfigRequest, rollback>>},
+    {.service = "conflux.v1.WatcherService",
+     .name = "Watch",
+     .needs = reads,
+     .stream = &open_watch}};
+
+} // namespace
+
+pipeline::grpc_api grpc_services(std::shared_ptr<const door> shared) {
+  return {.product = "conflux",
+          .package = {},
+          .methods = grpc_methods,
+          .parts = std::move(shared),
+          .audits_itself = true,
+          .audits_paths = true};
 }
 
 } // namespace muster::conflux

@@ -16,6 +16,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/access/gate.hpp"
 #include "protocols/conflux/http/query.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::conflux {
 
@@ -146,8 +147,12 @@ awaitable<http::response> run_with_large_body(operation& what,
 
 call call_of(const common::context& request) {
   const auto& asked = request.request;
-  return {request.node, door_of(request), asked.meta, asked.caller,
-          std::string(asked.header("X-Idempotency-Key"))};
+  return {request.node,
+          door_of(request),
+          asked.meta,
+          asked.caller,
+          std::string(asked.header("X-Idempotency-Key")),
+          &request.admission->is_checked};
 }
 
 result<json::value> read_json(std::string_view text) {

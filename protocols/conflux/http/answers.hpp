@@ -13,13 +13,22 @@ namespace muster::conflux {
 /// log keeps the requests of `writes`.
 inline constexpr common::permission reads{
     common::scope::accounts, common::action::read, common::resource::identity};
-inline constexpr common::permission writes{
-    common::scope::accounts, common::action::write, common::resource::identity};
+/// With these, the chain rejects a success that `admit` has not allowed.
+constexpr common::permission in_tenant(common::action what,
+                                       common::audited recorded) {
+  return {.where = common::scope::accounts,
+          .what = what,
+          .of = common::resource::identity,
+          .recorded = recorded,
+          .checked_in_handler = true};
+}
+inline constexpr auto checked_reads =
+    in_tenant(common::action::read, common::audited::by_action);
+inline constexpr auto writes =
+    in_tenant(common::action::write, common::audited::by_action);
 /// For changes that the gate tells the audit log of.
-inline constexpr common::permission gated{.where = common::scope::accounts,
-                                          .what = common::action::write,
-                                          .of = common::resource::identity,
-                                          .recorded = common::audited::nothing};
+inline constexpr auto gated =
+    in_tenant(common::action::write, common::audited::nothing);
 
 call call_of(const common::context& request);
 /// The body's members, the query's parameters and the path's values; of equal

@@ -294,6 +294,11 @@ public:
                      .call = call,
                      .body_bytes_max = body_bytes_max});
   }
+  void add_fetch(std::string pattern) {
+    add(method::get, std::move(pattern), fetch_config);
+    rows_.back().needs = checked_reads;
+    rows_.back().traits = common::route_trait::io_thread;
+  }
   void add_signed(std::string pattern, common::handler call) {
     add(method::post, std::move(pattern), call);
     rows_.back().needs = account_or_signature;
@@ -336,8 +341,8 @@ void add_proposals(table& to, const std::string& at) {
 table versioned_rows() {
   const std::string name = "/{tenant}/{app}/{env}/{name}";
   table out;
-  out.add(method::get, "/v1/fetch/config" + name, fetch_config);
-  out.add(method::get, "/v1/fetch/configs" + name, fetch_config);
+  out.add_fetch("/v1/fetch/config" + name);
+  out.add_fetch("/v1/fetch/configs" + name);
   out.add(method::get, "/v1/mgt/configs", serve<list_configs>);
   out.add(method::post, "/v1/mgt/configs", with_content<create_config>,
           long_body);

@@ -12,6 +12,7 @@
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
 #include "protocols/conflux/watch/subscription.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::conflux {
 
@@ -119,9 +120,10 @@ result<order> order_of(std::string_view text) {
 /// One request that lasts. Used by the connection's thread.
 class http_watch {
 public:
-  http_watch(common::context& request, common::admitted who, key_list first)
+  http_watch(common::context& request, key_list first)
       : request_(request), first_(std::move(first)),
-        watches_(request.node, door_of(request), std::move(who)) {}
+        watches_(request.node, door_of(request), request.admission->monitor()) {
+  }
 
   bool has_keys() const { return !first_.empty(); }
   awaitable<result<void>> begin() { return watches_.add(first_); }
@@ -229,18 +231,6 @@ common::shown_credentials read_token(const http::request& request) {
   return shown;
 }
 
-/// The listener has let the caller in; a stream has to know by what.
-result<common::admitted> caller_of(const common::context& c) {
-  const auto& shared = door_of(c);
-  if (c.request.caller.who == access::anybody())
-    return common::admitted{c.request.caller, {}};
-  return common::authorizer(shared.auth, c.node, shared.who_is)
-      .recognise(reads.where, access::door::http, c.request.peer_ip,
-                 read_token(c.request))
-      .value_or(
-          fail(errc::unauthenticated, "a token is required to watch configs"));
-}
-
 http::response answer_of(const http::request& request, bool talks,
                          const std::shared_ptr<http_watch>& one) {
   if (talks)
@@ -264,9 +254,6 @@ awaitable<http::response> watch(common::context& c) {
   if (talks && common::is_from_other_site(c.request))
     co_return respond(error{errc::permission_denied,
                             "cross-origin watch requests are not allowed"});
-  auto who = caller_of(c);
-  if (!who)
-    co_return respond(who.error());
   key_list keys;
   for (const auto& [name, value] : c.request.params().all())
     if (name == "key")
@@ -275,8 +262,7 @@ awaitable<http::response> watch(common::context& c) {
     co_return respond(
         error{errc::invalid_argument,
               "specify the configs to watch with ?key=tenant/app/env/name"});
-  const auto one =
-      std::make_shared<http_watch>(c, std::move(*who), std::move(keys));
+  const auto one = std::make_shared<http_watch>(c, std::move(keys));
   if (one->has_keys()) {
     const auto begun = co_await one->begin();
     if (!begun)

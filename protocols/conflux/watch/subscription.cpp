@@ -19,7 +19,6 @@ namespace muster::conflux {
 namespace {
 
 constexpr milliseconds read_patience{5'000};
-constexpr milliseconds rights_every{3'000};
 
 api::request_meta meta_of(const api::node& node) {
   return {{}, node.time().steady() + read_patience};
@@ -136,10 +135,13 @@ result<pb::Name> name_of_key(std::string_view key) {
 }
 
 subscription::subscription(api::node& node, const door& shared,
-                           common::admitted who)
-    : node_(node), shared_(shared), who_(std::move(who)), now_(who_.caller),
+                           std::shared_ptr<pipeline::access_monitor> access)
+    : node_(node), shared_(shared), access_(std::move(access)),
       news_(common::actor_bridge::here().open_inbox()),
-      place_(shared.watchers, wake_from_afar(news_)) {}
+      place_(shared.watchers, wake_from_afar(news_)) {
+  access_->require(
+      [this](const access::caller& who) { return may_read_keys(who); });
+}
 
 awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
   if (const auto most = shared_.watchers->limits().keys;
@@ -148,14 +150,15 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
                                                + std::to_string(most)
                                                + " configs to watch");
   const auto meta = meta_of(node_);
-  const call by{node_, shared_, meta, now_};
+  const auto caller = access_->caller();
+  const call by{node_, shared_, meta, caller};
   std::set<std::string> tenants;
   for (const auto& key : keys) {
     const auto name = name_of_key(key);
     if (!name)
       co_return std::unexpected(name.error());
     // It is one request for each tenant, however many keys it names.
-    if (!tenants.insert(name->tenant()).second && may(now_, act::read, *name))
+    if (!tenants.insert(name->tenant()).second && may(caller, act::read, *name))
       continue;
     pb::Read what;
     what.set_tenant(name->tenant());
@@ -168,23 +171,23 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
     if (!let_in)
       co_return let_in;
   }
+  // The periodic check may have run while the tenants were read.
+  if (access_->caller().who != caller.who)
+    for (const auto& key : keys)
+      if (!may(access_->caller(), act::read, *name_of_key(key)))
+        co_return fail(errc::permission_denied,
+                       "the permission to read " + key + " was revoked");
   co_return place_.add(keys);
 }
 
-result<void> subscription::look_at_rights() {
-  auto renewed =
-      common::authorizer(shared_.auth, node_, shared_.who_is).renew(who_);
-  // Principals are immutable: the same one has the same rights.
-  if (renewed.who == now_.who)
-    return {};
-  if (!renewed.who)
+result<void> subscription::may_read_keys(const access::caller& who) {
+  if (!who.who)
     return fail(errc::unauthenticated, "token expired or revoked");
   for (const auto& key : place_.keys())
     if (const auto name = name_of_key(key);
-        !name || !may(renewed, act::read, *name))
+        !name || !may(who, act::read, *name))
       return fail(errc::permission_denied,
                   "the permission to read " + key + " was revoked");
-  now_ = std::move(renewed);
   return {};
 }
 
@@ -195,14 +198,14 @@ result<void> subscription::may_go_on() {
   if (api::is_closed(node_))
     return fail(errc::unavailable,
                 "watch unavailable on this node; retry on another node");
-  return look_at_rights();
+  if (const auto& denied = access_->check())
+    return std::unexpected(denied->why);
+  return {};
 }
 
 awaitable<void> subscription::wait(milliseconds longest,
                                    http::client_link* client) {
-  const auto until =
-      node_.time().steady()
-      + (shared_.auth.any() ? std::min(longest, rights_every) : longest);
+  const auto until = node_.time().steady() + longest;
   return client != nullptr ? news_->wait(until, *client) : news_->wait(until);
 }
 

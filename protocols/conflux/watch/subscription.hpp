@@ -10,6 +10,7 @@
 #include "protocols/common/calls/row_news.hpp"
 #include "protocols/conflux/door.hpp"
 #include "protocols/conflux/watch/hub.hpp"
+#include "protocols/frontend/pipeline/access_monitor.hpp"
 
 /// What all ways of watching have in common.
 namespace muster::conflux {
@@ -26,8 +27,11 @@ result<pb::Name> name_of_key(std::string_view key);
 /// thread; node and door outlive it.
 class subscription {
 public:
-  /// `who.caller.from` outlives it.
-  subscription(api::node& node, const door& shared, common::admitted who);
+  subscription(api::node& node, const door& shared,
+               std::shared_ptr<pipeline::access_monitor> access);
+  subscription(const subscription&) = delete;
+  subscription& operator=(const subscription&) = delete;
+  ~subscription() { access_->require({}); }
 
   /// All of them, or none. They are in place when this has ended.
   awaitable<result<void>> add(std::vector<std::string> keys);
@@ -38,19 +42,17 @@ public:
   /// right. Asked after each `take`, before anything is told.
   result<void> may_go_on();
 
-  /// Ends when there may be something to take, when it is time to look at the
-  /// rights, and after `longest`. `client` may be null.
+  /// Ends when there may be something to take, and after `longest`. `client`
+  /// may be null.
   awaitable<void> wait(milliseconds longest, http::client_link* client);
   void wake() { news_->wake(); }
 
 private:
-  result<void> look_at_rights();
+  result<void> may_read_keys(const access::caller& who);
 
   api::node& node_;
   const door& shared_;
-  const common::admitted who_;
-  /// Who was found to have the right to all keys.
-  access::caller now_;
+  const std::shared_ptr<pipeline::access_monitor> access_;
   const std::shared_ptr<common::actor_bridge::inbox> news_;
   hub::watcher place_;
 };

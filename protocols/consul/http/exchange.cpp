@@ -4,8 +4,6 @@
 #include <functional>
 #include <optional>
 
-#include <boost/asio/steady_timer.hpp>
-
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/large_service.hpp"
@@ -21,6 +19,7 @@
 #include "protocols/consul/v1/base/blocking.hpp"
 #include "protocols/consul/v1/endpoints.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::consul {
 
@@ -29,8 +28,6 @@ namespace {
 using v1::handed_over;
 using v1::reply;
 
-/// How often it is looked whether who waits still may, and has a leader.
-constexpr milliseconds look_every{3'000};
 /// Before a watch that failed is tried again.
 constexpr milliseconds watch_pause{500};
 /// Of a change that others keep getting ahead of.
@@ -135,28 +132,19 @@ bool is_bare_transfer(const v1::endpoint& to, const v1::call& c) {
              of_keys, [&c](std::string_view name) { return c.has(name); });
 }
 
-/// Calls a function again and again for as long as it lives.
-class ticker {
+/// Has the listener's periodic check call a function for as long as it lives.
+class interval_hook {
 public:
-  explicit ticker(std::function<void()> tick) : tick_(std::move(tick)) {
-    wait();
+  interval_hook(pipeline::access_monitor& on, std::function<void()> poll)
+      : monitor_(on) {
+    monitor_.on_interval(std::move(poll));
   }
-  ticker(const ticker&) = delete;
+  interval_hook(const interval_hook&) = delete;
+  interval_hook& operator=(const interval_hook&) = delete;
+  ~interval_hook() { monitor_.on_interval({}); }
 
 private:
-  void wait() {
-    timer_.expires_after(look_every);
-    timer_.async_wait([this, alive = std::weak_ptr(alive_)](const auto& ec) {
-      if (ec || alive.expired())
-        return;
-      tick_();
-      wait();
-    });
-  }
-
-  std::function<void()> tick_;
-  boost::asio::steady_timer timer_{common::actor_bridge::here().io()};
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>();
+  pipeline::access_monitor& monitor_;
 };
 
 class exchange {
@@ -306,7 +294,9 @@ void exchange::load_state() {
 reply exchange::dispatch() {
   if (has_unknown_token())
     return v1::text_reply("ACL not found", 403);
-  return v1::dispatch(to_, call_);
+  auto said = v1::dispatch(to_, call_);
+  from_.admission->is_checked = true;
+  return said;
 }
 
 reply exchange::decide() {
@@ -458,9 +448,9 @@ awaitable<void> exchange::hold(reply& said) {
   const auto news = common::actor_bridge::here().open_inbox();
   // Each thread resolves a token to its own object; this is the I/O thread's.
   auto token = call_.who;
-  std::unique_ptr<ticker> guard;
+  std::optional<interval_hook> guard;
   if (call_.at.acl_enabled || needs_leader())
-    guard = std::make_unique<ticker>([this, &news, &token] {
+    guard.emplace(*from_.admission->monitor(), [this, &news, &token] {
       if (!has_leader() && needs_leader()) {
         news->wake();
       } else if (call_.at.acl_enabled) {
@@ -559,8 +549,10 @@ awaitable<http::response>
 exchange_with(common::context& from, const v1::endpoint& to, port_kind port) {
   exchange one(from, to);
   auto said = one.read();
-  if (said)
+  if (said) {
+    from.admission->is_checked = true; // an error or a redirect, without data
     co_return one.respond(std::move(*said));
+  }
   if (port == port_kind::main)
     one.apply_main_port_defaults();
   if (one.must_prepare() || !one.decide_if_cheap(said.emplace()))

@@ -18,8 +18,11 @@ boost::asio::awaitable<http::response> serve(common::context& from);
 
 template <port_kind Port>
 common::route route_of(const v1::endpoint& one) {
-  common::route out{
-      http::method::get, one.pattern, {common::scope::product, one.needs.what}};
+  common::route out{.verb = http::method::get,
+                    .pattern = one.pattern,
+                    .needs = {.where = common::scope::product,
+                              .what = one.needs.what,
+                              .checked_in_handler = true}};
   for (const auto verb :
        {http::method::put, http::method::post, http::method::del})
     if (to_string(verb) == one.method)
@@ -34,6 +37,10 @@ common::route route_of(const v1::endpoint& one) {
   out.body_bytes_max =
       one.is(v1::bulky) ? std::numeric_limits<std::size_t>::max() : 0;
   out.long_poll = one.is(v1::blocks) || one.is(v1::lasts);
+  if (one.is(v1::frequent))
+    out.traits |= common::route_trait::io_thread;
+  if (one.is(v1::check_target))
+    out.traits |= common::route_trait::check_target;
   return out;
 }
 
@@ -95,6 +102,11 @@ common::product http_product(std::shared_ptr<const http_parts> parts,
           .audit = {.says_not_done = [](std::string_view body) {
             return body == "false";
           }}};
+}
+
+common::product listed_product() {
+  return {
+      .name = "consul", .context_path = {}, .routes = routes<port_kind::own>()};
 }
 
 std::string list_routes() {

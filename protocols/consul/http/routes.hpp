@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 
+#include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/route.hpp"
 
 namespace muster::consul {
@@ -16,6 +17,18 @@ enum class port_kind : std::uint8_t { own, main };
 /// The listener must not read forms for it.
 common::product http_product(std::shared_ptr<const http_parts> parts,
                              port_kind port = port_kind::own);
+
+/// The routes without their dependencies, for listing them.
+common::product listed_product();
+
+/// Old clients name an ACL token by its secret, and the ID of a prepared query
+/// grants the permissions of the query's token.
+inline constexpr common::secret_path paths_with_secrets[] = {
+    {"/v1/acl/clone/"},
+    {"/v1/acl/destroy/"},
+    {"/v1/acl/info/"},
+    {"/v1/acl/token/", "self"},
+    {"/v1/query/"}};
 
 /// `consul METHOD PATH` for each route, one a line; behind tabs the right that
 /// it needs, whether it blocks, and what it does otherwise than in Consul.

@@ -1,5 +1,7 @@
 #include "protocols/consul/v1/endpoints.hpp"
 
+#include <string>
+#include <variant>
 #include <vector>
 
 #include "protocols/consul/v1/acl/resolution.hpp"
@@ -44,6 +46,19 @@ void admit(const endpoint& to, call& c) {
     c.require(what, of);
 }
 
+/// Whether the reply changes or reveals something although the handler has not
+/// checked the row's permission. No effect has been carried out yet.
+bool skips_check(const endpoint& to, const call& c, const reply& said) {
+  if (!c.at.acl_enabled || c.checked >= to.needs.what || said.status >= 400
+      || std::holds_alternative<handed_over>(said.effect))
+    return false;
+  // A list of nothing has nothing to check.
+  const bool is_empty = !said.kept
+                        && (said.body.empty() || said.body == "[]"
+                            || said.body == "{}" || said.body == "null");
+  return to.needs.what == action::write || !is_empty;
+}
+
 } // namespace
 
 endpoint_list endpoints() {
@@ -72,9 +87,14 @@ reply dispatch(const endpoint& to, call& c) {
       refuse_enterprise(c, "partition", "Partitions");
     if (!to.pattern.starts_with("/v1/agent/"))
       c.require_datacenter(c.get("dc"));
+    c.checked = action::none;
     admit(to, c);
     enter_namespace(to, c);
-    return to.handle(c);
+    auto said = to.handle(c);
+    if (skips_check(to, c, said))
+      refuse(500, "internal error: the handler of " + std::string(to.pattern)
+                      + " did not check the token's permissions");
+    return said;
   });
   if (to.is(index_on_errors) && (out.status == 403 || out.status == 500))
     out.index = 1;

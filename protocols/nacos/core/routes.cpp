@@ -30,7 +30,7 @@ constexpr permission in_console(permission like) {
   return like;
 }
 
-constexpr permission nobody_asked{};
+constexpr permission nobody_asked = common::always_public;
 constexpr permission somebody{scope::open, action::read, resource::identity};
 constexpr auto spaces_read = as_admin(action::read, "console/namespaces");
 constexpr auto spaces_write = as_admin(action::write, "console/namespaces");
@@ -104,8 +104,9 @@ constexpr common::route table[] = {
      compat_switch::none, &namespace_list_v2},
     {method::post, "/v3/console/namespace", in_console(spaces_write),
      compat_switch::none, &namespace_create_console},
-    {method::get, "/v3/console/core/cluster/health", server_read,
-     compat_switch::none, &cluster_health},
+    common::route{method::get, "/v3/console/core/cluster/health", server_read,
+                  compat_switch::none, &cluster_health}
+        .with(common::route_trait::probe),
     // the cluster
     {method::post, "/v1/core/cluster/server/leave", server_write,
      compat_switch::admin, &member_leave},
@@ -167,12 +168,15 @@ constexpr common::route table[] = {
     // locks
     {method::post, "/v3/client/lock", lock_write, compat_switch::none,
      &lock_acquire, lock_bytes_max, true},
-    {method::put, "/v3/client/lock", lock_write, compat_switch::none,
-     &lock_renew, lock_bytes_max},
-    {method::del, "/v3/client/lock", lock_write, compat_switch::none,
-     &lock_release, lock_bytes_max},
-    {method::get, "/v3/client/lock", lock_read, compat_switch::none, &lock_get,
-     lock_bytes_max},
+    common::route{method::put, "/v3/client/lock", lock_write,
+                  compat_switch::none, &lock_renew, lock_bytes_max}
+        .with(common::route_trait::io_thread),
+    common::route{method::del, "/v3/client/lock", lock_write,
+                  compat_switch::none, &lock_release, lock_bytes_max}
+        .with(common::route_trait::io_thread),
+    common::route{method::get, "/v3/client/lock", lock_read,
+                  compat_switch::none, &lock_get, lock_bytes_max}
+        .with(common::route_trait::io_thread),
     {method::get, "/v3/admin/core/lock/list", server_read, compat_switch::none,
      &lock_list},
 };

@@ -16,7 +16,7 @@ using common::permission;
 using common::resource;
 using common::scope;
 
-constexpr permission free_for_all{};
+constexpr permission free_for_all = common::always_public;
 constexpr permission use_locks{scope::open, action::write, resource::fixed,
                                "grpc/lock", common::audited::nothing};
 constexpr permission read_config{scope::open, action::read, resource::config};

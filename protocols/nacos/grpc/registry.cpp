@@ -131,15 +131,4 @@ std::size_t registry::size() const {
   return n;
 }
 
-peer_address parse_peer(std::string_view peer) {
-  const auto scheme = peer.find(':');
-  const auto port = peer.rfind(':');
-  if (scheme == std::string_view::npos || port == scheme)
-    return {std::string{peer}, "0"};
-  auto ip = common::path_decode(peer.substr(scheme + 1, port - scheme - 1));
-  if (ip.starts_with('[') && ip.ends_with(']'))
-    ip = ip.substr(1, ip.size() - 2);
-  return {std::move(ip), std::string{peer.substr(port + 1)}};
-}
-
 } // namespace muster::nacos::remote

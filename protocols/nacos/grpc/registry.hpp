@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
+#include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/nacos/grpc/client.hpp"
 
 namespace muster::nacos::remote {
@@ -56,11 +57,6 @@ private:
   mutable std::condition_variable one_less_;
 };
 
-/// Address and port of gRPC's peer text (`ipv4:1.2.3.4:80`, `ipv6:%5B::1%5D:80`).
-struct peer_address {
-  std::string ip;
-  std::string port;
-};
-peer_address parse_peer(std::string_view peer);
+using pipeline::parse_peer;
 
 } // namespace muster::nacos::remote

@@ -45,11 +45,11 @@ record::Operation operation_of(const message_type& type, json_fields& in) {
 
 } // namespace
 
-std::optional<record> audit_record_of(const message_type& type,
-                                      const common::json_value& body,
-                                      const access::caller& who,
-                                      std::string_view claimed,
-                                      const reply& answer) {
+std::optional<record>
+audit_record_of(const message_type& type, const common::json_value& body,
+                const access::caller& who, std::string_view claimed,
+                const reply& answer, const api::client_info& from,
+                const trace_context& trace) {
   json_fields in(body);
   const auto sent = code_of(answer);
   const common::audited_request what{.needs = type.needs,
@@ -59,10 +59,13 @@ std::optional<record> audit_record_of(const message_type& type,
                                      .changes = operation_of(type, in)};
   if (!common::is_audited(what))
     return std::nullopt;
-  auto out = common::audit_record(what, resources_of(type, body));
-  out.set_door("grpc");
-  out.set_request(std::string(type.name));
-  out.set_code(sent);
+  auto out = common::audit_record(what, resources_of(type, body),
+                                  {.transport = "grpc",
+                                   .request = std::string(type.name),
+                                   .address = from.remote_address,
+                                   .claimed_address = from.client_ip,
+                                   .code = sent,
+                                   .trace = trace});
   out.set_request_id(audit::clip(in.text_or("requestId")));
   return out;
 }

@@ -11,10 +11,10 @@ namespace muster::nacos::remote {
 
 /// What the audit log keeps of a message that was answered, if anything. `body`
 /// is an object; `claimed` is the user that the message's headers name.
-std::optional<pb::AuditRecord> audit_record_of(const message_type& type,
-                                               const common::json_value& body,
-                                               const access::caller& who,
-                                               std::string_view claimed,
-                                               const reply& answer);
+std::optional<pb::AuditRecord>
+audit_record_of(const message_type& type, const common::json_value& body,
+                const access::caller& who, std::string_view claimed,
+                const reply& answer, const api::client_info& from,
+                const trace_context& trace);
 
 } // namespace muster::nacos::remote

@@ -6,6 +6,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -13,12 +14,12 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/core/audit/text.hpp"
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/pipeline/chain.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/request_audit.hpp"
 #include "protocols/nacos/grpc/resources.hpp"
@@ -36,16 +37,34 @@ constexpr common::json_limits unary_json{.text_bytes_max = 32U << 20U,
 /// Of a refusal in the log.
 constexpr std::size_t reason_bytes_max = 256;
 
-common::shown_credentials shown_by(const envelope& wire) {
-  constexpr std::string_view bearer = "Bearer ";
-  common::shown_credentials out{.token = wire.header("accessToken"),
-                                .user = wire.header("username"),
-                                .password = wire.header("password")};
-  if (const auto field = wire.header("Authorization");
-      field.starts_with(bearer))
-    out.token = field.substr(bearer.size());
-  return out;
-}
+/// A message for the admission chain. `body` may be parsed later.
+class message_view final : public pipeline::request_view {
+public:
+  message_view(const message_type& type, const envelope& wire,
+               const common::json_document& body, std::string_view peer)
+      : request_view(type.needs, type.point, access::door::grpc, peer),
+        type_(type), wire_(wire), body_(body) {}
+
+  /// SDKs send them in the headers of each message.
+  common::shown_credentials credentials() const override {
+    constexpr std::string_view bearer = "Bearer ";
+    common::shown_credentials out{.token = wire_.header("accessToken"),
+                                  .user = wire_.header("username"),
+                                  .password = wire_.header("password")};
+    if (const auto field = wire_.header("Authorization");
+        field.starts_with(bearer))
+      out.token = field.substr(bearer.size());
+    return out;
+  }
+  std::vector<std::string> resources() const override {
+    return resources_of(type_, *body_);
+  }
+
+private:
+  const message_type& type_;
+  const envelope& wire_;
+  const common::json_document& body_;
+};
 
 /// One call on its way. Whoever holds it answers it; if it is dropped without
 /// an answer (the io pool stops), the client is told to come back.
@@ -95,14 +114,13 @@ public:
 private:
   std::optional<reply> check_sender();
   std::optional<reply> read_body();
-  std::optional<reply> check_address();
-  std::optional<reply> check_permission();
-  bool limits_requests() const {
-    const auto& traffic = parts_.streams.traffic;
-    return traffic && traffic->limits_requests();
+  pipeline::chain chain() const {
+    const auto& shared = parts_.streams;
+    return {shared.node, shared.auth, shared.traffic.get()};
   }
-  std::optional<reply> refusal_of(std::optional<common::overload> over) const;
-  std::optional<reply> admit(result<common::admitted> known);
+  message_view view() const { return {*type_, wire_, body_, address()}; }
+  reply refusal_of(const pipeline::denial& denied) const;
+  std::optional<reply> take(const pipeline::verdict& found);
   void audit(const reply& r) const;
   void end_span(const reply& r);
   std::string_view address() const { return from_->info().remote_address; }
@@ -147,14 +165,16 @@ std::optional<reply> job::open() {
   type_ = find_message_type(wire_.type);
   if (auto refused = check_sender())
     return refused;
-  if (auto refused = check_address())
-    return refused;
+  // Before anything of the body is read.
+  if (const auto over = chain().limit_address(view()))
+    return refusal_of(*over);
   if (auto refused = read_body())
     return refused;
   const auto now = parts_.streams.node.time().steady();
   from_->touch(now);
   meta_.deadline = now + parts_.request_timeout;
-  return check_permission();
+  is_read_ = true;
+  return take(chain().admit_caller(view()));
 }
 
 reply job::check_server() const {
@@ -179,23 +199,17 @@ std::optional<reply> job::check_sender() {
   return std::nullopt;
 }
 
-/// Before anything of the body is read.
-std::optional<reply> job::check_address() {
-  if (!limits_requests())
-    return std::nullopt;
-  return refusal_of(
-      parts_.streams.traffic->arrive(type_->point, type_->needs, address()));
-}
-
-std::optional<reply>
-job::refusal_of(std::optional<common::overload> over) const {
-  if (!over)
-    return std::nullopt;
-  auto out =
-      failure(type_->answer, code::busy, "Tps Flow restricted:" + over->message,
-              type_->failure_members);
+/// Typed, or Java does not log in again.
+reply job::refusal_of(const pipeline::denial& denied) const {
+  const auto& why = denied.why;
+  const bool is_limit = denied.by == pipeline::denial::cause::rate_limit;
+  const auto later =
+      why.code == errc::resource_exhausted || why.code == errc::unavailable;
+  auto out = failure(type_->answer, later ? code::busy : code::forbidden,
+                     (is_limit ? "Tps Flow restricted:" : "") + why.message,
+                     type_->failure_members);
   out.delayed =
-      bytes_.size() <= parts_.streams.traffic->limits().delayed_bytes_max;
+      is_limit && bytes_.size() <= traffic().limits().delayed_bytes_max;
   return out;
 }
 
@@ -209,53 +223,24 @@ std::optional<reply> job::read_body() {
   return std::nullopt;
 }
 
-/// What SDKs show is in the headers of each message.
-std::optional<reply> job::check_permission() {
-  is_read_ = true;
-  const auto& auth = parts_.streams.auth;
-  const auto& needs = type_->needs;
-  common::shown_credentials shown;
-  if (needs.what != common::action::none && auth.guards(needs.where))
-    shown = shown_by(wire_);
-  auto known =
-      auth.recognise(needs.where, access::door::grpc, address(), shown);
-  if (known)
-    return admit(std::move(*known));
-  has_to_log_in_ = true;
-  return std::nullopt;
-}
-
 boost::asio::awaitable<std::optional<reply>> job::log_in() {
-  const auto shown = shown_by(wire_);
-  std::string user(shown.user);
-  std::string password(shown.password);
-  auto known = co_await parts_.streams.auth.log_in(
-      access::door::grpc, address(), std::move(user), std::move(password));
-  co_return admit(std::move(known));
+  const message_view message(*type_, wire_, body_, address());
+  const auto steps = chain();
+  const auto found = co_await steps.log_in(message);
+  co_return take(found);
 }
 
-/// Typed, or Java does not log in again.
-std::optional<reply> job::admit(result<common::admitted> known) {
-  const auto refuse = [this](const error& why) {
-    const auto later =
-        why.code == errc::resource_exhausted || why.code == errc::unavailable;
-    return failure(type_->answer, later ? code::busy : code::forbidden,
-                   why.message, type_->failure_members);
-  };
-  if (!known)
-    return refuse(known.error());
-  const auto& needs = type_->needs;
-  caller_ = known->caller;
-  const auto names = [&] { return resources_of(*type_, *body_); };
-  const auto allowed = parts_.streams.auth.decide(needs, caller_, names);
-  if (!allowed)
-    return refuse(allowed.error());
-  if (needs.what != common::action::none
-      && parts_.streams.auth.guards(needs.where))
-    from_->note_caller(*known);
-  if (limits_requests())
-    return refusal_of(
-        parts_.streams.traffic->go_on(type_->point, needs, caller_));
+std::optional<reply> job::take(const pipeline::verdict& found) {
+  has_to_log_in_ = found.needs_log_in;
+  if (has_to_log_in_)
+    return std::nullopt;
+  caller_ = found.who.caller;
+  const bool is_allowed =
+      !found.denied || found.denied->by == pipeline::denial::cause::rate_limit;
+  if (is_allowed && chain().guards(type_->needs))
+    from_->note_caller(found.who);
+  if (found.denied)
+    return refusal_of(*found.denied);
   return std::nullopt;
 }
 
@@ -263,16 +248,10 @@ void job::audit(const reply& r) const {
   const auto& to = parts_.streams.audit;
   if (!to || !is_read_)
     return;
-  auto told =
-      audit_record_of(*type_, *body_, caller_, wire_.header("username"), r);
-  if (!told)
-    return;
-  const auto& who = from_->info();
-  told->set_address(who.remote_address);
-  if (who.client_ip != who.remote_address)
-    told->set_claimed_address(audit::clip(who.client_ip));
-  told->set_trace_id(trace::trace_id(meta_.trace));
-  to->add(std::move(*told));
+  if (auto entry = audit_record_of(*type_, *body_, caller_,
+                                   wire_.header("username"), r, from_->info(),
+                                   meta_.trace))
+    to->add(std::move(*entry));
 }
 
 /// All calls have one method: the message's type tells them apart.

@@ -136,9 +136,8 @@ awaitable<response> oauth_callback(context& c) {
 }
 
 /// Nobody is asked who they are: that is what they come for.
-constexpr common::permission nobody_asked{};
-constexpr common::permission logging_in{.fixed_name = "console/users",
-                                        .recorded = common::audited::log_in};
+constexpr auto nobody_asked = common::always_public;
+constexpr auto logging_in = common::public_login("console/users");
 constexpr common::route table[] = {
     {http::method::get, "/v3/auth/oauth/providers", nobody_asked,
      common::compat_switch::none, &oauth_providers},

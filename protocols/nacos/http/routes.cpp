@@ -20,14 +20,22 @@ using common::permission;
 using common::resource;
 using common::route;
 using common::scope;
+using common::route_trait::check_target;
+using common::route_trait::io_thread;
+using common::route_trait::probe;
 using http::method;
 
 /// What a caller needs, as in Nacos.
-constexpr permission nobody_asked{};
-constexpr permission logging_in{.fixed_name = "console/users",
-                                .recorded = common::audited::log_in};
-constexpr permission first_in{.fixed_name = "console/users",
-                              .recorded = common::audited::change};
+using common::always_public;
+constexpr permission nobody_asked = common::public_unless_strict;
+constexpr permission logging_in = common::public_login("console/users");
+/// In strict mode a login is not enough: LDAP and OIDC users can log in before
+/// there is an administrator.
+constexpr permission first_in{.where = scope::always,
+                              .what = action::none,
+                              .fixed_name = "console/users",
+                              .recorded = common::audited::change,
+                              .strict = common::strict_rule::administrator};
 constexpr permission config_read{scope::open, action::read, resource::config};
 constexpr permission config_write{scope::open, action::write, resource::config};
 constexpr permission configs_read{scope::open, action::read,
@@ -157,16 +165,19 @@ constexpr route rows[] = {
      &service_get_v2},
     {method::get, "/v2/ns/service/list", group_read, compat_switch::admin,
      &service_list_v2},
-    {method::get, "/v1/ns/operator/metrics", nobody_asked,
-     compat_switch::client, &naming_metrics_v1},
+    route{method::get, "/v1/ns/operator/metrics", nobody_asked,
+          compat_switch::client, &naming_metrics_v1}
+        .with(check_target),
     {method::get, "/v1/ns/ops/metrics", nobody_asked, compat_switch::client,
      &naming_metrics_v1},
-    {method::get, "/v2/ns/operator/metrics", nobody_asked, compat_switch::admin,
-     &naming_metrics_v2},
+    route{method::get, "/v2/ns/operator/metrics", nobody_asked,
+          compat_switch::admin, &naming_metrics_v2}
+        .with(check_target),
     {method::get, "/v2/ns/ops/metrics", nobody_asked, compat_switch::admin,
      &naming_metrics_v2},
-    {method::get, "/v1/ns/health/server", nobody_asked, compat_switch::admin,
-     &naming_health_v1},
+    route{method::get, "/v1/ns/health/server", nobody_asked,
+          compat_switch::admin, &naming_health_v1}
+        .with(check_target),
 
     // namespaces
     {method::get, "/v1/console/namespaces", nobody_asked,
@@ -195,12 +206,14 @@ constexpr route rows[] = {
      compat_switch::console, &member_list_v1},
     {method::get, "/v1/core/cluster/simple/nodes", members_read,
      compat_switch::admin, &member_addresses_v1},
-    {method::get, "/v1/core/cluster/health", members_read, compat_switch::admin,
-     &member_health_v1},
+    route{method::get, "/v1/core/cluster/health", members_read,
+          compat_switch::admin, &member_health_v1}
+        .with(probe),
     {method::get, "/v2/core/cluster/node/self", members_read,
      compat_switch::admin, &member_self},
-    {method::get, "/v2/core/cluster/node/self/health", members_read,
-     compat_switch::admin, &member_health},
+    route{method::get, "/v2/core/cluster/node/self/health", members_read,
+          compat_switch::admin, &member_health}
+        .with(probe),
     {method::get, "/v2/core/cluster/node/list", members_read,
      compat_switch::admin, &member_list},
     {method::get, "/v3/admin/core/cluster/node/self", members_read,
@@ -211,33 +224,46 @@ constexpr route rows[] = {
      compat_switch::none, &member_list_console},
 
     // state and health
-    {method::get, "/v1/console/server/state", nobody_asked,
-     compat_switch::console, &state_plain},
-    {method::get, "/v3/console/server/state", nobody_asked, compat_switch::none,
-     &state_console},
-    {method::get, "/v3/admin/core/state", nobody_asked, compat_switch::none,
-     &state_admin},
-    {method::get, "/v1/console/health/liveness", nobody_asked,
-     compat_switch::console, &liveness_v1},
-    {method::get, "/v1/console/health/readiness", nobody_asked,
-     compat_switch::console, &readiness_v1},
-    {method::get, "/v2/console/health/liveness", nobody_asked,
-     compat_switch::console, &liveness_envelope},
-    {method::get, "/v2/console/health/readiness", nobody_asked,
-     compat_switch::console, &readiness_v2},
-    {method::get, "/v3/console/health/liveness", nobody_asked,
-     compat_switch::none, &liveness_console},
-    {method::get, "/v3/console/health/readiness", nobody_asked,
-     compat_switch::none, &readiness_console},
-    {method::get, "/v3/admin/core/state/liveness", nobody_asked,
-     compat_switch::none, &liveness_envelope},
-    {method::get, "/v3/admin/core/state/readiness", nobody_asked,
-     compat_switch::none, &readiness_admin},
+    route{method::get, "/v1/console/server/state", always_public,
+          compat_switch::console, &state_plain}
+        .with(check_target),
+    route{method::get, "/v3/console/server/state", always_public,
+          compat_switch::none, &state_console}
+        .with(check_target),
+    route{method::get, "/v3/admin/core/state", nobody_asked,
+          compat_switch::none, &state_admin}
+        .with(check_target),
+    route{method::get, "/v1/console/health/liveness", always_public,
+          compat_switch::console, &liveness_v1}
+        .with(probe),
+    route{method::get, "/v1/console/health/readiness", always_public,
+          compat_switch::console, &readiness_v1}
+        .with(probe),
+    route{method::get, "/v2/console/health/liveness", always_public,
+          compat_switch::console, &liveness_envelope}
+        .with(probe),
+    route{method::get, "/v2/console/health/readiness", always_public,
+          compat_switch::console, &readiness_v2}
+        .with(probe),
+    route{method::get, "/v3/console/health/liveness", always_public,
+          compat_switch::none, &liveness_console}
+        .with(probe),
+    route{method::get, "/v3/console/health/readiness", always_public,
+          compat_switch::none, &readiness_console}
+        .with(probe),
+    route{method::get, "/v3/admin/core/state/liveness", always_public,
+          compat_switch::none, &liveness_envelope}
+        .with(probe),
+    route{method::get, "/v3/admin/core/state/readiness", always_public,
+          compat_switch::none, &readiness_admin}
+        .with(probe),
     // The maintainer client asks these.
-    {method::get, "/v3/admin/core/ops/liveness", nobody_asked,
-     compat_switch::none, &liveness_envelope},
-    {method::get, "/v3/admin/core/ops/readiness", nobody_asked,
-     compat_switch::none, &readiness_admin},
+    route{method::get, "/v3/admin/core/ops/liveness", always_public,
+          compat_switch::none, &liveness_envelope}
+        .with(probe),
+    route{method::get, "/v3/admin/core/ops/readiness", always_public,
+          compat_switch::none, &readiness_admin}
+        .with(probe),
     {method::put, "/v3/admin/core/ops/log", server_write, compat_switch::none,
      &log_level_admin},
 
@@ -310,33 +336,36 @@ constexpr route rows[] = {
 struct counted {
   common::handler call;
   std::string_view point;
+  /// Handlers of one config or instance offload a large content or a long list
+  /// themselves.
+  unsigned traits = 0;
 };
 constexpr counted counted_calls[] = {
-    {&config_get_v1, points::config_query},
-    {&config_get_v2, points::config_query},
-    {&config_get_v3_client, points::config_query},
-    {&config_publish_v1, points::config_publish},
-    {&config_publish_v2, points::config_publish},
-    {&config_remove_v1, points::config_remove},
-    {&config_remove_v2, points::config_remove},
+    {&config_get_v1, points::config_query, io_thread},
+    {&config_get_v2, points::config_query, io_thread},
+    {&config_get_v3_client, points::config_query, io_thread},
+    {&config_publish_v1, points::config_publish, io_thread},
+    {&config_publish_v2, points::config_publish, io_thread},
+    {&config_remove_v1, points::config_remove, io_thread},
+    {&config_remove_v2, points::config_remove, io_thread},
     {&config_listen_v1, points::config_listen},
-    {&instance_register_v1, points::instance_register},
-    {&instance_register_v2, points::instance_register},
-    {&instance_register_v3, points::instance_register},
-    {&instance_remove_v1, points::instance_remove},
-    {&instance_remove_v2, points::instance_remove},
-    {&instance_remove_v3, points::instance_remove},
-    {&instance_update_v1, points::instance_update},
-    {&instance_update_v2, points::instance_update},
-    {&instance_patch_v1, points::instance_update},
-    {&instance_patch_v2, points::instance_update},
-    {&instance_get_v1, points::instance_query},
-    {&instance_get_v2, points::instance_query},
-    {&instance_list_v1, points::service_subscribe},
-    {&instance_list_v2, points::service_subscribe},
-    {&instance_list_v3, points::service_subscribe},
-    {&instance_beat_v1, points::beat},
-    {&instance_beat_v2, points::beat},
+    {&instance_register_v1, points::instance_register, io_thread},
+    {&instance_register_v2, points::instance_register, io_thread},
+    {&instance_register_v3, points::instance_register, io_thread},
+    {&instance_remove_v1, points::instance_remove, io_thread},
+    {&instance_remove_v2, points::instance_remove, io_thread},
+    {&instance_remove_v3, points::instance_remove, io_thread},
+    {&instance_update_v1, points::instance_update, io_thread},
+    {&instance_update_v2, points::instance_update, io_thread},
+    {&instance_patch_v1, points::instance_update, io_thread},
+    {&instance_patch_v2, points::instance_update, io_thread},
+    {&instance_get_v1, points::instance_query, io_thread},
+    {&instance_get_v2, points::instance_query, io_thread},
+    {&instance_list_v1, points::service_subscribe, io_thread},
+    {&instance_list_v2, points::service_subscribe, io_thread},
+    {&instance_list_v3, points::service_subscribe, io_thread},
+    {&instance_beat_v1, points::beat, io_thread},
+    {&instance_beat_v2, points::beat, io_thread},
     {&instance_metadata_put_v1, points::instance_metadata},
     {&instance_metadata_put_v2, points::instance_metadata},
     {&instance_metadata_remove_v1, points::instance_metadata},
@@ -353,13 +382,22 @@ constexpr counted counted_calls[] = {
     {&service_list_v2, points::service_list},
 };
 
+/// These turn the v1 route of one config into an administrative operation.
+constexpr std::string_view v1_bulk_params[] = {
+    "search", "export", "exportV2", "import", "clone", "delType", "show"};
+
 /// The rows, each with its point.
 constexpr auto table = [] {
   auto all = std::to_array(rows);
-  for (auto& row : all)
+  for (auto& row : all) {
     for (const auto& one : counted_calls)
-      if (one.call == row.call)
+      if (one.call == row.call) {
         row.point = one.point;
+        row.traits |= one.traits;
+      }
+    if (row.pattern == "/v1/cs/configs")
+      row.bulk_params = v1_bulk_params;
+  }
   return all;
 }();
 

@@ -1,7 +1,7 @@
 #include <array>
 
-#include "actors/api/readiness.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/pipeline/readiness.hpp"
 #include "protocols/nacos/http/accounts.hpp"
 #include "protocols/nacos/http/core_handlers.hpp"
 
@@ -72,7 +72,7 @@ std::string state_json(const context& c) {
 }
 
 bool ready(context& c) {
-  return api::not_ready_reason(c.node).empty();
+  return pipeline::readiness_of(c.node).is_ready();
 }
 
 /// What is said while the node does not serve.

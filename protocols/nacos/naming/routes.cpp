@@ -20,7 +20,7 @@ using common::route;
 using common::scope;
 using http::method;
 
-constexpr permission nobody_asked{};
+constexpr permission nobody_asked = common::public_unless_strict;
 constexpr permission reads(scope where) {
   return {where, action::read, resource::naming};
 }

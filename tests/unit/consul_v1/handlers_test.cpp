@@ -158,3 +158,20 @@ TEST_CASE_FIXTURE(consul_door, "what accounts guard is not open here") {
   }
   CHECK(ask("PUT", "/v1/acl/bootstrap").status == 403);
 }
+
+TEST_CASE_FIXTURE(guarded_door, "a handler cannot skip the check of its row") {
+  const auto status_of = [this](right needs, reply (*handle)(call&)) {
+    return ask(endpoint{"PUT", "/v1/example", handle, needs}, {}, {}).status;
+  };
+  const auto unchecked = [](call&) { return json_reply("[1]"); };
+  const auto as_reader = [](call& c) {
+    c.require(action::read, kind::key, "a");
+    return json_reply("[1]");
+  };
+  CHECK(status_of(reads(kind::key), unchecked) == 500);
+  CHECK(status_of(writes(kind::key), unchecked) == 500);
+  CHECK(status_of(reads(kind::key), as_reader) == 200);
+  CHECK(status_of(writes(kind::key), as_reader) == 500);
+  CHECK(status_of(reads(kind::key), [](call&) { return json_reply("[]"); })
+        == 200);
+}

@@ -99,3 +99,8 @@ TEST_CASE("a held request goes on while its caller may") {
   c.close();
   CHECK(holding(0));
 }
+
+TEST_CASE("a handler that skips the check of its row does not succeed") {
+  guarded_server s;
+  CHECK(s.server.client().get("/unchecked").status == 500);
+}

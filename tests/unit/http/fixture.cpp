@@ -167,25 +167,28 @@ handled boom(context&) {
   co_return response{};
 }
 
+constexpr auto anybody = common::always_public;
+
 const common::route rows[] = {
-    {method::get, "/fixed", {}, common::compat_switch::none, &fixed},
-    {method::get, "/echo", {}, common::compat_switch::none, &echo},
-    {method::post, "/echo", {}, common::compat_switch::none, &echo, 100'000},
-    {method::get, "/items/{id}", {}, common::compat_switch::none, &item},
-    {method::get, "/items/first", {}, common::compat_switch::none, &fixed},
-    {method::get, "/whoami", {}, common::compat_switch::none, &whoami},
-    {method::get, "/header/{name}", {}, common::compat_switch::none, &header},
-    {method::get, "/big/{size}", {}, common::compat_switch::none, &big},
-    {method::get, "/hold", {}, common::compat_switch::none, &hold, 0, true},
-    {method::post, "/hold", {}, common::compat_switch::none, &hold, 0, true},
-    {method::get, "/slow", {}, common::compat_switch::none, &until_allowed},
-    {method::get, "/health", {}, common::compat_switch::none, &fixed},
-    {method::get, "/boom", {}, common::compat_switch::none, &boom},
-    {method::get, "/parts/{n}", {}, common::compat_switch::none, &parts},
-    {method::get, "/export", {}, common::compat_switch::none, &export_all},
-    {method::get, "/events", {}, common::compat_switch::none, &events, 0, true},
-    {method::get, "/chat", {}, common::compat_switch::none, &chat, 0, true},
-    {method::get, "/old", {}, common::compat_switch::console, &fixed},
+    {method::get, "/fixed", anybody, {}, &fixed},
+    {method::get, "/echo", anybody, {}, &echo},
+    {method::post, "/echo", anybody, {}, &echo, 100'000},
+    {method::get, "/items/{id}", anybody, {}, &item},
+    {method::get, "/items/first", anybody, {}, &fixed},
+    {method::get, "/whoami", anybody, {}, &whoami},
+    {method::get, "/header/{name}", anybody, {}, &header},
+    {method::get, "/big/{size}", anybody, {}, &big},
+    {method::get, "/hold", anybody, {}, &hold, 0, true},
+    {method::post, "/hold", anybody, {}, &hold, 0, true},
+    {method::get, "/slow", anybody, {}, &until_allowed},
+    common::route{method::get, "/health", anybody, {}, &fixed}.with(
+        common::route_trait::probe),
+    {method::get, "/boom", anybody, {}, &boom},
+    {method::get, "/parts/{n}", anybody, {}, &parts},
+    {method::get, "/export", anybody, {}, &export_all},
+    {method::get, "/events", anybody, {}, &events, 0, true},
+    {method::get, "/chat", anybody, {}, &chat, 0, true},
+    {method::get, "/old", anybody, common::compat_switch::console, &fixed},
     {method::get,
      "/guarded",
      {common::scope::open, common::action::read, common::resource::config},
@@ -206,12 +209,19 @@ const common::route rows[] = {
      &hold,
      0,
      true},
+    {method::get,
+     "/unchecked",
+     {.where = common::scope::product,
+      .what = common::action::read,
+      .checked_in_handler = true},
+     common::compat_switch::none,
+     &fixed},
 };
 
 const common::route key_rows[] = {
-    {method::get, "/kv/{key...}", {}, common::compat_switch::none, &key},
-    {method::get, "/kv/{key}/meta", {}, common::compat_switch::none, &key},
-    {method::get, "/one/{key}", {}, common::compat_switch::none, &key},
+    {method::get, "/kv/{key...}", anybody, {}, &key},
+    {method::get, "/kv/{key}/meta", anybody, {}, &key},
+    {method::get, "/one/{key}", anybody, {}, &key},
 };
 
 std::vector<std::string> item_of(const common::route&,

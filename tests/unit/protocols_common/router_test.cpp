@@ -15,15 +15,15 @@ boost::asio::awaitable<http::response> nothing(context&) {
 }
 
 const route rows[] = {
-    {method::get, "/v1/a", {}, compat_switch::none, &nothing},
-    {method::post, "/v1/a", {}, compat_switch::none, &nothing},
-    {method::get, "/v1/x/{id}", {}, compat_switch::none, &nothing},
-    {method::del, "/v1/x/{name}", {}, compat_switch::none, &nothing},
-    {method::get, "/v1/x/list", {}, compat_switch::none, &nothing},
-    {method::get, "/{a}/y/{b}", {}, compat_switch::none, &nothing},
+    {method::get, "/v1/a", always_public, compat_switch::none, &nothing},
+    {method::post, "/v1/a", always_public, compat_switch::none, &nothing},
+    {method::get, "/v1/x/{id}", always_public, compat_switch::none, &nothing},
+    {method::del, "/v1/x/{name}", always_public, compat_switch::none, &nothing},
+    {method::get, "/v1/x/list", always_public, compat_switch::none, &nothing},
+    {method::get, "/{a}/y/{b}", always_public, compat_switch::none, &nothing},
 };
 const route other_rows[] = {
-    {method::get, "/kv", {}, compat_switch::none, &nothing}};
+    {method::get, "/kv", always_public, compat_switch::none, &nothing}};
 const product tables[] = {{"one", "/nacos", rows},
                           {"two", "/nacos/two/", other_rows}};
 
@@ -69,11 +69,14 @@ TEST_CASE("fixed paths win, segments are named by the row found") {
 
 TEST_CASE("a rest is what no better row takes") {
   const route some[] = {
-      {method::get, "/{a...}", {}, compat_switch::none, &nothing},
-      {method::get, "/kv/{key...}", {}, compat_switch::none, &nothing},
-      {method::put, "/kv/{key...}", {}, compat_switch::none, &nothing},
-      {method::get, "/kv/{key}/x", {}, compat_switch::none, &nothing},
-      {method::get, "/kv/list", {}, compat_switch::none, &nothing},
+      {method::get, "/{a...}", always_public, compat_switch::none, &nothing},
+      {method::get, "/kv/{key...}", always_public, compat_switch::none,
+       &nothing},
+      {method::put, "/kv/{key...}", always_public, compat_switch::none,
+       &nothing},
+      {method::get, "/kv/{key}/x", always_public, compat_switch::none,
+       &nothing},
+      {method::get, "/kv/list", always_public, compat_switch::none, &nothing},
   };
   const product one[] = {{"one", "", some}};
   const router r(one);
@@ -93,7 +96,7 @@ TEST_CASE("a rest is what no better row takes") {
   CHECK(find("/kv") == "/{a...} a=kv");
   CHECK(find("/") == "/{a...} a=");
   const route bad[] = {
-      {method::get, "/{a...}/b", {}, compat_switch::none, &nothing}};
+      {method::get, "/{a...}/b", always_public, compat_switch::none, &nothing}};
   const product wrong[] = {{"one", "", bad}};
   CHECK_FALSE(router::check(wrong));
 }
@@ -113,14 +116,14 @@ TEST_CASE("what is not found goes to the product with the longest prefix") {
 TEST_CASE("faulty tables are found out") {
   const route twice[] = {rows[0], rows[0]};
   const route same_shape[] = {
-      {method::get, "/{a}", {}, compat_switch::none, &nothing},
-      {method::get, "/{b}", {}, compat_switch::none, &nothing}};
+      {method::get, "/{a}", always_public, compat_switch::none, &nothing},
+      {method::get, "/{b}", always_public, compat_switch::none, &nothing}};
   const route no_handler[] = {
-      {method::get, "/a", {}, compat_switch::none, nullptr}};
+      {method::get, "/a", always_public, compat_switch::none, nullptr}};
   const route no_slash[] = {
-      {method::get, "a", {}, compat_switch::none, &nothing}};
+      {method::get, "a", always_public, compat_switch::none, &nothing}};
   const route bad_segment[] = {
-      {method::get, "/a{b}", {}, compat_switch::none, &nothing}};
+      {method::get, "/a{b}", always_public, compat_switch::none, &nothing}};
   for (const auto routes :
        {std::span<const route>(twice), std::span<const route>(same_shape),
         std::span<const route>(no_handler), std::span<const route>(no_slash),

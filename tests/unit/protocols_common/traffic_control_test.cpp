@@ -17,7 +17,7 @@ using namespace muster::common;
 namespace {
 
 constexpr permission reading{scope::open, action::read, resource::config};
-constexpr permission nothing{};
+constexpr permission nothing = always_public;
 constexpr std::string_view names[] = {"Read", "Write"};
 
 access::caller user(std::string name) {

@@ -28,25 +28,22 @@ namespace {
 constexpr auto worker_test_timeout = 120s;
 
 struct example_request {
-  std::string_view pattern;
-  http::method verb = http::method::get;
+  unsigned traits = 0;
   std::string_view query = {};
   std::size_t body_bytes = 0;
-  /// Nacos' frequent routes have one.
-  std::string_view point = {};
-  common::scope where = common::scope::open;
   bool long_poll = false;
 };
 
 bool stays_on_io_thread(const example_request& example) {
-  const common::route row{.verb = example.verb,
-                          .pattern = example.pattern,
-                          .needs = {.where = example.where},
+  constexpr std::string_view bulk_params[] = {"search"};
+  const common::route row{.verb = http::method::get,
+                          .pattern = "/a",
+                          .needs = common::always_public,
                           .long_poll = example.long_poll,
-                          .point = example.point};
+                          .traits = example.traits,
+                          .bulk_params = bulk_params};
   const std::string body(example.body_bytes, 'x');
   http::request asked;
-  asked.verb = example.verb;
   asked.query = example.query;
   asked.body = body;
   return http::runs_on_io_thread(row, asked);
@@ -119,45 +116,18 @@ void wait_until_handled(test::http2_client& client) {
 
 } // namespace
 
-TEST_CASE("frequent requests and health checks stay on the I/O thread") {
-  for (const auto* pattern :
-       {"/v1/kv/{key...}", "/v1/agent/check/pass/{id...}",
-        "/configs/{appId}/{cluster}/{namespace}",
-        "/envs/{env}/configs/{appId}/{cluster}/{namespace}",
-        "/api/v1/memory/get", "/health/ready", "/actuator/health/readiness"}) {
-    CAPTURE(pattern);
-    CHECK(stays_on_io_thread({.pattern = pattern}));
-  }
-  CHECK(stays_on_io_thread({.pattern = "/v1/ns/instance", .point = "p"}));
-  CHECK(stays_on_io_thread(
-      {.pattern = "/v1/cs/configs", .query = "dataId=a", .point = "p"}));
-}
-
-TEST_CASE("all other requests run on a worker loop") {
-  for (const auto* pattern :
-       {"/v1/acl/login", "/v1/agent/services", "/v1/cs/configs/listener",
-        "/v1/cs/listener", "/openapi/v1/apollo/audit/logs",
-        "/openapi/v1/server/portal-db/config/find-all-config",
-        "/a/new/route"}) {
-    CAPTURE(pattern);
-    CHECK_FALSE(stays_on_io_thread({.pattern = pattern}));
-  }
-  CHECK_FALSE(stays_on_io_thread(
-      {.pattern = "/v1/ns/health", .verb = http::method::put}));
-  CHECK_FALSE(
-      stays_on_io_thread({.pattern = "/v1/ns/service/list", .point = "p"}));
-  CHECK_FALSE(stays_on_io_thread(
-      {.pattern = "/v1/ns/instance/metadata/batch", .point = "p"}));
-  CHECK_FALSE(stays_on_io_thread(
-      {.pattern = "/v1/cs/configs", .query = "search=blur", .point = "p"}));
-  CHECK_FALSE(stays_on_io_thread({.pattern = "/v3/admin/cs/config",
-                                  .point = "p",
-                                  .where = common::scope::admin}));
+TEST_CASE("only rows that say so stay on the I/O thread") {
+  using namespace common::route_trait;
+  CHECK(stays_on_io_thread({.traits = io_thread}));
+  CHECK(stays_on_io_thread({.traits = probe}));
+  CHECK(stays_on_io_thread({.traits = io_thread, .query = "dataId=a"}));
+  CHECK_FALSE(stays_on_io_thread({}));
+  CHECK_FALSE(stays_on_io_thread({.traits = check_target}));
+  CHECK_FALSE(stays_on_io_thread({.traits = io_thread, .query = "search=a"}));
 }
 
 TEST_CASE("a large body goes to a worker loop, unless the request can wait") {
-  example_request put{.pattern = "/v1/kv/{key...}",
-                      .verb = http::method::put,
+  example_request put{.traits = common::route_trait::io_thread,
                       .body_bytes = common::large_input_bytes};
   CHECK(stays_on_io_thread(put));
   ++put.body_bytes;

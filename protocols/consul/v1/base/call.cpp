@@ -48,6 +48,7 @@ std::string call::named(std::string_view missing) const {
 }
 
 bool call::may(action what, kind of, std::string_view thing) const {
+  checked = std::max(checked, what);
   return !at.acl_enabled
          || (who && who->caller.may(what, acl::resource(of, thing)));
 }

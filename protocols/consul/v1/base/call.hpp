@@ -76,6 +76,9 @@ struct call {
   std::string_view secret = {}; ///< of the token, as the request has it
   /// Something was left out that the token may not read.
   bool is_filtered = false;
+  /// The strongest action that `may` has been asked for. `dispatch` rejects a
+  /// result for which the handler has not checked the row's permission.
+  mutable action checked = action::none;
 
   bool has(std::string_view parameter) const;
   std::string_view get(std::string_view parameter) const;
@@ -87,6 +90,9 @@ struct call {
 
   bool may(action what, kind of, std::string_view thing = {}) const;
   void require(action what, kind of, std::string_view thing = {}) const;
+  /// For a handler that has found that the request needs no permission, or has
+  /// checked it without `may`.
+  void count_as_checked() const noexcept { checked = action::write; }
   /// Whether a list may show it.
   bool shows(kind of, std::string_view thing = {});
   /// Whether the client is to be told of `is_filtered`.

@@ -36,11 +36,15 @@ enum trait : std::uint16_t {
   heartbeat = 1U << 11U,
   /// Takes a body as large as the port does.
   bulky = 1U << 12U,
+  /// Short and called often, so it runs on the connection's I/O thread.
+  frequent = 1U << 13U,
+  /// Health checks that Muster sends may call it.
+  check_target = 1U << 14U,
 };
 
 /// The right that a route needs. For kinds without names, and for `agent`, it
 /// is checked before the handler runs; for the others the handler checks it on
-/// each thing that it touches or shows.
+/// each thing that it touches or shows, and `dispatch` verifies that it has.
 struct right {
   action what = action::none;
   kind of = kind::key;

@@ -251,8 +251,16 @@ constexpr auto read = reads(kind::operator_);
 constexpr auto write = writes(kind::operator_);
 constexpr std::string_view no_gossip = "refused: there is no gossip";
 constexpr endpoint table[] = {
-    {"GET", "/v1/status/leader", leader, {}, local | tokenless},
-    {"GET", "/v1/status/peers", peers, {}, local | tokenless},
+    {"GET",
+     "/v1/status/leader",
+     leader,
+     {},
+     local | tokenless | frequent | check_target},
+    {"GET",
+     "/v1/status/peers",
+     peers,
+     {},
+     local | tokenless | frequent | check_target},
     {"GET", "/v1/operator/raft/configuration", configuration, read, 0,
      "`LastIndex` of other servers is updated every 2 s"},
     {"DELETE", "/v1/operator/raft/peer", remove_peer, write, of_cluster},
@@ -260,7 +268,8 @@ constexpr endpoint table[] = {
     {"GET", "/v1/operator/autopilot/configuration", get_autopilot, read},
     {"PUT", "/v1/operator/autopilot/configuration", put_autopilot, write, 0,
      "stored, without effect"},
-    {"GET", "/v1/operator/autopilot/health", health, read, local},
+    {"GET", "/v1/operator/autopilot/health", health, read,
+     local | frequent | check_target},
     {"GET", "/v1/operator/autopilot/state", state, read, local},
     {"GET", "/v1/operator/keyring", keyring, reads(kind::keyring), local,
      no_gossip},

@@ -142,17 +142,21 @@ reply transfer_or(call& c) {
 
 constexpr endpoint table[] = {
     {"GET", "/v1/kv/{key...}", get, reads(kind::key), blocks | scoped},
-    {"PUT", "/v1/kv/{key...}", put, writes(kind::key), blind | scoped},
-    {"DELETE", "/v1/kv/{key...}", erase, writes(kind::key), blind | scoped},
+    {"PUT", "/v1/kv/{key...}", put, writes(kind::key),
+     blind | scoped | frequent},
+    {"DELETE", "/v1/kv/{key...}", erase, writes(kind::key),
+     blind | scoped | frequent},
     {"GET", "/v1/kv/export", transfer_or<get>, reads(kind::key),
      blocks | scoped},
     {"PUT", "/v1/kv/import", transfer_or<put>, writes(kind::key),
-     blind | scoped | bulky},
+     blind | scoped | frequent | bulky},
     // A fixed path hides the pattern above for all methods.
-    {"PUT", "/v1/kv/export", put, writes(kind::key), blind | scoped},
-    {"DELETE", "/v1/kv/export", erase, writes(kind::key), blind | scoped},
+    {"PUT", "/v1/kv/export", put, writes(kind::key), blind | scoped | frequent},
+    {"DELETE", "/v1/kv/export", erase, writes(kind::key),
+     blind | scoped | frequent},
     {"GET", "/v1/kv/import", get, reads(kind::key), blocks | scoped},
-    {"DELETE", "/v1/kv/import", erase, writes(kind::key), blind | scoped},
+    {"DELETE", "/v1/kv/import", erase, writes(kind::key),
+     blind | scoped | frequent},
 };
 
 } // namespace kv_api
@@ -216,6 +220,7 @@ void refuse_reserved_key(const call& c, std::string_view key, unsigned status) {
 }
 
 void require_tree(const call& c, std::string_view prefix) {
+  c.count_as_checked();
   if (c.who && !c.who->rights.may_all(action::write, kind::key, prefix))
     refuse(403, acl::refusal(c.who->caller, action::write, kind::key, prefix));
 }

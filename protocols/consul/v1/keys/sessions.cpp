@@ -117,6 +117,8 @@ std::shared_ptr<const catalog::session> session_to_change(const call& c) {
   auto one = c.stored->sessions().find(c.named(missing_session));
   if (one)
     c.require(action::write, kind::session, one->record.host());
+  else
+    c.count_as_checked();
   return one;
 }
 
@@ -175,9 +177,10 @@ reply of_node(call& c) {
 constexpr auto read = reads(kind::session);
 constexpr auto write = writes(kind::session);
 constexpr endpoint table[] = {
-    {"PUT", "/v1/session/create", create, write, scoped},
-    {"PUT", "/v1/session/destroy/{id...}", destroy, write, scoped},
-    {"PUT", "/v1/session/renew/{id...}", renew, write, scoped | heartbeat},
+    {"PUT", "/v1/session/create", create, write, scoped | frequent},
+    {"PUT", "/v1/session/destroy/{id...}", destroy, write, scoped | frequent},
+    {"PUT", "/v1/session/renew/{id...}", renew, write,
+     scoped | heartbeat | frequent},
     {"GET", "/v1/session/info/{id...}", info, read, blocks | scoped},
     {"GET", "/v1/session/node/{node...}", of_node, read, blocks | scoped},
     {"GET", "/v1/session/list", list, read, blocks | scoped},

@@ -197,6 +197,7 @@ pb::TxnResult try_tree_reads(const call& c, const pb::Txn& txn) {
 }
 
 reply transact(call& c) {
+  c.count_as_checked(); // each operation has its own permission, or none
   limit_body(c, "txn_max_req_len");
   const auto given = parse_body(c.body, parse_failed);
   if (!given.is_array())

@@ -380,20 +380,21 @@ reply health_by_name(call& c) {
 constexpr auto read = reads(kind::service);
 constexpr auto write = writes(kind::service);
 constexpr unsigned looks = lenient | scoped;
-constexpr unsigned beats = heartbeat | scoped;
+constexpr unsigned changes = scoped | frequent;
+constexpr unsigned beats = heartbeat | changes;
 constexpr endpoint table[] = {
     {"GET", "/v1/agent/services", services, read, looks},
     {"GET", "/v1/agent/service/{id...}", service, read, looks | lasts},
-    {"PUT", "/v1/agent/service/register", put_service, write, scoped},
+    {"PUT", "/v1/agent/service/register", put_service, write, changes},
     {"PUT", "/v1/agent/service/deregister/{id...}", erase_service, write,
-     scoped},
+     changes},
     {"PUT", "/v1/agent/service/maintenance/{id...}", maintain_service, write,
-     scoped},
+     changes},
     {"PUT", "/v1/agent/maintenance", maintain_node, writes(kind::node)},
     {"GET", "/v1/agent/checks", checks, read, looks},
-    {"PUT", "/v1/agent/check/register", put_check, write, scoped,
+    {"PUT", "/v1/agent/check/register", put_check, write, changes,
      "no script, Docker or OSService checks"},
-    {"PUT", "/v1/agent/check/deregister/{id...}", erase_check, write, scoped},
+    {"PUT", "/v1/agent/check/deregister/{id...}", erase_check, write, changes},
     {"PUT", "/v1/agent/check/pass/{id...}", mark<pb::CheckRecord::PASSING>,
      write, beats},
     {"PUT", "/v1/agent/check/warn/{id...}", mark<pb::CheckRecord::WARNING>,
@@ -401,9 +402,10 @@ constexpr endpoint table[] = {
     {"PUT", "/v1/agent/check/fail/{id...}", mark<pb::CheckRecord::CRITICAL>,
      write, beats},
     {"PUT", "/v1/agent/check/update/{id...}", update, write, beats},
-    {"GET", "/v1/agent/health/service/id/{id...}", health_by_id, read, looks},
+    {"GET", "/v1/agent/health/service/id/{id...}", health_by_id, read,
+     looks | check_target},
     {"GET", "/v1/agent/health/service/name/{name...}", health_by_name, read,
-     looks},
+     looks | check_target},
 };
 
 } // namespace agent_service_api

@@ -188,6 +188,8 @@ reply node(call& c) {
     on = host_with_id(*c.merged, groups::lower(c.name));
   const auto fits = service_filter(c);
   std::string body = AsList ? R"({"Node":null,"Services":null})" : "null";
+  if (!on)
+    c.count_as_checked();
   if (on && c.shows(kind::node, on->record->name()))
     body = written([&](json_out& out) {
       write_node(out.object().key("Node"), *on->record, c.at.datacenter);
@@ -209,8 +211,9 @@ constexpr auto of_services = reads(kind::service);
 constexpr auto of_nodes = reads(kind::node);
 constexpr unsigned query = blocks | discovers | scoped;
 constexpr endpoint table[] = {
-    {"PUT", "/v1/catalog/register", put, writes(kind::node), scoped},
-    {"PUT", "/v1/catalog/deregister", erase, writes(kind::node), scoped},
+    {"PUT", "/v1/catalog/register", put, writes(kind::node), scoped | frequent},
+    {"PUT", "/v1/catalog/deregister", erase, writes(kind::node),
+     scoped | frequent},
     {"GET", "/v1/catalog/datacenters", datacenters, {}, local | tokenless},
     {"GET", "/v1/catalog/nodes", nodes, of_nodes,
      blocks | discovers | index_on_errors},

@@ -181,6 +181,8 @@ reply store(call& c, std::string_view id, reply said) {
   query["ID"] = id;
   if (has_name(query))
     c.require(action::write, kind::query, text_of(query, "Name"));
+  else
+    c.count_as_checked(); // its ID is the credential
   validate(c, query);
   return after(edit(c)
                    .relies_on(queries)
@@ -196,6 +198,8 @@ void require_changeable(const call& c) {
                     + std::string(c.name) + "'");
   if (has_name(*was))
     c.require(action::write, kind::query, text_of(*was, "Name"));
+  else
+    c.count_as_checked(); // its ID is the credential
 }
 
 reply create(call& c) {
@@ -216,6 +220,8 @@ reply erase(call& c) {
 json::object for_reader(const call& c, json::object query) {
   if (has_name(query))
     c.require(action::read, kind::query, text_of(query, "Name"));
+  else
+    c.count_as_checked(); // its ID is the credential
   if (!text_of(query, "Token").empty() && !c.may(action::write, kind::acl))
     query["Token"] = hidden;
   return query;
@@ -357,6 +363,7 @@ instances run_query(call& c, const json::object& query, std::string_view near) {
       instances_of(by, text_of(wanted, "Service"),
                    flag_of(wanted, "Connect") || c.get("connect") == "true");
   c.is_filtered = by.is_filtered;
+  c.count_as_checked(); // with the query's token
   std::erase_if(
       out, [&](const auto* one) { return !query_api::fits(wanted, *one); });
   std::ranges::shuffle(out, std::minstd_rand(draw_number()));

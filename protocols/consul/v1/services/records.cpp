@@ -264,6 +264,7 @@ void vet_check(const call& c, const pb::CheckRecord& record) {
   limit_length("Check name", record.name(), check_name_length_max);
   if (record.service_id().empty())
     c.require(action::write, kind::node, record.host());
+  c.count_as_checked(); // here, or with its service
   const auto on = c.stored->find_host(record.host());
   if (!on)
     return;

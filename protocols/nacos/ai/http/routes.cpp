@@ -385,11 +385,16 @@ route_table official_rows() {
   for (const auto* path : {"/v0/servers/{name}", "/v0/servers/{name}/tools",
                            "/v0.1/servers/{name}/versions/{version}"})
     out.add_open(path, served<get_official>);
-  for (const auto* path : {"/v0/ping", "/v0/health", "/v0/version"})
+  for (const auto* path : {"/v0/ping", "/v0/health"})
     out.rows.push_back({.verb = method::get,
                         .pattern = path,
-                        .needs = {},
-                        .call = tell_alive});
+                        .needs = common::always_public,
+                        .call = tell_alive,
+                        .traits = common::route_trait::probe});
+  out.rows.push_back({.verb = method::get,
+                      .pattern = "/v0/version",
+                      .needs = common::public_unless_strict,
+                      .call = tell_alive});
   return out;
 }
 

@@ -62,15 +62,17 @@ constexpr common::route rows[] = {
      compat_switch::console, &serve<list_namespace>},
     {method::get, "/v1/cs/datum", in_open.read, compat_switch::admin,
      &serve<get_parts>},
-    {method::post, "/v1/cs/datum", in_open.write, compat_switch::admin,
-     &serve<change_part>, 0, false, points::config_publish},
-    {method::del, "/v1/cs/datum", in_open.write, compat_switch::admin,
-     &serve<change_part>, 0, false, points::config_publish},
-    {method::get,
-     "/v1/cs/health",
-     {},
-     compat_switch::admin,
-     &serve<get_health>},
+    common::route{method::post, "/v1/cs/datum", in_open.write,
+                  compat_switch::admin, &serve<change_part>, 0, false,
+                  points::config_publish}
+        .with(common::route_trait::io_thread),
+    common::route{method::del, "/v1/cs/datum", in_open.write,
+                  compat_switch::admin, &serve<change_part>, 0, false,
+                  points::config_publish}
+        .with(common::route_trait::io_thread),
+    common::route{method::get, "/v1/cs/health", common::always_public,
+                  compat_switch::admin, &serve<get_health>}
+        .with(common::route_trait::probe),
 
     {method::get, "/v2/cs/config/searchDetail", in_open.read,
      compat_switch::console, &serve<search_configs>},

@@ -1,0 +1,1 @@
+muster_library(muster_protocols_pipeline DEPS muster_protocols_common PCH net)

@@ -1,0 +1,379 @@
+#include "protocols/frontend/pipeline/grpc_api.hpp"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <utility>
+
+#include <spdlog/spdlog.h>
+
+#include "actors/trace/propagation.hpp"
+#include "protocols/common/access/audit_record.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/limits/limits.hpp"
+#include "protocols/frontend/pipeline/peer_address.hpp"
+
+namespace muster::pipeline {
+
+namespace {
+
+constexpr milliseconds unary_timeout{5'000};
+constexpr std::size_t grpc_codes = 17;
+
+error grpc_status_of(denial denied) {
+  if (denied.by != denial::cause::anonymous)
+    return std::move(denied.why);
+  return {errc::unauthenticated, "missing or invalid token; send the metadata "
+                                 "'authorization: Bearer TOKEN'"};
+}
+
+} // namespace
+
+/// One API with its dependencies and metrics. Shared by the server's method
+/// table and by the calls in progress. Any thread.
+class served_api final : public std::enable_shared_from_this<served_api> {
+public:
+  served_api(grpc_api table, grpc_dependencies dependencies)
+      : api(std::move(table)), with(std::move(dependencies)),
+        counts_(api.methods.size()) {}
+
+  chain steps() const { return {with.node, with.auth, with.traffic.get()}; }
+  void add_to(rpc::method_table& table);
+
+  void count(const grpc_method& method, errc code,
+             std::chrono::nanoseconds took) {
+    const auto row = static_cast<std::size_t>(&method - api.methods.data());
+    auto& cell =
+        counts_[row][std::min(static_cast<std::size_t>(code), grpc_codes - 1)];
+    cell.calls.fetch_add(1, std::memory_order_relaxed);
+    cell.total_ns.fetch_add(static_cast<std::uint64_t>(took.count()),
+                            std::memory_order_relaxed);
+  }
+  void collect(prometheus::MetricFamily& into) const;
+
+  const grpc_api api;
+  const grpc_dependencies with;
+  /// The registry does not own its sources.
+  std::shared_ptr<const prometheus::Collectable> exporter;
+
+private:
+  class unary_job;
+  class stream_job;
+  struct totals {
+    std::atomic<std::uint64_t> calls{0};
+    std::atomic<std::uint64_t> total_ns{0};
+  };
+
+  template <class Exchange>
+  std::shared_ptr<grpc_call> begin(const grpc_method& method, Exchange& from) {
+    auto call = std::make_shared<grpc_call>(
+        shared_from_this(), method, from.peer(), from.header("authorization"),
+        from.header("traceparent"));
+    if (call->span_)
+      from.add_header("traceparent",
+                      trace::format_traceparent(call->meta_.trace));
+    return call;
+  }
+
+  std::vector<std::array<totals, grpc_codes>> counts_;
+};
+
+/// Responds to its call in any case, also if the coroutine is destroyed.
+class served_api::unary_job {
+public:
+  unary_job(std::shared_ptr<grpc_call> call, rpc::unary_call& from)
+      : call_(std::move(call)), from_(&from) {}
+  unary_job(const unary_job&) = delete;
+  unary_job& operator=(const unary_job&) = delete;
+  ~unary_job() {
+    if (from_ != nullptr)
+      from_->fail({errc::unknown, "the outcome of the call is unknown"});
+  }
+
+  boost::asio::awaitable<void> run() {
+    auto& call = *call_;
+    if (auto admitted = call.admit(from_->request()); !admitted)
+      co_return respond(std::unexpected(std::move(admitted.error())));
+    auto made = co_await call.method_.unary(call, *from_);
+    if (made && call.method_.needs.checked_in_handler && !call.is_checked) {
+      spdlog::error("the handler of {} did not check the caller's permission; "
+                    "please report this bug",
+                    call.method_.name);
+      made = fail(errc::internal, "the request failed");
+    }
+    respond(std::move(made));
+  }
+
+private:
+  void respond(result<std::string> made) {
+    call_->finish(made ? errc::ok : made.error().code);
+    auto* to = std::exchange(from_, nullptr);
+    if (made)
+      to->finish({.text = std::move(*made)});
+    else
+      to->fail(std::move(made.error()));
+  }
+
+  const std::shared_ptr<grpc_call> call_;
+  rpc::unary_call* from_; ///< null once it has its response
+};
+
+/// Passes a stream's events to the product once the stream is admitted.
+class served_api::stream_job final : public rpc::stream_events {
+public:
+  explicit stream_job(std::shared_ptr<grpc_call> call)
+      : call_(std::move(call)) {
+    if (call_->method_.decode == nullptr)
+      open({});
+  }
+
+  void on_message(std::string_view message) override {
+    if (!product_ && !call_->is_finished_)
+      open(message);
+    if (product_)
+      product_->on_message(message);
+  }
+
+  bool on_half_close() override {
+    if (product_)
+      return product_->on_half_close();
+    call_->close({errc::invalid_argument, "no request was received"});
+    return true;
+  }
+
+  void on_end() override {
+    if (product_)
+      product_->on_end();
+    call_->finish(errc::cancelled);
+    call_->place_.reset();
+  }
+
+private:
+  void open(std::string_view first_message) {
+    if (auto admitted = call_->admit_stream(first_message); admitted)
+      product_ = call_->method_.stream(call_);
+    else
+      call_->close(std::move(admitted.error()));
+  }
+
+  const std::shared_ptr<grpc_call> call_;
+  std::shared_ptr<rpc::stream_events> product_; ///< null until admitted
+};
+
+void served_api::add_to(rpc::method_table& table) {
+  for (const auto& method : api.methods) {
+    auto& handler = table[api.path_of(method)];
+    if (method.unary != nullptr)
+      handler = rpc::unary_handler([self = shared_from_this(),
+                                    &method](rpc::unary_call& from) {
+        common::io_pool::spawn_here(
+            [job = std::make_shared<unary_job>(self->begin(method, from),
+                                               from)] { return job->run(); });
+      });
+    else
+      handler = rpc::stream_handler([self = shared_from_this(), &method](
+                                        std::shared_ptr<rpc::stream> opened) {
+        auto call = self->begin(method, *opened);
+        call->stream_ = std::move(opened);
+        return std::make_shared<stream_job>(std::move(call));
+      });
+  }
+}
+
+void served_api::collect(prometheus::MetricFamily& into) const {
+  for (std::size_t row = 0; row < counts_.size(); ++row)
+    for (std::size_t code = 0; code < grpc_codes; ++code) {
+      const auto& cell = counts_[row][code];
+      if (cell.calls == 0)
+        continue;
+      auto& one = into.metric.emplace_back();
+      one.label = {{"product", std::string(api.product)},
+                   {"method", api.path_of(api.methods[row])},
+                   {"code", std::to_string(code)}};
+      one.summary.sample_count = cell.calls;
+      one.summary.sample_sum = static_cast<double>(cell.total_ns) / 1e9;
+    }
+}
+
+namespace {
+
+/// The metrics of all APIs of one server, as one family.
+struct grpc_call_metrics final : prometheus::Collectable {
+  std::vector<prometheus::MetricFamily> Collect() const override {
+    prometheus::MetricFamily calls{
+        "muster_grpc_call_seconds",
+        "Duration of gRPC calls and streams, by method and status code",
+        prometheus::MetricType::Summary,
+        {}};
+    for (const auto& weak : apis)
+      if (const auto one = weak.lock())
+        one->collect(calls);
+    if (calls.metric.empty())
+      return {};
+    return {std::move(calls)};
+  }
+
+  std::vector<std::weak_ptr<served_api>> apis;
+};
+
+} // namespace
+
+std::string grpc_api::path_of(const grpc_method& method) const {
+  std::string out = "/";
+  out.append(package).append(package.empty() ? "" : ".");
+  return out.append(method.service).append("/").append(method.name);
+}
+
+rpc::method_table serve_grpc(std::span<const grpc_api> apis,
+                             const grpc_dependencies& with) {
+  rpc::method_table out;
+  const auto metrics = std::make_shared<grpc_call_metrics>();
+  for (const auto& each : apis) {
+    const auto served = std::make_shared<served_api>(each, with);
+    served->exporter = metrics;
+    served->add_to(out);
+    metrics->apis.push_back(served);
+  }
+  with.metrics->add(metrics);
+  return out;
+}
+
+grpc_call::grpc_call(std::shared_ptr<served_api> api, const grpc_method& method,
+                     std::string_view peer, std::string_view authorization,
+                     std::string_view traceparent)
+    : grpc_peer{parse_peer(peer).ip},
+      request_view(method.needs, {}, access::door::grpc, peer_ip),
+      api_(std::move(api)), method_(method),
+      token_(common::bearer_token(authorization)),
+      began_(std::chrono::steady_clock::now()),
+      meta_{trace::parse_traceparent(traceparent).value_or(trace_context{}),
+            node().time().steady() + unary_timeout},
+      span_(trace::span::enter(meta_.trace)) {}
+
+grpc_call::~grpc_call() {
+  if (monitor_)
+    monitor_->stop();
+}
+
+api::node& grpc_call::node() const noexcept {
+  return api_->with.node;
+}
+
+const std::shared_ptr<const common::product_parts>&
+grpc_call::parts() const noexcept {
+  return api_->api.parts;
+}
+
+common::shown_credentials grpc_call::credentials() const {
+  return {.token = token_};
+}
+
+std::vector<std::string> grpc_call::resources() const {
+  if (decoded_.resource.empty())
+    return {};
+  return {decoded_.resource};
+}
+
+result<void> grpc_call::admit(std::string_view first_message) {
+  if (method_.decode != nullptr) {
+    auto parsed = method_.decode(first_message);
+    if (!parsed)
+      return std::unexpected(std::move(parsed.error()));
+    decoded_ = std::move(*parsed);
+  }
+  auto found = api_->steps().admit(*this);
+  who_ = std::move(found.who);
+  // These APIs accept only tokens, so there is never a password to verify.
+  if (found.needs_log_in)
+    found.denied = denial{denial::cause::anonymous, {}};
+  if (found.denied)
+    return std::unexpected(grpc_status_of(std::move(*found.denied)));
+  is_admitted_ = true;
+  return {};
+}
+
+result<void> grpc_call::admit_stream(std::string_view first_message) {
+  if (auto admitted = admit(first_message); !admitted)
+    return admitted;
+  if (const auto& traffic = api_->with.traffic) {
+    auto place = method_.counts_as_connection ? traffic->connect(address)
+                                              : traffic->hold();
+    if (!place)
+      return std::unexpected(std::move(place.error()));
+    place_.emplace(std::move(*place));
+  }
+  const request_view& view = *this;
+  monitor_ = std::make_shared<access_monitor>(api_->steps(), view, who_,
+                                              http::limits{}.rights_every);
+  monitor_->start([this](const denial& why) { close(grpc_status_of(why)); });
+  return {};
+}
+
+result<void> grpc_call::check_access() {
+  if (const auto& denied = monitor_->check())
+    return std::unexpected(grpc_status_of(*denied));
+  return {};
+}
+
+void grpc_call::close(error status) {
+  finish(status.code);
+  // Closing may release the last owner of this call.
+  const auto to = stream_;
+  to->close(std::move(status));
+}
+
+void grpc_call::finish(errc code) {
+  if (std::exchange(is_finished_, true))
+    return;
+  if (monitor_)
+    monitor_->stop();
+  write_audit_record(code == errc::ok ? reported : code);
+  if (span_)
+    end_span(code);
+  api_->count(method_, code, std::chrono::steady_clock::now() - began_);
+}
+
+void grpc_call::write_audit_record(errc code) const {
+  using record = pb::AuditRecord;
+  const auto& table = api_->api;
+  const bool is_denied =
+      code == errc::unauthenticated || code == errc::permission_denied;
+  if (!api_->with.audit
+      || (table.audits_itself && (is_admitted_ || !is_denied)))
+    return;
+  common::audited_request what{
+      .needs = needs, .who = who_.caller, .changes = method_.changes};
+  if (code != errc::ok)
+    what.outcome = is_denied ? record::DENIED : record::FAILED;
+  if (!common::is_audited(what))
+    return;
+  api_->with.audit->add(common::audit_record(
+      what, resources(),
+      {.transport = "grpc",
+       .request = table.audits_paths ? table.path_of(method_)
+                                     : std::string(method_.name),
+       .address = address,
+       .code = static_cast<std::uint32_t>(code),
+       .trace = meta_.trace}));
+}
+
+void grpc_call::end_span(errc code) {
+  const auto path = api_->api.path_of(method_);
+  const auto name = std::string_view(path).substr(1);
+  span_.name(name)
+      .set("rpc.system", "grpc")
+      .set("rpc.service", name.substr(0, name.find('/')))
+      .set("rpc.method", method_.name)
+      .set("rpc.grpc.status_code", static_cast<std::uint64_t>(code))
+      .set("muster.door", api_->api.product)
+      .set("client.address", address)
+      .set_sensitive("muster.resource", decoded_.resource);
+  if (code != errc::ok && code != errc::cancelled)
+    span_.fail(code);
+  span_.end();
+}
+
+} // namespace muster::pipeline
