@@ -1,0 +1,160 @@
+"""The endpoints of all APIs, and a node that serves them on the IPv6 loopback address."""
+
+import contextlib
+import dataclasses
+import functools
+import http.client
+import os
+import re
+import subprocess
+from collections.abc import Iterator, Mapping
+
+from support.grpc_connection import GrpcConnection
+from support.grpc_curl import framed
+from support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
+from support.shared_doors import PATIENCE_S
+
+HOST = "::1"
+PROGRAM = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
+PATH_VALUES = {"env": "DEV", "cluster": "default", "namespace": "application"}
+QUERY = ("?appId=a&cluster=default&notifications="
+         "%5B%7B%22namespaceName%22:%22application%22,%22notificationId%22:-1%7D%5D")
+
+
+@dataclasses.dataclass(frozen=True)
+class Endpoint:
+    """A line of `musterd --list-permissions`."""
+
+    listener: str
+    product: str
+    method: str
+    path: str
+    scope: str
+    action: str
+    traits: str
+
+    def __str__(self) -> str:
+        return f"{self.product} {self.method} {self.path}"
+
+    def has(self, trait: str) -> bool:
+        return trait in self.traits.split()
+
+    @property
+    def api(self) -> tuple[str, str]:
+        return self.listener, self.product
+
+    @property
+    def is_http(self) -> bool:
+        return self.method != "gRPC"
+
+    @property
+    def target(self) -> str:
+        return re.sub(r"\{(\w+)[^}]*\}", lambda name: PATH_VALUES.get(name[1], "a"),
+                      self.path)
+
+
+@dataclasses.dataclass(frozen=True)
+class Response:
+    """`code` is the HTTP status, the gRPC status, or the error code of a Nacos message."""
+
+    code: int
+    text: str
+
+
+@functools.cache
+def all_endpoints() -> list[Endpoint]:
+    listed = subprocess.check_output([PROGRAM, "--list-permissions"], text=True, timeout=PATIENCE_S)
+    found = [Endpoint(*line.split("\t")) for line in listed.splitlines()]
+    assert len({each.api for each in found}) >= 10, {each.api for each in found}
+    return found
+
+
+def one_per_api(endpoints: list[Endpoint]) -> list[Endpoint]:
+    return list({each.api: each for each in reversed(endpoints)}.values())
+
+
+def assert_none(faults: list[str]) -> None:
+    assert not faults, "\n  ".join([f"{len(faults)} endpoints", *faults[:30]])
+
+
+class Ipv6Server(Server):
+    @property
+    def address(self) -> str:
+        return f"[{self.host}]:{self.port}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Node:
+    server: Server
+    ports: dict[str, int]  # by listener
+
+    def connect(self, listener: str) -> http.client.HTTPConnection:
+        return http.client.HTTPConnection(HOST, self.ports[listener], timeout=PATIENCE_S)
+
+    def send(self, to: Endpoint, headers: Mapping[str, str],
+             query: str = QUERY) -> http.client.HTTPConnection:
+        """Starts an HTTP request; `receive` ends it."""
+        link = self.connect(to.listener)
+        link.request(to.method, to.target + query, None if to.method == "GET" else b"{}",
+                     {"Content-Type": "application/json", **headers})
+        return link
+
+    def call(self, to: Endpoint, headers: Mapping[str, str] | None = None) -> Response:
+        """An anonymous request without valid arguments, over the endpoint's transport."""
+        if to.is_http:
+            return receive(self.send(to, headers or {}))
+        if to.listener == "sdk":
+            return self.call_message(to, headers or {})[0]
+        return self.call_grpc(to, headers or {})[0]
+
+    def call_message(self, to: Endpoint, headers: Mapping[str, str],
+                     times: int = 1) -> list[Response]:
+        with contextlib.closing(GrpcConnection(HOST, self.ports["sdk"], PATIENCE_S)) as client:
+            client.shown = dict(headers)
+            bodies = [client.call(to.path, {})[1] for _ in range(times)]
+        return [Response(body.get("errorCode", 0), body.get("message", "")) for body in bodies]
+
+    def call_grpc(self, to: Endpoint, headers: Mapping[str, str], times: int = 1) -> list[Response]:
+        """By nghttp, because curl can miss a status that arrives before it has sent its request."""
+        fields = {"content-type": "application/grpc", "te": "trailers", **headers}
+        frames = subprocess.run(
+            ["nghttp", "--null-out", "--verbose", f"--timeout={PATIENCE_S}", "--data=-",
+             f"--multiply={times}", *(f"--header={name}: {text}" for name, text in fields.items()),
+             f"http://[{HOST}]:{self.ports[to.listener]}{to.path}"],
+            input=framed(b""), capture_output=True, check=False).stdout.decode()
+        codes = re.findall(r"\) grpc-status: (\d+)", frames)
+        assert codes, f"{to}: no gRPC status in:\n{frames}"
+        return [Response(int(code), "") for code in codes]
+
+
+def receive(link: http.client.HTTPConnection) -> Response:
+    with contextlib.closing(link):
+        response = link.getresponse()
+        return Response(response.status, response.read().decode(errors="replace"))
+
+
+@contextlib.contextmanager
+def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iterator[Node]:
+    """Every API is on. Without a majority the node stays in its start."""
+    with contextlib.ExitStack() as stack:
+        main, first, second, absent = (PortFamily() for _ in range(4))
+        for family in (main, first, second, absent):
+            stack.callback(family.release)
+        ports = {"main": main.port, "sdk": main.port + SDK_OFFSET, "shared": first.port,
+                 "shared-grpc": first.port + SDK_OFFSET, "consul": second.port,
+                 "console": second.port + SDK_OFFSET}
+        products = {each.product for each in all_endpoints()
+                    if each.listener not in ("main", "sdk", "console")}
+        members = f"[{HOST}]:{main.port},[{HOST}]:{absent.port}"
+        server = stack.enter_context(contextlib.closing(Ipv6Server(
+            name="conformance", host=HOST, port=main.port, ready_s=PATIENCE_S,
+            args=[] if has_majority else ["--members", members, "--cluster.plaintext=true"],
+            settings={**{f"{product}.enabled": "true" for product in products},
+                      "storage.partitions": 2, "prometheus.metrics.enabled": "true",
+                      "server.ip": HOST, "consul.address": HOST, "shared.address": HOST,
+                      "shared.http-port": ports["shared"], "shared.grpc-port": ports["shared-grpc"],
+                      "consul.port": ports["consul"], "console.port": ports["console"],
+                      **settings})))
+        server.start(wait=has_majority)
+        wait_until(lambda: "data in" in server.log_text(), PATIENCE_S, server.log_tail)
+        yield Node(server, ports)

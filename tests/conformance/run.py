@@ -1,0 +1,19 @@
+"""What the admission chain gives every API: runs CHECKS of every module here.
+
+    run.py [MODULE or CHECK]...     those that are named, or all
+
+The requests come from `musterd --list-permissions`, so a new product, route or gRPC method is
+checked without a change here. A new property, such as the behavior toward a slow reader, is a
+new module with a list CHECKS that goes through `endpoints.all_endpoints()`.
+"""
+
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path[0] = str(HERE.parent)
+
+from support.checks import run_modules
+
+if __name__ == "__main__":
+    sys.exit(run_modules(HERE))

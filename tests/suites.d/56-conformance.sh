@@ -1,0 +1,11 @@
+# shellcheck shell=bash
+# about: limits, authentication, audit, traces, metrics and draining on every route and gRPC method
+# lane: full
+# needs: release
+# cpu: 0.2
+# seconds: 25
+# minutes: 10
+# asan: long
+# tsan: yes
+# covers: tests/conformance/ actors/node/ protocols/ proto/doors/
+exec python3 "$ROOT/tests/conformance/run.py" "$@"
