@@ -11,7 +11,6 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
-#include "protocols/memquorum/grpc_guard.hpp"
 
 namespace muster::memquorum {
 
@@ -33,26 +32,21 @@ std::uint64_t draw_member() {
 class subscription final : public rpc::stream_events,
                            public std::enable_shared_from_this<subscription> {
 public:
-  subscription(api::node& node, std::shared_ptr<const door> shared,
-               std::shared_ptr<rpc::stream> to)
-      : node_(node), shared_(std::move(shared)), to_(std::move(to)),
-        guard_(node, *shared_, "Subscribe", may::read, to_->peer()),
-        authorization_(to_->header("authorization")) {}
+  explicit subscription(std::shared_ptr<pipeline::grpc_call> call)
+      : node_(call->node()),
+        shared_(std::static_pointer_cast<const door>(call->parts())),
+        to_(call->stream()), call_(std::move(call)) {}
 
-  void on_message(std::string_view message) override {
+  void on_message(std::string_view /*message*/) override {
     if (std::exchange(is_asked_, true))
       return;
-    if (auto fine = begin(message); !fine)
+    if (auto fine = begin(); !fine)
       return end_with(std::move(fine.error()));
     common::io_pool::spawn_here(
         [self = shared_from_this()] { return serve(self); });
   }
 
-  bool on_half_close() override {
-    if (!is_asked_)
-      end_with({errc::invalid_argument, "no request was received"});
-    return true;
-  }
+  bool on_half_close() override { return true; }
 
   void on_end() override {
     is_over_ = true;
@@ -64,17 +58,11 @@ private:
 
   void end_with(error why) {
     is_over_ = true;
-    guard_.record(why.code);
-    to_->close(std::move(why));
+    call_->close(std::move(why));
   }
 
-  result<void> begin(std::string_view message) {
-    wire::SubscribeRequest asked;
-    if (!asked.ParseFromArray(message.data(), static_cast<int>(message.size())))
-      return fail(errc::invalid_argument, "cannot parse the request");
-    if (auto fine = guard_.admit(authorization_, topic_resource(asked.topic()));
-        !fine)
-      return fine;
+  result<void> begin() {
+    const auto& asked = call_->decoded<wire::SubscribeRequest>();
     const auto shard = shard_named(node_, asked.partition(), asked.topic());
     if (!shard)
       return std::unexpected(shard.error());
@@ -88,12 +76,6 @@ private:
   }
 
   result<void> listen() {
-    if (shared_->traffic) {
-      auto place = shared_->traffic->connect(guard_.address());
-      if (!place)
-        return std::unexpected(std::move(place.error()));
-      place_.emplace(std::move(*place));
-    }
     if (!permit_.emplace(shared_->subscriptions))
       return fail(errc::resource_exhausted,
                   "this node has reached its limit of "
@@ -138,7 +120,7 @@ private:
     if (node_.state() == api::node_state::draining)
       end_with({errc::unavailable,
                 "this node is stopping; subscribe on another node"});
-    else if (auto still = guard_.still_admits(); !still)
+    else if (auto still = call_->check_access(); !still)
       end_with(std::move(still.error()));
     return !is_over_;
   }
@@ -223,10 +205,8 @@ private:
   api::node& node_;
   const std::shared_ptr<const door> shared_;
   const std::shared_ptr<rpc::stream> to_;
-  grpc_guard guard_;
-  const std::string authorization_;
+  const std::shared_ptr<pipeline::grpc_call> call_;
   frontend::watcher changes_{shared_->watchers};
-  std::optional<common::traffic_control::place> place_;
   std::optional<common::held_permit> permit_;
   std::uint32_t shard_ = 0;
   stored::Change change_;
@@ -260,9 +240,8 @@ wire::Entry to_wire(stored::Entry entry) {
 }
 
 std::shared_ptr<rpc::stream_events>
-open_subscription(api::node& node, std::shared_ptr<const door> shared,
-                  std::shared_ptr<rpc::stream> to) {
-  return std::make_shared<subscription>(node, std::move(shared), std::move(to));
+open_subscription(const std::shared_ptr<pipeline::grpc_call>& call) {
+  return std::make_shared<subscription>(call);
 }
 
 } // namespace muster::memquorum

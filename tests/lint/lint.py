@@ -129,6 +129,9 @@ DIRECTIONS = {
     "protocols/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/http/",
                     "protocols/grpc/", "muster/"), DISK + ("boost/beast",)),
 }
+DIRECTIONS["protocols/frontend/pipeline/"] = (
+    ("actors/core/", "actors/api/", "protocols/common/", "protocols/grpc/",
+     "protocols/frontend/pipeline/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 
 BANNED = {
     r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\b": "nothing may block",

@@ -9,7 +9,6 @@
 #include <caf/actor_cast.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/shared_ports.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/settings/logging.hpp"
@@ -74,10 +73,10 @@ public:
   std::string_view name() const override { return "MemQuorum"; }
 
   result<void> open(std::vector<common::product>& products,
-                    rpc::method_table& methods) override {
+                    std::vector<pipeline::grpc_api>& grpc_apis) override {
     const auto shared = make_door();
     products.push_back(memquorum::http_product(shared));
-    memquorum::add_grpc_methods(methods, parts_.node, shared);
+    grpc_apis.push_back(memquorum::grpc_services(shared));
     metrics_ = std::make_shared<raft_metrics>(parts_.node);
     parts_.metrics->add(metrics_);
     return read_kafka();
@@ -109,10 +108,6 @@ public:
 private:
   std::shared_ptr<const memquorum::door> make_door() const {
     auto out = std::make_shared<memquorum::door>();
-    out->auth = switches_of(parts_.chosen);
-    out->who_is = parts_.who_is;
-    out->traffic = parts_.traffic;
-    out->audit = parts_.audit;
     out->watchers = watchers_;
     out->tables = dynamic_cast<const raft::quick_reader*>(&parts_.tables);
     out->first_log_level = parts_.chosen.log.level;
@@ -145,14 +140,9 @@ private:
 
 } // namespace
 
-std::string list_memquorum_routes() {
-  const auto product = memquorum::http_product(nullptr);
-  auto out = list_routes({&product, 1});
-  for (const auto& row : memquorum::grpc_rows()) {
-    out.append("memquorum gRPC ").append(row.service).append("/");
-    out.append(row.method).append("\n");
-  }
-  return out;
+api_tables memquorum_tables() {
+  return {{memquorum::http_product(nullptr)},
+          {memquorum::grpc_services(nullptr)}};
 }
 
 std::unique_ptr<shared_door> make_memquorum_door(const front_end_parts& parts) {

@@ -186,7 +186,8 @@ struct holding {
 
 awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
   auto& poll = *held.poll;
-  if (poll.notice)
+  // The first call must reach the check of the access key.
+  if (held.until && poll.notice)
     co_return std::nullopt;
   poll.is_notified = false;
   cl::Read what;
@@ -243,9 +244,9 @@ awaitable<http::response> hold_as(common::context& c) {
 }
 
 constexpr common::route rows[] = {
-    APOLLO_CLIENT_ROWS(http::method::get, "/notifications",
+    APOLLO_CLIENT_ROWS(http::method::get, "/notifications", by_access_key,
                        .call = &hold_as<version::old>, .long_poll = true),
-    APOLLO_CLIENT_ROWS(http::method::get, "/notifications/v2",
+    APOLLO_CLIENT_ROWS(http::method::get, "/notifications/v2", by_access_key,
                        .call = &hold_as<version::v2>, .long_poll = true)};
 
 } // namespace notification_api

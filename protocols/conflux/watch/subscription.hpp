@@ -8,6 +8,7 @@
 
 #include "protocols/conflux/door.hpp"
 #include "protocols/conflux/watch/notices.hpp"
+#include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
 /// What all ways of watching have in common.
@@ -20,8 +21,11 @@ result<pb::Name> name_of_key(std::string_view key);
 /// thread; node and door outlive it.
 class subscription final : public frontend::watcher {
 public:
-  /// `who.caller.from` outlives it.
-  subscription(api::node& node, const door& shared, common::admitted who);
+  subscription(api::node& node, const door& shared,
+               std::shared_ptr<pipeline::access_monitor> access);
+  subscription(const subscription&) = delete;
+  subscription& operator=(const subscription&) = delete;
+  ~subscription() override { access_->require({}); }
 
   /// All of them, or none. They are in place when this has ended.
   awaitable<result<void>> add(std::vector<std::string> keys);
@@ -34,18 +38,13 @@ public:
   /// right. Asked after each `take`, before anything is told.
   result<void> may_go_on();
 
-  /// When `may_go_on` is due again: after `longest` at the latest.
-  steady_time next_check(milliseconds longest) const;
-
 private:
   void on_change(const frontend::row_change& change, std::size_t tag) override;
-  result<void> look_at_rights();
+  result<void> may_read_keys(const access::caller& who);
 
   api::node& node_;
   const door& shared_;
-  const common::admitted who_;
-  /// Who was found to have the right to all keys.
-  access::caller now_;
+  const std::shared_ptr<pipeline::access_monitor> access_;
   notice_queue place_;
   std::set<std::string> unread_;
 };
