@@ -1,6 +1,7 @@
 add_subdirectory(core)
 add_subdirectory(accounts)
 add_subdirectory(audit)
+add_subdirectory(breakers)
 add_subdirectory(resolver)
 add_subdirectory(sealing)
 add_subdirectory(tls)
