@@ -38,6 +38,7 @@ DIRECTIONS = {
                       CAF + GRPC + NET + DISK + ("boost/", "openssl/", "yaml-cpp/",
                                                  "prometheus/")),
     "actors/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
+    "actors/breakers/": (("actors/core/base/",), CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/sealing/": (("actors/core/base/", "actors/sealing/"),
                         CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/tls/": (("actors/core/base/", "actors/core/cluster/node_role.hpp", "actors/tls/"),
@@ -70,6 +71,8 @@ DIRECTIONS = {
     "protocols/http_client/": (("actors/core/base/", "actors/resolver/",
                                 "protocols/http_client/"),
                                CAF + GRPC + DISK + UI),
+    "protocols/outbound/": (("actors/core/base/", "actors/resolver/", "protocols/outbound/"),
+                            CAF + GRPC + DISK + UI),
     "protocols/otlp/": (("actors/core/base/", "actors/tls/", "protocols/common/text/",
                          "protocols/http_client/", "protocols/otlp/", "muster/"), CAF + DISK),
     "protocols/grpc/": (("actors/core/base/", "protocols/common/", "protocols/net/",
@@ -205,8 +208,8 @@ def directions_of(name):
     if folder == "protocols/":
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
-    if not name.startswith("actors/core/"):  # spans read the clock
-        allowed += ("actors/trace/",)
+    if not name.startswith("actors/core/"):  # spans and breakers read the clock
+        allowed += ("actors/trace/", "actors/breakers/")
     return folder, (allowed, forbidden)
 
 

@@ -1,0 +1,246 @@
+#include "protocols/outbound/client.hpp"
+
+#include <algorithm>
+#include <exception>
+#include <optional>
+#include <utility>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/this_coro.hpp>
+
+#include "actors/breakers/breaker.hpp"
+#include "protocols/outbound/blocking.hpp"
+#include "protocols/outbound/request_writer.hpp"
+#include "protocols/outbound/urls.hpp"
+
+namespace muster::outbound {
+
+using boost::asio::awaitable;
+
+namespace {
+
+constexpr unsigned redirects_max = 10;
+
+errc code_of(failure::kind what) {
+  switch (what) {
+  case failure::kind::invalid_request:
+    return errc::invalid_argument;
+  case failure::kind::forbidden_address:
+    return errc::permission_denied;
+  case failure::kind::malformed:
+  case failure::kind::too_large:
+  case failure::kind::redirect:
+    return errc::data_loss;
+  case failure::kind::timeout:
+    return errc::deadline_exceeded;
+  case failure::kind::cancelled:
+    return errc::cancelled;
+  default:
+    return errc::unavailable;
+  }
+}
+
+/// A connection that is closed in response to a request does not count:
+/// firewalls do that to input which they dislike, and a caller may choose it.
+bool is_unreachable(failure::kind what) {
+  using enum failure::kind;
+  return what == lookup || what == connect || what == proxy || what == tls
+         || what == certificate || what == timeout;
+}
+
+std::unexpected<error> error_of(const failure& why, const http_url& url) {
+  auto text = authority(url.host, url.port).append(": ");
+  if (why.what == failure::kind::certificate)
+    text += "certificate verification failed: ";
+  return fail(code_of(why.what), text.append(why.detail));
+}
+
+} // namespace
+
+http_stream::http_stream(const boost::asio::any_io_executor& executor,
+                         request what, call_options how)
+    : request_(std::move(what)), options_(std::move(how)),
+      link_(executor, options_.timeout, options_.stop) {}
+
+awaitable<outcome<void>> http_stream::open() {
+  if (auto valid = validate(request_); !valid)
+    co_return valid;
+  for (unsigned redirects = 1;; ++redirects) {
+    auto done = co_await exchange();
+    if (!done || !options_.follow_redirects || !is_redirect(head()))
+      co_return done;
+    if (redirects == redirects_max)
+      co_return link_.failed(failure::kind::redirect,
+                             "stopped after 10 redirects");
+    if (!apply_redirect(request_, head()))
+      co_return link_.failed(failure::kind::redirect,
+                             "the Location header is not an http or https URL");
+  }
+}
+
+awaitable<outcome<void>> http_stream::exchange() {
+  const auto proxy = co_await connect();
+  if (!proxy)
+    co_return std::unexpected(proxy.error());
+  if (request_.url.is_secure) {
+    auto secured = co_await link_.start_tls(request_.url.host, options_.tls);
+    if (!secured)
+      co_return secured;
+  }
+  const auto bytes =
+      request_head(request_, *proxy ? &**proxy : nullptr).append(request_.body);
+  auto sent = co_await link_.write(bytes);
+  // A server may respond and close before it has read the whole request.
+  auto received = co_await read_head(request_.method);
+  if (!received && !sent)
+    co_return sent;
+  co_return received;
+}
+
+awaitable<outcome<std::optional<http_url>>> http_stream::connect() {
+  const auto& to = request_.url;
+  std::optional<http_url> proxy;
+  if (options_.proxies != nullptr) {
+    auto chosen = options_.proxies->proxy_for(to);
+    if (!chosen)
+      co_return link_.failed(failure::kind::proxy, chosen.error().message);
+    proxy = std::move(*chosen);
+  }
+  // A proxy could resolve the name to an address that the filter refuses. So a
+  // filtered request resolves it here, and gives the proxy only the addresses.
+  ip_addresses hosts(1, to.host);
+  if (!proxy || options_.addresses.allows) {
+    auto found = co_await link_.resolve(to.host, to.port, options_.addresses);
+    if (!found)
+      co_return std::unexpected(found.error());
+    hosts = std::move(*found);
+    if (std::ranges::any_of(hosts, is_this_machine))
+      proxy.reset();
+  }
+  outcome<void> connected;
+  if (!proxy) {
+    connected = co_await link_.connect(hosts, to.port);
+  } else if (to.is_secure || hosts.front() != to.host
+             || find_header(request_.headers, "Host") != nullptr) {
+    // Outside a tunnel, a proxy would replace the Host header or route by it.
+    connected = co_await open_tunnel(*proxy, hosts);
+    proxy.reset();
+  } else {
+    connected = co_await connect_to_proxy(*proxy);
+  }
+  if (!connected)
+    co_return std::unexpected(connected.error());
+  co_return proxy;
+}
+
+awaitable<outcome<void>> http_stream::connect_to_proxy(const http_url& proxy) {
+  // The operator chose the proxy, so the caller's filter does not apply to it.
+  const address_options unfiltered;
+  auto connected = co_await link_.connect(proxy.host, proxy.port, unfiltered);
+  if (!connected)
+    connected.error().detail = "proxy " + authority(proxy.host, proxy.port)
+                               + ": " + connected.error().detail;
+  co_return connected;
+}
+
+awaitable<outcome<void>> http_stream::open_tunnel(const http_url& proxy,
+                                                  const ip_addresses& hosts) {
+  for (const auto& host : hosts) {
+    const auto bytes =
+        tunnel_request(authority(host, request_.url.port), proxy);
+    auto done = co_await connect_to_proxy(proxy);
+    if (done)
+      done = co_await link_.write(bytes);
+    if (done)
+      done = co_await read_head("CONNECT");
+    if (!done || head().status / 100 == 2)
+      co_return done;
+  }
+  co_return link_.failed(failure::kind::proxy,
+                         "proxy " + authority(proxy.host, proxy.port)
+                             + " refused the tunnel with HTTP status "
+                             + std::to_string(head().status));
+}
+
+awaitable<outcome<void>> http_stream::read_head(std::string_view method) {
+  parser_ = response_parser(method);
+  input_.clear();
+  std::string no_body;
+  while (!parser_.has_head()) {
+    auto received = co_await receive();
+    if (!received)
+      co_return received;
+    if (const auto parsed = parser_.parse(input_, no_body); !parsed)
+      co_return link_.failed(parsed.error().what, parsed.error().detail);
+  }
+  co_return outcome<void>();
+}
+
+awaitable<outcome<void>> http_stream::receive() {
+  const auto size = co_await link_.read(input_);
+  if (!size)
+    co_return std::unexpected(size.error());
+  if (*size == 0)
+    if (const auto complete = parser_.finish(); !complete)
+      co_return link_.failed(complete.error().what, complete.error().detail);
+  co_return outcome<void>();
+}
+
+awaitable<outcome<std::size_t>> http_stream::read(std::string& into) {
+  const auto before = into.size();
+  for (;;) {
+    if (const auto parsed = parser_.parse(input_, into); !parsed)
+      co_return link_.failed(parsed.error().what, parsed.error().detail);
+    if (into.size() > before || parser_.is_done())
+      co_return into.size() - before;
+    const auto received = co_await receive();
+    if (!received)
+      co_return std::unexpected(received.error());
+  }
+}
+
+awaitable<result<response>> fetch(request what, call_options how) {
+  const auto limit = how.body_bytes_max;
+  const auto breaker = how.breaker;
+  if (breaker)
+    if (const auto admitted = breaker->admit(); !admitted)
+      co_return std::unexpected(admitted.error());
+  const auto executor = co_await boost::asio::this_coro::executor;
+  http_stream stream(executor, std::move(what), std::move(how));
+  const auto opened = co_await stream.open();
+  if (!opened) {
+    auto why = error_of(opened.error(), stream.url());
+    if (breaker && is_unreachable(opened.error().what))
+      breaker->unreachable(why.error());
+    co_return why;
+  }
+  if (breaker)
+    breaker->reached();
+  auto out = stream.head();
+  while (out.body.size() <= limit) {
+    const auto size = co_await stream.read(out.body);
+    if (!size)
+      co_return error_of(size.error(), stream.url());
+    if (*size == 0)
+      co_return out;
+  }
+  const failure too_large{failure::kind::too_large, "body limit exceeded"};
+  co_return error_of(too_large, stream.url());
+}
+
+result<response> fetch_blocking(request what, call_options how) {
+  boost::asio::io_context io(1);
+  result<response> out;
+  boost::asio::co_spawn(
+      io, fetch(std::move(what), std::move(how)),
+      [&out](const std::exception_ptr& thrown, result<response> got) {
+        if (thrown)
+          std::rethrow_exception(thrown);
+        out = std::move(got);
+      });
+  io.run();
+  return out;
+}
+
+} // namespace muster::outbound

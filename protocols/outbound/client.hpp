@@ -1,0 +1,64 @@
+#pragma once
+
+#include <cstddef>
+#include <string>
+
+#include "protocols/outbound/connection.hpp"
+#include "protocols/outbound/message.hpp"
+#include "protocols/outbound/response_parser.hpp"
+
+/// The HTTP/1.1 client. Pass named variables to its coroutines: GCC 12 destroys
+/// a braced temporary in a `co_await` expression twice.
+namespace muster::outbound {
+
+/// One request whose response body is read piece by piece. The server is held
+/// back while nobody reads. A coroutine owns it; the rules of `connection`
+/// apply. The timeout starts at construction, and destruction closes the
+/// connection.
+class http_stream {
+public:
+  http_stream(const boost::asio::any_io_executor& executor, request what,
+              call_options how);
+
+  /// Sends the request and waits for the head of the final response, whatever
+  /// its status. Call it once.
+  boost::asio::awaitable<outcome<void>> open();
+  /// Valid after `open`. Its body is empty.
+  const response& head() const noexcept { return parser_.head(); }
+  /// Of the latest request, which differs from the first after a redirect.
+  const http_url& url() const noexcept { return request_.url; }
+
+  /// Appends the next part of the body and returns its size; 0 at the end.
+  boost::asio::awaitable<outcome<std::size_t>> read(std::string& into);
+
+  /// Moves the deadline. Called before each `read`, it is an idle timeout.
+  void expires_after(milliseconds timeout) { link_.expires_after(timeout); }
+  void cancel() { link_.cancel(); }
+
+private:
+  boost::asio::awaitable<outcome<void>> exchange();
+  /// Returns the proxy if the request has to be addressed to it.
+  boost::asio::awaitable<outcome<std::optional<http_url>>> connect();
+  boost::asio::awaitable<outcome<void>> connect_to_proxy(const http_url& proxy);
+  boost::asio::awaitable<outcome<void>> open_tunnel(const http_url& proxy,
+                                                    const ip_addresses& hosts);
+  boost::asio::awaitable<outcome<void>> read_head(std::string_view method);
+  boost::asio::awaitable<outcome<void>> receive();
+
+  request request_;
+  call_options options_;
+  connection link_;
+  response_parser parser_;
+  std::string input_; ///< received and not parsed yet
+};
+
+/// Sends a request and returns the whole response, whatever its status. Errors
+/// start with `host:port`, and their codes are:
+/// - `unavailable`, `deadline_exceeded`: the server was not reached, failed
+///   verification, broke off or was too slow;
+/// - `data_loss`: the response is not HTTP, is too large, or redirects badly;
+/// - `permission_denied`: the address filter refused;
+/// - `invalid_argument`, `cancelled`.
+boost::asio::awaitable<result<response>> fetch(request what, call_options how);
+
+} // namespace muster::outbound

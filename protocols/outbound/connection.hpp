@@ -1,0 +1,74 @@
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <stop_token>
+#include <string>
+#include <string_view>
+#include <utility> // Asio's awaitable.hpp needs it
+
+#include <boost/asio/any_io_executor.hpp>
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/core/base/clock.hpp"
+#include "protocols/outbound/failure.hpp"
+#include "protocols/outbound/options.hpp"
+
+namespace muster::outbound {
+
+/// An outgoing TCP connection, optionally with TLS, under one deadline.
+///
+/// A coroutine owns it and runs one operation at a time, on an executor with a
+/// single thread. Only the stop token may be triggered from another thread.
+/// After the deadline or a cancellation, every operation fails at once.
+/// Arguments must live until the operation has ended.
+class connection {
+public:
+  connection(const boost::asio::any_io_executor& executor, milliseconds timeout,
+             const std::stop_token& stop = {});
+  connection(const connection&) = delete;
+  connection& operator=(const connection&) = delete;
+  ~connection();
+
+  /// The allowed addresses of `host`; never empty. `port` is for error texts.
+  boost::asio::awaitable<outcome<ip_addresses>>
+  resolve(const std::string& host, std::uint16_t port,
+          const address_options& how);
+
+  /// Closes the previous connection, if any, and connects to the address that
+  /// accepts first. Attempts are staggered (RFC 8305), so a silent address does
+  /// not use up the time of the others.
+  boost::asio::awaitable<outcome<void>> connect(const ip_addresses& addresses,
+                                                std::uint16_t port);
+  /// `resolve`, then `connect`.
+  boost::asio::awaitable<outcome<void>> connect(const std::string& host,
+                                                std::uint16_t port,
+                                                const address_options& how);
+
+  /// TLS 1.2 or later, with a server whose certificate names `host`.
+  boost::asio::awaitable<outcome<void>> start_tls(const std::string& host,
+                                                  const tls_options& how);
+
+  boost::asio::awaitable<outcome<void>> write(std::string_view bytes);
+  /// Appends what arrives next and returns its size; 0 at the end of the
+  /// stream. TLS that ends without a closure alert is a failure.
+  boost::asio::awaitable<outcome<std::size_t>> read(std::string& into);
+
+  /// Moves the deadline, unless it has passed.
+  void expires_after(milliseconds timeout);
+  /// Ends the current operation with `cancelled`.
+  void cancel();
+
+  /// A failure with this connection's address. The deadline and a cancellation
+  /// take precedence over `what`, because they are the cause.
+  std::unexpected<failure> failed(failure::kind what, std::string detail) const;
+
+private:
+  struct state;
+  std::shared_ptr<state> state_;
+  std::stop_callback<std::function<void()>> on_stop_;
+};
+
+} // namespace muster::outbound

@@ -1,0 +1,136 @@
+#include "protocols/outbound/request_writer.hpp"
+
+#include <algorithm>
+#include <initializer_list>
+#include <string_view>
+
+#include "actors/core/base/base64.hpp"
+#include "actors/core/base/host_port.hpp"
+#include "actors/core/base/outbound_header.hpp"
+#include "actors/core/base/percent.hpp"
+#include "protocols/outbound/syntax.hpp"
+#include "protocols/outbound/urls.hpp"
+
+namespace muster::outbound {
+
+namespace {
+
+constexpr std::string_view default_user_agent = "Muster";
+
+using header_names = std::initializer_list<std::string_view>;
+
+bool is_one_of(std::string_view name, header_names names) {
+  return std::ranges::any_of(names, [name](std::string_view each) {
+    return syntax::equal_ignoring_case(name, each);
+  });
+}
+
+void remove_headers(request& from, header_names names) {
+  std::erase_if(from.headers, [names](const auto& header) {
+    return is_one_of(header.first, names);
+  });
+}
+
+void append_header(std::string& out, std::string_view name,
+                   std::string_view value) {
+  out.append(name).append(": ").append(value).append("\r\n");
+}
+
+void append_credentials(std::string& out, std::string_view name,
+                        const http_url& of) {
+  if (!of.credentials.empty())
+    append_header(out, name, "Basic " + encode(base64::plain, of.credentials));
+}
+
+} // namespace
+
+const std::string* find_header(const header_list& headers,
+                               std::string_view name) {
+  for (const auto& [key, value] : headers)
+    if (syntax::equal_ignoring_case(key, name))
+      return &value;
+  return nullptr;
+}
+
+void request::set_header(std::string name, std::string value) {
+  remove_headers(*this, {name});
+  headers.emplace_back(std::move(name), std::move(value));
+}
+
+outcome<void> validate(const request& what) {
+  const auto invalid = [](const char* detail) {
+    return std::unexpected(failure{failure::kind::invalid_request, detail});
+  };
+  if (!syntax::is_token(what.method))
+    return invalid("invalid method");
+  if (!parse_host(what.url.host))
+    return invalid("invalid host name");
+  for (const auto& [name, value] : what.headers)
+    if (!syntax::is_token(name) || syntax::has_control(value))
+      return invalid("invalid header field");
+  return {};
+}
+
+std::string request_head(const request& what, const http_url* proxy) {
+  auto out = what.method + ' ';
+  for (const char c : proxy ? to_string(what.url) : what.url.target())
+    if (c > ' ' && c < 0x7F)
+      out += c;
+    else
+      out += percent_encode({&c, 1});
+  out += " HTTP/1.1\r\n";
+  if (!what.marker.empty())
+    append_header(out, outbound_header, what.marker);
+  const auto* host = find_header(what.headers, "Host");
+  append_header(out, "Host", host ? *host : host_header(what.url));
+  if (!find_header(what.headers, "User-Agent"))
+    append_header(out, "User-Agent", default_user_agent);
+  if (!find_header(what.headers, "Authorization"))
+    append_credentials(out, "Authorization", what.url);
+  if (proxy)
+    append_credentials(out, "Proxy-Authorization", *proxy);
+  // With a caller's framing headers, a body could pass for a second request.
+  for (const auto& [name, value] : what.headers)
+    if (!is_one_of(name, {"Host", "Content-Length", "Transfer-Encoding",
+                          "Connection"}))
+      append_header(out, name, value);
+  if (!what.body.empty() || (what.method != "GET" && what.method != "HEAD"))
+    append_header(out, "Content-Length", std::to_string(what.body.size()));
+  return out.append("Connection: close\r\n\r\n");
+}
+
+std::string tunnel_request(const std::string& target, const http_url& proxy) {
+  auto out = "CONNECT " + target + " HTTP/1.1\r\n";
+  append_header(out, "Host", target);
+  append_header(out, "User-Agent", default_user_agent);
+  append_credentials(out, "Proxy-Authorization", proxy);
+  return out.append("\r\n");
+}
+
+bool is_redirect(const response& got) {
+  return ((got.status >= 301 && got.status <= 303) || got.status == 307
+          || got.status == 308)
+         && !got.header("Location").empty();
+}
+
+bool apply_redirect(request& what, const response& got) {
+  auto next = resolve_reference(what.url, got.header("Location"));
+  if (!next)
+    return false;
+  if (got.status <= 303) {
+    if (what.method != "HEAD")
+      what.method = std::string("GET");
+    what.body.clear();
+    remove_headers(what, {"Content-Type", "Content-Encoding",
+                          "Content-Language", "Content-Location"});
+  }
+  if (next->host != what.url.host || (what.url.is_secure && !next->is_secure))
+    remove_headers(what, {"Authorization", "Proxy-Authorization",
+                          "WWW-Authenticate", "Cookie", "Cookie2"});
+  if (next->host != what.url.host || next->port != what.url.port)
+    remove_headers(what, {"Host"});
+  what.url = std::move(*next);
+  return true;
+}
+
+} // namespace muster::outbound
