@@ -1,32 +1,27 @@
 #include "actors/node/oidc.hpp"
 
+#include <memory>
 #include <utility>
 
+#include "actors/breakers/breaker.hpp"
 #include "actors/node/accounts.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/client.hpp"
 
 namespace muster {
 
 namespace {
 
-const http_client::bounds one_request{.at_most = milliseconds{5'000},
-                                      .body_bytes_max = 512U << 10};
-
-result<oidc::http_answer> ask(const oidc::http_request& what,
-                              const http_client::trust_store_ptr& trusted,
-                              const std::stop_token& stop) {
-  const http_client::request wanted{.host = what.to.host,
-                                    .port = what.to.port,
-                                    .method = what.method,
-                                    .target = what.to.target(),
-                                    .headers = what.headers,
-                                    .body = what.body,
-                                    .trusted =
-                                        what.to.is_secure ? trusted : nullptr};
-  auto got = http_client::fetch(wanted, one_request, stop);
+boost::asio::awaitable<result<oidc::http_answer>>
+send_to_provider(const oidc::http_request& what, outbound::call_options how) {
+  const outbound::request sent{.url = what.to,
+                               .method = what.method,
+                               .headers = what.headers,
+                               .body = what.body};
+  auto got = co_await outbound::fetch(sent, std::move(how));
   if (!got)
-    return std::unexpected(std::move(got.error()));
-  return oidc::http_answer{got->status, std::move(got->body)};
+    co_return std::unexpected(std::move(got.error()));
+  oidc::http_answer out{got->status, std::move(got->body)};
+  co_return out;
 }
 
 } // namespace
@@ -39,13 +34,19 @@ result<std::optional<oidc_parts>> oidc_of(const settings& s) {
   if (!from)
     return std::unexpected(std::move(from.error()));
   auto trusted =
-      http_client::trust_store::read("core.auth.plugin.oidc.ca", s.oidc.ca);
+      outbound::trust_store::read("core.auth.plugin.oidc.ca", s.oidc.ca);
   if (!trusted)
     return fail(errc::invalid_argument, std::move(trusted.error().message));
-  return oidc_parts{std::move(*from), [trusted = std::move(*trusted)](
-                                          const oidc::http_request& what,
-                                          const std::stop_token& stop) {
-                      return ask(what, trusted, stop);
+  const outbound::call_options options{
+      .timeout = milliseconds{5'000},
+      .body_bytes_max = 512U << 10U,
+      .tls = {.trusted = std::move(*trusted)},
+      .breaker = std::make_shared<breakers::breaker>("oidc")};
+  return oidc_parts{std::move(*from), [options](const oidc::http_request& what,
+                                                const std::stop_token& stop) {
+                      auto how = options;
+                      how.stop = stop;
+                      return send_to_provider(what, std::move(how));
                     }};
 }
 

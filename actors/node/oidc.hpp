@@ -2,9 +2,9 @@
 
 #include <optional>
 
-#include "actors/accounts/oidc/provider.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
+#include "protocols/common/access/oidc_log_in.hpp"
 
 namespace muster {
 
@@ -12,7 +12,7 @@ namespace muster {
 /// used.
 struct oidc_parts {
   oidc::configuration from;
-  oidc::transport by;
+  common::oidc_transport by;
 };
 
 /// Nothing if no provider is set, or nobody is asked who they are: many files

@@ -48,7 +48,7 @@ void take_token(std::string_view text) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
-  if (const auto url = oidc::parse_url(text))
+  if (const auto url = parse_http_url(text))
     require(url->target().starts_with('/') && !url->host.empty());
   if (const auto said = oidc::read_metadata(text, configured()))
     require(said->token_endpoint.is_secure && said->jwks.is_secure);

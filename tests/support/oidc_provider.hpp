@@ -198,11 +198,6 @@ public:
     REQUIRE(path == "/token");
     return change(fields_of(what.body));
   }
-  oidc::transport transport() {
-    return [this](const oidc::http_request& what, const std::stop_token&) {
-      return (*this)(what);
-    };
-  }
   std::size_t times_asked(std::string_view path) const {
     std::size_t out = 0;
     for (const auto& one : asked)

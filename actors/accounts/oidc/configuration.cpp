@@ -47,7 +47,7 @@ bool is_name(std::string_view text) {
 }
 
 result<void> read_issuer(configuration& into) {
-  const auto parsed = parse_url(into.values.issuer);
+  const auto parsed = parse_http_url(into.values.issuer);
   if (!parsed || !parsed->query.empty())
     return invalid_setting(
         "issuer-uri",
@@ -63,7 +63,7 @@ result<void> read_issuer(configuration& into) {
 
 result<void> read_redirect(configuration& into) {
   const auto end = std::string(callback_path) + into.values.name;
-  const auto parsed = parse_url(into.values.redirect_uri);
+  const auto parsed = parse_http_url(into.values.redirect_uri);
   // The path also stands in a cookie, where ';' would end it.
   if (!parsed || !parsed->query.empty() || !parsed->path.ends_with(end)
       || parsed->path.contains(';'))

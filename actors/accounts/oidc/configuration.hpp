@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "actors/accounts/oidc/settings.hpp"
-#include "actors/accounts/oidc/url.hpp"
+#include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
 
 namespace muster::oidc {
@@ -19,8 +19,8 @@ struct value_role {
 /// Settings that were checked, and what they come to.
 struct configuration {
   oidc_settings values;
-  url issuer;
-  url redirect;
+  http_url issuer;
+  http_url redirect;
   std::vector<value_role> roles;
 
   /// Of somebody with these values; each once.

@@ -25,9 +25,10 @@ std::string_view metadata_text(const json::object& in, std::string_view name) {
 }
 
 /// An endpoint that is as well protected as the issuer.
-std::optional<url> endpoint_of(const json::object& in, std::string_view name,
-                               const configuration& of) {
-  auto parsed = parse_url(metadata_text(in, name));
+std::optional<http_url> endpoint_of(const json::object& in,
+                                    std::string_view name,
+                                    const configuration& of) {
+  auto parsed = parse_http_url(metadata_text(in, name));
   if (!parsed)
     return std::nullopt;
   const bool may_be_plain =
@@ -53,7 +54,7 @@ std::optional<bool> takes_basic(const json::object& in) {
 
 } // namespace
 
-url discovery_url(const configuration& of) {
+http_url discovery_url(const configuration& of) {
   auto out = of.issuer;
   while (out.path.ends_with('/'))
     out.path.pop_back();

@@ -4,20 +4,20 @@
 #include <string_view>
 
 #include "actors/accounts/oidc/configuration.hpp"
-#include "actors/accounts/oidc/url.hpp"
+#include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
 
 /// What a provider says of itself (OpenID Connect Discovery 1.0).
 namespace muster::oidc {
 
 /// Where it says so.
-url discovery_url(const configuration& of);
+http_url discovery_url(const configuration& of);
 
 /// What a log-in needs of it.
 struct provider_metadata {
   std::string authorization_endpoint; ///< a URL, for browsers
-  url token_endpoint;
-  url jwks; ///< its keys
+  http_url token_endpoint;
+  http_url jwks; ///< its keys
   /// Whether our secret goes into a header or into the form.
   bool takes_basic = true;
   /// Its answers to browsers say whose they are (RFC 9207).

@@ -13,108 +13,126 @@ constexpr std::chrono::seconds between_unknown_keys{60};
 
 } // namespace
 
-provider::provider(configuration from, transport by, const clock& time)
-    : from_(std::move(from)), by_(std::move(by)), time_(time) {}
+provider::provider(configuration from, const clock& time)
+    : from_(std::move(from)), time_(time) {}
 
-result<std::string> provider::begin(const pending_log_in& what,
-                                    const std::stop_token& stop) {
-  const auto at = metadata(stop);
-  if (!at)
-    return std::unexpected(at.error());
-  return authorization_url(from_, **at, what);
+std::optional<result<std::string>>
+login_step::begin(const pending_log_in& what) {
+  if (failure_)
+    return std::unexpected(*failure_);
+  if (!has_metadata())
+    return std::nullopt;
+  return authorization_url(at_.from_, *metadata_, what);
 }
 
-result<identity> provider::finish(const pending_log_in& what,
-                                  const callback& with,
-                                  const std::stop_token& stop) {
+std::optional<result<identity>> login_step::finish(const pending_log_in& what,
+                                                   const callback& with) {
+  const auto& settings = at_.from_;
+  if (failure_)
+    return std::unexpected(*failure_);
   if (!is_same(with.state, what.state))
     return fail(errc::unauthenticated, "the callback does not belong to the "
                                        "browser's most recent login (state)");
   if (!with.error.empty() || with.code.empty())
     return fail(errc::unauthenticated,
                 "the provider rejected the login " + shown_error(with.error));
-  const auto at = metadata(stop);
-  if (!at)
-    return std::unexpected(at.error());
-  if (with.issuer != from_.values.issuer
-      && (!with.issuer.empty() || (*at)->names_issuer))
+  if (!has_metadata())
+    return std::nullopt;
+  if (with.issuer != settings.values.issuer
+      && (!with.issuer.empty() || metadata_->names_issuer))
     return fail(errc::unauthenticated,
                 "the callback is from another provider (iss)");
-  const auto answer = by_(token_request(from_, **at, what, with.code), stop);
-  if (!answer)
-    return std::unexpected(answer.error());
-  const auto token = read_token_answer(*answer);
-  if (!token)
-    return std::unexpected(token.error());
-  const auto claims = verify(*token, **at, what, stop);
-  if (!claims)
-    return std::unexpected(claims.error());
-  return identity_of(*claims, from_);
-}
-
-result<boost::json::object> provider::verify(std::string_view token,
-                                             const provider_metadata& at,
-                                             const pending_log_in& what,
-                                             const std::stop_token& stop) {
-  for (const bool anew : {false, true}) {
-    const auto known = keys(at, anew, stop);
-    if (!known)
-      return std::unexpected(known.error());
-    auto claims = check_id_token(token, **known, from_, what, time_.wall());
-    if (claims || claims.error().code != errc::not_found)
-      return claims;
+  if (!token_) {
+    wanted_ = wanted::token;
+    request_ = token_request(settings, *metadata_, what, with.code);
+    return std::nullopt;
   }
-  return fail(errc::unauthenticated, "the ID token is signed by a key that the "
-                                     "provider does not publish");
+  if (!has_keys())
+    return std::nullopt;
+  const auto claims =
+      check_id_token(*token_, *keys_, settings, what, at_.time_.wall());
+  if (claims)
+    return identity_of(*claims, settings);
+  if (claims.error().code != errc::not_found)
+    return std::unexpected(claims.error());
+  if (wanted_ == wanted::refreshed_keys || !may_refresh_keys())
+    return fail(errc::unauthenticated, "the ID token is signed by a key that "
+                                       "the provider does not publish");
+  get(wanted::refreshed_keys, metadata_->jwks);
+  return std::nullopt;
 }
 
-result<provider::metadata_ptr> provider::metadata(const std::stop_token& stop) {
-  const std::lock_guard lock(mutex_);
-  if (metadata_.what && time_.steady() < metadata_.until)
-    return metadata_.what;
-  const auto text = get(discovery_url(from_), stop);
-  if (!text)
-    return std::unexpected(text.error());
-  auto read = read_metadata(*text, from_);
-  if (!read)
-    return std::unexpected(std::move(read.error()));
-  metadata_ = {std::make_shared<const provider_metadata>(std::move(*read)),
-               time_.steady() + from_.values.keys_kept};
-  return metadata_.what;
+void login_step::receive(const result<http_answer>& response) {
+  if (!response)
+    failure_ = response.error();
+  else if (const auto accepted = accept(*response); !accepted)
+    failure_ = accepted.error();
+  // Only now, so that concurrent logins with a new key all get to fetch it.
+  if (wanted_ == wanted::refreshed_keys) {
+    const std::lock_guard lock(at_.mutex_);
+    at_.refresh_blocked_until_ = at_.time_.steady() + between_unknown_keys;
+  }
 }
 
-result<provider::key_set_ptr> provider::keys(const provider_metadata& at,
-                                             bool anew,
-                                             const std::stop_token& stop) {
-  const std::lock_guard lock(mutex_);
-  const auto now = time_.steady();
-  const bool may_ask = !read_anew_ || now >= *read_anew_ + between_unknown_keys;
-  if (keys_.what && now < keys_.until && !(anew && may_ask))
-    return keys_.what;
-  if (anew)
-    read_anew_ = now;
-  const auto text = get(at.jwks, stop);
-  if (!text)
-    return std::unexpected(text.error());
-  auto read = key_set::read(*text);
-  if (!read)
-    return std::unexpected(std::move(read.error()));
-  keys_ = {std::make_shared<const key_set>(std::move(*read)),
-           time_.steady() + from_.values.keys_kept};
-  return keys_.what;
+bool login_step::has_metadata() {
+  const std::lock_guard lock(at_.mutex_);
+  if (!metadata_ && at_.time_.steady() < at_.metadata_.until)
+    metadata_ = at_.metadata_.value;
+  if (!metadata_)
+    get(wanted::metadata, discovery_url(at_.from_));
+  return metadata_ != nullptr;
 }
 
-result<std::string> provider::get(const url& from,
-                                  const std::stop_token& stop) const {
-  auto answer =
-      by_({.to = from, .headers = {{"Accept", "application/json"}}}, stop);
-  if (!answer)
-    return std::unexpected(std::move(answer.error()));
-  if (answer->status != http_ok)
+bool login_step::has_keys() {
+  const std::lock_guard lock(at_.mutex_);
+  if (!keys_ && at_.time_.steady() < at_.keys_.until)
+    keys_ = at_.keys_.value;
+  if (!keys_)
+    get(wanted::keys, metadata_->jwks);
+  return keys_ != nullptr;
+}
+
+bool login_step::may_refresh_keys() {
+  const std::lock_guard lock(at_.mutex_);
+  // Another login may have replaced the keys since this one took them.
+  return at_.time_.steady() >= at_.refresh_blocked_until_
+         || at_.keys_.value != keys_;
+}
+
+void login_step::get(wanted what, const http_url& from) {
+  wanted_ = what;
+  request_ = {.to = from, .headers = {{"Accept", "application/json"}}};
+}
+
+result<void> login_step::accept(const http_answer& response) {
+  if (wanted_ == wanted::token) {
+    auto token = read_token_answer(response);
+    if (!token)
+      return std::unexpected(std::move(token.error()));
+    token_ = std::move(*token);
+    return {};
+  }
+  if (response.status != http_ok)
     return fail(errc::unavailable, "the provider returned HTTP "
-                                       + std::to_string(answer->status)
-                                       + " for " + from.path);
-  return std::move(answer->body);
+                                       + std::to_string(response.status)
+                                       + " for " + request_.to.path);
+  const auto until = at_.time_.steady() + at_.from_.values.keys_kept;
+  if (wanted_ == wanted::metadata) {
+    auto read = read_metadata(response.body, at_.from_);
+    if (!read)
+      return std::unexpected(std::move(read.error()));
+    metadata_ = std::make_shared<const provider_metadata>(std::move(*read));
+    const std::lock_guard lock(at_.mutex_);
+    at_.metadata_ = {metadata_, until};
+    return {};
+  }
+  auto read = key_set::read(response.body);
+  if (!read)
+    return std::unexpected(std::move(read.error()));
+  keys_ = std::make_shared<const key_set>(std::move(*read));
+  const std::lock_guard lock(at_.mutex_);
+  at_.keys_ = {keys_, until};
+  return {};
 }
 
 } // namespace muster::oidc

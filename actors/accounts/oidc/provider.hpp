@@ -1,12 +1,10 @@
 #pragma once
 
-#include <functional>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <optional>
-#include <stop_token>
 #include <string>
-#include <string_view>
 
 #include "actors/accounts/oidc/configuration.hpp"
 #include "actors/accounts/oidc/discovery.hpp"
@@ -20,11 +18,6 @@
 /// Log-in by a company's provider (OpenID Connect): authorization code flow.
 namespace muster::oidc {
 
-/// Who asks the provider, and waits for its answer; whatever its status. Any
-/// thread.
-using transport = std::function<result<http_answer>(const http_request&,
-                                                    const std::stop_token&)>;
-
 /// What the browser brings back from the provider.
 struct callback {
   std::string state;
@@ -33,54 +26,69 @@ struct callback {
   std::string issuer; ///< `iss`
 };
 
-/// One provider, and what is known of it. Any thread; who asks while another
-/// one is waiting for the provider's keys waits, too.
+/// One provider, with its cached metadata and keys. Any thread.
 class provider {
 public:
   /// `time` has to outlive it.
-  provider(configuration from, transport by,
-           const clock& time = system_clock());
+  explicit provider(configuration from, const clock& time = system_clock());
 
   const configuration& settings() const noexcept { return from_; }
 
-  /// Where the browser goes to log in. Blocks. `unavailable`: the text says
-  /// why, and is for the operator.
-  result<std::string> begin(const pending_log_in& what,
-                            const std::stop_token& stop = {});
-
-  /// Who logged in. Blocks. `unauthenticated`: nobody did, and why;
-  /// `unavailable`. Both texts are for the operator.
-  result<identity> finish(const pending_log_in& what, const callback& with,
-                          const std::stop_token& stop = {});
-
 private:
-  using metadata_ptr = std::shared_ptr<const provider_metadata>;
-  using key_set_ptr = std::shared_ptr<const key_set>;
+  friend class login_step;
+
   template <class T>
-  struct kept {
-    std::shared_ptr<const T> what; ///< null: not asked yet
+  struct cached {
+    std::shared_ptr<const T> value; ///< null: not fetched yet
     steady_time until;
   };
 
-  result<metadata_ptr> metadata(const std::stop_token& stop);
-  /// `anew`: a token names a key that is not among them. The same ones if that
-  /// was asked for a moment ago.
-  result<key_set_ptr> keys(const provider_metadata& at, bool anew,
-                           const std::stop_token& stop);
-  result<std::string> get(const url& from, const std::stop_token& stop) const;
-  result<boost::json::object> verify(std::string_view token,
-                                     const provider_metadata& at,
-                                     const pending_log_in& what,
-                                     const std::stop_token& stop);
-
   const configuration from_;
-  const transport by_;
   const clock& time_;
 
-  std::mutex mutex_;
-  kept<provider_metadata> metadata_;
-  kept<key_set> keys_;
-  std::optional<steady_time> read_anew_; ///< the keys, for an unknown one
+  std::mutex mutex_; ///< never held during a request
+  cached<provider_metadata> metadata_;
+  cached<key_set> keys_;
+  /// Until then, an unknown key ID does not cause the keys to be fetched again.
+  steady_time refresh_blocked_until_{};
+};
+
+/// One of the two steps of a login, without I/O. While `begin` or `finish`
+/// returns nothing, the owner sends `request()`, passes the outcome to
+/// `receive`, and calls the same function again. Not thread-safe; the provider
+/// has to outlive it. Error texts are for the operator.
+class login_step {
+public:
+  explicit login_step(provider& at) : at_(at) {}
+
+  /// Where the browser goes to log in. Fails with `unavailable`.
+  std::optional<result<std::string>> begin(const pending_log_in& what);
+
+  /// Who logged in. Fails with `unauthenticated` or `unavailable`.
+  std::optional<result<identity>> finish(const pending_log_in& what,
+                                         const callback& with);
+
+  const http_request& request() const noexcept { return request_; }
+  /// Takes the response to `request()`, whatever its status.
+  void receive(const result<http_answer>& response);
+
+private:
+  enum class wanted : std::uint8_t { metadata, token, keys, refreshed_keys };
+
+  /// False if they have to be requested first.
+  bool has_metadata();
+  bool has_keys();
+  bool may_refresh_keys();
+  void get(wanted what, const http_url& from);
+  result<void> accept(const http_answer& response);
+
+  provider& at_;
+  wanted wanted_ = wanted::metadata;
+  http_request request_;
+  std::optional<error> failure_;
+  std::shared_ptr<const provider_metadata> metadata_;
+  std::optional<std::string> token_;
+  std::shared_ptr<const key_set> keys_;
 };
 
 } // namespace muster::oidc

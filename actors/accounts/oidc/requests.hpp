@@ -8,7 +8,7 @@
 #include "actors/accounts/oidc/configuration.hpp"
 #include "actors/accounts/oidc/discovery.hpp"
 #include "actors/accounts/oidc/pending_log_in.hpp"
-#include "actors/accounts/oidc/url.hpp"
+#include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
 
 /// What is sent to a provider, and what comes back.
@@ -16,7 +16,7 @@ namespace muster::oidc {
 
 /// A request over HTTP.
 struct http_request {
-  url to;
+  http_url to;
   std::string method = "GET";
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string body = {};

@@ -4,8 +4,6 @@
 #include <cstddef>
 #include <utility>
 
-#include <boost/asio/co_spawn.hpp>
-#include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
 #include "muster/command.pb.h"
@@ -16,9 +14,6 @@ using boost::asio::awaitable;
 
 namespace {
 
-/// They wait for the provider, and cost no CPU.
-constexpr std::size_t thread_count = 4;
-/// With a provider that says nothing the last of them waits for a minute.
 constexpr std::size_t under_way_max = 32;
 constexpr std::size_t notes_a_minute = 60;
 
@@ -36,11 +31,6 @@ pb::UserAdopt adoption_of(const oidc::identity& who,
   return out;
 }
 
-struct given_back {
-  permits& to;
-  ~given_back() { to.give(); }
-};
-
 /// Whether trying again later may help.
 bool is_outage(errc code) {
   return code == errc::unavailable || code == errc::resource_exhausted
@@ -50,30 +40,31 @@ bool is_outage(errc code) {
 
 } // namespace
 
-oidc_log_in::oidc_log_in(oidc::configuration from, oidc::transport by,
+oidc_log_in::oidc_log_in(oidc::configuration from, oidc_transport by,
                          authenticator& who_is, const clock& time)
-    : who_is_(who_is), time_(time),
-      provider_(std::move(from), std::move(by), time),
-      under_way_(under_way_max), threads_(thread_count) {}
+    : who_is_(who_is), time_(time), provider_(std::move(from), time),
+      send_(std::move(by)), under_way_(under_way_max) {}
 
 void oidc_log_in::stop() {
   stop_.request_stop();
-  threads_.join();
 }
 
-template <class T, class Work>
-awaitable<result<T>> oidc_log_in::apart(Work work) {
-  if (stop_.stop_requested())
+template <class T, class Advance>
+awaitable<result<T>> oidc_log_in::run_step(const Advance& advance) {
+  const auto stop = stop_.get_token();
+  if (stop.stop_requested())
     co_return fail(errc::unavailable, "this node is stopping");
-  if (!under_way_.take())
+  const held_permit permit(under_way_);
+  if (!permit)
     co_return fail(errc::resource_exhausted,
                    "too many logins in progress; retry later");
-  auto there = [this, work = std::move(work)]() -> awaitable<result<T>> {
-    const given_back at_the_end{under_way_};
-    co_return work(stop_.get_token());
-  };
-  co_return co_await boost::asio::co_spawn(threads_, std::move(there),
-                                           boost::asio::use_awaitable);
+  oidc::login_step step(provider_);
+  for (;;) {
+    if (auto done = advance(step))
+      co_return std::move(*done);
+    const auto response = co_await send_(step.request(), stop);
+    step.receive(response);
+  }
 }
 
 awaitable<result<oidc_log_in::redirection>> oidc_log_in::begin() {
@@ -81,10 +72,10 @@ awaitable<result<oidc_log_in::redirection>> oidc_log_in::begin() {
   if (!keys)
     co_return std::unexpected(keys.error());
   const auto what = oidc::pending_log_in::begin(time_.wall());
-  auto ask = [this, what](const std::stop_token& stop) {
-    return provider_.begin(what, stop);
+  const auto advance = [&what](oidc::login_step& step) {
+    return step.begin(what);
   };
-  const auto location = co_await apart<std::string>(std::move(ask));
+  const auto location = co_await run_step<std::string>(advance);
   if (!location) {
     note(location.error());
     co_return fail(errc::unavailable,
@@ -116,11 +107,10 @@ awaitable<result<identity>> oidc_log_in::recognise(oidc::callback with,
       oidc::unseal(cookie, *keys, settings().values.name, time_.wall());
   if (!what)
     co_return std::unexpected(what.error());
-  auto ask = [this, what = *what,
-              with = std::move(with)](const std::stop_token& stop) {
-    return provider_.finish(what, with, stop);
+  const auto advance = [&what, &with](oidc::login_step& step) {
+    return step.finish(*what, with);
   };
-  const auto who = co_await apart<oidc::identity>(std::move(ask));
+  const auto who = co_await run_step<oidc::identity>(advance);
   if (!who)
     co_return std::unexpected(who.error());
   auto adoption = adoption_of(*who, settings());
@@ -145,23 +135,15 @@ std::string oidc_log_in::no_cookie() const {
 }
 
 void oidc_log_in::note(const error& why) {
-  std::size_t before = 0;
-  {
-    const std::lock_guard lock(noting_);
-    const auto now = time_.steady();
-    if (now >= minute_ + std::chrono::minutes{1}) {
-      minute_ = now;
-      noted_ = 0;
-      before = std::exchange(unnoted_, 0);
-    }
-    if (noted_ == notes_a_minute) {
-      ++unnoted_;
-      return;
-    }
-    ++noted_;
-  }
-  if (before != 0)
-    spdlog::warn("{} more failed logins were not logged", before);
+  const auto now = time_.steady();
+  if (auto began = minute_.load();
+      now >= began + std::chrono::minutes{1}
+      && minute_.compare_exchange_strong(began, now))
+    if (const auto before = noted_.exchange(0); before > notes_a_minute)
+      spdlog::warn("{} more failed logins were not logged",
+                   before - notes_a_minute);
+  if (noted_++ >= notes_a_minute)
+    return;
   spdlog::warn("login through provider {} failed: {}", settings().values.name,
                why.message);
 }

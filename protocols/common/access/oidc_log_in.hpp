@@ -1,13 +1,13 @@
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
-#include <mutex>
+#include <functional>
 #include <stop_token>
 #include <string>
 
 #include <boost/asio/awaitable.hpp>
-#include <boost/asio/thread_pool.hpp>
 
 #include "actors/accounts/oidc/provider.hpp"
 #include "protocols/common/access/authenticator.hpp"
@@ -15,15 +15,21 @@
 
 namespace muster::common {
 
+/// Sends a request to the provider, and returns the response whatever its
+/// status. The arguments live until it has ended. Any I/O thread.
+using oidc_transport =
+    std::function<boost::asio::awaitable<result<oidc::http_answer>>(
+        const oidc::http_request&, const std::stop_token&)>;
+
 /// Log-in by an OpenID Connect provider, for products whose clients are
-/// browsers. Asks the provider on threads of its own. Any thread with an actor
-/// bridge; the authenticator and the clock outlive it.
+/// browsers. Any thread with an actor bridge; the authenticator and the clock
+/// outlive it.
 ///
 /// Nothing of a log-in is kept here, so that the browser may come back to
 /// another node: a sealed cookie has it.
 class oidc_log_in {
 public:
-  oidc_log_in(oidc::configuration from, oidc::transport by,
+  oidc_log_in(oidc::configuration from, oidc_transport by,
               authenticator& who_is, const clock& time);
   ~oidc_log_in() { stop(); }
   oidc_log_in(const oidc_log_in&) = delete;
@@ -53,9 +59,10 @@ public:
   void stop();
 
 private:
-  /// Runs what blocks where it may.
-  template <class T, class Work>
-  boost::asio::awaitable<result<T>> apart(Work work);
+  /// Calls `advance` with a login step, and sends the step's requests, until
+  /// there is a result.
+  template <class T, class Advance>
+  boost::asio::awaitable<result<T>> run_step(const Advance& advance);
   boost::asio::awaitable<result<identity>> recognise(oidc::callback with,
                                                      std::string cookie);
   std::string cookie_with(const std::string& value,
@@ -66,13 +73,11 @@ private:
   authenticator& who_is_;
   const clock& time_;
   oidc::provider provider_;
+  const oidc_transport send_;
   permits under_way_;
   std::stop_source stop_;
-  boost::asio::thread_pool threads_;
-  std::mutex noting_;
-  steady_time minute_; ///< when the one began in which so many were noted
-  std::size_t noted_ = 0;
-  std::size_t unnoted_ = 0;
+  std::atomic<steady_time> minute_; ///< when `noted_` was last reset
+  std::atomic<std::size_t> noted_{0};
 };
 
 } // namespace muster::common

@@ -17,6 +17,11 @@ namespace {
 const std::string login_path = "/v3/auth/oauth/login/corp";
 const std::string callback_path = "/v3/auth/oauth/callback/corp";
 
+boost::asio::awaitable<result<oidc::http_answer>>
+response_of(oidc_provider& provider, const oidc::http_request& what) {
+  co_return provider(what);
+}
+
 /// What a node has, beside the cluster's accounts.
 struct one_node {
   one_node(memory_node& of, oidc_provider& provider,
@@ -25,8 +30,12 @@ struct one_node {
     quick.checker_limits.cost = quick_cost;
     auto parts = std::make_shared<nacos::oauth_parts>();
     parts->who_is = std::make_shared<common::authenticator>(quick, of);
+    const auto send = [&provider](const oidc::http_request& what,
+                                  const std::stop_token&) {
+      return response_of(provider, what);
+    };
     parts->oidc = std::make_shared<common::oidc_log_in>(
-        checked(settings), provider.transport(), *parts->who_is, of.time());
+        checked(settings), send, *parts->who_is, of.time());
     who_is = parts->who_is;
     oidc = parts->oidc;
     run = std::make_unique<caller>(of);

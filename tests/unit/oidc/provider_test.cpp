@@ -21,17 +21,31 @@ public:
 };
 
 struct fixture {
+  template <class Advance>
+  auto run(const Advance& advance) {
+    for (oidc::login_step step(here);; step.receive(at(step.request())))
+      if (auto done = advance(step))
+        return std::move(*done);
+  }
+  result<std::string> begin(const oidc::pending_log_in& what) {
+    return run([&](oidc::login_step& step) { return step.begin(what); });
+  }
+  result<oidc::identity> finish(const oidc::pending_log_in& what,
+                                const oidc::callback& with) {
+    return run([&](oidc::login_step& step) { return step.finish(what, with); });
+  }
+
   result<oidc::identity> log_in() {
     const auto what = oidc::pending_log_in::begin(now.wall());
-    const auto to = here.begin(what);
+    const auto to = begin(what);
     if (!to)
       return std::unexpected(to.error());
-    return here.finish(what, at.visit(*to));
+    return finish(what, at.visit(*to));
   }
 
   set_clock now;
   oidc_provider at{now};
-  oidc::provider here{checked(oidc_test_settings()), at.transport(), now};
+  oidc::provider here{checked(oidc_test_settings()), now};
 };
 
 } // namespace
@@ -48,12 +62,12 @@ TEST_CASE_FIXTURE(fixture, "oidc: a log-in, and what is remembered for the "
 TEST_CASE_FIXTURE(fixture, "oidc: what the browser brings back is looked at "
                            "before the provider is asked") {
   const auto what = oidc::pending_log_in::begin(now.wall());
-  const auto to = here.begin(what).value();
+  const auto to = begin(what).value();
   const auto good = at.visit(to);
   const auto fault = [&](auto change) {
     auto with = good;
     change(with);
-    const auto got = here.finish(what, with);
+    const auto got = finish(what, with);
     REQUIRE_FALSE(got);
     CHECK(got.error().code == errc::unauthenticated);
     return got.error().message;
@@ -66,7 +80,7 @@ TEST_CASE_FIXTURE(fixture, "oidc: what the browser brings back is looked at "
   CHECK(fault([](auto& c) { c.code.clear(); }).contains("without a reason"));
   CHECK(fault([](auto& c) { c.issuer = "https://x.test"; }).contains("(iss)"));
   CHECK(at.times_asked("/token") == 0);
-  CHECK(here.finish(what, good));
+  CHECK(finish(what, good));
   // The provider takes a code once.
   CHECK(fault([](auto&) {}).contains("invalid_grant"));
 }
@@ -74,19 +88,19 @@ TEST_CASE_FIXTURE(fixture, "oidc: what the browser brings back is looked at "
 TEST_CASE_FIXTURE(fixture, "oidc: a provider that names itself always does") {
   at.metadata["authorization_response_iss_parameter_supported"] = true;
   const auto what = oidc::pending_log_in::begin(now.wall());
-  auto with = at.visit(here.begin(what).value());
-  CHECK_FALSE(here.finish(what, with));
+  auto with = at.visit(begin(what).value());
+  CHECK_FALSE(finish(what, with));
   with.issuer = "https://login.test/main";
-  CHECK(here.finish(what, with));
+  CHECK(finish(what, with));
 }
 
 TEST_CASE_FIXTURE(fixture, "oidc: a code of another log-in is no good") {
   const auto mine = oidc::pending_log_in::begin(now.wall());
   const auto other = oidc::pending_log_in::begin(now.wall());
-  REQUIRE(here.begin(mine));
-  auto with = at.visit(here.begin(other).value());
+  REQUIRE(begin(mine));
+  auto with = at.visit(begin(other).value());
   with.state = mine.state;
-  CHECK(here.finish(mine, with).error().message.contains("invalid_grant"));
+  CHECK(finish(mine, with).error().message.contains("invalid_grant"));
 }
 
 TEST_CASE_FIXTURE(fixture, "oidc: new keys are asked for when a token names "
@@ -103,6 +117,21 @@ TEST_CASE_FIXTURE(fixture, "oidc: new keys are asked for when a token names "
   now.passed += 1s;
   CHECK(log_in());
   CHECK(at.times_asked("/jwks") == asked + 2);
+}
+
+TEST_CASE_FIXTURE(fixture, "oidc: concurrent logins with a new key succeed") {
+  CHECK(log_in());
+  at.keys = {oidc_key(oidc::algorithm::eddsa, "two")};
+  const auto what = oidc::pending_log_in::begin(now.wall());
+  const auto with = at.visit(begin(what).value());
+  oidc::login_step slow(here);
+  REQUIRE_FALSE(slow.finish(what, with).has_value());
+  slow.receive(at(slow.request()));
+  REQUIRE_FALSE(slow.finish(what, with).has_value());
+  REQUIRE(slow.request().to.path == "/jwks");
+  CHECK(log_in());
+  slow.receive(at(slow.request()));
+  CHECK(slow.finish(what, with).value().has_value());
 }
 
 TEST_CASE_FIXTURE(fixture, "oidc: what is known of a provider gets old") {

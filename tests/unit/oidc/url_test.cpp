@@ -3,13 +3,13 @@
 
 #include <string>
 
-#include "actors/accounts/oidc/url.hpp"
+#include "actors/core/base/http_url.hpp"
 #include "actors/core/base/percent.hpp"
 
 using namespace muster::oidc;
 
 TEST_CASE("url: its parts") {
-  const auto whole = parse_url("HTTPS://Login.Test:8443/a/b%20c?d=e&f");
+  const auto whole = parse_http_url("HTTPS://Login.Test:8443/a/b%20c?d=e&f");
   REQUIRE(whole);
   CHECK(whole->is_secure);
   CHECK(whole->host == "login.test");
@@ -18,14 +18,14 @@ TEST_CASE("url: its parts") {
   CHECK(whole->query == "d=e&f");
   CHECK(whole->target() == "/a/b%20c?d=e&f");
 
-  const auto bare = parse_url("http://[::1]");
+  const auto bare = parse_http_url("http://[::1]");
   REQUIRE(bare);
   CHECK_FALSE(bare->is_secure);
   CHECK(bare->host == "::1");
   CHECK(bare->port == 80);
   CHECK(bare->target() == "/");
-  CHECK(parse_url("https://login.test?a")->target() == "/?a");
-  CHECK(parse_url("https://login.test")->port == 443);
+  CHECK(parse_http_url("https://login.test?a")->target() == "/?a");
+  CHECK(parse_http_url("https://login.test")->port == 443);
 }
 
 TEST_CASE("url: what is none, or has too much in it") {
@@ -36,13 +36,13 @@ TEST_CASE("url: what is none, or has too much in it") {
         "https://login.test/a\r\nHost: x", "https://login.test:0/",
         "https://login.test:99999/", "https://login.test/\xC3\xA4",
         "https://login.test\\a/"})
-    CHECK_MESSAGE(!parse_url(text), text);
-  CHECK_FALSE(parse_url("https://login.test/" + std::string(5000, 'a')));
+    CHECK_MESSAGE(!parse_http_url(text), text);
+  CHECK_FALSE(parse_http_url("https://login.test/" + std::string(5000, 'a')));
 }
 
 TEST_CASE("url: what is on this machine") {
   const auto is_here = [](const std::string& host) {
-    return parse_url("http://" + host + "/")->is_loopback();
+    return parse_http_url("http://" + host + "/")->is_loopback();
   };
   for (const char* host : {"127.0.0.1", "127.1.2.3", "localhost", "[::1]"})
     CHECK_MESSAGE(is_here(host), host);
