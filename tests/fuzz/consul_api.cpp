@@ -30,7 +30,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
   test::consul_door node;
   node.door.acl_enabled = true;
   node.door.reload = [] {};
-  node.door.fetch = [](const std::string& url) { return url; };
   node.secret = "aaaaaaaa-0000-4000-8000-000000000001";
   node.ask("PUT", "/v1/acl/bootstrap", "",
            R"({"BootstrapSecret":")" + node.secret + "\"}");

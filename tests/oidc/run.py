@@ -16,6 +16,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 from clients.harness import packages
 from ldap.certificates import Authority
 from oidc.browser import Answer, Browser
+from oidc.consul_login import consul_downloads_keys
 from oidc.keycloak import Keycloak
 from support.checks import run_checks
 from support.server import Server, wait_until
@@ -177,7 +178,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="muster-oidc-") as folder, ExitStack() as at_the_end:
         suite = Suite(Path(folder), at_the_end)
         checks = [suite.log_in, suite.kept_by_the_browser, suite.strangers, suite.wrong_nonce,
-                  suite.new_keys, suite.wrong_certificate, suite.no_secrets]
+                  suite.new_keys, suite.wrong_certificate, suite.no_secrets, consul_downloads_keys]
         if os.environ.get("MUSTER_TEST_LONG", "0") != "0":
             large = KeycloakSuite(Path(folder), at_the_end)
             checks += [large.log_in, large.kept_by_the_browser, large.strangers,

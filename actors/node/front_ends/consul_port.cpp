@@ -1,14 +1,11 @@
 #include <csignal>
 #include <memory>
-#include <stop_token>
 #include <string>
 #include <vector>
 
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
-#include "actors/accounts/oidc/url.hpp"
-#include "actors/core/base/outbound_header.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/settings/consul_values.hpp"
 #include "actors/node/settings/logging.hpp"
@@ -17,7 +14,7 @@
 #include "protocols/consul/checks/runner.hpp"
 #include "protocols/consul/http/effects.hpp"
 #include "protocols/consul/http/routes.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/trust_store.hpp"
 
 namespace muster {
 
@@ -41,31 +38,6 @@ result<std::string> resolve(const std::string& name) {
   return out;
 }
 
-result<std::string> fetch(const std::string& text,
-                          const std::stop_token& stop) {
-  const auto url = oidc::parse_url(text);
-  if (!url)
-    return fail(errc::invalid_argument,
-                "the JWKS address is not an http or https URL");
-  http_client::request wanted{
-      .host = url->host, .port = url->port, .target = url->target()};
-  wanted.headers.emplace_back(outbound_header, "jwks");
-  if (url->is_secure) {
-    static const auto trusted =
-        http_client::trust_store::read("the system's CAs", {});
-    if (!trusted)
-      return std::unexpected(trusted.error());
-    wanted.trusted = *trusted;
-  }
-  auto got = http_client::fetch(wanted, {}, stop);
-  if (!got)
-    return std::unexpected(got.error());
-  if (got->status != 200)
-    return fail(errc::unavailable, url->host + " responded with HTTP status "
-                                       + std::to_string(got->status));
-  return std::move(got->body);
-}
-
 void warn_of_open_doors(const settings& s) {
   const bool denies = s.consul.acl_enabled && s.consul.default_policy == "deny";
   if (s.consul.share_services && denies != switches_of(s).open)
@@ -80,10 +52,9 @@ void warn_of_open_doors(const settings& s) {
 class consul_port final : public front_end {
 public:
   explicit consul_port(const front_end_parts& parts) : parts_(parts) {
-    // The main port opens first, and may serve this API too.
-    parts_.consul->fetch = [stop = stop_.get_token()](const std::string& url) {
-      return fetch(url, stop);
-    };
+    // Read now, so that the first login does not do it on an I/O thread.
+    if (parts_.chosen.consul.acl_enabled)
+      outbound::trust_store::of_system();
   }
 
   result<void> open() override {
@@ -124,7 +95,7 @@ public:
 
   void stop(milliseconds grace) override {
     shared_->stops = true;
-    stop_.request_stop();
+    shared_->downloads.request_stop();
     checks_.reset();
     if (http_)
       http_->stop(grace);
@@ -161,7 +132,6 @@ private:
   }
 
   const front_end_parts parts_;
-  std::stop_source stop_;
   const std::shared_ptr<consul::http_parts> shared_ = parts_.consul_http;
   common::product product_;
   std::unique_ptr<http::server> http_;

@@ -1,2 +1,3 @@
 muster_library(muster_protocols_consul_http
   DEPS muster_protocols_consul_v1 muster_protocols_consul_checks PCH net)
+target_link_libraries(muster_protocols_consul_http PRIVATE muster_outbound)

@@ -14,6 +14,7 @@
 #include "protocols/consul/v1/cluster/servers.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/consul/v1/services/agent_state.hpp"
+#include "protocols/outbound/client.hpp"
 
 namespace muster::consul {
 
@@ -23,6 +24,12 @@ constexpr partition_id catalog_partition{0};
 constexpr milliseconds leader_wait{7'000};
 constexpr milliseconds tend_every{1'000};
 constexpr unsigned reap_every = 60; ///< times that
+
+v1::outcome too_many_slow_requests() {
+  return {errc::resource_exhausted,
+          "too many slow requests (such as snapshots and logins) are in "
+          "progress; retry later"};
+}
 constexpr milliseconds majority_wait{1'000};
 
 /// Logs once each time plain keys start to hide the configs. Returns whether
@@ -137,9 +144,7 @@ awaitable<v1::outcome> effects::order(const v1::member_order& what) const {
 awaitable<v1::outcome> effects::work(v1::slow_work what) const {
   const common::held_permit one(parts.work_permits);
   if (!one)
-    co_return v1::outcome{errc::resource_exhausted,
-                          "too many slow requests (such as snapshots and "
-                          "logins) are in progress; retry later"};
+    co_return too_many_slow_requests();
   const auto start = [this, &what](auto done) {
     boost::asio::post(parts.workers,
                       [job = std::move(what), done] { done(job()); });
@@ -148,6 +153,26 @@ awaitable<v1::outcome> effects::work(v1::slow_work what) const {
   if (!made)
     co_return v1::outcome{made.error().code, made.error().message};
   co_return v1::outcome{.data = std::move(*made)};
+}
+
+awaitable<v1::outcome> effects::download(const v1::download& what) const {
+  const common::held_permit one(parts.work_permits);
+  if (!one)
+    co_return too_many_slow_requests();
+  const auto url = parse_http_url(what.url);
+  if (!url)
+    co_return v1::outcome{errc::invalid_argument,
+                          "the JWKS address is not an http or https URL"};
+  const outbound::request sent{.url = *url, .marker = "jwks"};
+  const outbound::call_options options{.stop = parts.downloads.get_token()};
+  auto got = co_await outbound::fetch(sent, options);
+  if (!got)
+    co_return v1::outcome{got.error().code, got.error().message};
+  if (got->status != 200)
+    co_return v1::outcome{errc::unavailable,
+                          url->host + " responded with HTTP status "
+                              + std::to_string(got->status)};
+  co_return v1::outcome{.data = std::move(got->body)};
 }
 
 awaitable<void> effects::announce() const {

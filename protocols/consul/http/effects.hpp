@@ -34,6 +34,7 @@ struct effects {
   awaitable<result<model::outcome>> change(const pb::CatalogChange& what) const;
   awaitable<v1::outcome> order(const v1::member_order& what) const;
   awaitable<v1::outcome> work(v1::slow_work what) const;
+  awaitable<v1::outcome> download(const v1::download& what) const;
 
   /// Puts this node and the token of its settings into the catalog.
   awaitable<void> announce() const;

@@ -398,6 +398,9 @@ awaitable<void> exchange::settle(reply& said) {
     } else if (auto* work = std::get_if<v1::slow_work>(&said.effect)) {
       const auto done = co_await by_.work(std::move(*work));
       said = go_on(said, done);
+    } else if (const auto* wanted = std::get_if<v1::download>(&said.effect)) {
+      const auto done = co_await by_.download(*wanted);
+      said = go_on(said, done);
     } else {
       said = co_await take_over(std::get<handed_over>(said.effect));
     }

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <stop_token>
 #include <string_view>
 
 #include <boost/asio/thread_pool.hpp>
@@ -32,6 +33,8 @@ struct http_parts : common::product_parts {
   /// For what blocks. Beyond the permits it is refused.
   mutable boost::asio::thread_pool workers{4};
   mutable common::permits work_permits{64};
+  /// Cancels the downloads of auth methods.
+  std::stop_source downloads;
   /// An import or export holds all of its data in memory.
   mutable common::permits transfer_permits{4};
   /// The catalog was seen to have this node.

@@ -6,8 +6,8 @@
 #include <openssl/pem.h>
 
 #include "actors/accounts/oidc/key_set.hpp"
-#include "actors/accounts/oidc/url.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/http_url.hpp"
 #include "protocols/common/text/words.hpp"
 
 namespace muster::consul::v1 {
@@ -119,6 +119,15 @@ void check_parties(const json::object& config, const json::object& claims) {
     deny("the token's audience (aud) does not match BoundAudiences");
 }
 
+reply after_download(std::string url, const keys_handler& then) {
+  return {.effect = download{std::move(url)},
+          .then = [then](call& next, const outcome& body) {
+            if (body.code != errc::ok)
+              refuse(500, "error fetching keys: " + body.message);
+            return then(next, body.data);
+          }};
+}
+
 } // namespace
 
 json::object read_jwt_config(const json::value& given) {
@@ -133,7 +142,7 @@ json::object read_jwt_config(const json::value& given) {
     invalid(
         "JWKSCACert is not supported; add the CA to the system's trust store");
   for (const auto* name : {"JWKSURL", "OIDCDiscoveryURL"})
-    if (out.contains(name) && !oidc::parse_url(text_of(out, name)))
+    if (out.contains(name) && !parse_http_url(text_of(out, name)))
       invalid(std::string(name) + " is not an http or https URL");
   for (const auto& pem : texts_of(out, "JWTValidationPubKeys"))
     read_key(pem);
@@ -144,17 +153,19 @@ json::object read_jwt_config(const json::value& given) {
   return out;
 }
 
-slow_work fetch_keys(const call& c, const json::object& config) {
+reply with_keys(call& c, const json::object& config, const keys_handler& then) {
   if (config.contains("JWTValidationPubKeys"))
-    return {};
-  return [fetch = c.at.fetch, config]() -> result<std::string> {
-    auto issuer = text_of(config, "OIDCDiscoveryURL");
-    if (issuer.empty())
-      return fetch(text_of(config, "JWKSURL"));
-    issuer.erase(issuer.find_last_not_of('/') + 1);
-    const auto told = fetch(issuer + "/.well-known/openid-configuration");
-    return told ? fetch(text_of(parse_object(*told), "jwks_uri")) : told;
-  };
+    return then(c, {});
+  auto issuer = text_of(config, "OIDCDiscoveryURL");
+  if (issuer.empty())
+    return after_download(text_of(config, "JWKSURL"), then);
+  issuer.erase(issuer.find_last_not_of('/') + 1);
+  return after_download(issuer + "/.well-known/openid-configuration",
+                        [then](call&, std::string_view metadata) {
+                          return after_download(
+                              text_of(parse_object(metadata), "jwks_uri"),
+                              then);
+                        });
 }
 
 json::object verified_claims(const call& c, const json::object& config,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -11,9 +12,11 @@ namespace muster::consul::v1 {
 /// A method's `Config`, as it is stored.
 json::object read_jwt_config(const json::value& given);
 
-/// Gives the set of keys that the config names by a URL; empty if it holds its
-/// keys itself.
-slow_work fetch_keys(const call& c, const json::object& config);
+using keys_handler = std::function<reply(call&, std::string_view keys)>;
+
+/// Calls `then` with the key set that the config names by a URL, once it is
+/// downloaded; at once and with an empty text if the config holds its keys.
+reply with_keys(call& c, const json::object& config, const keys_handler& then);
 
 /// The claims of a token that is signed, valid now, and meant for this method.
 json::object verified_claims(const call& c, const json::object& config,

@@ -267,15 +267,10 @@ reply admit(const call& c, const json::object& given, std::string_view keys) {
 reply log_in(call& c) {
   const auto given =
       read_body(c, login_fields, "Failed to decode request body: ");
-  auto fetch = fetch_keys(c, object_of(method_of(c, given), "Config"));
-  if (!fetch)
-    return admit(c, given, {});
-  return {.effect = std::move(fetch),
-          .then = [given](call& next, const outcome& keys) {
-            if (keys.code != errc::ok)
-              refuse(500, "error fetching keys: " + keys.message);
-            return admit(next, given, keys.data);
-          }};
+  return with_keys(c, object_of(method_of(c, given), "Config"),
+                   [given](call& next, std::string_view keys) {
+                     return admit(next, given, keys);
+                   });
 }
 
 reply log_out(call& c) {

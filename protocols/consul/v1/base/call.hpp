@@ -110,6 +110,10 @@ struct member_order {
 /// What blocks or takes long; its result is the outcome's data. Runs on another
 /// thread, and may outlive the request.
 using slow_work = std::function<result<std::string>()>;
+/// An HTTP GET of an auth method's URL; the body is the outcome's data.
+struct download {
+  std::string url;
+};
 /// What only the server around the handlers can answer.
 enum class handed_over : std::uint8_t {
   config,
@@ -147,7 +151,7 @@ struct reply {
   /// If there is one, `then` answers, by a call that shows what it did. After a
   /// change that is `aborted` the handler is asked anew instead.
   std::variant<std::monostate, pb::CatalogChange, member_order, slow_work,
-               handed_over>
+               download, handed_over>
       effect = {};
   std::function<reply(call&, const outcome&)> then = {};
 

@@ -41,9 +41,8 @@ struct door {
   mutable std::atomic<std::shared_ptr<const std::string>> default_token,
       dns_token;
 
-  /// These two block. The first IP address of a name; the body of a URL.
+  /// The first IP address of a name. Blocks.
   std::function<result<std::string>(const std::string& name)> resolve;
-  std::function<result<std::string>(const std::string& url)> fetch;
   /// Has the node read its settings anew.
   std::function<void()> reload;
 };
