@@ -12,9 +12,11 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/text/json.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/client.hpp"
 
 namespace muster::conflux {
+
+using boost::asio::awaitable;
 
 namespace {
 
@@ -50,20 +52,8 @@ std::string first_error_of(const common::json_value& answer) {
 
 /// The text at `data.<wanted>` of the answer. `invalid_argument`: the engine
 /// does not take this key or value.
-result<std::string> ask(const transit_engine& engine, const std::string& path,
-                        const json::object& body, std::string_view wanted,
-                        milliseconds at_most) {
-  http_client::request what{.host = engine.where.host,
-                            .port = engine.where.port,
-                            .method = "POST",
-                            .target = engine.where.path + path,
-                            .headers = {{"Content-Type", "application/json"}},
-                            .body = json::serialize(body),
-                            .trusted = engine.trusted};
-  if (!engine.token.empty())
-    what.headers.emplace_back("X-Vault-Token", engine.token);
-  const auto got =
-      http_client::fetch(what, {at_most, read_bytes_max}, engine.stop);
+result<std::string> kms_field(const result<outbound::response>& got,
+                              std::string_view wanted) {
   if (!got)
     return fail(errc::unavailable,
                 "the KMS is not available: " + got.error().message);
@@ -79,6 +69,25 @@ result<std::string> ask(const transit_engine& engine, const std::string& path,
     return fail(errc::unavailable,
                 "the KMS response has no valid " + std::string(wanted));
   return std::string(found->text());
+}
+
+awaitable<result<outbound::response>> post_to_kms(const transit_engine& engine,
+                                                  std::string_view operation,
+                                                  std::string_view key_name,
+                                                  std::string_view field,
+                                                  std::string_view value) {
+  json::object body;
+  body[field] = value;
+  outbound::request what{.url = engine.where,
+                         .method = "POST",
+                         .headers = {{"Content-Type", "application/json"}},
+                         .body = json::serialize(body)};
+  what.url.path.append(operation).append(key_name);
+  if (!engine.token.empty())
+    what.headers.emplace_back("X-Vault-Token", engine.token);
+  auto how = engine.options;
+  how.body_bytes_max = read_bytes_max;
+  return outbound::fetch(std::move(what), std::move(how));
 }
 
 } // namespace
@@ -133,27 +142,27 @@ result<std::string> key_file::unwrap(std::string_view name,
   return out;
 }
 
-result<std::string> transit_engine::wrap(std::string_view name,
-                                         std::string_view data_key,
-                                         milliseconds at_most) const {
-  return ask(*this, "/encrypt/" + std::string(name),
-             {{"plaintext", encode(base64::plain, data_key)}}, "ciphertext",
-             at_most);
+awaitable<result<std::string>>
+transit_engine::wrap(std::string_view name, std::string_view data_key) const {
+  const auto encoded = encode(base64::plain, data_key);
+  const auto got =
+      co_await post_to_kms(*this, "/encrypt/", name, "plaintext", encoded);
+  co_return kms_field(got, "ciphertext");
 }
 
-result<std::string> transit_engine::unwrap(std::string_view name,
-                                           std::string_view wrapped,
-                                           milliseconds at_most) const {
-  const auto text = ask(*this, "/decrypt/" + std::string(name),
-                        {{"ciphertext", wrapped}}, "plaintext", at_most);
+awaitable<result<std::string>>
+transit_engine::unwrap(std::string_view name, std::string_view wrapped) const {
+  const auto got =
+      co_await post_to_kms(*this, "/decrypt/", name, "ciphertext", wrapped);
+  const auto text = kms_field(got, "plaintext");
   // Whoever reads a version is not at fault.
   if (!text)
-    return fail(errc::unavailable, text.error().message);
+    co_return fail(errc::unavailable, text.error().message);
   auto key = decode(base64::plain, text->substr(0, text->find('=')));
   if (!key || key->size() != data_key_bytes)
-    return fail(errc::unavailable,
-                "the KMS response does not contain a valid data key");
-  return std::move(*key);
+    co_return fail(errc::unavailable,
+                   "the KMS response does not contain a valid data key");
+  co_return std::move(*key);
 }
 
 } // namespace muster::conflux

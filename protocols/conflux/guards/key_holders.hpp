@@ -1,23 +1,24 @@
 #pragma once
 
 #include <cstddef>
-#include <stop_token>
 #include <string>
 #include <string_view>
+#include <utility>
 
-#include "actors/accounts/oidc/url.hpp"
-#include "actors/core/base/clock.hpp"
+#include <boost/asio/awaitable.hpp>
+
+#include "actors/core/base/http_url.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/sealing/keys.hpp"
-#include "protocols/http_client/trust_store.hpp"
+#include "protocols/outbound/message.hpp"
 
-/// Who has the keys that wrap data keys. All of this blocks.
+/// Who has the keys that wrap data keys.
 namespace muster::conflux {
 
 inline constexpr std::size_t data_key_bytes = 32;
 
 /// A file like that of encryption at rest. It is read for each use, so a new
-/// key needs no restart. One thread at a time.
+/// key needs no restart. Blocks; one thread at a time.
 class key_file {
 public:
   static result<key_file> open(std::string path);
@@ -36,17 +37,17 @@ private:
   bool is_broken_ = false;
 };
 
-/// Vault's transit engine. `name` is one segment of a path. Any thread.
+/// Vault's transit engine. `name` is one segment of a path. Arguments must live
+/// until the call has ended. Immutable; any thread.
 struct transit_engine {
-  oidc::url where;
+  http_url where;
   std::string token;
-  http_client::trust_store_ptr trusted;
-  std::stop_token stop;
+  outbound::call_options options;
 
-  result<std::string> wrap(std::string_view name, std::string_view data_key,
-                           milliseconds at_most) const;
-  result<std::string> unwrap(std::string_view name, std::string_view wrapped,
-                             milliseconds at_most) const;
+  boost::asio::awaitable<result<std::string>>
+  wrap(std::string_view name, std::string_view data_key) const;
+  boost::asio::awaitable<result<std::string>>
+  unwrap(std::string_view name, std::string_view wrapped) const;
 };
 
 } // namespace muster::conflux

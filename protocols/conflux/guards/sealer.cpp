@@ -2,16 +2,20 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <deque>
+#include <exception>
 #include <functional>
 #include <map>
-#include <mutex>
+#include <stop_token>
 #include <utility>
 #include <vector>
 
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <openssl/sha.h>
 
+#include "actors/breakers/breaker.hpp"
 #include "actors/core/base/base64.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/text/digest.hpp"
@@ -26,11 +30,10 @@ namespace asio = boost::asio;
 constexpr std::string_view of_file = "file:";
 constexpr std::string_view of_kms = "kms:";
 constexpr std::size_t key_name_bytes_max = 128;
-constexpr std::size_t kms_threads = 4;
 constexpr std::size_t jobs_max = 256;
 constexpr std::size_t remembered_max = 10'000;
 constexpr std::chrono::minutes remembered_for{5};
-constexpr milliseconds patience{3'000};
+constexpr milliseconds kms_timeout{3'000};
 
 std::string_view name_in(std::string_view kek) {
   return kek.substr(kek.find(':') + 1);
@@ -73,10 +76,30 @@ bool is_same_key(const pb::Envelope& a, const pb::Envelope& b) {
              || version(a.wrapped_dek()) == version(b.wrapped_dek()));
 }
 
+struct data_key_entry {
+  std::string key;
+  steady_time until;
+};
+
+/// The data keys that this thread used last, so that reading a version again
+/// needs neither a lock nor the sealer's thread.
+struct recent_data_key {
+  std::uint64_t sealer = 0;
+  std::string id;
+  data_key_entry entry;
+};
+recent_data_key& recent_slot(const std::string& id) {
+  thread_local std::array<recent_data_key, 256> slots;
+  return slots[std::hash<std::string>{}(id) % slots.size()];
+}
+
+std::atomic<std::uint64_t> sealers_created{0};
+
 } // namespace
 
-/// Wraps and unwraps data keys on threads of its own. Any thread; answers come
-/// on any thread, also at once.
+/// Wraps and unwraps data keys. It has one thread, which owns the key file and
+/// the cache, and runs the calls to the KMS concurrently. Any thread may call
+/// it; results arrive on any thread, also at once.
 class sealer {
 public:
   template <class T>
@@ -93,11 +116,12 @@ public:
       if (!opened)
         return std::unexpected(opened.error());
       file_ = std::move(*opened);
-      file_lane_.threads.emplace(1);
     }
     if (!from.kms_url.empty())
       if (auto taken = take_kms(from); !taken)
         return taken;
+    if (file_ || kms_)
+      thread_.emplace(1);
     if (from.default_kek.empty()) {
       default_kek_ = file_ ? of_file : "";
       return {};
@@ -140,60 +164,48 @@ public:
 
   void wrap(const std::string& kek, const std::string& data_key,
             const answer_to<pb::Envelope>& done) {
-    const auto started = start(kek, [=, this](milliseconds left) {
-      done(wrap_now(kek, data_key, left));
+    const auto posted = post(kek, [=, this] {
+      start<pb::Envelope>(kek, wrap_now(kek, data_key), done);
     });
-    if (!started)
-      done(std::unexpected(started.error()));
+    if (!posted)
+      done(std::unexpected(posted.error()));
   }
 
   /// All who ask for one key meanwhile share one call: after a release that is
   /// every watcher.
-  void unwrap(const pb::Envelope& stored, answer_to<std::string> done) {
-    const auto id = id_of(stored);
-    std::unique_lock alone(mutex_);
-    forget_old();
-    if (const auto known = keys_.find(id); known != keys_.end()) {
-      auto key = known->second;
-      alone.unlock();
-      done(std::move(key));
-      return;
-    }
-    auto& waiting = waiting_[id];
-    waiting.push_back(std::move(done));
-    if (waiting.size() > 1)
-      return;
-    alone.unlock();
-    const auto started = start(stored.kek(), [=, this](milliseconds left) {
-      unwrapped(id, unwrap_now(stored, left));
+  void unwrap(const std::string& id, const pb::Envelope& stored,
+              const answer_to<data_key_entry>& done) {
+    const auto posted = post(stored.kek(), [=, this] {
+      forget_old();
+      if (const auto known = keys_.find(id); known != keys_.end())
+        return done(known->second);
+      auto& waiting = waiting_[id];
+      waiting.push_back(done);
+      if (waiting.size() == 1)
+        start<std::string>(
+            stored.kek(), unwrap_now(stored),
+            [this, id](const result<std::string>& key) { unwrapped(id, key); });
     });
-    if (!started)
-      unwrapped(id, std::unexpected(started.error()));
+    if (!posted)
+      done(std::unexpected(posted.error()));
   }
 
+  /// Unique in this process.
+  std::uint64_t serial() const { return serial_; }
+
   void stop() {
-    {
-      const std::lock_guard alone(mutex_);
-      stop_.request_stop();
-    }
-    for (auto* each : {&file_lane_, &kms_lane_})
-      if (each->threads)
-        each->threads->join();
+    is_stopped_ = true;
+    stop_.request_stop();
+    // Work that is posted after the join would never get a result.
+    for (auto count = posting_.load(); count != 0; count = posting_.load())
+      posting_.wait(count);
+    if (thread_)
+      thread_->join();
   }
 
 private:
-  /// One for each holder, so that a slow KMS holds up no key of the file.
-  struct lane {
-    std::optional<asio::thread_pool> threads;
-    std::atomic<std::size_t> jobs{0};
-  };
-
-  static std::string id_of(const pb::Envelope& stored) {
-    return hash_of(stored.kek() + ' ' + stored.wrapped_dek());
-  }
-
   result<void> take_kms(const key_sources& from) {
-    auto where = oidc::parse_url(from.kms_url);
+    auto where = parse_http_url(from.kms_url);
     if (!where || !where->query.empty())
       return fail(errc::invalid_argument,
                   "conflux.kms.url: expected a URL such as "
@@ -208,15 +220,19 @@ private:
     where->path.erase(where->path.find_last_not_of('/') + 1);
     if (where->path.empty())
       where->path = "/v1/transit";
-    transit_engine engine{*where, from.kms_token, {}, stop_.get_token()};
+    transit_engine engine{
+        *where,
+        from.kms_token,
+        {.timeout = kms_timeout,
+         .stop = stop_.get_token(),
+         .breaker = std::make_shared<breakers::breaker>("kms")}};
     if (where->is_secure) {
-      auto cas = http_client::trust_store::read("conflux.kms.ca", from.kms_ca);
+      auto cas = outbound::trust_store::read("conflux.kms.ca", from.kms_ca);
       if (!cas)
         return std::unexpected(cas.error());
-      engine.trusted = std::move(*cas);
+      engine.options.tls.trusted = std::move(*cas);
     }
     kms_ = std::move(engine);
-    kms_lane_.threads.emplace(kms_threads);
     return {};
   }
 
@@ -231,65 +247,83 @@ private:
             + ", which is not set on this node");
   }
 
-  /// The job is told how much of its time the queue has left it.
-  result<void> start(const std::string& kek,
-                     std::function<void(milliseconds)> job) {
+  /// Runs `job` on the sealer's thread.
+  result<void> post(const std::string& kek, std::function<void()> job) {
     if (auto there = has_holder(kek); !there)
       return there;
-    auto& on = kek.starts_with(of_file) ? file_lane_ : kms_lane_;
-    const std::lock_guard alone(mutex_);
-    if (stop_.stop_requested() || !on.threads)
+    ++posting_;
+    const bool is_running = !is_stopped_;
+    if (is_running)
+      asio::post(*thread_, std::move(job));
+    --posting_;
+    posting_.notify_all();
+    if (!is_running)
       return fail(errc::unavailable, "the node is stopping");
-    if (on.jobs >= jobs_max)
-      return fail(
-          errc::unavailable,
-          "too many requests are waiting for an encryption key; retry later");
-    ++on.jobs;
-    const auto latest = system_clock().steady() + patience;
-    asio::post(*on.threads, [&on, latest, job = std::move(job)] {
-      job(std::max(milliseconds{1}, std::chrono::duration_cast<milliseconds>(
-                                        latest - system_clock().steady())));
-      --on.jobs;
-    });
     return {};
   }
 
-  result<pb::Envelope> wrap_now(std::string kek, const std::string& data_key,
-                                milliseconds left) {
+  /// Each key holder has its own limit, so a slow KMS blocks no key of the
+  /// file.
+  template <class T>
+  void start(const std::string& kek, awaitable<result<T>> job,
+             answer_to<T> done) {
+    auto& running = kek.starts_with(of_file) ? file_jobs_ : kms_jobs_;
+    if (running >= jobs_max)
+      return done(fail(
+          errc::unavailable,
+          "too many requests are waiting for an encryption key; retry later"));
+    ++running;
+    asio::co_spawn(*thread_, std::move(job),
+                   [&running, done = std::move(done)](
+                       const std::exception_ptr& thrown, result<T> out) {
+                     --running;
+                     if (thrown)
+                       out = fail(errc::unavailable,
+                                  "cannot access the encryption key");
+                     done(std::move(out));
+                   });
+  }
+
+  awaitable<result<pb::Envelope>> wrap_now(std::string kek,
+                                           std::string data_key) {
     result<std::string> wrapped;
     if (file_ && kek.starts_with(of_file)) {
       if (kek == of_file)
         kek += file_->newest();
       wrapped = file_->wrap(name_in(kek), data_key);
     } else if (kms_) {
-      wrapped = kms_->wrap(name_in(kek), data_key, left);
+      wrapped = co_await kms_->wrap(name_in(kek), data_key);
     }
     if (!wrapped)
-      return std::unexpected(wrapped.error());
+      co_return std::unexpected(wrapped.error());
     pb::Envelope out;
     out.set_kek(std::move(kek));
     out.set_wrapped_dek(std::move(*wrapped));
-    return out;
+    co_return out;
   }
 
-  result<std::string> unwrap_now(const pb::Envelope& stored,
-                                 milliseconds left) {
+  awaitable<result<std::string>> unwrap_now(pb::Envelope stored) {
     const auto name = name_in(stored.kek());
     if (file_ && stored.kek().starts_with(of_file))
-      return file_->unwrap(name, stored.wrapped_dek());
+      co_return file_->unwrap(name, stored.wrapped_dek());
     if (kms_ && is_key_name(name))
-      return kms_->unwrap(name, stored.wrapped_dek(), left);
-    return fail(errc::data_loss, "the encrypted version has no valid key ID");
+      co_return co_await kms_->unwrap(name, stored.wrapped_dek());
+    co_return fail(errc::data_loss,
+                   "the encrypted version has no valid key ID");
   }
 
   void unwrapped(const std::string& id, const result<std::string>& key) {
-    std::unique_lock alone(mutex_);
-    if (key && keys_.emplace(id, *key).second)
-      ages_.emplace_back(system_clock().steady(), id);
+    result<data_key_entry> entry;
+    if (key) {
+      const auto now = system_clock().steady();
+      entry = keys_[id] = {*key, now + remembered_for};
+      ages_.emplace_back(now, id);
+    } else {
+      entry = std::unexpected(key.error());
+    }
     const auto waiting = waiting_.extract(id);
-    alone.unlock();
     for (const auto& each : waiting.mapped())
-      each(key);
+      each(entry);
   }
 
   void forget_old() {
@@ -305,12 +339,17 @@ private:
   std::optional<transit_engine> kms_;
   std::string default_kek_;
   std::stop_source stop_;
-  lane file_lane_, kms_lane_;
+  const std::uint64_t serial_ = ++sealers_created;
+  std::atomic<bool> is_stopped_{false};
+  std::atomic<unsigned> posting_{0}; ///< threads inside `post`
+  std::optional<asio::thread_pool> thread_;
 
-  std::mutex mutex_;
-  std::map<std::string, std::string> keys_;
+  // Used only on `thread_`.
+  std::size_t file_jobs_ = 0;
+  std::size_t kms_jobs_ = 0;
+  std::map<std::string, data_key_entry> keys_;
   std::deque<std::pair<steady_time, std::string>> ages_;
-  std::map<std::string, std::vector<answer_to<std::string>>> waiting_;
+  std::map<std::string, std::vector<answer_to<data_key_entry>>> waiting_;
 };
 
 namespace {
@@ -323,8 +362,17 @@ awaitable<result<pb::Envelope>> wrap(sealer& with, const std::string& kek,
 
 awaitable<result<std::string>> unwrap(sealer& with,
                                       const pb::Envelope& stored) {
-  return common::wait_for<std::string>(
-      [&with, stored](auto done) { with.unwrap(stored, std::move(done)); });
+  const auto id = hash_of(stored.kek() + ' ' + stored.wrapped_dek());
+  const auto& recent = recent_slot(id);
+  if (recent.sealer == with.serial() && recent.id == id
+      && system_clock().steady() < recent.entry.until)
+    co_return recent.entry.key;
+  const auto start = [&](auto done) { with.unwrap(id, stored, done); };
+  const auto entry = co_await common::wait_for<data_key_entry>(start);
+  if (!entry)
+    co_return std::unexpected(entry.error());
+  recent_slot(id) = {with.serial(), id, *entry};
+  co_return entry->key;
 }
 
 } // namespace
