@@ -1,4 +1,4 @@
 muster_library(muster_protocols_conflux ROOMS PCH net BATCH 12
-  DEPS muster_protocols_http muster_protocols_grpc muster_http_client muster_door_proto)
+  DEPS muster_protocols_http muster_protocols_grpc muster_outbound muster_door_proto)
 target_link_libraries(muster_protocols_conflux PRIVATE muster_protocols_probing
   muster_sealing re2::re2 ${MUSTER_YAML} ${MUSTER_TOML})

@@ -3,20 +3,22 @@
 #include <algorithm>
 #include <limits>
 #include <map>
-#include <mutex>
 #include <optional>
-#include <thread>
+#include <stop_token>
 #include <utility>
 #include <vector>
 
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <spdlog/spdlog.h>
 
-#include "actors/accounts/oidc/url.hpp"
-#include "actors/core/base/outbound_header.hpp"
+#include "actors/breakers/breaker.hpp"
+#include "actors/core/base/http_url.hpp"
 #include "actors/core/model/releases/numbers.hpp"
 #include "protocols/common/calls/leader_job.hpp"
 #include "protocols/conflux/webhooks/messages.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/client.hpp"
 #include "protocols/probing/networks.hpp"
 
 namespace muster::conflux {
@@ -26,54 +28,59 @@ namespace {
 constexpr std::size_t calls_max = 64;
 constexpr milliseconds call_timeout{10'000};
 constexpr milliseconds store_timeout{5'000};
-constexpr std::uint64_t no_thread_pause_ms = 500;
+constexpr std::size_t breakers_max = 256;
+/// How often a delivery that waits for a breaker checks for a shutdown.
+constexpr milliseconds breaker_wait_max{500};
 constexpr std::uint32_t page_rows = 1'000;
 constexpr auto never = std::numeric_limits<std::uint64_t>::max();
+
+outbound::request request_for(const http_url& to, const pb::Webhook& hook,
+                              const pb::Delivery& delivery) {
+  outbound::request out{.url = to,
+                        .method = "POST",
+                        .body = webhooks::body_of(delivery),
+                        .marker = "webhook"};
+  out.headers = {{"Content-Type", "application/json"},
+                 {"X-Conflux-Event", delivery.event_type()},
+                 {"X-Conflux-Delivery", std::to_string(delivery.id())},
+                 {std::string(webhooks::signature_header),
+                  webhooks::signature_of(hook.secret(), out.body)}};
+  return out;
+}
 
 /// Where calls may go. Immutable.
 struct reach {
   probing::networks allowed;
-  result<http_client::trust_store_ptr> trusted;
+  result<outbound::trust_store_ptr> trusted;
 
-  /// Blocks.
-  result<void> send(const pb::Webhook& hook, const pb::Delivery& owed,
-                    const std::stop_token& stop) const {
-    const auto to = oidc::parse_url(hook.url());
+  awaitable<result<void>> send(const pb::Webhook& hook,
+                               const pb::Delivery& delivery,
+                               outbound::call_options how) const {
+    const auto to = parse_http_url(hook.url());
     if (!to)
-      return fail(errc::invalid_argument,
-                  "invalid webhook URL: expected http:// or https://");
+      co_return fail(errc::invalid_argument,
+                     "invalid webhook URL: expected http:// or https://");
     if (to->is_secure && !trusted)
-      return std::unexpected(trusted.error());
-    http_client::request what{.host = to->host,
-                              .port = to->port,
-                              .method = "POST",
-                              .target = to->target(),
-                              .body = webhooks::body_of(owed),
-                              .trusted = to->is_secure ? *trusted : nullptr};
-    what.headers = {{std::string(outbound_header), "webhook"},
-                    {"Content-Type", "application/json"},
-                    {"User-Agent", "Muster"},
-                    {"X-Conflux-Event", owed.event_type()},
-                    {"X-Conflux-Delivery", std::to_string(owed.id())},
-                    {std::string(webhooks::signature_header),
-                     webhooks::signature_of(hook.secret(), what.body)}};
-    const http_client::bounds within{
-        .at_most = call_timeout, .may_connect = [this](const std::string& ip) {
-          return probing::may_be_checked(allowed, ip);
-        }};
-    const auto got = http_client::fetch(what, within, stop);
+      co_return std::unexpected(trusted.error());
+    how.timeout = call_timeout;
+    how.tls.trusted = trusted.value_or(nullptr);
+    how.addresses.allows = [this](const std::string& ip) {
+      return probing::may_be_checked(allowed, ip);
+    };
+    auto what = request_for(*to, hook, delivery);
+    const auto got = co_await outbound::fetch(std::move(what), std::move(how));
     if (!got)
-      return std::unexpected(got.error());
+      co_return std::unexpected(got.error());
     if (got->status / 100 != 2)
-      return fail(errc::unavailable,
-                  to->host + " returned HTTP " + std::to_string(got->status));
-    return {};
+      co_return fail(errc::unavailable, to->host + " returned HTTP "
+                                            + std::to_string(got->status));
+    co_return result<void>();
   }
 };
 
 } // namespace
 
-/// Decides on one io thread. Each call has a thread of its own, so that a slow
+/// Runs on one I/O thread. Each call is a coroutine of its own, so that a slow
 /// target holds up no other.
 class courier : public std::enable_shared_from_this<courier> {
 public:
@@ -93,19 +100,16 @@ public:
 
   void stop() {
     job_.stop();
-    std::map<std::uint64_t, flight> ending;
-    {
-      const std::lock_guard alone(mutex_);
-      ending.swap(flights_);
-    }
-    for (auto& [_, each] : ending)
-      each.thread.request_stop();
+    stop_.request_stop();
   }
 
 private:
   struct flight {
-    std::optional<pb::Change::Delivered> end; ///< set by its thread
-    std::jthread thread;
+    std::optional<pb::Change::Delivered> end; ///< set when the call has ended
+  };
+  struct failing_target {
+    std::shared_ptr<breakers::breaker> breaker;
+    steady_time used_at;
   };
 
   std::uint64_t now_ms() const {
@@ -146,70 +150,100 @@ private:
   /// The page is in the order of time. -> when the next call can be begun
   std::uint64_t begin_due(const pb::Found& page) {
     const auto now = now_ms();
-    const std::lock_guard alone(mutex_);
     for (const auto& owed : page.deliveries()) {
       if (owed.due_ms() > now)
         return owed.due_ms();
       // The end of a call makes it look again.
-      if (job_.is_stopped() || flights_.size() == calls_max
+      if (job_.is_stopped() || flights_.size() - postponed_ >= calls_max
           || flights_.contains(owed.webhook()))
         continue;
       const auto hook =
           std::ranges::find(page.webhooks(), owed.webhook(), &pb::Webhook::id);
       if (hook == page.webhooks().end())
         continue;
-      try {
-        std::jthread thread([this, to = *hook, owed](const std::stop_token& s) {
-          deliver(to, owed, s);
-        });
-        flights_[owed.webhook()].thread = std::move(thread);
-      } catch (const std::system_error&) {
-        return now + no_thread_pause_ms;
-      }
+      flights_.try_emplace(owed.webhook());
+      const auto breaker = breaker_of(owed.webhook());
+      const auto wait = breaker ? breaker->retry_in() : milliseconds{0};
+      postponed_ += wait.count() > 0 ? 1 : 0;
+      // The function, and so `self`, lives until its coroutine has ended.
+      common::io_pool::spawn_here(
+          [self = shared_from_this(), to = *hook, owed, breaker, wait] {
+            if (wait.count() > 0)
+              return self->postpone(to.id(), wait);
+            return self->deliver(to, owed, breaker);
+          });
     }
     return never;
   }
 
-  void deliver(const pb::Webhook& hook, const pb::Delivery& owed,
-               const std::stop_token& stop) {
+  /// Null if all breakers are in use. A webhook has one while it is being
+  /// called or failing, so healthy webhooks do not use them up.
+  std::shared_ptr<breakers::breaker> breaker_of(std::uint64_t hook) {
+    const auto now = node_.time().steady();
+    if (!breakers_.contains(hook)) {
+      std::erase_if(breakers_, [now](const auto& each) {
+        return now - each.second.used_at > std::chrono::minutes{10};
+      });
+      if (breakers_.size() >= breakers_max)
+        return nullptr;
+      breakers_[hook].breaker =
+          std::make_shared<breakers::breaker>("webhook", std::to_string(hook));
+    }
+    auto& target = breakers_[hook];
+    target.used_at = now;
+    return target.breaker;
+  }
+
+  /// Waits for an open breaker, without using up one of the delivery's tries.
+  awaitable<void> postpone(std::uint64_t hook, milliseconds wait) {
+    const auto executor = co_await boost::asio::this_coro::executor;
+    boost::asio::steady_timer timer(executor);
+    for (; wait.count() > 0 && !stop_.stop_requested();
+         wait -= breaker_wait_max) {
+      timer.expires_after(std::min(wait, breaker_wait_max));
+      co_await timer.async_wait(boost::asio::use_awaitable);
+    }
+    --postponed_;
+    flights_.erase(hook);
+    if (!stop_.stop_requested())
+      job_.wake_anywhere();
+  }
+
+  awaitable<void> deliver(pb::Webhook hook, pb::Delivery owed,
+                          std::shared_ptr<breakers::breaker> breaker) {
+    const outbound::call_options how{.stop = stop_.get_token(),
+                                     .breaker = breaker};
     result<void> sent;
     try {
-      sent = reach_.send(hook, owed, stop);
-    } catch (const std::exception& thrown) { // out of descriptors
+      sent = co_await reach_.send(hook, owed, how);
+    } catch (const std::exception& thrown) { // out of memory
       sent = fail(errc::unavailable, thrown.what());
     }
+    // The delivery stays pending, for the next leader.
+    if (stop_.stop_requested())
+      co_return;
+    if (sent && breaker && breaker->state() == breaker_state::closed)
+      breakers_.erase(hook.id());
     pb::Change::Delivered end;
     end.set_delivery(owed.id());
-    if (!sent && !stop.stop_requested()) {
+    if (!sent) {
       const auto pause = webhooks::pause_ms(hook, owed.tries());
       end.set_again_at_ms(pause ? now_ms() + *pause : 0);
       spdlog::warn("webhook {}: {} of {} was not delivered, {}: {}", hook.id(),
                    owed.event_type(), proposal_text(owed.proposal().id()),
                    pause ? "will retry" : "giving up", sent.error().message);
     }
-    {
-      const std::lock_guard alone(mutex_);
-      if (const auto own = flights_.find(hook.id()); own != flights_.end())
-        own->second.end = std::move(end);
-    }
+    flights_[hook.id()].end = std::move(end);
     job_.wake_anywhere();
   }
 
   std::vector<std::pair<std::uint64_t, pb::Change>> ends() {
     std::vector<std::pair<std::uint64_t, pb::Change>> out;
-    const std::lock_guard alone(mutex_);
     for (const auto& [hook, each] : flights_)
       if (each.end)
         *out.emplace_back(hook, pb::Change{}).second.mutable_delivered() =
             *each.end;
     return out;
-  }
-
-  void forget(std::uint64_t hook) {
-    std::unique_lock alone(mutex_);
-    // Its thread may want the mutex once more before it can be joined.
-    const auto ended = flights_.extract(hook);
-    alone.unlock();
   }
 
   /// A call whose end is not stored yet keeps its place, and is not repeated.
@@ -220,7 +254,7 @@ private:
       const auto stored = co_await change(node_, asks, std::move(each.second));
       if (!stored && job_.leads())
         co_return false;
-      forget(each.first);
+      flights_.erase(each.first);
     }
     co_return true;
   }
@@ -228,8 +262,10 @@ private:
   api::node& node_;
   const reach reach_;
   common::leader_job job_;
-  std::mutex mutex_;
+  std::stop_source stop_;
   std::map<std::uint64_t, flight> flights_; ///< by webhook
+  std::size_t postponed_ = 0; ///< flights that only wait for their breaker
+  std::map<std::uint64_t, failing_target> breakers_; ///< by webhook
 };
 
 result<std::shared_ptr<courier>>
@@ -241,7 +277,7 @@ start_courier(api::node& node, common::io_pool& pool,
     return fail(errc::invalid_argument,
                 "conflux.webhooks.networks: " + allowed.error().message);
   auto trusted =
-      http_client::trust_store::read("conflux.webhooks.ca", chosen.ca_file);
+      outbound::trust_store::read("conflux.webhooks.ca", chosen.ca_file);
   // A system without CAs can still call what needs none.
   if (!trusted && !chosen.ca_file.empty())
     return std::unexpected(trusted.error());
@@ -256,7 +292,7 @@ void stop_courier(courier& which) {
 }
 
 result<void> check_target(const courier& by, std::string_view url) {
-  const auto to = oidc::parse_url(url);
+  const auto to = parse_http_url(url);
   if (!to)
     return fail(errc::invalid_argument,
                 "\"target_url\" must be an http or https URL without "
