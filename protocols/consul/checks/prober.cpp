@@ -16,7 +16,7 @@
 #include "actors/trace/span.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/checks/dialogue.hpp"
-#include "protocols/http_client/trust_store.hpp"
+#include "protocols/outbound/trust_store.hpp"
 #include "protocols/probing/name_cache.hpp"
 
 namespace muster::consul::checks {
@@ -84,7 +84,7 @@ struct surroundings {
 
   prober::settings settings;
   name_cache names;
-  http_client::trust_store_ptr trusted; ///< read when it is first needed
+  outbound::trust_store_ptr trusted; ///< read when it is first needed
   asio::io_context io{1};
 };
 
@@ -206,7 +206,7 @@ private:
   void shake_hands() {
     if (!in_.trusted) {
       const auto store =
-          http_client::trust_store::read("tls", in_.settings.ca_file);
+          outbound::trust_store::read("tls", in_.settings.ca_file);
       if (!store)
         return break_off(store.error().message);
       in_.trusted = *store;
