@@ -4,7 +4,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-mismatched-new-delete)
 endif()
 
-foreach(part common net http2 http http_client outbound probing grpc dns nacos muster consul apollo conflux memquorum console otlp)
+foreach(part common net http2 http outbound probing grpc dns nacos muster consul apollo conflux memquorum console otlp)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

@@ -20,7 +20,7 @@ muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_
   recovery/commands.cpp recovery/partitions.cpp)
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
-  PRIVATE muster_audit muster_ldap muster_otlp muster_runtime muster_http_client
+  PRIVATE muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
     muster_protocols_common muster_protocols_nacos_clients
     muster_protocols_nacos_core
     muster_protocols_nacos_naming

@@ -9,25 +9,28 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/node/settings/text_file.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/blocking.hpp"
 
 namespace muster {
 
 namespace {
 
-const http_client::bounds one_try{.at_most = milliseconds{3'000},
-                                  .body_bytes_max = 256U << 10};
 constexpr auto pause_between = std::chrono::seconds(1);
 constexpr unsigned http_ok = 200;
 
 result<std::vector<member_address>> ask_once(const settings& s) {
-  auto got =
-      http_client::fetch({.host = s.cluster.address_server_domain,
-                          .port = s.cluster.address_server_port,
-                          .target = s.cluster.address_server_url.empty()
-                                        ? "/"
-                                        : s.cluster.address_server_url},
-                         one_try);
+  const auto& from = s.cluster;
+  // Like the members that it lists, it is reached without a proxy.
+  auto got = outbound::fetch_blocking(
+      {.url = {.is_secure = false,
+               .host = from.address_server_domain,
+               .port = from.address_server_port,
+               .path = from.address_server_url.empty()
+                           ? "/"
+                           : from.address_server_url}},
+      {.timeout = milliseconds{3'000},
+       .body_bytes_max = 256U << 10U,
+       .proxies = nullptr});
   if (!got)
     return std::unexpected(got.error());
   if (got->status != http_ok)

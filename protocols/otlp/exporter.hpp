@@ -43,6 +43,8 @@ private:
   counts counts_;
   steady_time quiet_until_{}; ///< of the log
 
+  /// Spans end on every thread, also in the actor system and after it has
+  /// stopped, so an actor cannot own the queue.
   std::mutex mutex_;
   std::condition_variable changed_;
   batch queue_;

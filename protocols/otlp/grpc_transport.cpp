@@ -7,6 +7,7 @@
 #include <grpcpp/generic/generic_stub.h>
 #include <spdlog/spdlog.h>
 
+#include "actors/breakers/breaker.hpp"
 #include "muster/otlp.pb.h"
 #include "protocols/otlp/transport.hpp"
 
@@ -73,10 +74,12 @@ delivery failure_of(const grpc::Status& ended) {
 class channel final : public transport {
 public:
   explicit channel(const receiver& to)
-      : headers_(to.headers), stub_(channel_to(to)) {}
+      : headers_(to.headers), channel_(channel_to(to)), stub_(channel_) {}
 
   delivery send(const std::string& request, milliseconds at_most,
                 const std::stop_token& stop) override {
+    if (const auto admitted = breaker_.admit(); !admitted)
+      return {try_again, admitted.error().message};
     grpc::ClientContext context;
     context.set_deadline(std::chrono::system_clock::now() + at_most);
     for (const auto& [name, value] : headers_)
@@ -92,6 +95,7 @@ public:
     void* tag = nullptr;
     bool is_ok = false;
     finished_.Next(&tag, &is_ok);
+    report(ended);
     if (!ended.ok())
       return failure_of(ended);
     if (!answer.DumpToSingleSlice(&bytes).ok())
@@ -100,7 +104,20 @@ public:
   }
 
 private:
+  /// A collector that is overloaded responds with UNAVAILABLE too.
+  void report(const grpc::Status& ended) {
+    const auto code = ended.error_code();
+    if (code == grpc::DEADLINE_EXCEEDED
+        || (code == grpc::UNAVAILABLE
+            && channel_->GetState(false) != GRPC_CHANNEL_READY))
+      breaker_.unreachable({errc::unavailable, failure_of(ended).text});
+    else if (code != grpc::CANCELLED)
+      breaker_.reached();
+  }
+
   const texts headers_;
+  breakers::breaker breaker_{"collector"};
+  const std::shared_ptr<grpc::Channel> channel_;
   grpc::CompletionQueue finished_;
   grpc::GenericStub stub_;
 };

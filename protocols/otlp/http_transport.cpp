@@ -1,13 +1,15 @@
 #include <ctime>
+#include <memory>
 #include <utility>
 
 #include <boost/asio/ssl/context.hpp>
 
+#include "actors/breakers/breaker.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/tls/pem.hpp"
 #include "protocols/common/text/gzip.hpp"
-#include "protocols/http_client/fetch.hpp"
 #include "protocols/otlp/transport.hpp"
+#include "protocols/outbound/blocking.hpp"
 
 namespace muster::otlp {
 
@@ -26,25 +28,32 @@ milliseconds retry_delay(const std::string& retry_after) {
 
 class http_transport final : public transport {
 public:
-  http_transport(const receiver& to, http_client::trust_store_ptr trusted)
-      : is_gzipped_(to.is_gzipped),
-        sent_{.host = to.host,
-              .port = to.port,
-              .method = "POST",
-              .target = to.target,
-              .headers = {to.headers.begin(), to.headers.end()},
-              .trusted = std::move(trusted)} {
-    sent_.headers.emplace_back("Content-Type", "application/x-protobuf");
+  http_transport(const receiver& to, outbound::trust_store_ptr trusted)
+      : is_gzipped_(to.is_gzipped), sent_{.url = {.is_secure = to.uses_tls,
+                                                  .host = to.host,
+                                                  .port = to.port,
+                                                  .path = to.target},
+                                          .method = "POST"},
+        options_{.tls = {.trusted = std::move(trusted)},
+                 .breaker = std::make_shared<breakers::breaker>("collector")} {
+    for (const auto& [name, value] : to.headers)
+      sent_.set_header(name, value);
+    sent_.set_header("Content-Type", "application/x-protobuf");
     if (is_gzipped_)
-      sent_.headers.emplace_back("Content-Encoding", "gzip");
+      sent_.set_header("Content-Encoding", "gzip");
   }
 
   delivery send(const std::string& request, milliseconds at_most,
                 const std::stop_token& stop) override {
     sent_.body = is_gzipped_ ? common::gzip(request) : request;
-    auto got = http_client::fetch(sent_, {.at_most = at_most}, stop);
+    options_.timeout = at_most;
+    options_.stop = stop;
+    auto got = outbound::fetch_blocking(sent_, options_);
     if (!got)
-      return {got.error().code == errc::data_loss ? refused : try_again,
+      return {got.error().code == errc::data_loss
+                      || got.error().code == errc::invalid_argument
+                  ? refused
+                  : try_again,
               got.error().message};
     if (got->status / 100 == 2)
       return {taken, std::move(got->body)};
@@ -52,21 +61,22 @@ public:
         got->status == 429 || (got->status >= 502 && got->status <= 504);
     return {passes ? try_again : refused,
             "HTTP status " + std::to_string(got->status),
-            retry_delay(got->retry_after)};
+            retry_delay(got->header("Retry-After"))};
   }
 
 private:
   const bool is_gzipped_;
-  http_client::request sent_;
+  outbound::request sent_;
+  outbound::call_options options_;
 };
 
-result<http_client::trust_store_ptr> read_papers(const receiver& of) {
+result<outbound::trust_store_ptr> read_papers(const receiver& of) {
   constexpr tls::pem_names names{"otel.exporter.otlp.certificate",
                                  "otel.exporter.otlp.client.certificate",
                                  "otel.exporter.otlp.client.key"};
   if (!of.uses_tls)
     return nullptr;
-  auto out = http_client::trust_store::read(names.ca, of.ca);
+  auto out = outbound::trust_store::read(names.ca, of.ca);
   if (!out || (of.certificate.empty() && of.key.empty()))
     return out;
   const auto read = tls::read_files((*out)->context().native_handle(),

@@ -14,7 +14,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/runtime/node/node.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/blocking.hpp"
 
 namespace muster {
 
@@ -46,18 +46,19 @@ result<std::int64_t> wanted_replicas(const std::string& stateful_set) {
   if (host.empty() || !port || space.empty() || token.empty())
     return fail(errc::failed_precondition,
                 "the node does not run in a pod with a service account token");
-  const auto trusted = http_client::trust_store::read(
+  const auto trusted = outbound::trust_store::read(
       "service account", std::string(service_account_folder) + "ca.crt");
   if (!trusted)
     return std::unexpected(trusted.error());
-  const auto got = http_client::fetch(
-      {.host = host,
-       .port = *port,
-       .target = "/apis/apps/v1/namespaces/" + space + "/statefulsets/"
-                 + stateful_set + "/scale",
-       .headers = {{"Authorization", "Bearer " + token}},
-       .trusted = *trusted},
-      {.at_most = milliseconds{3'000}});
+  const auto got = outbound::fetch_blocking(
+      {.url = {.host = host,
+               .port = *port,
+               .path = "/apis/apps/v1/namespaces/" + space + "/statefulsets/"
+                       + stateful_set + "/scale"},
+       .headers = {{"Authorization", "Bearer " + token}}},
+      {.timeout = milliseconds{3'000},
+       .tls = {.trusted = *trusted},
+       .proxies = nullptr});
   if (!got)
     return std::unexpected(got.error());
   // The StatefulSet was deleted.

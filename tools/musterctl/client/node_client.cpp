@@ -14,8 +14,8 @@
 #include "actors/core/base/percent.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/tls/pem.hpp"
-#include "protocols/http_client/fetch.hpp"
-#include "protocols/http_client/trust_store.hpp"
+#include "protocols/outbound/blocking.hpp"
+#include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/diagnostics.hpp"
@@ -61,8 +61,8 @@ tls::pem_files& client_certificate_files() {
   return files;
 }
 
-result<http_client::trust_store_ptr> tls_context(const std::string& ca) {
-  auto out = http_client::trust_store::read("--ca", ca);
+result<outbound::trust_store_ptr> tls_context(const std::string& ca) {
+  auto out = outbound::trust_store::read("--ca", ca);
   const auto& own = client_certificate_files();
   if (!out || own.key.empty())
     return out;
@@ -318,13 +318,12 @@ node_client node_client::at_port(std::uint16_t port, std::string token) const {
 }
 
 result<node_response> node_client::send(const node_request& what) const {
-  http_client::request sent{.host = where_.host,
-                            .port = where_.port,
-                            .method = what.method,
-                            .target = what.path,
-                            .trusted = trusted_};
-  if (!what.query.empty())
-    sent.target += '?' + encoded(what.query);
+  outbound::request sent{.url = {.is_secure = trusted_ != nullptr,
+                                 .host = where_.host,
+                                 .port = where_.port,
+                                 .path = what.path,
+                                 .query = encoded(what.query)},
+                         .method = what.method};
   if (!what.form.empty()) {
     sent.headers.emplace_back("Content-Type",
                               "application/x-www-form-urlencoded");
@@ -335,11 +334,13 @@ result<node_response> node_client::send(const node_request& what) const {
   }
   if (!login_.token.empty())
     sent.headers.emplace_back("Authorization", "Bearer " + login_.token);
-  // The last of a name counts.
-  sent.headers.insert(sent.headers.end(), what.headers.begin(),
-                      what.headers.end());
-  auto answer = http_client::fetch(
-      sent, {.at_most = what.at_most, .body_bytes_max = what.answer_bytes_max});
+  for (const auto& [name, value] : what.headers)
+    sent.set_header(name, value);
+  auto answer = outbound::fetch_blocking(
+      std::move(sent), {.timeout = what.at_most,
+                        .body_bytes_max = what.answer_bytes_max,
+                        .tls = {.trusted = trusted_},
+                        .proxies = nullptr});
   if (answer)
     return node_response{answer->status, std::move(answer->body)};
   auto why = answer.error();

@@ -11,9 +11,9 @@
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/result.hpp"
 
-namespace muster::http_client {
+namespace muster::outbound {
 class trust_store;
-} // namespace muster::http_client
+} // namespace muster::outbound
 
 /// A node's HTTP port as all commands use it.
 namespace muster::ctl {
@@ -105,7 +105,7 @@ public:
   /// As `saved_login::ca`.
   const std::optional<std::string>& ca() const noexcept { return ca_; }
   /// Null without TLS.
-  const std::shared_ptr<const http_client::trust_store>& tls() const noexcept {
+  const std::shared_ptr<const outbound::trust_store>& tls() const noexcept {
     return trusted_;
   }
 
@@ -118,7 +118,7 @@ private:
   std::string name_;
   shown_login login_;
   std::optional<std::string> ca_;
-  std::shared_ptr<const http_client::trust_store> trusted_;
+  std::shared_ptr<const outbound::trust_store> trusted_;
 };
 
 /// What is wrong, by a node's answer with another status than 200: a message in

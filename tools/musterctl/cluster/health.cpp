@@ -5,7 +5,7 @@
 #include <CLI/CLI.hpp>
 #include <boost/asio/ssl/context.hpp>
 
-#include "protocols/http_client/trust_store.hpp"
+#include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/cli/options.hpp"
 #include "tools/musterctl/client/json_fields.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"

@@ -11,7 +11,7 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/percent.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/blocking.hpp"
 #include "tools/musterctl/client/login_files.hpp"
 #include "tools/musterctl/io/contents.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
@@ -227,11 +227,11 @@ void client::refused(unsigned status, const std::string& body) const {
 
 json::value client::send(const std::string& method, const std::string& target,
                          const json::value& body) const {
-  http_client::request sent{.host = node_.where().host,
-                            .port = node_.where().port,
-                            .method = method,
-                            .target = target,
-                            .trusted = trusted_};
+  outbound::request sent{.url = {.is_secure = trusted_ != nullptr,
+                                 .host = node_.where().host,
+                                 .port = node_.where().port,
+                                 .path = target},
+                         .method = method};
   if (!body.is_null()) {
     sent.headers.emplace_back("Content-Type", "application/json");
     sent.body = json::serialize(body);
@@ -240,8 +240,10 @@ json::value client::send(const std::string& method, const std::string& target,
     sent.headers.emplace_back("Authorization", "Bearer " + token_);
   for (int waits = 0;; ++waits) {
     const auto answer =
-        http_client::fetch(sent, {.at_most = milliseconds(60'000),
-                                  .body_bytes_max = answer_bytes_max});
+        outbound::fetch_blocking(sent, {.timeout = milliseconds(60'000),
+                                        .body_bytes_max = answer_bytes_max,
+                                        .tls = {.trusted = trusted_},
+                                        .proxies = nullptr});
     if (!answer) {
       const auto& why = answer.error().message;
       const bool is_harmless = method == "GET" || why.contains("refused")

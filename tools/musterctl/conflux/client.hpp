@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "protocols/http_client/trust_store.hpp"
+#include "protocols/outbound/trust_store.hpp"
 #include "tools/musterctl/client/node_client.hpp"
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/conflux/wishes.hpp"
@@ -69,7 +69,7 @@ private:
 
   node_client node_;
   std::string token_;
-  http_client::trust_store_ptr trusted_;
+  outbound::trust_store_ptr trusted_;
   bool is_patient_ = false;
 };
 

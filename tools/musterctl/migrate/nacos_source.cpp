@@ -9,7 +9,7 @@
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/keys.hpp"
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/blocking.hpp"
 #include "storage/sql/rows.hpp"
 
 namespace muster::ctl {
@@ -21,8 +21,14 @@ using imports::record;
 using storage::sql::must;
 using sql_row = storage::sql::row;
 
-/// v1 lists configs with their contents.
-const http_client::bounds within{milliseconds{60'000}, 256U << 20U};
+struct nacos_endpoint {
+  outbound::request request; ///< its path is the context path
+  /// v1 lists configs with their contents.
+  outbound::call_options options{.timeout = milliseconds{60'000},
+                                 .body_bytes_max = 256U << 20U,
+                                 .proxies = nullptr};
+};
+
 constexpr const char* page_size = "100";
 
 /// Paths and names of parameters. Queries carry what only v1 needs, too.
@@ -154,7 +160,7 @@ bool may_be_decrypted(const sql_row& one) {
 /// Throws `state_error`.
 class nacos_reader {
 public:
-  nacos_reader(http_client::request base, const imports::record_sink& take,
+  nacos_reader(nacos_endpoint base, const imports::record_sink& take,
                const refusal_sink& refuse)
       : base_(std::move(base)), take_(take), refuse_(refuse) {}
 
@@ -265,17 +271,18 @@ private:
     }
   }
 
-  http_client::answer call(const char* path, const parameters& query,
-                           const std::string& form = {}) const {
-    auto request = base_;
-    request.target += path + (query.empty() ? "" : "?" + encoded(query));
+  outbound::response call(const char* path, const parameters& query,
+                          const std::string& form = {}) const {
+    auto request = base_.request;
+    request.url.path += path;
+    request.url.query = encoded(query);
     if (!form.empty()) {
       request.method = "POST";
       request.headers.emplace_back("Content-Type",
                                    "application/x-www-form-urlencoded");
       request.body = form;
     }
-    return must(http_client::fetch(request, within));
+    return must(outbound::fetch_blocking(std::move(request), base_.options));
   }
 
   json::value get(const char* path, const parameters& query) const {
@@ -283,7 +290,7 @@ private:
   }
 
   /// Without its envelope; null if there is no such thing.
-  static json::value data_in(const http_client::answer& answer,
+  static json::value data_in(const outbound::response& answer,
                              const char* asked) {
     if (answer.status == 404 || (answer.status == 200 && answer.body.empty()))
       return nullptr;
@@ -306,13 +313,13 @@ private:
                        "the source answered " + asked + " with " + what}};
   }
 
-  http_client::request base_; ///< its target is the context path
+  nacos_endpoint base_;
   const imports::record_sink& take_;
   const refusal_sink& refuse_;
   api_version api_ = v3;
 };
 
-result<http_client::request> base_of(const migration_options& wanted) {
+result<nacos_endpoint> base_of(const migration_options& wanted) {
   std::string_view rest = wanted.from;
   const bool has_tls = rest.starts_with("https://");
   if (has_tls || rest.starts_with("http://"))
@@ -323,15 +330,17 @@ result<http_client::request> base_of(const migration_options& wanted) {
   if (!at || rest.find_first_of(" ?#@\r\n") != rest.npos)
     return fail(errc::invalid_argument,
                 "--from: expected a URL like http://HOST:PORT/nacos");
-  http_client::request out{.host = at->host, .port = at->port};
-  out.target = slash == rest.size() ? "/nacos" : rest.substr(slash);
-  if (out.target.ends_with('/'))
-    out.target.pop_back();
+  nacos_endpoint out;
+  auto& url = out.request.url;
+  url = {.is_secure = has_tls, .host = at->host, .port = at->port};
+  url.path = slash == rest.size() ? "/nacos" : rest.substr(slash);
+  if (url.path.ends_with('/'))
+    url.path.pop_back();
   if (has_tls) {
-    auto trusted = http_client::trust_store::read("--from-ca", wanted.ca);
+    auto trusted = outbound::trust_store::read("--from-ca", wanted.ca);
     if (!trusted)
       return std::unexpected(trusted.error());
-    out.trusted = std::move(*trusted);
+    out.options.tls.trusted = std::move(*trusted);
   } else if (!wanted.ca.empty()) {
     return fail(errc::invalid_argument, "--from-ca needs an https:// URL");
   }
