@@ -137,6 +137,23 @@
 # means no limit.
 #limits.connections-per-address: 0
 
+## Circuit breakers
+
+# Failures in a row to reach a system (PostgreSQL, LDAP, OpenID Connect, the
+# KMS, a webhook, the trace collector or a member) that open its circuit breaker.
+# Calls then fail at once, except for trial calls. With 0 no breaker opens.
+#breaker.failure-threshold: 5
+
+# Milliseconds within which those failures must occur.
+#breaker.failure-window-ms: 60000
+
+# Longest pause between two trial calls, in milliseconds. The pause is a tenth
+# of the outage so far, up to this limit.
+#breaker.max-open-ms: 30000
+
+# Successful calls that close an open circuit breaker again.
+#breaker.success-threshold: 3
+
 ## Cluster
 
 # true runs this node standalone, even if other settings name members. It then

@@ -15,6 +15,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/breakers/breaker.hpp"
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/node/accounts.hpp"
@@ -367,6 +368,7 @@ application::start(const settings& wanted,
     return std::unexpected(plan.error());
   if (!plan->remark.empty())
     spdlog::info("{}", plan->remark);
+  breakers::configure(s.breaker);
   p->tracing = start_tracing(s, plan->self ? plan->self->at.host : s.server.ip);
   auto stores = engine_of(s, *plan, std::move(environment));
   stores.open_files_max = *table_files;

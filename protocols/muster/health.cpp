@@ -1,6 +1,7 @@
 #include "protocols/muster/health.hpp"
 
 #include <atomic>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 #include <boost/asio/post.hpp>
 
 #include "actors/api/node.hpp"
+#include "actors/breakers/breaker.hpp"
 #include "protocols/common/text/json_out.hpp"
 
 namespace muster::admin {
@@ -94,11 +96,28 @@ json_out& begin_status(json_out& out, std::string_view trouble) {
   return trouble.empty() ? out : out.member("message", trouble);
 }
 
+/// The worst state for each kind of system; targets are left to the metrics,
+/// because this route is public. No state affects readiness.
+void write_breakers(json_out& out) {
+  std::map<std::string, breaker_state> worst;
+  for (const auto& each : breakers::list())
+    if (auto& state = worst[each.system];
+        state != breaker_state::open && each.state != breaker_state::closed)
+      state = each.state;
+  if (worst.empty())
+    return;
+  out.key("breakers").object();
+  for (const auto& [system, state] : worst)
+    out.member(system, breakers::name_of(state));
+  out.end();
+}
+
 void write_components(json_out& out, const context& c) {
   out.key("components").object();
   for (const auto& each : components)
     begin_status(out.key(each.name), each.trouble(c)).end();
   out.end();
+  write_breakers(out);
 }
 
 void write_as_batata(json_out& out, const context& c) {

@@ -48,14 +48,34 @@ mirror_database::mirror_database(database_url url, std::uint64_t partitions,
                                  std::stop_token stop)
     : url_(std::move(url)), partitions_(partitions), stop_(std::move(stop)) {}
 
+result<void> mirror_database::connect() {
+  if (auto admitted = breaker_.admit(); !admitted)
+    return admitted;
+  auto made = sql::guarded([&] {
+    return std::make_unique<connection>(url_, connection::purpose::write,
+                                        stop_);
+  });
+  if (made) {
+    link_ = std::move(*made);
+    // One connection serves all later calls, so there are no more trials.
+    breaker_.reset();
+    return {};
+  }
+  // libpq has no codes for failed connections. A server's own refusal, such as
+  // for a wrong password, is recognized by its severity.
+  if (made.error().message.contains("FATAL:"))
+    breaker_.reached();
+  else if (made.error().code != errc::cancelled)
+    breaker_.unreachable(made.error());
+  return std::unexpected(made.error());
+}
+
 template <class Work>
 auto mirror_database::connected(const Work& work) -> result<decltype(work())> {
-  auto done = sql::guarded([&] {
-    if (!link_)
-      link_ =
-          std::make_unique<connection>(url_, connection::purpose::write, stop_);
-    return work();
-  });
+  if (!link_)
+    if (const auto made = connect(); !made)
+      return std::unexpected(made.error());
+  auto done = sql::guarded([&] { return work(); });
   if (!done)
     disconnect();
   return done;

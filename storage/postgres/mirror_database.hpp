@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/breakers/breaker.hpp"
 #include "actors/core/mirror/backlog.hpp"
 #include "storage/postgres/row_writer.hpp"
 
@@ -54,6 +55,7 @@ public:
 private:
   template <class Work>
   auto connected(const Work& work) -> result<decltype(work())>;
+  result<void> connect();
   cursors read_cursors(const std::string& cluster);
   bool has_rows();
   void claim(const std::string& cluster, const cursors& at);
@@ -65,6 +67,7 @@ private:
   std::uint64_t partitions_;
   std::stop_token stop_;
   std::unique_ptr<connection> link_;
+  breakers::breaker breaker_{"sql"};
   schema tables_;
   std::string public_tenant_;
 };

@@ -2,6 +2,7 @@
 
 import json
 import threading
+import urllib.request
 from typing import Any
 
 from conflux import shared
@@ -155,6 +156,28 @@ def calls_stay_within_the_networks() -> None:
         assert not outside.calls
 
 
+def unreachable_systems_open_their_breakers_and_use_every_try() -> None:
+    closed = "http://127.0.0.1:1"
+    settings = {**shared.SETTINGS, "conflux.kms.url": closed, "breaker.failure-threshold": 2,
+                "breaker.failure-window-ms": 3_600_000}
+    with nodes(1, settings, name="conflux-breakers") as (node,):
+        def breakers() -> Any:
+            with urllib.request.urlopen(node.server.url("/health", ""), timeout=PATIENCE_S) as got:
+                return json.load(got)["breakers"]
+        for state in ("closed", "open", "open"):
+            refused(node.ask("POST", shared.CONFIGS, {
+                "namespace": {"tenant": "t", "app": "a", "env": "e"}, "name": "c.toml",
+                "content": "n = 1", "encryption": {"enabled": True, "kek_id": "shop"}}),
+                503, "Connection refused")
+            assert breakers() == {"kms": state}
+        config = guarded_config(node)
+        hook(config, closed, retry_policy={**QUICK, "max_attempts": 6})
+        propose(config)
+        await_log(node, "giving up")
+        assert node.server.log_text().count("was not delivered") == 6
+        assert breakers() == {"kms": "open", "webhook": "open"}
+
+
 def administrators_keep_webhooks_and_see_no_secret() -> None:
     node, admin = shared.guarded()
     tenant, foreign = create(node, token=admin).tenant, create(node, token=admin)
@@ -206,5 +229,6 @@ def a_new_leader_makes_the_call_that_was_owed() -> None:
 CHECKS = [an_approval_goes_its_whole_way_though_calls_fail, a_signature_is_good_for_one_decision,
           a_signature_is_a_credential_in_strict_mode, a_named_webhook_decides_also_without_accounts,
           a_slow_target_holds_up_no_other_and_tries_end, calls_stay_within_the_networks,
+          unreachable_systems_open_their_breakers_and_use_every_try,
           administrators_keep_webhooks_and_see_no_secret,
           a_new_leader_makes_the_call_that_was_owed]

@@ -1,6 +1,7 @@
 """Log-ins to a cluster of two nodes, whose users are in a real directory."""
 
 import json
+import urllib.request
 from contextlib import ExitStack
 from functools import cached_property
 from pathlib import Path
@@ -140,6 +141,23 @@ class Nodes:
         log = node.log_text()
         assert "LDAP logins work again" in log, log
         assert SERVICE_PASSWORD not in log, "the log shows a password"
+
+    def only_an_outage_opens_the_breaker(self) -> None:
+        """Wrong passwords do not, and the node stays ready."""
+        node = self._nodes[1]
+
+        def state() -> object:
+            with urllib.request.urlopen(node.url("/health", ""), timeout=PATIENCE_S) as answer:
+                return json.load(answer)["breakers"]["ldap"]
+        for number in range(5):
+            assert self._log_in(node, {"username": f"none{number}", "password": "x"})[0] != 503
+            assert state() == "closed"
+        self._directory.halt()
+        for number in range(5):
+            assert self._log_in(node, {"username": f"away{number}", "password": "x"})[0] == 503
+        assert state() == "open"
+        self._directory.start()
+        wait_until(lambda: self._log_in(node, ANN)[0] == 200, PATIENCE_S, "logins work again")
 
     def wrong_settings(self) -> None:
         """A node that could let nobody in does not start."""

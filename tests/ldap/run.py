@@ -215,7 +215,7 @@ def main() -> int:
             suite.tls, suite.wrong_certificates, suite.old_tls, suite.no_way_back,
             suite.second_server, suite.endless_answer, suite.cut_off, suite.service_account,
             suite.referrals, suite.server_down, nodes.first_log_in, nodes.roles, nodes.requests,
-            nodes.directory_away, nodes.wrong_settings)
+            nodes.directory_away, nodes.only_an_outage_opens_the_breaker, nodes.wrong_settings)
         for check in checks:
             if not only.search(check.__name__):
                 continue

@@ -42,6 +42,12 @@ def lives_without_majority() -> None:
         expect_down(left, "cluster")
         assert left.ready(), "Nacos' readiness asks for no leader"
         expect_metrics(left, {"nacos_monitor leaderStatus": 0, "batata_cluster_size": 3})
+        breakers = [f"muster_breaker_state peer 127.0.0.1:{node.port}" for node in others]
+        expect_metrics(left, dict.fromkeys(breakers, 1))
+        others[0].start(wait=False)
+        expect_metrics(left, {breakers[0]: 0, breakers[1]: 1})
+        expect_down(left)
+        assert ask(left.port, "/health").json()["breakers"] == {"peer": "open"}
 
 
 def stopping_is_not_ready() -> None:

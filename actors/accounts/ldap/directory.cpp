@@ -39,13 +39,19 @@ result<identity> directory::log_in(const std::string& name,
                                    const std::stop_token& stop) {
   if (!can_be_asked(name, password))
     return refused();
+  if (const auto admitted = breaker_.admit(); !admitted)
+    return std::unexpected(admitted.error());
+  // It is decided before the name and the password are sent, so that no input
+  // can open the breaker.
+  bool is_reached = false;
   std::string problems;
   for (const auto at : order()) {
     if (stop.stop_requested())
       break;
-    auto answer = ask(from_.servers[at], name, password, stop);
+    auto answer = ask(from_.servers[at], name, password, stop, is_reached);
     if (answer || answer.error().code == errc::unauthenticated) {
       avoided_[at] = steady_time{};
+      breaker_.reached();
       return answer;
     }
     if (!stop.stop_requested())
@@ -53,13 +59,20 @@ result<identity> directory::log_in(const std::string& name,
     problems += (problems.empty() ? "" : "; ") + from_.servers[at].text() + ": "
                 + answer.error().message;
   }
-  return fail(errc::unavailable, "no LDAP server is available: " + problems);
+  auto why =
+      fail(errc::unavailable, "no LDAP server is available: " + problems);
+  if (is_reached)
+    breaker_.reached();
+  else if (!stop.stop_requested())
+    breaker_.unreachable(why.error());
+  return why;
 }
 
 result<identity> directory::ask(const server_address& server,
                                 const std::string& name,
                                 const std::string& password,
-                                const std::stop_token& stop) const {
+                                const std::stop_token& stop,
+                                bool& is_reached) const {
   const auto& v = from_.values;
   connection to(from_, stop);
   if (auto open = to.open(server); !open)
@@ -67,6 +80,7 @@ result<identity> directory::ask(const server_address& server,
   const auto may_search = to.bind(v.account, v.password.text);
   if (!may_search)
     return std::unexpected(may_search.error());
+  is_reached = true;
   if (!*may_search)
     return fail(
         errc::unavailable,

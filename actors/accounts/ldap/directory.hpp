@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/accounts/ldap/configuration.hpp"
+#include "actors/breakers/breaker.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 
@@ -44,9 +45,10 @@ public:
                           const std::stop_token& stop = {});
 
 private:
+  /// Sets `is_reached` once the server has responded to the service account.
   result<identity> ask(const server_address& server, const std::string& name,
-                       const std::string& password,
-                       const std::stop_token& stop) const;
+                       const std::string& password, const std::stop_token& stop,
+                       bool& is_reached) const;
   /// Places in `from_.servers`, in the order to ask.
   std::vector<std::size_t> order() const;
   identity identity_of(const entry& who, const std::string& typed) const;
@@ -55,6 +57,7 @@ private:
   const clock& time_;
   /// For each server: until when it is asked last, since it failed.
   std::vector<std::atomic<steady_time>> avoided_;
+  breakers::breaker breaker_{"ldap"};
 };
 
 } // namespace muster::ldap

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "actors/api/tallies.hpp"
+#include "actors/breakers/breaker.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/version/version.hpp"
 #include "protocols/common/metric_list.hpp"
@@ -94,6 +95,14 @@ void add_tallies(metric_list& out) {
               all.store_stops.get());
 }
 
+void add_breakers(metric_list& out) {
+  for (const auto& each : breakers::list())
+    out.gauge("muster_breaker_state",
+              "State of a circuit breaker: 0 closed, 1 open, 2 half-open",
+              static_cast<int>(each.state),
+              {{"system", each.system}, {"target", each.target}});
+}
+
 class process_collector final : public prometheus::Collectable {
 public:
   explicit process_collector(std::string data_dir)
@@ -107,6 +116,7 @@ public:
     add_times(out);
     add_room(out);
     add_tallies(out);
+    add_breakers(out);
     return out.take();
   }
 

@@ -11,6 +11,7 @@
 
 #include "actors/accounts/ldap/settings.hpp"
 #include "actors/accounts/oidc/settings.hpp"
+#include "actors/core/base/circuit_breaker.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/secret.hpp"
 #include "actors/core/config/capacity.hpp"
@@ -308,6 +309,8 @@ struct settings {
   ldap_group ldap;
   using oidc_group = oidc_settings;
   oidc_group oidc;
+
+  breaker_rules breaker;
 
   /// The old doors; all stay open unless set false.
   struct compatibility_group {

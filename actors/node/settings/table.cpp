@@ -488,6 +488,14 @@ constexpr row rows[] = {
     "core.auth.plugin.oidc.jwks-cache-ttl-seconds", 1, second_max),
   file<&s::oidc, &s::oidc_group::ca>("core.auth.plugin.oidc.ca"),
   flag<&s::oidc, &s::oidc_group::plaintext>("core.auth.plugin.oidc.plaintext"),
+  number<&s::breaker, &breaker_rules::failures>(
+    "breaker.failure-threshold", 0, many),
+  number<&s::breaker, &breaker_rules::window>(
+    "breaker.failure-window-ms", 1, day_ms),
+  number<&s::breaker, &breaker_rules::open_max>(
+    "breaker.max-open-ms", 1, day_ms),
+  number<&s::breaker, &breaker_rules::successes>(
+    "breaker.success-threshold", 1, many),
   refused("core.auth.plugin.oidc.strict-nonce-validation"
           "|core.auth.plugin.oidc.strict-audience-validation",
           "true"),

@@ -1,4 +1,5 @@
 #include <map>
+#include <optional>
 #include <random>
 #include <utility>
 #include <vector>
@@ -8,6 +9,7 @@
 #include <caf/typed_event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/breakers/breaker.hpp"
 #include "actors/core/base/backoff.hpp"
 #include "actors/core/raft/wire.hpp"
 #include "actors/runtime/base/accept.hpp"
@@ -111,6 +113,10 @@ private:
     backoff delay{reconnect_longest};
     pb::RaftTraffic due;
     std::uint64_t unread = 0; ///< bytes sent and not reported as received
+    /// Guards forwarded writes and reads only. Failed connections and probes
+    /// open it; slow calls do not, because their cause may be a partition
+    /// without a leader. Present while the peer is a member.
+    std::optional<breakers::breaker> breaker;
   };
 
   void greet(link& l, const caf::strong_actor_ptr& peer_receiver);
@@ -134,6 +140,14 @@ private:
     const auto found = links_.find(to);
     return found != links_.end() && found->second.peer_receiver ? &found->second
                                                                 : nullptr;
+  }
+
+  /// The link for a forwarded call; null if there is none or it is guarded.
+  link* forwarding_to(node_id to) {
+    auto* l = linked(to);
+    // The breaker is closed while probes succeed, so its lock is not needed.
+    return l != nullptr && (l->probes_lost == 0 || l->breaker->admit()) ? l
+                                                                        : nullptr;
   }
 
   gate_impl::pointer self_;
@@ -161,6 +175,8 @@ void peer_sender_state::follow_members() {
     auto& l = links_[peer.id];
     l.peer = peer;
     l.wanted = true;
+    if (!l.breaker)
+      l.breaker.emplace("peer", peer.address());
     connect(peer.id);
     announce(l);
   }
@@ -179,6 +195,7 @@ void peer_sender_state::announce(link& l) {
 }
 
 void peer_sender_state::leave(link& l) {
+  l.breaker.reset();
   if (!l.peer_receiver)
     return;
   self_->demonitor(l.peer_receiver);
@@ -277,6 +294,7 @@ void peer_sender_state::connected(link& l, const caf::actor& peer_receiver) {
   l.peer_receiver = peer_receiver;
   l.unread = 0;
   l.probes_lost = 0;
+  l.breaker->reset();
   self_->monitor(peer_receiver);
 }
 
@@ -284,6 +302,7 @@ void peer_sender_state::failed(link& l, const std::string& why) {
   l.connecting = false;
   if (!l.wanted)
     return;
+  l.breaker->unreachable(no_way(l.peer.id));
   const auto wait = l.delay.died(parts_->time.steady());
   // Once each, for it is tried again and again.
   if (std::exchange(l.trouble, why) != why)
@@ -327,6 +346,8 @@ void peer_sender_state::probe() {
                 return;
               }
               l.probes_lost = 0;
+              if (l.peer_receiver)
+                l.breaker->reset();
             },
             [this, &l, asked = l.peer_receiver.address()](const caf::error& e) {
               silent(l, asked, api::from_caf(e).message);
@@ -339,9 +360,12 @@ void peer_sender_state::probe() {
 void peer_sender_state::silent(link& l, const caf::actor_addr& asked,
                                const std::string& why) {
   tell_membership(peer_missed{l.peer.id});
-  if (!l.peer_receiver || l.peer_receiver.address() != asked
-      || ++l.probes_lost < probes_lost_max)
+  if (!l.peer_receiver || l.peer_receiver.address() != asked)
     return;
+  if (++l.probes_lost < probes_lost_max) {
+    l.breaker->unreachable(no_way(l.peer.id));
+    return;
+  }
   self_->demonitor(l.peer_receiver);
   lost(l, why);
 }
@@ -431,7 +455,7 @@ void peer_sender_state::tick() {
 // -- requests -----------------------------------------------------------------
 
 caf::result<model::outcome> peer_sender_state::propose(const propose_at& m) {
-  auto* l = linked(m.to);
+  auto* l = forwarding_to(m.to);
   if (!l)
     return api::to_caf(no_way(m.to));
   auto& out = begin_call(*l, peer_calls::kind::write);
@@ -441,7 +465,7 @@ caf::result<model::outcome> peer_sender_state::propose(const propose_at& m) {
 }
 
 caf::result<log_index> peer_sender_state::read(const read_at& m) {
-  auto* l = linked(m.to);
+  auto* l = forwarding_to(m.to);
   if (!l)
     return api::to_caf(no_way(m.to));
   auto& out = begin_call(*l, peer_calls::kind::barrier);
@@ -451,7 +475,7 @@ caf::result<log_index> peer_sender_state::read(const read_at& m) {
 }
 
 caf::result<std::string> peer_sender_state::read(const read_partition_at& m) {
-  auto* l = linked(m.to);
+  auto* l = forwarding_to(m.to);
   if (!l)
     return api::to_caf(no_way(m.to));
   auto& out = begin_call(*l, peer_calls::kind::read);
