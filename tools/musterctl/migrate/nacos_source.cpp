@@ -176,7 +176,7 @@ public:
     if (token.empty()
         || !std::ranges::all_of(token, [](char c) { return c > ' '; }))
       failed("the login request", "no token");
-    base_.headers.emplace_back("Authorization", "Bearer " + token);
+    base_.request.headers.emplace_back("Authorization", "Bearer " + token);
   }
 
   void read_all() {
