@@ -77,7 +77,10 @@ breaker_state breaker::state() const {
 
 milliseconds breaker::retry_in() const {
   const std::lock_guard lock(mutex_);
-  return std::max(machine_.retry_at() - now(), milliseconds{0});
+  const auto time = now();
+  if (machine_.state(time) != breaker_state::open)
+    return {};
+  return std::max(machine_.retry_at() - time, milliseconds{0});
 }
 
 void configure(const breaker_rules& rules) {
