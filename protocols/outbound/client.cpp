@@ -1,6 +1,5 @@
 #include "protocols/outbound/client.hpp"
 
-#include <algorithm>
 #include <exception>
 #include <optional>
 #include <utility>
@@ -115,20 +114,17 @@ awaitable<outcome<std::optional<http_url>>> http_stream::connect() {
     if (!found)
       co_return std::unexpected(found.error());
     hosts = std::move(*found);
-    if (std::ranges::any_of(hosts, is_this_machine))
-      proxy.reset();
   }
+  const auto way = proxy ? choose_route(request_, hosts) : route::direct;
   outcome<void> connected;
-  if (!proxy) {
+  if (way == route::direct)
     connected = co_await link_.connect(hosts, to.port);
-  } else if (to.is_secure || hosts.front() != to.host
-             || find_header(request_.headers, "Host") != nullptr) {
-    // Outside a tunnel, a proxy would replace the Host header or route by it.
+  else if (way == route::tunnel)
     connected = co_await open_tunnel(*proxy, hosts);
-    proxy.reset();
-  } else {
+  else
     connected = co_await connect_to_proxy(*proxy);
-  }
+  if (way != route::forward)
+    proxy.reset();
   if (!connected)
     co_return std::unexpected(connected.error());
   co_return proxy;

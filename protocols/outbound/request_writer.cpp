@@ -99,6 +99,16 @@ std::string request_head(const request& what, const http_url* proxy) {
   return out.append("Connection: close\r\n\r\n");
 }
 
+route choose_route(const request& what, const ip_addresses& hosts) {
+  if (std::ranges::any_of(hosts, is_this_machine))
+    return route::direct;
+  // Outside a tunnel, a proxy would replace the Host header or route by it.
+  return what.url.is_secure || hosts.front() != what.url.host
+                 || find_header(what.headers, "Host") != nullptr
+             ? route::tunnel
+             : route::forward;
+}
+
 std::string tunnel_request(const std::string& target, const http_url& proxy) {
   auto out = "CONNECT " + target + " HTTP/1.1\r\n";
   append_header(out, "Host", target);

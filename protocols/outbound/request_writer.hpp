@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "protocols/outbound/failure.hpp"
@@ -13,6 +14,12 @@ outcome<void> validate(const request& what);
 
 /// The head of a valid request. With `proxy`, it is addressed to that proxy.
 std::string request_head(const request& what, const http_url* proxy = nullptr);
+
+enum class route : std::uint8_t { direct, forward, tunnel };
+
+/// How a request for which a proxy is set reaches `hosts`: its own host, or the
+/// addresses that passed the filter. Never empty.
+route choose_route(const request& what, const ip_addresses& hosts);
 
 /// Asks `proxy` for a tunnel to `target`, which is `host:port`.
 std::string tunnel_request(const std::string& target, const http_url& proxy);

@@ -12,11 +12,11 @@
 #include <boost/asio/ssl.hpp>
 #include <boost/asio/write.hpp>
 
-#include "protocols/http_client/fetch.hpp"
+#include "protocols/outbound/blocking.hpp"
 #include "tests/support/test_authority.hpp"
 
 using namespace muster;
-using namespace muster::http_client;
+using namespace muster::outbound;
 using muster::test::test_authority;
 
 namespace {
@@ -34,8 +34,8 @@ const std::string good_answer =
 class tls_server {
 public:
   tls_server(const test_authority& ca, const tls::identity& who,
-             std::string answer = good_answer)
-      : context_(ssl::context::tls_server),
+             std::string answer = good_answer, bool is_proxy = false)
+      : is_proxy_(is_proxy), context_(ssl::context::tls_server),
         listening_(io_, {asio::ip::make_address("127.0.0.1"), 0}) {
     context_.use_certificate_file(ca.certificate_file(who), ssl::context::pem);
     context_.use_private_key_file(ca.key_file(who), ssl::context::pem);
@@ -45,6 +45,7 @@ public:
 
   std::uint16_t port() const { return listening_.local_endpoint().port(); }
 
+  std::string tunnel_request;
   std::string request; ///< to be read once the answer is there
 
 private:
@@ -52,6 +53,12 @@ private:
     boost::system::error_code gone;
     ssl::stream<tcp::socket> client(io_, context_);
     listening_.accept(client.lowest_layer(), gone);
+    if (is_proxy_) {
+      asio::read_until(client.next_layer(),
+                       asio::dynamic_buffer(tunnel_request), "\r\n\r\n", gone);
+      const std::string accepted = "HTTP/1.1 200 OK\r\n\r\n";
+      asio::write(client.next_layer(), asio::buffer(accepted), gone);
+    }
     client.handshake(ssl::stream_base::server, gone);
     if (!gone)
       asio::read_until(client, asio::dynamic_buffer(request), end_of_request,
@@ -62,21 +69,21 @@ private:
     client.lowest_layer().close(gone);
   }
 
+  const bool is_proxy_;
   asio::io_context io_;
   ssl::context context_;
   tcp::acceptor listening_;
   std::thread thread_;
 };
 
-request post_to(std::uint16_t port, trust_store_ptr trusted,
-                std::string host = "127.0.0.1") {
-  return {.host = std::move(host),
-          .port = port,
-          .method = "POST",
-          .target = "/token",
-          .headers = {{"Content-Type", "text/plain"}, {"X-One", "1"}},
-          .body = std::string(end_of_request),
-          .trusted = std::move(trusted)};
+result<response> post_to(std::uint16_t port, tls_options how,
+                         std::string host = "127.0.0.1") {
+  return fetch_blocking(
+      {.url = {.host = std::move(host), .port = port, .path = "/token"},
+       .method = "POST",
+       .headers = {{"Content-Type", "text/plain"}, {"X-One", "1"}},
+       .body = std::string(end_of_request)},
+      {.timeout = std::chrono::minutes{1}, .tls = std::move(how)});
 }
 
 } // namespace
@@ -85,7 +92,7 @@ TEST_CASE("tls: a request with headers and a body") {
   const test_authority ca;
   const auto trusted = test::made(trust_store::read("ca", ca.own_file()));
   tls_server server(ca, ca.signs({"server", {"127.0.0.1"}}));
-  const auto got = fetch(post_to(server.port(), trusted), {});
+  const auto got = post_to(server.port(), {trusted});
   REQUIRE_MESSAGE(got, got.error().message);
   CHECK(got->status == 200);
   CHECK(got->body == "fine");
@@ -99,7 +106,7 @@ TEST_CASE("tls: a name is checked as well as an address") {
   const test_authority ca;
   const auto trusted = test::made(trust_store::read("ca", ca.own_file()));
   tls_server server(ca, ca.signs({"server", {"localhost"}}));
-  const auto got = fetch(post_to(server.port(), trusted, "localhost"), {});
+  const auto got = post_to(server.port(), {trusted}, "localhost");
   REQUIRE_MESSAGE(got, got.error().message);
   CHECK(got->body == "fine");
 }
@@ -130,7 +137,7 @@ TEST_CASE("tls: nothing is told to a server that cannot prove who it is") {
     std::string told;
     {
       tls_server server(ca, who);
-      const auto got = fetch(post_to(server.port(), trusted), {});
+      const auto got = post_to(server.port(), {trusted});
       REQUIRE_FALSE(got);
       CHECK(got.error().code == errc::unavailable);
       CHECK_MESSAGE(
@@ -142,12 +149,48 @@ TEST_CASE("tls: nothing is told to a server that cannot prove who it is") {
   }
 }
 
+TEST_CASE("tls: another server name, or no verification") {
+  const test_authority ca;
+  const auto trusted = test::made(trust_store::read("ca", ca.own_file()));
+  for (const auto& how :
+       {tls_options{.trusted = trusted, .server_name = "server.test"},
+        tls_options{.trusted = trusted, .skip_verify = true}}) {
+    tls_server server(ca, ca.signs({"server", {"server.test"}}));
+    CHECK(post_to(server.port(), how));
+  }
+}
+
+TEST_CASE("tls: a proxy gets CONNECT, and the server is still verified") {
+  const test_authority ca;
+  const auto trusted = test::made(trust_store::read("ca", ca.own_file()));
+  for (const std::string name : {"server.test", "other.test"}) {
+    tls_server proxy(ca, ca.signs({"server", {name}}), good_answer, true);
+    const proxy_rules rules{.https_proxy = "ann:pw@127.0.0.1:"
+                                           + std::to_string(proxy.port())};
+    const auto got = fetch_blocking(
+        {.url = {.host = "server.test"},
+         .method = "POST",
+         .body = std::string(end_of_request)},
+        {.timeout = std::chrono::minutes{1},
+         .tls = {trusted},
+         .addresses = {.lookup = [](auto&) { return ip_addresses{}; }},
+         .proxies = &rules});
+    REQUIRE(got.has_value() == (name == "server.test"));
+    if (!got)
+      continue;
+    CHECK(proxy.tunnel_request.starts_with("CONNECT server.test:443 HTTP"));
+    CHECK(proxy.tunnel_request.contains("Proxy-Authorization: Basic YW5uOnB3"));
+    CHECK(proxy.request.starts_with("POST / HTTP"));
+    CHECK_FALSE(proxy.request.contains("Authorization"));
+  }
+}
+
 TEST_CASE("tls: an answer that was cut off is none") {
   const test_authority ca;
   const auto trusted = test::made(trust_store::read("ca", ca.own_file()));
   tls_server server(ca, ca.signs({"server", {"127.0.0.1"}}),
                     "HTTP/1.1 200 OK\r\n\r\nhalf of");
-  const auto got = fetch(post_to(server.port(), trusted), {});
+  const auto got = post_to(server.port(), {trusted});
   REQUIRE_FALSE(got);
   CHECK(got.error().code == errc::unavailable);
 }

@@ -1,1 +1,0 @@
-muster_test(http_client_test DEPS muster_http_client muster_tls)

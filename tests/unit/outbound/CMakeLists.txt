@@ -1,0 +1,1 @@
+muster_test(outbound_test DEPS muster_outbound muster_tls)
