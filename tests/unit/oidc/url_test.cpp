@@ -6,7 +6,7 @@
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/base/percent.hpp"
 
-using namespace muster::oidc;
+using namespace muster;
 
 TEST_CASE("url: its parts") {
   const auto whole = parse_http_url("HTTPS://Login.Test:8443/a/b%20c?d=e&f");
