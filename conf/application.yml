@@ -140,7 +140,7 @@
 ## Circuit breakers
 
 # Failures in a row to reach a system (PostgreSQL, LDAP, OpenID Connect, the
-# KMS, a webhook, the trace collector or a member) that open its circuit breaker.
+# KMS, a webhook, the trace collector or a member) that open its breaker.
 # Calls then fail at once, except for trial calls. With 0 no breaker opens.
 #breaker.failure-threshold: 5
 
