@@ -38,6 +38,7 @@ DIRECTIONS = {
                       CAF + GRPC + NET + DISK + ("boost/", "openssl/", "yaml-cpp/",
                                                  "prometheus/")),
     "actors/trace/": (("actors/core/base/", "muster/"), CAF + GRPC + DISK + UI + ("boost/",)),
+    "actors/breakers/": (("actors/core/base/",), CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/sealing/": (("actors/core/base/", "actors/sealing/"),
                         CAF + GRPC + DISK + UI + ("boost/",)),
     "actors/tls/": (("actors/core/base/", "actors/core/cluster/node_role.hpp", "actors/tls/"),
@@ -68,11 +69,10 @@ DIRECTIONS = {
                          CAF + GRPC + DISK + UI + ("boost/beast",)),
     "protocols/http/": (("actors/core/", "actors/api/", "protocols/common/", "protocols/net/",
                          "protocols/http2/", "protocols/http/", "muster/"), GRPC + DISK),
-    "protocols/http_client/": (("actors/core/base/", "actors/resolver/",
-                                "protocols/http_client/"),
-                               CAF + GRPC + DISK + UI),
+    "protocols/outbound/": (("actors/core/base/", "actors/resolver/", "protocols/outbound/"),
+                            CAF + GRPC + DISK + UI),
     "protocols/otlp/": (("actors/core/base/", "actors/tls/", "protocols/common/text/",
-                         "protocols/http_client/", "protocols/otlp/", "muster/"), CAF + DISK),
+                         "protocols/outbound/", "protocols/otlp/", "muster/"), CAF + DISK),
     "protocols/grpc/": (("actors/core/base/", "protocols/common/", "protocols/net/",
                          "protocols/http2/", "protocols/grpc/"),
                         GRPC + DISK + UI + ("boost/beast",)),
@@ -81,7 +81,7 @@ DIRECTIONS = {
                               CAF + GRPC + NET + DISK + UI + ("boost/", "openssl/", "thread")),
     "protocols/consul/checks/": (("actors/core/", "actors/resolver/", "muster/",
                                   "protocols/common/text/words.hpp",
-                                  "protocols/http_client/trust_store.hpp", "protocols/probing/",
+                                  "protocols/outbound/trust_store.hpp", "protocols/probing/",
                                   "protocols/consul/checks/"), CAF + GRPC + DISK + UI),
     "protocols/consul/v1/": (("actors/core/", "actors/accounts/", "protocols/common/text/",
                               "protocols/common/requests/params.hpp", "protocols/dns/address.hpp",
@@ -90,7 +90,7 @@ DIRECTIONS = {
                              CAF + GRPC + NET + DISK + UI + ("thread",)),
     "protocols/consul/http/": (("actors/core/", "actors/api/", "protocols/common/",
                                 "protocols/dns/address.hpp",
-                                "protocols/probing/", "protocols/consul/"),
+                                "protocols/outbound/", "protocols/probing/", "protocols/consul/"),
                                GRPC + DISK + ("boost/beast",)),
     "protocols/probing/": (("actors/core/base/", "actors/resolver/", "protocols/probing/",
                             "protocols/common/text/words.hpp"), CAF + GRPC + NET + DISK + UI),
@@ -121,7 +121,7 @@ DIRECTIONS = {
                            "protocols/apollo/", "muster/"), GRPC + DISK + ("boost/beast",)),
     "protocols/conflux/": (("actors/accounts/", "actors/core/", "actors/api/", "actors/resolver/",
                             "protocols/common/", "protocols/conflux/", "protocols/grpc/",
-                            "protocols/http_client/", "protocols/probing/", "muster/",
+                            "protocols/outbound/", "protocols/probing/", "muster/",
                             "actors/sealing/", "doors/conflux"), GRPC + DISK + ("boost/beast",)),
     "protocols/memquorum/": (("actors/core/", "actors/api/", "protocols/common/",
                               "protocols/grpc/", "protocols/memquorum/", "muster/",
@@ -214,8 +214,8 @@ def directions_of(name):
         allowed += (folder,)
     if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/common/":
         allowed += ("protocols/frontend/",)
-    if not name.startswith("actors/core/"):  # spans read the clock
-        allowed += ("actors/trace/",)
+    if not name.startswith("actors/core/"):  # spans and breakers read the clock
+        allowed += ("actors/trace/", "actors/breakers/")
     return folder, (allowed, forbidden)
 
 

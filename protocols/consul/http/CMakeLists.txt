@@ -2,3 +2,4 @@ muster_library(muster_protocols_consul_http
   DEPS muster_protocols_consul_v1 muster_protocols_consul_checks
     muster_protocols_pipeline PCH net)
 target_link_libraries(muster_protocols_consul_http PUBLIC muster_frontend_jobs)
+target_link_libraries(muster_protocols_consul_http PRIVATE muster_outbound)

@@ -10,16 +10,20 @@ namespace boost::asio::ssl {
 class context;
 } // namespace boost::asio::ssl
 
-namespace muster::http_client {
+namespace muster::outbound {
 
-/// The CAs whose certificates count for servers with TLS. Immutable, any
-/// thread.
+/// The CAs that a server's certificate is verified against. Immutable and
+/// shared; any thread.
 class trust_store {
 public:
-  /// Those of a PEM file; without one those that the system trusts.
-  /// `failed_precondition`: names `setting`, which says which file it is.
+  /// Reads a PEM file, or the system's CAs if `file` is empty. Fails with
+  /// `failed_precondition` and a message that starts with `setting`.
   static result<std::shared_ptr<const trust_store>>
   read(std::string_view setting, const std::string& file);
+
+  /// The system's CAs. The first call reads them from disk, so make it at
+  /// startup rather than on an I/O thread.
+  static const result<std::shared_ptr<const trust_store>>& of_system();
 
   explicit trust_store(std::shared_ptr<boost::asio::ssl::context> with)
       : context_(std::move(with)) {}
@@ -31,4 +35,4 @@ private:
 };
 using trust_store_ptr = std::shared_ptr<const trust_store>;
 
-} // namespace muster::http_client
+} // namespace muster::outbound

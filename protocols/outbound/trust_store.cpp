@@ -1,16 +1,12 @@
-#include "protocols/http_client/trust_store.hpp"
+#include "protocols/outbound/trust_store.hpp"
 
 #include <utility>
 
 #include <boost/asio/ssl/context.hpp>
 
-namespace muster::http_client {
-
-namespace {
+namespace muster::outbound {
 
 namespace ssl = boost::asio::ssl;
-
-} // namespace
 
 result<trust_store_ptr> trust_store::read(std::string_view setting,
                                           const std::string& file) {
@@ -32,4 +28,9 @@ result<trust_store_ptr> trust_store::read(std::string_view setting,
   return std::make_shared<const trust_store>(std::move(context));
 }
 
-} // namespace muster::http_client
+const result<trust_store_ptr>& trust_store::of_system() {
+  static const auto store = read("the system's CAs", {});
+  return store;
+}
+
+} // namespace muster::outbound
