@@ -1,11 +1,18 @@
 // A set that never changes, against a map.
 #include <doctest/doctest.h>
 
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
 #include <map>
 #include <random>
+#include <ranges>
+#include <set>
 #include <string>
 
 #include "actors/core/base/named_set.hpp"
+#include "actors/core/base/shared_list.hpp"
+#include "actors/core/base/shared_map.hpp"
 
 using namespace muster;
 
@@ -86,4 +93,106 @@ TEST_CASE("named set: a visit ends when it is told to") {
   CHECK(seen == 1);
   CHECK(content(things{}).empty());
   CHECK(things{}.find("a") == nullptr);
+}
+
+namespace {
+
+/// Counts how often it is copied.
+struct counted_number {
+  static inline std::size_t copies = 0;
+  unsigned value = 0;
+
+  explicit counted_number(unsigned of) : value(of) {}
+  counted_number(const counted_number& other) : value(other.value) { ++copies; }
+  counted_number(counted_number&&) noexcept = default;
+  counted_number& operator=(counted_number&&) noexcept = default;
+};
+
+struct dated_thing {
+  std::string name;
+  std::uint64_t index = 0;
+  std::uint64_t changed_at() const { return index; }
+};
+
+static_assert(std::ranges::random_access_range<shared_list<int>>);
+static_assert(std::ranges::random_access_range<shared_map<int>>);
+
+} // namespace
+
+TEST_CASE("shared list: copies keep their content, and differences add up") {
+  std::mt19937 random(1);
+  shared_list<unsigned> list;
+  std::set<unsigned> expected;
+  for (unsigned round = 0; round < 80; ++round) {
+    const auto before = list;
+    auto replayed = expected;
+    const bool shrinks = round % 40 >= 20;
+    for (auto left = random() % (round % 4 == 0 ? 2'000 : 4); left > 0;
+         --left) {
+      const auto value = static_cast<unsigned>(random() % 5'000);
+      const auto at =
+          list.partition_point([&](unsigned one) { return one < value; });
+      if (shrinks && !list.empty()) {
+        const auto index = at.index() % list.size();
+        expected.erase(list[index]);
+        list.erase(index);
+      } else if (expected.insert(value).second) {
+        list.insert(at.index(), value);
+      } else {
+        list.replace(at.index(), value);
+      }
+    }
+    REQUIRE(std::ranges::equal(list, expected));
+    REQUIRE(std::ranges::equal(list | std::views::reverse,
+                               expected | std::views::reverse));
+    REQUIRE(std::ranges::equal(before, replayed));
+    list.compare_with(before, std::less<>{},
+                      [&](const unsigned* was, const unsigned* is) {
+                        if (was)
+                          replayed.erase(*was);
+                        if (is)
+                          replayed.insert(*is);
+                      });
+    REQUIRE(replayed == expected);
+  }
+}
+
+TEST_CASE("shared list: a change copies and compares only a few elements") {
+  shared_list<counted_number> list;
+  for (unsigned n = 0; n < 20'000; ++n)
+    list.push_back(counted_number(2 * n));
+  counted_number::copies = 0;
+  const auto before = list;
+  list.insert(10'001, counted_number(20'001));
+  CHECK(counted_number::copies <= 32);
+  std::size_t visited = 0;
+  std::size_t added = 0;
+  list.compare_with(
+      before, [](const auto& a, const auto& b) { return a.value < b.value; },
+      [&](const counted_number* was, const counted_number*) {
+        ++visited;
+        added += was == nullptr ? 1U : 0U;
+      });
+  CHECK(added == 1);
+  CHECK(visited <= 33);
+}
+
+TEST_CASE("named set: the count and the newest change below a prefix") {
+  std::mt19937 random(2);
+  named_set<dated_thing>::changes all;
+  for (unsigned n = 0; n < 3'000; ++n)
+    all[std::to_string(n)] =
+        std::make_shared<const dated_thing>(std::to_string(n), random());
+  const auto set = named_set<dated_thing>{}.with(all);
+  for (const char* prefix : {"", "1", "2", "29", "299", "2999", "7", "x"}) {
+    std::uint64_t newest = 0;
+    std::size_t count = 0;
+    for (const auto& [name, one] : all)
+      if (name.starts_with(prefix)) {
+        newest = std::max(newest, one->index);
+        ++count;
+      }
+    CHECK(set.newest_below(prefix) == newest);
+    CHECK(set.count_below(prefix) == count);
+  }
 }
