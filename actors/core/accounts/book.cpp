@@ -103,7 +103,14 @@ book::changes book::read(const pb::Rows& rows) {
 void book::bind(const changes& what,
                 named_set<access::principal>::changes& touched) {
   named_set<user_roles>::changes bound;
+  named_set<role_member>::changes members;
   for (const auto& [name, roles] : what.roles_of_users) {
+    for (const auto& [role_name, is_there] : roles) {
+      const auto key = key_codec::encode(role_name, name);
+      members[key] =
+          is_there ? std::make_shared<const role_member>(role_member{key, name})
+                   : nullptr;
+    }
     const auto old = bound_.find(name);
     auto now = merged(old ? &old->roles : nullptr, roles);
     auto& one = bound[name];
@@ -113,6 +120,7 @@ void book::bind(const changes& what,
     touched[name];
   }
   bound_ = bound_.with(bound);
+  members_ = members_.with(members);
 }
 
 /// Touches all who have one of the roles.
@@ -132,13 +140,15 @@ void book::permit(const changes& what,
     }
   }
   roles_ = roles_.with(roles);
-  bound_.visit({}, [&](const user_roles& each) {
-    if (std::ranges::any_of(each.roles, [&](const std::string& one) {
-          return what.permissions.contains(one);
-        }))
-      touched[each.name];
-    return true;
-  });
+  for (const auto& each : what.permissions) {
+    const auto prefix = key_codec::encode(each.first);
+    members_.visit(prefix, [&](const role_member& member) {
+      if (!member.name.starts_with(prefix))
+        return false;
+      touched[member.user_name];
+      return true;
+    });
+  }
 }
 
 book book::with(const pb::Rows& rows) const {

@@ -52,7 +52,7 @@ struct secret {
 
 /// All accounts as of one moment. Immutable, any thread. The next book shares
 /// with this one what did not change, so that the change of a user among
-/// 100,000 costs microseconds; that of a permission looks at all users once.
+/// 100,000 costs microseconds; that of a permission looks at the role's users.
 class book {
 public:
   /// Nobody and nothing.
@@ -76,6 +76,10 @@ public:
 
 private:
   struct changes;
+  struct role_member {
+    std::string name; ///< the key of the role binding
+    std::string user_name;
+  };
   static changes read(const pb::Rows& rows);
   void bind(const changes& what,
             named_set<access::principal>::changes& touched);
@@ -85,6 +89,7 @@ private:
 
   named_set<user> users_;
   named_set<user_roles> bound_;
+  named_set<role_member> members_;
   named_set<role> roles_;
   named_set<secret> secrets_;
   access::directory_ptr directory_;
