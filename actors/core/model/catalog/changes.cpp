@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -151,18 +152,14 @@ void erase_other_checks(const apply_step& step, const pb::Registration& what) {
       return one.id() == check.id();
     });
   };
-  const auto is_about = [&](const pb::CheckRecord& check) {
-    return std::ranges::any_of(what.services(),
-                               [&](const pb::HostedServiceRecord& one) {
-                                 return one.id() == check.service_id();
-                               });
-  };
   const auto& host = what.host().name();
-  for (const auto& key :
-       keys_below(step.state, check_table::id, key_codec::encode(lower(host))))
-    if (const auto check = check_table::get(step.state, key);
-        check && is_about(*check) && !is_sent(*check))
-      erase_check(step, host, check->id());
+  std::set<std::string> others;
+  for (const auto& service : what.services())
+    for (const auto& check : checks_about(step.state, host, service.id()))
+      if (!is_sent(check))
+        others.insert(check.id());
+  for (const auto& id : others)
+    erase_check(step, host, id);
 }
 
 refusal put_all(const apply_step& step, const pb::Registration& what) {

@@ -1,5 +1,6 @@
 #include "actors/core/model/catalog/hosts.hpp"
 
+#include <set>
 #include <utility>
 
 #include "actors/core/model/catalog/sessions.hpp"
@@ -35,9 +36,15 @@ bool write_row(const apply_step& step, const std::string& key, Record record,
 
 /// Of all services on a host: whoever asks for one is shown the host as well.
 void touch_services_on(const apply_step& step, const std::string& host) {
-  for (const auto& key : keys_below(step.state, service_table::id, host))
-    if (const auto service = service_table::get(step.state, key))
-      touch(step, index_of_service(service->name()));
+  std::set<std::string> groups;
+  scan_prefix(step.state, service_table::id, host,
+              [&](std::string_view, std::string_view value) {
+                groups.insert(
+                    index_of_service(service_table::parse(value).name()));
+                return true;
+              });
+  for (const auto& group : groups)
+    touch(step, group);
 }
 
 /// An instance of the service has gone.
@@ -86,6 +93,22 @@ void remove_check(const apply_step& step, const std::string& key,
 }
 
 } // namespace
+
+std::vector<pb::CheckRecord> checks_about(const state_reader& state,
+                                          std::string_view host,
+                                          std::string_view service_id) {
+  std::vector<pb::CheckRecord> out;
+  scan_prefix(state, check_table::id, host_key(host),
+              [&](std::string_view, std::string_view value) {
+                // No stored index leads there. This spares most of the parsing.
+                if (value.contains(service_id))
+                  if (auto check = check_table::parse(value);
+                      check.service_id() == service_id)
+                    out.push_back(std::move(check));
+                return true;
+              });
+  return out;
+}
 
 refusal put_host(const apply_step& step, pb::HostRecord record) {
   const auto key = host_key(record.name());
@@ -194,10 +217,14 @@ void erase_host_if_unused(const apply_step& step, std::string_view name) {
       || has_rows(step.state, service_table::id, key)
       || has_rows(step.state, sessions_by_need::id, key))
     return;
-  for (const auto& each : keys_below(step.state, check_table::id, key))
-    if (each != on_host(name, host_is_alive))
-      return;
-  erase_host(step, name);
+  bool is_unused = true;
+  scan_prefix(step.state, check_table::id, key,
+              [&](std::string_view each, std::string_view) {
+                is_unused = each == on_host(name, host_is_alive);
+                return is_unused;
+              });
+  if (is_unused)
+    erase_host(step, name);
 }
 
 bool erase_host(const apply_step& step, std::string_view name) {
@@ -223,11 +250,8 @@ bool erase_service(const apply_step& step, std::string_view host,
   const auto service = service_table::get(step.state, key);
   if (!service)
     return false;
-  for (const auto& each :
-       keys_below(step.state, check_table::id, host_key(host)))
-    if (const auto check = check_table::get(step.state, each);
-        check && check->service_id() == id)
-      remove_check(step, each, *check);
+  for (const auto& check : checks_about(step.state, host, id))
+    remove_check(step, on_host(host, check.id()), check);
   service_table::erase(step.state, key, *service);
   touch_left(step, service->name());
   return true;

@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
@@ -13,6 +14,12 @@
 namespace muster::model::catalog {
 
 using refusal = std::optional<std::string>;
+
+/// The checks of one service, in the order of their IDs. Scans all checks of
+/// the host.
+std::vector<pb::CheckRecord> checks_about(const state_reader& state,
+                                          std::string_view host,
+                                          std::string_view service_id);
 
 /// Another name for a known id renames the host: what was on it goes.
 refusal put_host(const apply_step& step, pb::HostRecord record);
