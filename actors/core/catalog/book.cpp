@@ -35,8 +35,8 @@ void note(typename named_set<Thing>::changes& into, std::string name,
   auto& one = into[name];
   one = nullptr;
   if (row.has_record())
-    one = std::make_shared<const Thing>(
-        Thing{std::move(name), Table::parse(row.record())});
+    one = std::make_shared<const Thing>(std::move(name),
+                                        Table::parse(row.record()));
 }
 
 std::string host_of(std::string_view& key) {
@@ -54,80 +54,183 @@ std::pair<std::string, std::string> place_of(std::string_view key) {
   return {std::move(host), std::move(id)};
 }
 
-/// Where its host's name and its id put it.
-auto rank(const instance& one) {
-  return std::tie(one.on->name, one.what->id());
-}
-
 /// What is on a host from now on, by id; null: nothing.
 template <class Pointer>
 using on_host = std::map<std::string, Pointer, std::less<>>;
 
+struct host_changes {
+  /// Set: the host came, changed or went.
+  std::optional<std::shared_ptr<const pb::HostRecord>> record;
+  on_host<service_ptr> services;
+  on_host<check_ptr> checks;
+};
+
+using index_changes = named_set<index_entry>::changes;
+
+/// Replaces the index entries of a row. Null stands for no row.
+template <class Record>
+void reindex(index_changes& into, const std::string& row, const Record* was,
+             const Record* is) {
+  std::set<std::string> gone;
+  if (was)
+    for (auto& each : entries_for(row, *was))
+      gone.insert(std::move(each.name));
+  if (is)
+    for (const auto& each : entries_for(row, *is))
+      if (gone.erase(each.name) == 0)
+        into[each.name] = std::make_shared<const index_entry>(each);
+  for (const auto& name : gone)
+    into[name] = nullptr;
+}
+
+template <class Thing>
+void reindex_all(index_changes& into, const named_set<Thing>& before,
+                 const typename named_set<Thing>::changes& changed) {
+  for (const auto& [name, is] : changed) {
+    const auto was = before.find(name);
+    reindex(into, name, was ? &was->record : nullptr,
+            is ? &is->record : nullptr);
+  }
+}
+
 template <class Pointer>
-void lay(on_host<Pointer>& onto, const on_host<Pointer>& what) {
-  for (const auto& [id, one] : what)
-    if (one)
-      onto[id] = one;
-    else
-      onto.erase(id);
+void put_or_erase(shared_map<Pointer>& in, std::string_view id,
+                  const Pointer& one) {
+  if (one)
+    in.insert_or_assign(id, one);
+  else
+    in.erase(id);
 }
 
-bool has_renamed_service(const host& on) {
-  return on.record && std::ranges::any_of(on.checks, [&](const auto& each) {
-           const auto about = on.services.find(each.second->service_id());
-           return about != on.services.end()
-                  && about->second->name() != each.second->service_name();
-         });
+/// Sets or removes a check in the list of the service that `of` belongs to.
+void file_check(host& on, const pb::CheckRecord& of, const check_ptr& one) {
+  auto all = on.checks_by_service.get(of.service_id());
+  put_or_erase(all, of.id(), one);
+  if (all.empty())
+    on.checks_by_service.erase(of.service_id());
+  else
+    on.checks_by_service.insert_or_assign(of.service_id(), std::move(all));
 }
 
-/// The checks of a host by service ID, if this thread keeps asking about that
-/// host; null otherwise. Lists visit instances host by host, and a scan of all
-/// checks for each instance would take quadratic time. Valid until the next
-/// call.
-const std::vector<const pb::CheckRecord*>*
-checks_by_service(const std::shared_ptr<const host>& on) {
-  constexpr std::size_t few_checks = 32;
-  constexpr unsigned scans_max = 16;
-  if (on->checks.size() <= few_checks)
-    return nullptr;
-  thread_local std::weak_ptr<const host> last;
-  thread_local unsigned scans = 0;
-  thread_local std::vector<const pb::CheckRecord*> sorted;
-  if (last.owner_before(on) || on.owner_before(last)) {
-    last = on;
-    scans = 0;
-    sorted.clear();
-  }
-  if (sorted.empty() && ++scans > scans_max) {
-    for (const auto& [id, check] : on->checks)
-      sorted.push_back(check.get());
-    std::ranges::stable_sort(sorted, {}, &pb::CheckRecord::service_id);
-  }
-  return sorted.empty() ? nullptr : &sorted;
+/// Every other change of a stored check moves its index.
+bool is_renewal(const check_ptr& was, const check_ptr& is) {
+  return was && is && is->modify_index() != 0
+         && was->modify_index() == is->modify_index();
 }
+
+/// Returns the IDs of the services whose instances have changed.
+std::set<std::string> change_host(host& on, const host_changes& what,
+                                  index_changes& index) {
+  std::set<std::string> ids;
+  if (what.record) {
+    reindex(index, on.name, on.record.get(), what.record->get());
+    on.record = *what.record;
+  }
+  for (const auto& [id, is] : what.services) {
+    reindex(index, on.name, on.services.get(id).get(), is.get());
+    put_or_erase(on.services, id, is);
+    ids.insert(id);
+  }
+  for (const auto& [id, is] : what.checks) {
+    const auto was = on.checks.get(id);
+    put_or_erase(on.checks, id, is);
+    if (is_renewal(was, is))
+      continue;
+    reindex(index, on.name, was.get(), is.get());
+    if (was) {
+      file_check(on, *was, nullptr);
+      ids.insert(was->service_id());
+    }
+    if (is) {
+      file_check(on, *is, is);
+      ids.insert(is->service_id());
+    }
+  }
+  if (!on.summary || what.record || ids.contains({})) {
+    on.summary = std::make_shared<const host_summary>(
+        on.name, on.record, on.checks_by_service.get({}));
+    for (const auto& each : on.services)
+      ids.insert(each.first);
+  }
+  return ids;
+}
+
+void note_if_renamed(host& on, const std::string& id) {
+  const auto what = on.services.get(id);
+  const bool is_renamed =
+      what
+      && std::ranges::any_of(
+          on.checks_by_service.get(id), [&](const auto& each) {
+            return each.second->service_name() != what->name();
+          });
+  put_or_erase(on.renamed_services, id, is_renamed ? what : nullptr);
+}
+
+/// The services that are being changed, starting from those of a snapshot.
+class service_drafts {
+public:
+  explicit service_drafts(const named_set<service>& before) : before_(before) {}
+
+  /// Makes the instance with this ID follow its host from `was` to `is`.
+  void follow(const host* was, const host& is, const std::string& id) {
+    if (const auto old = was && was->record ? was->services.get(id) : nullptr) {
+      auto& of = draft_of(*old);
+      of.instances.erase(of.lower_bound(is.name, id).index());
+    }
+    if (const auto what = is.record ? is.services.get(id) : nullptr) {
+      auto& of = draft_of(*what);
+      of.instances.insert(of.lower_bound(is.name, id).index(),
+                          is.instance_of(what));
+    }
+  }
+
+  named_set<service> finish() const {
+    named_set<service>::changes all;
+    for (const auto& [name, one] : drafts_)
+      all[name] = one->instances.empty() ? nullptr : one;
+    return before_.with(all);
+  }
+
+private:
+  service& draft_of(const pb::HostedServiceRecord& what) {
+    const auto name = tables::lower(what.name());
+    auto& draft = drafts_[name];
+    if (!draft) {
+      draft = std::make_shared<service>();
+      draft->name = name;
+      if (const auto old = before_.find(name))
+        draft->instances = old->instances;
+    }
+    return *draft;
+  }
+
+  const named_set<service>& before_;
+  std::map<std::string, std::shared_ptr<service>> drafts_;
+};
 
 /// The checks of the instance's host, then its own, each in the order of IDs.
 template <class Visit>
 void visit_checks(const instance& one, const Visit& visit) {
-  const auto* sorted = checks_by_service(one.on);
-  const auto service_of = [](const pb::CheckRecord* check) {
-    return std::string_view(check->service_id());
-  };
-  for (const auto about :
-       {std::string_view{}, std::string_view(one.what->id())}) {
-    if (sorted != nullptr) {
-      for (const auto* check :
-           std::ranges::equal_range(*sorted, about, {}, service_of))
-        visit(*check);
-      continue;
-    }
-    for (const auto& [id, check] : one.on->checks)
-      if (check->service_id() == about)
-        visit(*check);
-  }
+  for (const auto* all : {&one.on->host_checks, &one.own_checks})
+    for (const auto& each : *all)
+      visit(*each.second);
 }
 
 } // namespace
+
+bool is_listed_before(const instance& a, const instance& b) {
+  return std::tie(a.on->name, a.what->id())
+         < std::tie(b.on->name, b.what->id());
+}
+
+shared_list<instance>::iterator
+service::lower_bound(std::string_view host_name, std::string_view id) const {
+  return instances.partition_point([&](const instance& one) {
+    return std::pair<std::string_view, std::string_view>(one.on->name,
+                                                         one.what->id())
+           < std::pair(host_name, id);
+  });
+}
 
 std::vector<const pb::CheckRecord*> checks_of(const instance& one) {
   std::vector<const pb::CheckRecord*> out;
@@ -145,18 +248,12 @@ pb::CheckRecord::Status status_of(const instance& one) {
 }
 
 struct book::changes {
-  struct on_one_host {
-    /// Set: the host came, changed or went.
-    std::optional<std::shared_ptr<const pb::HostRecord>> host;
-    on_host<service_ptr> services;
-    on_host<check_ptr> checks;
-  };
   named_set<key>::changes keys;
   named_set<tombstone>::changes tombstones;
   named_set<session>::changes sessions;
   named_set<document>::changes documents;
   named_set<newest_change>::changes newest;
-  std::map<std::string, on_one_host> hosts;
+  std::map<std::string, host_changes> hosts;
 
   void read(const pb::Rows::Row& row);
 };
@@ -178,7 +275,7 @@ void book::changes::read(const pb::Rows::Row& row) {
     break;
   case static_cast<std::uint32_t>(tables::host_table::id): {
     std::string_view rest = key_bytes;
-    hosts[host_of(rest)].host = record_of<tables::host_table>(row);
+    hosts[host_of(rest)].record = record_of<tables::host_table>(row);
     break;
   }
   case static_cast<std::uint32_t>(tables::service_table::id): {
@@ -204,72 +301,44 @@ void book::changes::read(const pb::Rows::Row& row) {
   }
 }
 
-/// Each service that has an instance on a host that changed is put together
-/// anew.
+/// Only a change of a host's record or of its own checks affects all instances
+/// on it.
 void book::place(const changes& what) {
   named_set<host>::changes changed;
-  std::set<std::string> touched;
-  const auto touch = [&](const host& of) {
-    for (const auto& [id, one] : of.services)
-      touched.insert(tables::lower(one->name()));
-  };
+  named_set<host>::changes renamed;
+  index_changes index;
+  service_drafts drafts(services_);
   for (const auto& [name, on] : what.hosts) {
     const auto old = hosts_.find(name);
-    auto now = old ? *old : host{name, nullptr, {}, {}};
-    if (old)
-      touch(*old);
-    if (on.host)
-      now.record = *on.host;
-    lay(now.services, on.services);
-    lay(now.checks, on.checks);
-    touch(now);
+    auto now = old ? std::make_shared<host>(*old) : std::make_shared<host>();
+    now->name = name;
+    for (const auto& id : change_host(*now, on, index)) {
+      note_if_renamed(*now, id);
+      drafts.follow(old.get(), *now, id);
+    }
     const bool is_empty =
-        !now.record && now.services.empty() && now.checks.empty();
-    changed[name] =
-        is_empty ? nullptr : std::make_shared<const host>(std::move(now));
+        !now->record && now->services.empty() && now->checks.empty();
+    changed[name] = is_empty ? nullptr : now;
+    renamed[name] =
+        now->record && !now->renamed_services.empty() ? now : nullptr;
   }
   hosts_ = hosts_.with(changed);
-
-  named_set<host>::changes renamed;
-  for (const auto& [name, on] : changed)
-    if (on && has_renamed_service(*on))
-      renamed[name] = on;
-    else if (renamed_.find(name))
-      renamed[name] = nullptr;
-  if (!renamed.empty())
-    renamed_ = renamed_.with(renamed);
-
-  std::map<std::string, std::vector<instance>> fresh;
-  for (const auto& [name, on] : changed)
-    if (on && on->record)
-      for (const auto& [id, one] : on->services)
-        fresh[tables::lower(one->name())].push_back({on, one});
-  named_set<service>::changes services;
-  for (const auto& name : touched) {
-    auto& come = fresh[name];
-    std::ranges::sort(come, {}, rank);
-    auto now = std::make_shared<service>();
-    now->name = name;
-    auto& all = now->instances;
-    if (const auto old = services_.find(name))
-      std::ranges::copy_if(
-          old->instances, std::back_inserter(all),
-          [&](const instance& one) { return !changed.contains(one.on->name); });
-    const auto first = all.insert(all.end(), come.begin(), come.end());
-    std::ranges::inplace_merge(all, first, {}, rank);
-    services[name] = all.empty() ? nullptr : std::move(now);
-  }
-  services_ = services_.with(services);
+  renamed_ = renamed_.with(renamed);
+  host_index_ = host_index_.with(index);
+  services_ = drafts.finish();
 }
 
 book book::with(const pb::Rows& rows) const {
   changes what;
   for (const auto& row : rows.rows())
     what.read(row);
-  book out;
-  out.hosts_ = hosts_;
-  out.renamed_ = renamed_;
-  out.services_ = services_;
+  index_changes index;
+  reindex_all(index, documents_, what.documents);
+  reindex_all(index, sessions_, what.sessions);
+  auto out = *this;
+  if (!derived_ && !what.documents.empty())
+    out.derived_ = std::make_shared<derived_cache>();
+  out.row_index_ = row_index_.with(index);
   out.documents_ = documents_.with(what.documents);
   out.keys_ = keys_.with(what.keys);
   out.tombstones_ = tombstones_.with(what.tombstones);
@@ -286,6 +355,7 @@ book book::hosts_alone() const {
   out.renamed_ = renamed_;
   out.services_ = services_;
   out.newest_ = newest_;
+  out.host_index_ = host_index_;
   return out;
 }
 
@@ -313,6 +383,11 @@ std::vector<const document*> book::documents_of(std::string_view kind) const {
     return true;
   });
   return out;
+}
+
+void book::keep_derived(const std::shared_ptr<const document>& of,
+                        std::shared_ptr<const void> value) const {
+  derived_->keep({of, &of->derived}, std::move(value));
 }
 
 std::uint64_t book::index_below(std::string_view prefix) const {

@@ -1,6 +1,8 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -9,6 +11,9 @@
 
 #include "actors/core/base/named_set.hpp"
 #include "actors/core/base/render_cache.hpp"
+#include "actors/core/base/shared_map.hpp"
+#include "actors/core/catalog/derived_cache.hpp"
+#include "actors/core/catalog/indexes.hpp"
 #include "actors/core/model/catalog/groups.hpp"
 #include "muster/catalog.pb.h"
 
@@ -40,6 +45,8 @@ struct session {
 struct document {
   std::string name; ///< its kind, a slash, its own name
   pb::DocumentRecord record;
+  /// Written by `book::keep_derived` only.
+  mutable derived_slot derived = {};
   std::string_view own_name() const noexcept {
     return std::string_view(name).substr(name.find('/') + 1);
   }
@@ -48,21 +55,48 @@ struct document {
 using service_ptr = std::shared_ptr<const pb::HostedServiceRecord>;
 using check_ptr = std::shared_ptr<const pb::CheckRecord>;
 
+/// Checks by ID. In `host::checks` the records are exact. Elsewhere they may
+/// have an earlier count of renewals, so that a heartbeat changes no instance.
+using check_map = shared_map<check_ptr>;
+
+/// What all instances on a host have in common.
+struct host_summary {
+  std::string name; ///< in lower case
+  std::shared_ptr<const pb::HostRecord> record;
+  check_map host_checks; ///< those that belong to no service
+};
+
+/// Refers to nothing else on its host, so that it outlives changes of that.
+struct instance {
+  std::shared_ptr<const host_summary> on;
+  service_ptr what;
+  check_map own_checks;
+
+  bool operator==(const instance&) const = default;
+};
+/// By host name and ID.
+bool is_listed_before(const instance& a, const instance& b);
+
 /// A host with all that is on it.
 struct host {
   std::string name; ///< in lower case
   std::shared_ptr<const pb::HostRecord> record;
-  std::map<std::string, service_ptr, std::less<>> services; ///< by id
-  std::map<std::string, check_ptr, std::less<>> checks;     ///< by id
-};
+  shared_map<service_ptr> services; ///< by id
+  check_map checks;
+  /// By service ID, which is empty for the checks of the host itself.
+  shared_map<check_map> checks_by_service;
+  /// By ID, the services with a check that has their former name.
+  shared_map<service_ptr> renamed_services;
+  std::shared_ptr<const host_summary> summary;
 
-struct instance {
-  std::shared_ptr<const host> on;
-  service_ptr what;
+  /// For one of `services`.
+  instance instance_of(const service_ptr& what) const {
+    return {summary, what, checks_by_service.get(what->id())};
+  }
 };
 
 /// The checks that count for an instance: those of its host, then its own. They
-/// live as long as the host.
+/// live as long as the instance.
 std::vector<const pb::CheckRecord*> checks_of(const instance& one);
 /// The worst of them.
 pb::CheckRecord::Status status_of(const instance& one);
@@ -71,8 +105,12 @@ pb::CheckRecord::Status status_of(const instance& one);
 /// ids.
 struct service {
   std::string name; ///< in lower case
-  std::vector<instance> instances;
+  shared_list<instance> instances;
   render_cache rendered = {};
+
+  /// The first instance at or after this place. `host_name` is in lower case.
+  shared_list<instance>::iterator lower_bound(std::string_view host_name,
+                                              std::string_view id) const;
 };
 
 /// The newest change of a group of rows.
@@ -111,6 +149,48 @@ public:
   std::shared_ptr<const host> find_host(std::string_view name) const;
   std::shared_ptr<const service> find_service(std::string_view name) const;
 
+  /// Lookups by index. They visit in the order of names and IDs until `visit`
+  /// returns false. What they visit lives as long as the snapshot.
+  template <class T>
+  using visitor = std::function<bool(const T&)>;
+  void hosts_by_id(std::string_view prefix, const visitor<host>& visit) const;
+  void hosts_at(std::string_view address, const visitor<host>& visit) const;
+  /// The hosts whose agent has a service or a check with this ID.
+  void hosts_with_agent_service(std::string_view id,
+                                const visitor<host>& visit) const;
+  void hosts_with_agent_check(std::string_view id,
+                              const visitor<host>& visit) const;
+  /// Stored instances, by the address that they were registered with.
+  void instances_at(std::string_view address,
+                    const visitor<instance>& visit) const;
+  void instances_at(std::string_view address, std::string_view name,
+                    std::string_view id, const visitor<instance>& visit) const;
+  /// The proxies of a service, and its instances that need none.
+  void instances_in_mesh(std::string_view name,
+                         const visitor<instance>& visit) const;
+  /// The IDs of the sidecars that were registered with a service.
+  std::vector<std::string> sidecars_of(std::string_view host_name,
+                                       std::string_view id) const;
+  void sessions_on(std::string_view host_name,
+                   const visitor<session>& visit) const;
+  bool has_session_with(std::string_view host_name,
+                        std::string_view check_id) const;
+
+  /// Documents by a `document_field`, whose values are compared without letter
+  /// case: those with one value, all in the order of their values, and the one
+  /// with the longest value that `text` begins with (or null).
+  std::vector<const document*> documents_with(std::string_view kind,
+                                              std::string_view field,
+                                              std::string_view value) const;
+  void documents_by(std::string_view kind, std::string_view field,
+                    const visitor<document>& visit) const;
+  const document* longest_prefix(std::string_view kind, std::string_view field,
+                                 std::string_view text) const;
+
+  /// Sets `document::derived` of one of this snapshot's documents.
+  void keep_derived(const std::shared_ptr<const document>& of,
+                    std::shared_ptr<const void> value) const;
+
   /// Up to where a reader of all keys below a text has seen changes. Rises with
   /// each change there, and never falls.
   std::uint64_t index_below(std::string_view prefix) const;
@@ -124,6 +204,9 @@ public:
 private:
   struct changes;
   void place(const changes& what);
+  void visit_hosts(const std::string& prefix, const visitor<host>& visit) const;
+  void visit_instances(const std::string& prefix,
+                       const visitor<instance>& visit) const;
 
   named_set<key> keys_;
   named_set<tombstone> tombstones_;
@@ -133,6 +216,9 @@ private:
   named_set<service> services_;
   named_set<document> documents_;
   named_set<newest_change> newest_;
+  named_set<index_entry> host_index_;      ///< to hosts and what is on them
+  named_set<index_entry> row_index_;       ///< to sessions and documents
+  std::shared_ptr<derived_cache> derived_; ///< null before the first document
 };
 using book_ptr = std::shared_ptr<const book>;
 

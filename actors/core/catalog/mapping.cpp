@@ -5,6 +5,7 @@
 
 #include "actors/core/base/md5.hpp"
 #include "actors/core/catalog/names.hpp"
+#include "actors/core/model/table.hpp"
 
 namespace muster::catalog {
 
@@ -98,18 +99,32 @@ bool is_for_catalog(const naming::hosted_instance& one) {
          && !has_mark_of_copy(shown.metadata);
 }
 
-std::vector<naming::catalog_instance> instances_for(const book& from,
-                                                    const service_key& service,
-                                                    wall_time wall,
-                                                    steady_time now) {
-  std::vector<naming::catalog_instance> out;
-  const auto name = name_in_catalog(service.view());
-  if (meant_service(name) != service.view())
+void visit_changed(
+    const service* before, const service* after,
+    const std::function<void(const instance*, const instance*)>& visit) {
+  const shared_list<instance> none;
+  (after ? after->instances : none)
+      .compare_with(before ? before->instances : none, is_listed_before,
+                    [&](const instance* was, const instance* is) {
+                      if (!was || !is || *was != *is)
+                        visit(was, is);
+                    });
+}
+
+naming::catalog_changes changes_for(const service_key& of,
+                                    const service* before, const service* after,
+                                    wall_time wall, steady_time now) {
+  naming::catalog_changes out;
+  const auto name = name_in_catalog(of.view());
+  if (meant_service(name) != of.view())
     return out;
-  if (const auto found = from.find_service(name))
-    for (const auto& each : found->instances)
-      if (each.what->name() == name && is_for_services(*each.what))
-        out.push_back(instance_for(each, wall, now));
+  visit_changed(before, after, [&](const instance* was, const instance* is) {
+    const auto& one = is ? *is : *was;
+    auto& change = out.emplace_back();
+    change.first = key_codec::encode(one.on->name, one.what->id());
+    if (is && is->what->name() == name && is_for_services(*is->what))
+      change.second = instance_for(*is, wall, now);
+  });
   return out;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,11 +19,17 @@ bool is_for_services(const pb::HostedServiceRecord& one);
 /// Whether the catalog shows it.
 bool is_for_catalog(const naming::hosted_instance& one);
 
-/// What a service shows of the catalog. `wall` and `now` are the same moment.
-std::vector<naming::catalog_instance> instances_for(const book& from,
-                                                    const service_key& service,
-                                                    wall_time wall,
-                                                    steady_time now);
+/// Calls `visit(was, is)` for each instance that differs between two snapshots
+/// of a service. Null stands for no service, and for no instance.
+void visit_changed(
+    const service* before, const service* after,
+    const std::function<void(const instance*, const instance*)>& visit);
+
+/// What changes in the service `of`, if the catalog's service of that name goes
+/// from `before` to `after`. `wall` and `now` are the same moment.
+naming::catalog_changes changes_for(const service_key& of,
+                                    const service* before, const service* after,
+                                    wall_time wall, steady_time now);
 
 /// Of an instance of the service that the catalog calls `name`.
 std::string id_in_catalog(std::string_view name, const naming::instance& one);

@@ -7,6 +7,7 @@
 #include "actors/core/catalog/names.hpp"
 #include "actors/core/catalog/stamps.hpp"
 #include "actors/core/model/catalog/tables.hpp"
+#include "actors/core/naming/publication.hpp"
 
 namespace muster::catalog {
 
@@ -71,9 +72,8 @@ bool is_overridden(const naming::hosted_instance& one) {
 /// Of what a host itself means for the instances on it.
 std::uint64_t sum_of(const host& one) {
   auto sum = one.record->modify_index();
-  for (const auto& [id, check] : one.checks)
-    if (check->service_id().empty())
-      sum += check->modify_index();
+  for (const auto& [id, check] : one.summary->host_checks)
+    sum += check->modify_index();
   return sum;
 }
 
@@ -84,13 +84,50 @@ std::optional<std::string> service_of(std::string_view group) {
   return std::string(group.substr(front.size()));
 }
 
+/// Calls `visit` for the hosts that only one of two views has. Null is empty.
+template <class Visit>
+void visit_changed_hosts(const naming::service_view* before,
+                         const naming::service_view* after,
+                         const Visit& visit) {
+  const naming::host_list none;
+  (after ? after->hosts : none)
+      .compare_with(
+          before ? before->hosts : none, naming::stands_before,
+          [&](const naming::hosted_ptr* was, const naming::hosted_ptr* is) {
+            if (was && is && *was == *is)
+              return;
+            for (const auto* each : {was, is})
+              if (each)
+                visit(**each);
+          });
+}
+
 } // namespace
+
+bool merger::adds_something(const service_key& key,
+                            const naming::service_view_ptr& view) {
+  constexpr std::size_t scanned_max = 64;
+  const auto adds = [](const naming::hosted_instance& one) {
+    return one.is_own() || is_overridden(one);
+  };
+  const auto before = idle_views_.extract(key);
+  if (!view)
+    return false;
+  bool found = false;
+  if (before)
+    visit_changed_hosts(before.mapped().get(), view.get(),
+                        [&](const auto& one) { found = found || adds(one); });
+  else
+    found = std::ranges::any_of(view->hosts,
+                                [&](const auto& one) { return adds(*one); });
+  if (!found && view->hosts.size() > scanned_max)
+    idle_views_.emplace(key, view);
+  return found;
+}
 
 void merger::see(const service_key& key, naming::service_view_ptr view) {
   const auto name = tables::lower(name_in_catalog(key.view()));
-  if (view && std::ranges::any_of(view->hosts, [](const auto& each) {
-        return each->is_own() || is_overridden(*each);
-      }))
+  if (adds_something(key, view))
     names_[name].views[key] = std::move(view);
   else if (const auto known = names_.find(name); known != names_.end())
     known->second.views.erase(key);
@@ -157,8 +194,16 @@ void merger::pass_on(const pb::Rows::Row& row) {
   if (!was || !hosts_.contains(name) || (is && sum_of(*is) == sum_of(*was)))
     return;
   due_hosts_.insert(name);
-  for (const auto& [id, one] : was->services)
-    due_names_.insert(tables::lower(one->name()));
+  note_services_on(*was);
+}
+
+void merger::note_services_on(const host& on) {
+  for (const auto& [id, one] : on.services)
+    if (const auto known = names_.find(tables::lower(one->name()));
+        known != names_.end()) {
+      known->second.has_host_changed = true;
+      due_names_.insert(known->first);
+    }
 }
 
 /// Instances at its address move to a host that somebody registers.
@@ -176,28 +221,58 @@ void merger::note_host(const std::string& name) {
     others.push_back(each->second);
   for (const auto& other : others)
     if (const auto there = merged_->find_host(other))
-      for (const auto& [id, one] : there->services)
-        due_names_.insert(tables::lower(one->name()));
+      note_services_on(*there);
 }
 
-merger::added_map merger::wanted(const std::string& name,
-                                 const same_name& of) const {
-  std::map<std::pair<std::string_view, std::uint32_t>, const instance*> taken;
-  const auto stored = stored_->find_service(name);
-  if (stored)
-    for (const auto& each : stored->instances)
-      taken.try_emplace({ip_of(each), each.what->port()}, &each);
+std::set<merger::endpoint> merger::changed_endpoints(const std::string& name,
+                                                     same_name& of) const {
+  std::set<endpoint> out;
+  const auto entry_of = [&out](const instance& one) {
+    const endpoint where(ip_of(one), one.what->port());
+    out.insert(where);
+    return std::pair(where, place(one.on->name, one.what->id()));
+  };
+  const auto before = std::exchange(of.stored, stored_->find_service(name));
+  visit_changed(before.get(), of.stored.get(),
+                [&](const instance* was, const instance* is) {
+                  if (was)
+                    of.stored_places.erase(entry_of(*was));
+                  if (is)
+                    of.stored_places.insert(entry_of(*is));
+                });
+  const auto note = [&out](const naming::hosted_instance& one) {
+    out.emplace(one.shown->ip, one.shown->port);
+  };
+  auto views = std::exchange(of.shown_views, of.views);
+  for (const auto& [key, view] : of.views) {
+    const auto was = views.extract(key);
+    visit_changed_hosts(was ? was.mapped().get() : nullptr, view.get(), note);
+  }
+  for (const auto& [key, gone] : views)
+    visit_changed_hosts(gone.get(), nullptr, note);
+  if (std::exchange(of.has_host_changed, false))
+    for (const auto& each : of.wanted)
+      out.insert(each.first);
+  return out;
+}
+
+merger::added_map merger::wanted(const same_name& of,
+                                 const endpoint& where) const {
+  const pb::HostedServiceRecord* taken = nullptr;
+  if (const auto first = of.stored_places.lower_bound({where, {}});
+      first != of.stored_places.end() && first->first == where)
+    taken = of.stored->lower_bound(first->second.first, first->second.second)
+                ->what.get();
   added_map out;
   for (const auto& [key, view] : of.views) {
     const auto spelled = name_in_catalog(key.view());
-    for (const auto& each : view->hosts) {
+    for (const auto& each :
+         naming::hosts_at(view->hosts, where.first, where.second)) {
       const auto& one = *each->shown;
-      if (const auto same = taken.find({one.ip, one.port});
-          same != taken.end()) {
-        const auto& what = *same->second->what;
+      if (taken != nullptr) {
         if (is_overridden(*each))
-          out[{what.host(), what.id()}] = {each->shown, spelled,
-                                           each->registered};
+          out[{taken->host(), taken->id()}] = {each->shown, spelled,
+                                               each->registered};
       } else if (is_for_catalog(*each)) {
         const place at{host_for_address(one.ip, *stored_, registered_),
                        id_in_catalog(spelled, one)};
@@ -210,35 +285,65 @@ merger::added_map merger::wanted(const std::string& name,
   return out;
 }
 
+/// Returns the places whose content may have changed.
+std::set<merger::place> merger::update_claims(const std::string& name,
+                                              same_name& of) const {
+  std::set<place> out;
+  for (const auto& where : changed_endpoints(name, of)) {
+    if (const auto was = of.wanted.extract(where))
+      for (const auto& each : was.mapped()) {
+        of.claims.erase({each.first, where});
+        out.insert(each.first);
+      }
+    auto is = wanted(of, where);
+    for (const auto& each : is) {
+      of.claims.emplace(each.first, where);
+      out.insert(each.first);
+    }
+    if (!is.empty())
+      of.wanted.emplace(where, std::move(is));
+  }
+  return out;
+}
+
 void merger::show(const std::string& name) {
   const auto known = names_.find(name);
   if (known == names_.end())
     return;
-  auto& shown = known->second.shown;
-  auto now = wanted(name, known->second);
-  std::erase_if(shown, [&](const auto& each) {
-    const auto& [at, was] = each;
-    const auto is = now.find(at);
-    const bool stays =
-        is != now.end() && !was.overrides && !is->second.overrides
-        && (was.from == is->second.from || *was.from == *is->second.from);
-    if (!stays)
-      remove(at, was);
-    return !stays;
-  });
-  std::uint64_t sum = 0;
+  auto& of = known->second;
+  added_map now;
+  for (const auto& at : update_claims(name, of)) {
+    added is;
+    for (auto claim = of.claims.lower_bound({at, {}});
+         claim != of.claims.end() && claim->first == at; ++claim)
+      if (!is.from || !is.from->healthy)
+        is = of.wanted.at(claim->second).at(at);
+    if (const auto old = of.shown.find(at); old != of.shown.end()) {
+      const auto& was = old->second;
+      of.sum -= was.counted;
+      const bool stays = is.from && !was.overrides && !is.overrides
+                         && (was.from == is.from || *was.from == *is.from);
+      if (!stays) {
+        remove(at, was);
+        of.shown.erase(old);
+      }
+    }
+    if (is.from)
+      now.emplace(at, std::move(is));
+  }
   for (auto& [at, one] : now) {
-    const auto [kept, is_new] = shown.try_emplace(at, std::move(one));
+    const auto [found, is_new] = of.shown.try_emplace(at, std::move(one));
+    auto& kept = found->second;
     if (is_new)
-      add(at, kept->second);
+      add(at, kept);
     const auto on = stored_->find_host(at.first);
-    sum += kept->second.service_sum + kept->second.check_sum
-           + (on ? sum_of(*on) : 0);
+    kept.counted = kept.service_sum + kept.check_sum + (on ? sum_of(*on) : 0);
+    of.sum += kept.counted;
   }
   const auto group = tables::index_of_service(name);
   const auto before = groups_.find(group);
-  count(group, sum - (before == groups_.end() ? 0 : before->second.sum));
-  if (known->second.views.empty())
+  count(group, of.sum - (before == groups_.end() ? 0 : before->second.sum));
+  if (of.views.empty())
     names_.erase(known);
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
@@ -44,12 +45,25 @@ private:
     naming::instance_ptr overrides = {};
     std::uint64_t service_sum = 0;
     std::uint64_t check_sum = 0;
+    std::uint64_t counted = 0; ///< its part of `same_name::sum`
   };
   using added_map = std::map<place, added>;
+  /// Address and port. What is shown for one does not depend on the others.
+  using endpoint = std::pair<std::string, std::uint32_t>;
+  using view_map = std::map<service_key, naming::service_view_ptr>;
   /// All that have one name in the catalog, which knows no letter case.
   struct same_name {
-    std::map<service_key, naming::service_view_ptr> views;
+    view_map views;
+    /// The views and the stored service that `shown` was made from.
+    view_map shown_views;
+    std::shared_ptr<const service> stored;
+    std::set<std::pair<endpoint, place>> stored_places;
+    std::map<endpoint, added_map> wanted;
+    /// The reverse of `wanted`. Two addresses can lead to one host.
+    std::set<std::pair<place, endpoint>> claims;
     added_map shown;
+    std::uint64_t sum = 0;
+    bool has_host_changed = false; ///< all endpoints must be merged again
   };
   struct used_host {
     std::string address;
@@ -65,7 +79,13 @@ private:
   void begin();
   void pass_on(const pb::Rows::Row& row);
   void note_host(const std::string& name);
-  added_map wanted(const std::string& name, const same_name& of) const;
+  void note_services_on(const host& on);
+  bool adds_something(const service_key& key,
+                      const naming::service_view_ptr& view);
+  std::set<endpoint> changed_endpoints(const std::string& name,
+                                       same_name& of) const;
+  added_map wanted(const same_name& of, const endpoint& where) const;
+  std::set<place> update_claims(const std::string& name, same_name& of) const;
   void show(const std::string& name);
   void add(const place& at, added& one);
   void lay_over(const place& at, added& one);
@@ -78,6 +98,8 @@ private:
   std::vector<std::string> tags_;
   book_ptr merged_;
   std::map<std::string, same_name> names_;
+  /// The last view of large services that add nothing to the catalog.
+  view_map idle_views_;
   std::map<std::string, used_host> hosts_;
   /// Address and name of the hosts that somebody registered.
   std::set<place> registered_;

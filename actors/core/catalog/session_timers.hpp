@@ -1,8 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
@@ -28,9 +30,10 @@ private:
   struct timer {
     std::uint64_t renewals = 0;
     steady_time until;
-    bool is_there = true;
   };
   std::unordered_map<std::string, timer> known_;
+  std::set<std::pair<steady_time, std::string>> by_time_;
+  named_set<session> seen_; ///< at the last call
 };
 
 } // namespace muster::catalog

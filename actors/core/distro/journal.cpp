@@ -33,28 +33,29 @@ bool is_same(const hosted_instance& a, const hosted_instance& b) {
          && health_of(a) == health_of(b) && origin_of(a) == origin_of(b);
 }
 
-/// Clients with an instance that came, went or changed.
-std::unordered_set<std::string_view>
-changed_clients(const std::vector<hosted_ptr>& before,
-                const std::vector<hosted_ptr>& now) {
-  std::unordered_set<std::string_view> out;
-  auto old = before.begin();
-  auto fresh = now.begin();
-  while (old != before.end() || fresh != now.end()) {
-    const bool both = old != before.end() && fresh != now.end();
-    if (old != before.end() && !(*old)->is_own()) {
-      ++old;
-    } else if (fresh != now.end() && !(*fresh)->is_own()) {
-      ++fresh;
-    } else if (both && (*old == *fresh || is_same(**old, **fresh))) {
-      ++old;
-      ++fresh;
-    } else if (fresh == now.end() || (both && stands_before(*old, *fresh))) {
-      out.insert((*old++)->client_id);
-    } else {
-      out.insert((*fresh++)->client_id);
-    }
-  }
+struct host_differences {
+  /// Clients with an instance that came, went or changed.
+  std::unordered_set<std::string_view> clients;
+  /// The hosts that the earlier view does not share.
+  std::vector<hosted_ptr> fresh;
+};
+
+host_differences compare_hosts(const naming::host_list& before,
+                               const naming::host_list& now) {
+  host_differences out;
+  now.compare_with(before, naming::stands_before,
+                   [&](const hosted_ptr* was, const hosted_ptr* is) {
+                     if (was && is && *was == *is)
+                       return;
+                     const bool was_own = was && (*was)->is_own();
+                     const bool is_own = is && (*is)->is_own();
+                     if (is_own)
+                       out.fresh.push_back(*is);
+                     if (was_own && is_own && is_same(**was, **is))
+                       return;
+                     if (was_own || is_own)
+                       out.clients.insert((*(is_own ? is : was))->client_id);
+                   });
   return out;
 }
 
@@ -78,8 +79,8 @@ void put(last_words& all, publication_ptr p) {
   all.insert(std::move(replaced));
 }
 
-const std::vector<hosted_ptr>& ephemeral_hosts(const service_view* view) {
-  static const std::vector<hosted_ptr> none;
+const naming::host_list& ephemeral_hosts(const service_view* view) {
+  static const naming::host_list none;
   return view && view->definition.ephemeral ? view->hosts : none;
 }
 
@@ -90,7 +91,7 @@ const std::vector<hosted_ptr>& ephemeral_hosts(const service_view* view) {
 std::vector<publication_ptr> difference(const service_view* before,
                                         const service_view* now) {
   const auto& hosts = ephemeral_hosts(now);
-  const auto changed = changed_clients(ephemeral_hosts(before), hosts);
+  const auto [changed, fresh] = compare_hosts(ephemeral_hosts(before), hosts);
   if (changed.empty())
     return {};
   const auto key =
@@ -103,7 +104,11 @@ std::vector<publication_ptr> difference(const service_view* before,
     p->from = no_origin;
     all.emplace(client, std::move(p));
   }
-  for (const auto& host : hosts)
+  // A heartbeat client has one instance. Others may have unchanged ones too.
+  const auto candidates = std::ranges::all_of(changed, naming::lives_by_beats)
+                              ? fresh
+                              : std::vector(hosts.begin(), hosts.end());
+  for (const auto& host : candidates)
     if (const auto found = all.find(host->client_id); found != all.end()) {
       auto& p = *found->second;
       p.from = origin_of(*host);
@@ -145,15 +150,16 @@ views_of(const std::vector<publication_ptr>& all) {
         shown->healthy = healthy;
         host->shown = std::move(shown);
       }
-      view->hosts.push_back(std::move(host));
+      const hosted_ptr made = std::move(host);
+      const auto behind = view->hosts.partition_point(
+          [&](const auto& one) { return !naming::stands_before(made, one); });
+      view->hosts.insert(behind.index(), made);
     }
   }
   std::vector<service_view_ptr> out;
   out.reserve(by_service.size());
-  for (auto& [_, view] : by_service) {
-    std::ranges::stable_sort(view->hosts, naming::stands_before);
+  for (auto& [_, view] : by_service)
     out.push_back(std::move(view));
-  }
   return out;
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <variant>
 #include <vector>
@@ -47,11 +48,14 @@ struct config_changed {
   bool removed = false;
 };
 
-/// Definition, persistent instances or overrides of a service changed; the
-/// owner reads them anew (they are few and change rarely).
+struct service_delta; // naming/delta.hpp
+
+/// Definition, persistent instances or overrides of a service changed.
 struct service_changed {
   service_key key;
   bool removed = false;
+  /// All that changed. If it is null, the owner reads the whole service again.
+  std::shared_ptr<const service_delta> delta = {};
 };
 
 /// A row came, changed or went: for those who keep such rows in memory.

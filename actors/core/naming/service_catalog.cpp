@@ -1,58 +1,120 @@
 // The part of service_core that shows instances of the catalog of hosts.
-#include <algorithm>
-#include <set>
+#include <memory>
+#include <utility>
 
 #include "actors/core/naming/service_core.hpp"
 
 namespace muster::naming {
 
-void service_core::show_catalog(std::vector<catalog_instance> all,
-                                steady_time now) {
-  for (auto& each : all)
-    each.registered = filled_in(each.registered);
-  const bool is_same =
-      std::ranges::equal(all, catalog_, [&](const auto& a, const auto& b) {
-        const auto has_lapsed = [&](const catalog_instance& one) {
-          return one.lapses_at && *one.lapses_at <= lapsed_until_;
-        };
-        return a.id == b.id && *a.registered == *b.registered
-               && has_lapsed(a) == has_lapsed(b);
-      });
-  catalog_ = std::move(all);
-  if (lapse_catalog(now) || !is_same)
+bool service_core::has_lapsed(const catalog_instance& one) const noexcept {
+  return one.lapses_at && *one.lapses_at <= lapsed_until_;
+}
+
+void service_core::change_catalog(catalog_changes changes, steady_time now) {
+  bool changed = lapse_catalog(now);
+  for (auto& [key, is] : changes) {
+    std::optional<catalog_instance> was;
+    if (auto known = catalog_.extract(key)) {
+      was = std::move(known.mapped());
+      const auto& one = *was->registered;
+      endpoints_.at({one.ip, one.port}).candidates.erase({!one.healthy, key});
+      if (was->lapses_at)
+        lapses_.erase({*was->lapses_at, key});
+    }
+    if (is) {
+      is->registered = filled_in(is->registered);
+      const auto& one = *is->registered;
+      endpoints_[{one.ip, one.port}].candidates.emplace(!one.healthy, key);
+      if (is->lapses_at && !has_lapsed(*is))
+        lapses_.emplace(*is->lapses_at, key);
+      catalog_.emplace(key, *is);
+    }
+    if (was && is && was->id == is->id && *was->registered == *is->registered
+        && has_lapsed(*was) == has_lapsed(*is))
+      continue;
+    for (const auto* each : {&was, &is})
+      if (*each) {
+        const auto& one = *(*each)->registered;
+        outdated_.emplace(one.ip, one.port);
+        note_moved(one);
+        changed = true;
+      }
+  }
+  if (changed)
     touched(now);
 }
 
 /// True if one has lapsed since the last call.
 bool service_core::lapse_catalog(steady_time now) {
-  const auto before = std::exchange(lapsed_until_, now);
-  return std::ranges::any_of(catalog_, [&](const catalog_instance& one) {
-    return one.lapses_at && *one.lapses_at > before && *one.lapses_at <= now;
-  });
+  lapsed_until_ = now;
+  bool any = false;
+  while (!lapses_.empty() && lapses_.begin()->first <= now) {
+    const auto& one = *catalog_.at(lapses_.begin()->second).registered;
+    outdated_.emplace(one.ip, one.port);
+    lapses_.erase(lapses_.begin());
+    any = true;
+  }
+  return any;
 }
 
-void service_core::add_catalog(service_view& view) const {
-  if (catalog_.empty())
+/// Brings the service's own hosts in `merged_` up to date.
+void service_core::merge_own_hosts() {
+  if (merged_.empty())
+    merged_ = merged_own_ = hosts_;
+  const auto outdate = [this](const hosted_ptr& one) {
+    outdated_.emplace(one->registered->ip, one->registered->port);
+  };
+  hosts_.compare_with(merged_own_, stands_before,
+                      [&](const hosted_ptr* was, const hosted_ptr* is) {
+                        if (was && is && *was == *is)
+                          return;
+                        if (was) {
+                          merged_.erase(locate(merged_, *was).index());
+                          outdate(*was);
+                        }
+                        if (is) {
+                          insert_into(merged_, *is);
+                          outdate(*is);
+                        }
+                      });
+  merged_own_ = hosts_;
+}
+
+void service_core::merge_endpoint(const endpoint& where) {
+  const auto found = endpoints_.find(where);
+  if (found == endpoints_.end())
     return;
-  view.kind_is_open = !std::exchange(view.kind_fixed, true);
+  auto& [candidates, shown] = found->second;
+  if (const auto was = std::exchange(shown, nullptr))
+    merged_.erase(locate(merged_, was).index());
+  if (candidates.empty()) {
+    endpoints_.erase(found);
+    return;
+  }
   // Two entries would double an instance's traffic.
-  std::set<std::pair<std::string_view, std::uint16_t>> taken;
-  for (const auto& each : hosts_)
-    taken.emplace(each->registered->ip, each->registered->port);
-  // A process that came back with another id has left a critical one behind.
-  for (const bool healthy : {true, false})
-    for (const auto& each : catalog_) {
-      const auto& one = *each.registered;
-      if (one.healthy != healthy || !taken.emplace(one.ip, one.port).second)
-        continue;
-      auto shown = std::make_shared<hosted_instance>(
-          *host(each.registered, each.id, health::as_registered, nullptr));
-      shown->source = each.lapses_at && *each.lapses_at <= lapsed_until_
-                          ? instance_source::catalog_lapsed
-                          : instance_source::catalog;
-      view.hosts.push_back(std::move(shown));
-    }
-  std::ranges::stable_sort(view.hosts, stands_before);
+  if (!hosts_at(hosts_, where.first, where.second).empty())
+    return;
+  const auto& one = catalog_.at(candidates.begin()->second);
+  auto made = std::make_shared<hosted_instance>(
+      *host(one.registered, one.id, health::as_registered, nullptr));
+  made->source = has_lapsed(one) ? instance_source::catalog_lapsed
+                                 : instance_source::catalog;
+  shown = std::move(made);
+  insert_into(merged_, shown);
+}
+
+void service_core::add_catalog(service_view& view) {
+  if (catalog_.empty()) {
+    endpoints_.clear();
+    outdated_.clear();
+    merged_ = merged_own_ = {};
+    return;
+  }
+  view.kind_is_open = !std::exchange(view.kind_fixed, true);
+  merge_own_hosts();
+  for (const auto& each : std::exchange(outdated_, {}))
+    merge_endpoint(each);
+  view.hosts = merged_;
 }
 
 } // namespace muster::naming

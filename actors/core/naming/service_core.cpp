@@ -4,7 +4,8 @@
 #include <iterator>
 #include <set>
 #include <tuple>
-#include <unordered_set>
+#include <unordered_map>
+#include <utility>
 
 #include "actors/core/base/invariant.hpp"
 
@@ -30,6 +31,11 @@ bool is_same_place(const hosted_ptr& a, const hosted_ptr& b) {
   const auto& x = *a->registered;
   const auto& y = *b->registered;
   return x.port == y.port && x.ip == y.ip && x.cluster == y.cluster;
+}
+
+bool is_at(const hosted_ptr& h, const instance_place& place) {
+  const auto& i = *h->registered;
+  return i.port == place.port && i.ip == place.ip && i.cluster == place.cluster;
 }
 
 /// A time in milliseconds from metadata; what is no number counts as absent.
@@ -79,8 +85,10 @@ service_core::service_core(service_key key, const service_rules& rules,
 void service_core::take_over(const service_view& last, steady_time now) {
   definition_ = last.definition;
   kind_fixed_ = last.kind_fixed && !last.kind_is_open;
-  hosts_ = last.hosts;
-  std::erase_if(hosts_, [](const hosted_ptr& h) { return !h->is_own(); });
+  hosts_ = {};
+  for (const auto& h : last.hosts)
+    if (h->is_own())
+      hosts_.push_back(h);
   version_ = last.version;
   last_ref_ms_ = last.last_ref_ms;
   for (const auto& h : hosts_) {
@@ -126,8 +134,13 @@ void service_core::load(stored_service stored, steady_time now) {
       old.push_back(h);
   erase(old);
   overrides_.clear();
-  for (auto& [place, values] : stored.overrides)
+  away_.clear();
+  for (auto& [place, values] : stored.overrides) {
+    moved_.push_back(place);
     overrides_[std::move(place)].values = std::move(values);
+  }
+  for (const auto& each : endpoints_)
+    outdated_.insert(each.first);
 
   // A record fixes the kind. Without one it stays as registrations fixed it,
   // and a removed record leaves no empty service behind.
@@ -137,19 +150,59 @@ void service_core::load(stored_service stored, steady_time now) {
   kind_fixed_ = has_record_ || by_registration;
   definition_ = std::move(stored.definition).value_or(service_definition{});
 
-  std::vector<hosted_ptr> fresh;
-  for (const auto& i : stored.instances) {
-    auto id = i->ip + ':' + std::to_string(i->port);
-    id += persistent_suffix;
-    fresh.push_back(host(filled_in(i), id, health::as_registered, nullptr));
-  }
-  insert(fresh);
   lay_overrides_anew();
+  for (const auto& i : stored.instances)
+    add_persistent(i);
   // The definition may take all out of the check, or back into it.
   next_expiry_.reset();
   for (const auto& [id, c] : clients_)
     note_deadline(c);
   touched(now);
+}
+
+void service_core::add_persistent(const instance_ptr& one) {
+  auto id = one->ip + ':' + std::to_string(one->port);
+  id += persistent_suffix;
+  insert({host(filled_in(one), id, health::as_registered, nullptr)});
+}
+
+void service_core::change_stored(stored_change change, steady_time now) {
+  for (const auto& each : change.endpoints) {
+    auto old = hosts_at(hosts_, each.ip, each.port);
+    std::erase_if(old, [](const auto& h) { return h->registered->ephemeral; });
+    erase(old);
+    for (const auto& i : each.instances)
+      add_persistent(i);
+  }
+  for (auto& [place, values] : change.overrides)
+    change_override(place, std::move(values));
+  touched(now);
+}
+
+void service_core::change_override(const instance_place& place,
+                                   std::optional<instance_override> values) {
+  if (const auto was = overrides_.extract(place); was && was.mapped().away_since)
+    away_.erase({*was.mapped().away_since, place});
+  if (values) {
+    overrides_[place].values = std::move(*values);
+    moved_.push_back(place);
+  }
+  if (endpoints_.contains({place.ip, place.port}))
+    outdated_.emplace(place.ip, place.port);
+  for (auto n = first_at(place).index();
+       n < hosts_.size() && is_at(hosts_[n], place); ++n) {
+    const auto was = hosts_[n];
+    const auto owner = was->registered->ephemeral
+                         ? clients_.find(was->client_id)
+                         : clients_.end();
+    const bool has_owner = owner != clients_.end();
+    auto is = host(was->registered, was->client_id,
+                   has_owner ? owner->second.state : health::as_registered,
+                   was->from);
+    if (has_owner)
+      std::ranges::replace(owner->second.hosts, was, is);
+    hosts_.replace(n, std::move(is));
+  }
 }
 
 result<void> service_core::check_publication(
@@ -205,7 +258,7 @@ void service_core::each_other_connection(const hosted_ptr& host, Visit visit) {
     return true;
   };
   // Hosts are sorted by place and then by client, so these are neighbors.
-  const auto at = locate(host);
+  const auto at = locate(hosts_, host);
   for (auto it = at; it != hosts_.begin() && consider(*std::prev(it)); --it) {
   }
   for (auto it = at; it != hosts_.end() && consider(*it); ++it) {
@@ -338,11 +391,14 @@ result<beat_result> service_core::beat(std::string_view client_id,
   }
   if (kind_fixed_ && !definition_.ephemeral
       && client_id.ends_with(heart_beat_suffix)) {
-    auto id = std::string(
-      client_id.substr(0, client_id.size() - heart_beat_suffix.size()));
-    id += persistent_suffix;
-    if (std::ranges::any_of(hosts_,
-                            [&](auto& h) { return h->client_id == id; }))
+    const auto address
+      = client_id.substr(0, client_id.size() - heart_beat_suffix.size());
+    const auto colon = address.rfind(':');
+    const auto port = parse_number<std::uint16_t>(address.substr(colon + 1));
+    const auto id = std::string(address).append(persistent_suffix);
+    if (port
+        && std::ranges::any_of(hosts_at(hosts_, address.substr(0, colon), *port),
+                               [&](auto& h) { return h->client_id == id; }))
       return beat_result{true, rules_.beat_interval};
   }
   if (!full)
@@ -409,12 +465,10 @@ std::optional<steady_time> service_core::next_deadline() const noexcept {
   };
   if (const auto idle = idle_at())
     consider(*idle);
-  for (const auto& each : catalog_)
-    if (each.lapses_at && *each.lapses_at > lapsed_until_)
-      consider(*each.lapses_at);
-  for (const auto& [place, o] : overrides_)
-    if (o.away_since)
-      consider(*o.away_since + rules_.override_kept);
+  if (!lapses_.empty())
+    consider(lapses_.begin()->first);
+  if (!away_.empty())
+    consider(away_.begin()->first + rules_.override_kept);
   return next;
 }
 
@@ -426,9 +480,11 @@ bool service_core::is_idle(steady_time now) const noexcept {
 std::vector<instance_place>
 service_core::stale_overrides(steady_time now) const {
   std::vector<instance_place> out;
-  for (const auto& [place, o] : overrides_)
-    if (o.away_since && now - *o.away_since >= rules_.override_kept)
-      out.push_back(place);
+  for (const auto& [since, place] : away_) {
+    if (now - since < rules_.override_kept)
+      break;
+    out.push_back(place);
+  }
   return out;
 }
 
@@ -494,38 +550,33 @@ hosted_ptr service_core::host(instance_ptr registered,
   return out;
 }
 
-std::vector<hosted_ptr>::iterator service_core::locate(const hosted_ptr& host) {
-  const auto first = std::lower_bound(hosts_.begin(), hosts_.end(), host,
-                                      stands_before);
-  const auto it = std::find(first, hosts_.end(), host);
-  MUSTER_INVARIANT(it != hosts_.end(), "a client's host is in the list");
+host_list::iterator service_core::locate(const host_list& in,
+                                         const hosted_ptr& host) {
+  const auto first = in.partition_point(
+    [&](const hosted_ptr& h) { return stands_before(h, host); });
+  const auto it = std::find(first, in.end(), host);
+  MUSTER_INVARIANT(it != in.end(), "a client's host is in the list");
   return it;
 }
 
+void service_core::insert_into(host_list& list, const hosted_ptr& host) {
+  const auto behind = list.partition_point(
+    [&](const hosted_ptr& h) { return !stands_before(host, h); });
+  list.insert(behind.index(), host);
+}
+
 void service_core::insert(const std::vector<hosted_ptr>& hosts) {
-  if (hosts.size() == 1) {
-    const auto& h = hosts.front();
-    hosts_.insert(
-      std::upper_bound(hosts_.begin(), hosts_.end(), h, stands_before), h);
-    return;
+  for (const auto& h : hosts) {
+    insert_into(hosts_, h);
+    note_moved(*h->registered);
   }
-  const auto old = static_cast<std::ptrdiff_t>(hosts_.size());
-  hosts_.insert(hosts_.end(), hosts.begin(), hosts.end());
-  std::stable_sort(hosts_.begin() + old, hosts_.end(), stands_before);
-  std::inplace_merge(hosts_.begin(), hosts_.begin() + old, hosts_.end(),
-                     stands_before);
 }
 
 void service_core::erase(const std::vector<hosted_ptr>& hosts) {
-  if (hosts.size() == 1) {
-    hosts_.erase(locate(hosts.front()));
-    return;
+  for (const auto& h : hosts) {
+    hosts_.erase(locate(hosts_, h).index());
+    note_moved(*h->registered);
   }
-  std::unordered_set<const hosted_instance*> gone;
-  for (const auto& h : hosts)
-    gone.insert(h.get());
-  if (!gone.empty())
-    std::erase_if(hosts_, [&](auto& h) { return gone.contains(h.get()); });
 }
 
 void service_core::set_health(client& c, health state) {
@@ -537,9 +588,9 @@ void service_core::set_health(client& c, health state) {
 
 void service_core::host_anew(client& c) {
   for (auto& h : c.hosts) {
-    const auto it = locate(h);
+    const auto at = locate(hosts_, h).index();
     h = host(h->registered, h->client_id, c.state, c.from);
-    *it = h;
+    hosts_.replace(at, h);
   }
 }
 
@@ -593,21 +644,29 @@ void service_core::note_deadline(const client& c) {
 
 // -- overrides, idleness ------------------------------------------------------
 
-bool service_core::is_present(const instance_place& place) const {
-  const auto wanted = std::tuple(std::string_view(place.cluster),
-                                 std::string_view(place.ip), place.port);
-  const auto place_of = [](const hosted_ptr& h) {
+host_list::iterator service_core::first_at(const instance_place& place) const {
+  return hosts_.partition_point([&](const hosted_ptr& h) {
     const auto& i = *h->registered;
-    return std::tuple(std::string_view(i.cluster), std::string_view(i.ip),
-                      std::uint32_t{i.port});
-  };
-  const auto it = std::ranges::lower_bound(hosts_, wanted, {}, place_of);
-  return (it != hosts_.end() && place_of(*it) == wanted)
-         || std::ranges::any_of(catalog_, [&](const catalog_instance& one) {
-              const auto& i = *one.registered;
-              return i.port == place.port && i.ip == place.ip
-                     && i.cluster == place.cluster;
+    const std::uint32_t port = i.port;
+    return std::tie(i.cluster, i.ip, port)
+           < std::tie(place.cluster, place.ip, place.port);
+  });
+}
+
+bool service_core::is_present(const instance_place& place) const {
+  if (const auto it = first_at(place); it != hosts_.end() && is_at(*it, place))
+    return true;
+  const auto found = endpoints_.find({place.ip, place.port});
+  return found != endpoints_.end()
+         && std::ranges::any_of(found->second.candidates, [&](const auto& one) {
+              return catalog_.at(one.second).registered->cluster
+                     == place.cluster;
             });
+}
+
+void service_core::note_moved(const instance& one) {
+  if (!overrides_.empty())
+    moved_.push_back({one.ip, one.port, one.cluster});
 }
 
 void service_core::lay_overrides_anew() {
@@ -617,16 +676,16 @@ void service_core::lay_overrides_anew() {
     renewed.emplace(h.get(), fresh);
     h = std::move(fresh);
   };
-  std::vector<hosted_ptr> old = hosts_; // keeps the keys of `renewed` alive
+  // Keeps the keys of `renewed` alive.
+  const auto old = std::exchange(hosts_, {});
   for (auto& [id, c] : clients_)
     for (auto& h : c.hosts)
       renew(h, c.state);
-  for (auto& h : hosts_) {
+  for (const auto& h : old) {
     const auto it = renewed.find(h.get());
-    if (it != renewed.end())
-      h = it->second;
-    else
-      h = host(h->registered, h->client_id, health::as_registered, nullptr);
+    hosts_.push_back(it != renewed.end() ? it->second
+                                         : host(h->registered, h->client_id,
+                                                health::as_registered, nullptr));
   }
 }
 
@@ -635,19 +694,26 @@ std::optional<steady_time> service_core::idle_at() const noexcept {
     return std::nullopt;
   // Overrides would go with it too early, or stay behind for ever.
   auto at = *idle_since_ + rules_.empty_kept;
-  for (const auto& each : overrides_)
-    if (const auto& since = each.second.away_since)
-      at = std::max(at, *since + rules_.override_kept);
+  if (!away_.empty())
+    at = std::max(at, away_.rbegin()->first + rules_.override_kept);
   return at;
 }
 
 void service_core::touched(steady_time now) {
   dirty_ = true;
-  for (auto& [place, o] : overrides_) {
-    if (is_present(place))
-      o.away_since.reset();
-    else if (!o.away_since)
-      o.away_since = now;
+  for (const auto& place : std::exchange(moved_, {})) {
+    const auto found = overrides_.find(place);
+    if (found == overrides_.end())
+      continue;
+    auto& since = found->second.away_since;
+    const bool is_there = is_present(place);
+    if (is_there && since) {
+      away_.erase({*since, place});
+      since.reset();
+    } else if (!is_there && !since) {
+      away_.emplace(now, place);
+      since = now;
+    }
   }
   const bool by_hand = has_record_
                        && (definition_.by_hand || !definition_.clusters.empty());

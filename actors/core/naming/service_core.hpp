@@ -4,8 +4,10 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
@@ -70,6 +72,19 @@ struct stored_service {
   std::vector<std::pair<instance_place, instance_override>> overrides;
 };
 
+/// What one command changed of that, if it left the definition alone.
+struct stored_change {
+  struct endpoint {
+    std::string ip;
+    std::uint16_t port = 0;
+    std::vector<instance_ptr> instances; ///< all that are there now
+  };
+  std::vector<endpoint> endpoints;
+  /// Without a value, the override was removed.
+  std::vector<std::pair<instance_place, std::optional<instance_override>>>
+    overrides;
+};
+
 /// An instance that is registered in the catalog of hosts.
 struct catalog_instance {
   std::string id; ///< its host and its id there
@@ -77,6 +92,10 @@ struct catalog_instance {
   /// When it has been critical for too long; none: it is not critical.
   std::optional<steady_time> lapses_at;
 };
+
+/// By keys that sort in the catalog's order. Without a value, it was removed.
+using catalog_changes
+  = std::vector<std::pair<std::string, std::optional<catalog_instance>>>;
 
 /// What a client is told about its heart-beat.
 struct beat_result {
@@ -123,9 +142,12 @@ public:
   /// Replaces all stored parts.
   void load(stored_service stored, steady_time now);
 
-  /// Replaces the catalog's instances. They are shown unless an own one has
+  /// Replaces some stored parts, at a cost that does not depend on the others.
+  void change_stored(stored_change change, steady_time now);
+
+  /// Changes the catalog's instances. They are shown unless an own one has
   /// their address and port, fix no kind, and are told to no other node.
-  void show_catalog(std::vector<catalog_instance> all, steady_time now);
+  void change_catalog(catalog_changes changes, steady_time now);
 
   /// Publishes a client's instances in place of its earlier ones, and of orphans
   /// with the same address, port and cluster; an empty list retracts.
@@ -235,6 +257,15 @@ private:
     std::optional<steady_time> away_since;
   };
 
+  using endpoint = std::pair<std::string, std::uint32_t>;
+  /// The catalog's instances at one address and port.
+  struct catalog_endpoint {
+    /// Whether it is unhealthy, and its key. The first is shown: a process that
+    /// came back with another ID has left a critical instance behind.
+    std::set<std::pair<bool, std::string>> candidates;
+    hosted_ptr shown; ///< in `merged_`, or null
+  };
+
   instance_ptr filled_in(const instance_ptr& in) const;
   result<void> check_publication(const std::vector<instance_ptr>& in) const;
   void place(std::string_view client_id, client_kind kind, health state,
@@ -245,7 +276,13 @@ private:
   void replace_orphans(const client& c);
   hosted_ptr host(instance_ptr registered, std::string_view client_id,
                   health state, const origin_ptr& from) const;
-  std::vector<hosted_ptr>::iterator locate(const hosted_ptr& host);
+  static host_list::iterator locate(const host_list& in, const hosted_ptr& host);
+  static void insert_into(host_list& list, const hosted_ptr& host);
+  void add_persistent(const instance_ptr& one);
+  void change_override(const instance_place& place,
+                       std::optional<instance_override> values);
+  void note_moved(const instance& one);
+  host_list::iterator first_at(const instance_place& place) const;
   void insert(const std::vector<hosted_ptr>& hosts);
   void erase(const std::vector<hosted_ptr>& hosts);
   void set_health(client& c, health state);
@@ -265,7 +302,10 @@ private:
   bool is_present(const instance_place& place) const;
   std::optional<steady_time> idle_at() const noexcept;
   void lay_overrides_anew();
-  void add_catalog(service_view& view) const;
+  bool has_lapsed(const catalog_instance& one) const noexcept;
+  void merge_own_hosts();
+  void merge_endpoint(const endpoint& where);
+  void add_catalog(service_view& view);
   bool lapse_catalog(steady_time now);
   void touched(steady_time now);
 
@@ -279,9 +319,22 @@ private:
   client_map clients_;
   /// False: no client is an orphan.
   bool has_orphans_ = false;
-  std::vector<hosted_ptr> hosts_; ///< sorted as service_view::hosts
+  host_list hosts_; ///< sorted as service_view::hosts
   std::map<instance_place, overlay> overrides_;
-  std::vector<catalog_instance> catalog_;
+  /// The overrides that have `away_since`, by that time.
+  std::set<std::pair<steady_time, instance_place>> away_;
+  /// Overrides whose instance may have come or gone since `touched`.
+  std::vector<instance_place> moved_;
+
+  std::map<std::string, catalog_instance> catalog_; ///< by key
+  std::map<endpoint, catalog_endpoint> endpoints_;
+  /// When the catalog's instances will lapse, and their keys.
+  std::set<std::pair<steady_time, std::string>> lapses_;
+  /// While the catalog has instances: the hosts of the last view, the value of
+  /// `hosts_` at that time, and the endpoints that have changed since.
+  host_list merged_;
+  host_list merged_own_;
+  std::set<endpoint> outdated_;
   /// Those of the catalog that lapse until then are shown so.
   steady_time lapsed_until_{};
   /// Clients that others have to hear of, removals among them.

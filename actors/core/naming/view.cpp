@@ -1,6 +1,7 @@
 #include "actors/core/naming/view.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace muster::naming {
 
@@ -42,6 +43,28 @@ bool is_double(const std::vector<hosted_ptr>& taken, const hosted_ptr& host) {
 }
 
 } // namespace
+
+std::vector<hosted_ptr> hosts_at(const host_list& hosts, std::string_view ip,
+                                 std::uint32_t port) {
+  const auto place_of = [](const hosted_ptr& host) {
+    const auto& one = *host->registered;
+    return std::tuple(std::string_view(one.cluster), std::string_view(one.ip),
+                      std::uint32_t{one.port});
+  };
+  std::vector<hosted_ptr> out;
+  for (auto next = hosts.begin(); next != hosts.end();) {
+    const std::string_view cluster = (*next)->registered->cluster;
+    const auto wanted = std::tuple(cluster, ip, port);
+    for (auto at = hosts.partition_point(
+             [&](const hosted_ptr& host) { return place_of(host) < wanted; });
+         at != hosts.end() && place_of(*at) == wanted; ++at)
+      out.push_back(*at);
+    next = hosts.partition_point([&](const hosted_ptr& host) {
+      return host->registered->cluster <= cluster;
+    });
+  }
+  return out;
+}
 
 selected select(const service_view& view, const selection& wanted) {
   selected out;

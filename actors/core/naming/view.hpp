@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/core/base/render_cache.hpp"
+#include "actors/core/base/shared_list.hpp"
 #include "actors/core/model/keys.hpp"
 
 /// What readers see of a service: immutable, shared, never locked.
@@ -64,6 +65,7 @@ struct hosted_instance {
 };
 
 using hosted_ptr = std::shared_ptr<const hosted_instance>;
+using host_list = shared_list<hosted_ptr>;
 
 /// The durable part of a service: definition by hand, clusters' settings.
 struct service_definition {
@@ -98,12 +100,17 @@ struct service_view {
   /// registration here may still choose.
   bool kind_is_open = false;
   /// All instances, disabled ones and doubles included, sorted by (cluster, ip,
-  /// port, client id).
-  std::vector<hosted_ptr> hosts;
+  /// port, client id). Shares what is unchanged with the previous view.
+  host_list hosts;
   render_cache rendered;
 };
 
 using service_view_ptr = std::shared_ptr<const service_view>;
+
+/// The hosts with this address and port in any cluster, in the order of the
+/// list. Takes one binary search for each cluster.
+std::vector<hosted_ptr> hosts_at(const host_list& hosts, std::string_view ip,
+                                 std::uint32_t port);
 
 /// What a reader wants of a service.
 struct selection {

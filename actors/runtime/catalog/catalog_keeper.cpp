@@ -154,7 +154,7 @@ private:
   void merge_spaces();
   catalog::merger& merger_of(const std::string& space);
   void wake(const pb::Rows* changed);
-  void note_services(const catalog::book& of, const pb::Rows* changed);
+  void note_services(const catalog::book& before, const catalog::book& after);
   void exchange();
   void tell_service(const service_key& key, const trace_context& cause);
   void tell_if_ready() const;
@@ -180,9 +180,8 @@ private:
 
 void catalog_keeper::show(const catalog::book& now, const pb::Rows* changed) {
   book_ = std::make_shared<const catalog::book>(now);
-  if (const auto before = node_.catalog.exchange(book_))
-    note_services(*before, changed);
-  note_services(now, changed);
+  const auto before = node_.catalog.exchange(book_);
+  note_services(before ? *before : *no_rows(), now);
   if (!changed && node_.naming.catalog_shows_services) {
     merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
     for (const auto& space : node_.services.spaces())
@@ -257,34 +256,30 @@ void catalog_keeper::wake(const pb::Rows* changed) {
 
 // -- services -----------------------------------------------------------------
 
-void catalog_keeper::note_services(const catalog::book& of,
-                                   const pb::Rows* changed) {
+/// Snapshots that were read separately share nothing, and so differ in all.
+void catalog_keeper::note_services(const catalog::book& before,
+                                   const catalog::book& after) {
   if (!node_.naming.services_show_catalog)
     return;
-  const auto note = [this](const catalog::service& one) {
-    std::string_view noted;
-    for (const auto& each : one.instances)
-      if (each.what->name() != noted && catalog::is_for_services(*each.what)) {
-        noted = each.what->name();
-        const auto key = catalog::meant_service(noted);
-        note_cause(untold_[{std::string(key.space), std::string(key.group),
-                            std::string(key.name)}],
-                   cause_);
-      }
-    return true;
+  std::string_view noted;
+  const auto note = [&](const catalog::instance* one) {
+    if (!one || one->what->name() == noted
+        || !catalog::is_for_services(*one->what))
+      return;
+    noted = one->what->name();
+    const auto key = catalog::meant_service(noted);
+    note_cause(untold_[{std::string(key.space), std::string(key.group),
+                        std::string(key.name)}],
+               cause_);
   };
-  if (!changed) {
-    of.services().visit({}, note);
-    return;
-  }
-  const auto front = model::catalog::index_of_service({});
-  for (const auto& row : changed->rows())
-    if (const auto& key = row.key();
-        key.table()
-            == static_cast<std::uint32_t>(model::catalog::index_table::id)
-        && key.key().starts_with(front))
-      if (const auto one = of.services().find(key.key().substr(front.size())))
-        note(*one);
+  after.services().compare_with(
+      before.services(),
+      [&](const catalog::service* old, const catalog::service* now) {
+        catalog::visit_changed(old, now, [&](const auto* was, const auto* is) {
+          note(was);
+          note(is);
+        });
+      });
 }
 
 void catalog_keeper::exchange() {

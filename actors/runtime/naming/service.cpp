@@ -12,7 +12,6 @@
 
 #include "actors/api/naming_pauses.hpp"
 #include "actors/core/base/backoff.hpp"
-#include "actors/core/catalog/mapping.hpp"
 #include "actors/core/naming/change_rules.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/base/fan_out.hpp"
@@ -173,7 +172,7 @@ private:
   void changed();
   void schedule();
   void stored(const api::service_state& state);
-  void read_catalog();
+  bool follows_events() const;
   void load_failed(const error& e);
   void propose(naming::command_ptr command, std::size_t& in_progress, reply to);
   void proposed(const model::outcome& outcome, reply& to);
@@ -212,12 +211,16 @@ private:
   /// What the parent was told about hosts.
   std::optional<bool> present_;
 
-  /// What is stored: read up to `loaded_index_`, known to have changed up to
-  /// `wanted_index_`.
+  /// What is stored: read as a whole at `read_index_`, followed by events up to
+  /// `loaded_index_`, and to be read again if `wanted_index_` is later.
   bool loaded_ = false;
   bool loading_ = false;
+  log_index read_index_;
   log_index loaded_index_;
   log_index wanted_index_;
+  /// The state worker. If it has ended, some of its events may be missing.
+  caf::actor_addr read_from_;
+  std::shared_ptr<const catalog::service> in_catalog_;
   backoff reload_delay_;
   std::vector<shown_later> unshown_;
   std::vector<std::function<void()>> waiting_;
@@ -508,12 +511,12 @@ void service::tell_others() {
 
 // -- what is stored -----------------------------------------------------------
 
-void service::read_catalog() {
-  const auto book = parts_.node.catalog.load();
-  if (book && rules_.services_show_catalog)
-    core_.show_catalog(catalog::instances_for(*book, core_.key(),
-                                              parts_.node.time.wall(), now()),
-                       now());
+/// Whether the core has every change before the next event.
+bool service::follows_events() const {
+  if (!loaded_ || loading_)
+    return false;
+  const auto tables = parts_.node.tables(meta_partition);
+  return tables && tables.address() == read_from_;
 }
 
 void service::on_event(const model::event& e) {
@@ -521,17 +524,24 @@ void service::on_event(const model::event& e) {
     if (retired_) {
       tell_catalog_anew(parts_.node, core_.key());
     } else if (loaded_) {
-      read_catalog();
+      follow_catalog(parts_.node, in_catalog_, core_);
       if (e.trace.is_sampled() && core_.dirty())
         view_cause_ = e.trace;
       changed();
     }
     return;
   }
-  if (e.index <= loaded_index_)
+  if (e.index <= read_index_)
     return;
   if (e.trace.is_sampled())
     view_cause_ = e.trace;
+  if (const auto* change = std::get_if<model::service_changed>(&e.what);
+      change && change->delta && follows_events()) {
+    core_.change_stored(to_stored(*change->delta), now());
+    loaded_index_ = e.index;
+    changed();
+    return;
+  }
   wanted_index_ = std::max(wanted_index_, e.index);
   load();
 }
@@ -546,6 +556,9 @@ void service::load() {
     load_failed({errc::unavailable, "the storage worker is restarting"});
     return;
   }
+  // The first read can be earlier than the moment from which events get here.
+  if (loaded_)
+    read_from_ = tables.address();
   self_
       ->request(tables, rules_.request_timeout,
                 api::load_service{{}, parts_.slot->key()})
@@ -556,11 +569,12 @@ void service::load() {
 void service::stored(const api::service_state& state) {
   loading_ = false;
   reload_delay_ = {};
+  read_index_ = std::max(read_index_, state.index);
   loaded_index_ = std::max(loaded_index_, state.index);
   core_.load(to_stored(state), now());
-  read_catalog();
+  follow_catalog(parts_.node, in_catalog_, core_);
   std::erase_if(unshown_, [this](shown_later& s) {
-    if (s.outcome.index > loaded_index_)
+    if (s.outcome.index > read_index_)
       return false;
     owed_.push_back({std::move(s.to), std::move(s.outcome)});
     return true;
@@ -573,7 +587,7 @@ void service::stored(const api::service_state& state) {
   }
   run_waiting();
   changed();
-  if (loaded_index_ < wanted_index_)
+  if (read_index_ < wanted_index_)
     load();
 }
 
@@ -600,13 +614,19 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
     --in_progress;
     run_waiting();
   };
+  const bool removes =
+      command->has_instance_remove() || command->has_override_remove();
   auto owed = share(std::move(to));
   self_
       ->request(replica, rules_.request_timeout,
                 api::propose{{}, std::move(command)})
       .then(
-          [this, owed, settled](const model::outcome& outcome) {
-            proposed(outcome, *owed);
+          [this, owed, settled, removes](const model::outcome& outcome) {
+            // Removing what is not there has no event to wait for.
+            if (removes && !outcome.existed && follows_events())
+              answer_shown(std::move(*owed), outcome);
+            else
+              proposed(outcome, *owed);
             settled();
           },
           [owed, settled](const caf::error& e) {
@@ -615,7 +635,8 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
             const bool silent = e == caf::sec::request_timeout
                                 || e == caf::sec::request_receiver_down;
             if (silent)
-              owed->fail({errc::unknown, "partition 0 did not respond in time"});
+              owed->fail(
+                  {errc::unknown, "partition 0 did not respond in time"});
             else
               owed->fail(api::from_caf(e));
             settled();
@@ -623,7 +644,8 @@ void service::propose(naming::command_ptr command, std::size_t& in_progress,
 }
 
 void service::proposed(const model::outcome& outcome, reply& to) {
-  if (outcome.code != errc::ok || outcome.index <= loaded_index_) {
+  if (outcome.code != errc::ok
+      || (outcome.index <= loaded_index_ && wanted_index_ <= read_index_)) {
     answer_shown(std::move(to), outcome);
     return;
   }
@@ -681,31 +703,16 @@ void service::tidy(steady_time at) {
   if (!loaded_ || tidying_ > 0)
     return;
   const auto& key = parts_.slot->key();
-  const auto fill = [&key](pb::ServiceKey& k) {
-    k.set_namespace_id(key.space);
-    k.set_group(key.group);
-    k.set_service(key.service);
-  };
-  for (const auto& place : core_.stale_overrides(at)) {
-    auto command = std::make_shared<pb::Command>();
-    command->set_time_ms(to_unix_ms(parts_.node.time.wall()));
-    auto& remove = *command->mutable_override_remove();
-    fill(*remove.mutable_key());
-    remove.set_ip(place.ip);
-    remove.set_port(place.port);
-    remove.set_cluster(place.cluster);
-    propose(std::move(command), tidying_, {});
-  }
+  const auto wall = parts_.node.time.wall();
+  for (const auto& place : core_.stale_overrides(at))
+    propose(override_removal(key, place, wall), tidying_, {});
   if (!core_.is_idle(at))
     return;
   if (!core_.has_record()) {
     ask_to_retire();
     return;
   }
-  auto command = std::make_shared<pb::Command>();
-  command->set_time_ms(to_unix_ms(parts_.node.time.wall()));
-  fill(*command->mutable_service_remove()->mutable_key());
-  propose(std::move(command), tidying_, {});
+  propose(service_removal(key, wall), tidying_, {});
 }
 
 void service::ask_to_retire() {

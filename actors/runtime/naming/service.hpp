@@ -5,6 +5,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/api/service_directory.hpp"
+#include "actors/core/catalog/book.hpp"
 #include "actors/runtime/naming/namespace.hpp"
 #include "actors/runtime/node/context.hpp"
 
@@ -26,5 +27,18 @@ api::service_actor spawn_service(caf::actor_system& system,
 
 /// What partition 0 said, in the core's form.
 naming::stored_service to_stored(const api::service_state& state);
+naming::stored_change to_stored(const model::service_delta& delta);
+
+/// Gives the core what has changed in the catalog's service of its name. `seen`
+/// is that service as of the last call, or null.
+void follow_catalog(node_context& node,
+                    std::shared_ptr<const catalog::service>& seen,
+                    naming::service_core& core);
+
+std::shared_ptr<const pb::Command>
+override_removal(const service_key& key, const naming::instance_place& place,
+                 wall_time now);
+std::shared_ptr<const pb::Command> service_removal(const service_key& key,
+                                                   wall_time now);
 
 } // namespace muster::runtime

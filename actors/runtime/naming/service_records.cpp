@@ -1,5 +1,11 @@
 #include "actors/runtime/naming/service.hpp"
 
+#include <utility>
+
+#include "actors/core/catalog/mapping.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "actors/core/model/naming/delta.hpp"
+
 namespace muster::runtime {
 
 namespace {
@@ -49,6 +55,12 @@ naming::instance_override to_override(const pb::OverrideRecord& record) {
   return out;
 }
 
+void set_service_key(pb::ServiceKey& into, const service_key& key) {
+  into.set_namespace_id(key.space);
+  into.set_group(key.group);
+  into.set_service(key.service);
+}
+
 } // namespace
 
 naming::stored_service to_stored(const api::service_state& state) {
@@ -61,6 +73,57 @@ naming::stored_service to_stored(const api::service_state& state) {
     out.overrides.emplace_back(
       naming::instance_place{o.ip, o.port, o.cluster}, to_override(o.values));
   return out;
+}
+
+naming::stored_change to_stored(const model::service_delta& delta) {
+  naming::stored_change out;
+  for (const auto& each : delta.endpoints) {
+    auto& changed = out.endpoints.emplace_back();
+    changed.ip = each.ip;
+    changed.port = static_cast<std::uint16_t>(each.port);
+    for (const auto& i : each.instances)
+      changed.instances.push_back(to_instance(i));
+  }
+  for (const auto& o : delta.overrides)
+    out.overrides.emplace_back(naming::instance_place{o.ip, o.port, o.cluster},
+                               o.values ? std::optional(to_override(*o.values))
+                                        : std::nullopt);
+  return out;
+}
+
+void follow_catalog(node_context& node,
+                    std::shared_ptr<const catalog::service>& seen,
+                    naming::service_core& core) {
+  const auto snapshot = node.catalog.load();
+  if (!snapshot || !node.naming.services_show_catalog)
+    return;
+  const auto before = std::exchange(
+    seen, snapshot->find_service(catalog::name_in_catalog(core.key().view())));
+  const auto now = node.serving.now();
+  core.change_catalog(catalog::changes_for(core.key(), before.get(), seen.get(),
+                                           node.time.wall(), now),
+                      now);
+}
+
+std::shared_ptr<const pb::Command>
+override_removal(const service_key& key, const naming::instance_place& place,
+                 wall_time now) {
+  auto command = std::make_shared<pb::Command>();
+  command->set_time_ms(to_unix_ms(now));
+  auto& remove = *command->mutable_override_remove();
+  set_service_key(*remove.mutable_key(), key);
+  remove.set_ip(place.ip);
+  remove.set_port(place.port);
+  remove.set_cluster(place.cluster);
+  return command;
+}
+
+std::shared_ptr<const pb::Command> service_removal(const service_key& key,
+                                                   wall_time now) {
+  auto command = std::make_shared<pb::Command>();
+  command->set_time_ms(to_unix_ms(now));
+  set_service_key(*command->mutable_service_remove()->mutable_key(), key);
+  return command;
 }
 
 } // namespace muster::runtime

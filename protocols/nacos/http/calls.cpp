@@ -96,9 +96,8 @@ or_error<naming::hosted_ptr> find_host(const naming::service_view* view,
     return refuse({404, wire_code::resource_not_found,
                    "no ips found for cluster " + std::string{cluster}
                        + " in service " + grouped_name(key)});
-  for (const auto& host : view->hosts)
-    if (host->shown->ip == ip && host->shown->port == port
-        && host->shown->cluster == cluster)
+  for (const auto& host : hosts_at(view->hosts, ip, port))
+    if (host->shown->cluster == cluster)
       return host;
   return refuse({404, wire_code::resource_not_found, "no matched ip found!"});
 }

@@ -83,11 +83,10 @@ or_error<void> check_removal(const naming::service_view& view,
                              const instance_place& place, bool ephemeral) {
   const auto client = http_client_id(place.ip, place.port, ephemeral);
   const naming::hosted_instance* stays = nullptr;
-  for (const auto& host : view.hosts) {
+  for (const auto& host : hosts_at(view.hosts, place.ip, place.port)) {
     if (host->is_own() && host->client_id == client)
       return {};
-    if (host->shown->ip == place.ip && host->shown->port == place.port)
-      stays = host.get();
+    stays = host.get();
   }
   if (stays == nullptr)
     return {};
@@ -229,11 +228,12 @@ bool has_own_interval(context& c, naming_names how, std::string_view ip,
                       std::uint16_t port) {
   const auto key = read_service_view(c, how);
   const auto view = key ? view_of(c, *key) : nullptr;
-  return view && std::ranges::any_of(view->hosts, [&](const auto& host) {
-    const auto& one = *host->registered;
-    return one.port == port && one.ip == ip
-           && one.metadata.contains("preserved.heart.beat.interval");
-  });
+  return view
+         && std::ranges::any_of(hosts_at(view->hosts, ip, port),
+                                [](const auto& host) {
+                                  return host->registered->metadata.contains(
+                                      "preserved.heart.beat.interval");
+                                });
 }
 
 response beat_reply(context& c, naming_names how, std::string_view ip,

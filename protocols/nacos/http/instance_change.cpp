@@ -134,24 +134,21 @@ awaitable<or_error<void>> patch(context& c, naming_names how) {
 std::vector<naming::hosted_ptr> batch_targets(const naming::service_view& view,
                                               std::string_view instances) {
   const auto list = common::parse_json(instances, client_json);
+  const auto all = [&view] {
+    return std::vector(view.hosts.begin(), view.hosts.end());
+  };
   if (!list || (*list)->items().empty())
-    return view.hosts;
-  std::multimap<std::pair<std::string_view, std::uint16_t>, naming::hosted_ptr>
-      by_address;
-  for (const auto& host : view.hosts)
-    by_address.insert({{host->shown->ip, host->shown->port}, host});
+    return all();
   std::vector<naming::hosted_ptr> targets;
   for (const auto& item : (*list)->items()) {
     if (!item.is(common::json_kind::object))
-      return view.hosts;
+      return all();
     const auto wanted = parse_instance(item);
     if (!wanted)
-      return view.hosts;
-    const auto [first, last] =
-        by_address.equal_range({wanted->ip, wanted->port});
-    for (auto each = first; each != last; ++each)
-      if (each->second->shown->cluster == wanted->cluster)
-        targets.push_back(each->second);
+      return all();
+    for (const auto& host : hosts_at(view.hosts, wanted->ip, wanted->port))
+      if (host->shown->cluster == wanted->cluster)
+        targets.push_back(host);
   }
   return targets;
 }

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <memory>
 #include <random>
 #include <set>
 #include <string>
@@ -77,12 +78,21 @@ std::vector<std::string> shown(const muster::catalog::book& book) {
   book.services().visit({}, [&](const muster::catalog::service& one) {
     out.push_back(one.name + ':'
                   + std::to_string(book.index_of_service(one.name)));
-    for (const auto& each : one.instances)
+    for (const auto& each : one.instances) {
       out.push_back(each.on->record->ShortDebugString()
-                    + each.what->ShortDebugString()
-                    + std::to_string(each.on->checks.size()));
+                    + each.what->ShortDebugString());
+      for (const auto* check : checks_of(each))
+        out.push_back(check->ShortDebugString());
+    }
     return true;
   });
+  const auto add_name = [&](const auto& one) {
+    out.push_back(one.name);
+    return true;
+  };
+  book.hosts_with_renamed_services().visit({}, add_name);
+  book.hosts_at("10.0.0.1", add_name);
+  book.sessions_on("h2", add_name);
   for (const char* prefix : {"", "a", "a/", "a/b", "b"})
     out.push_back(std::to_string(book.index_below(prefix)));
   return out;
@@ -122,8 +132,8 @@ struct chance {
       service.set_id(one_of({"1", "2"}));
       service.set_name(one_of({"web", "Web", "db"}));
       auto& check = *put.add_checks();
-      check.set_id("c" + service.id());
-      check.set_service_id(service.id());
+      check.set_id(one_of({"c1", "c2", "c3"}));
+      check.set_service_id(below(4) == 0 ? "" : service.id());
       return out;
     }
     default:
@@ -206,4 +216,105 @@ TEST_CASE_FIXTURE(followed_tables, "sessions: who does not renew for twice the "
   end.mutable_session_end()->set_renewals(late.front().renewals);
   change(end);
   CHECK(lives("s"));
+}
+
+namespace {
+
+pb::CatalogChange service_on_one_host(const std::string& name,
+                                      const std::string& id) {
+  pb::CatalogChange out;
+  auto& put = *out.mutable_registration();
+  put.mutable_host()->set_name("h");
+  auto& service = *put.add_services();
+  service.set_id(id);
+  service.set_name(name);
+  auto& check = *put.add_checks();
+  check.set_id("c" + id);
+  check.set_service_id(id);
+  return out;
+}
+
+/// How many instances and checks `now` does not share with `before`.
+std::size_t entries_copied(const muster::catalog::book& before,
+                           const muster::catalog::book& now) {
+  std::size_t count = 0;
+  const auto add = [&](const auto*, const auto*) { ++count; };
+  now.services().compare_with(
+      before.services(), [&](const auto* was, const auto* is) {
+        ++count;
+        if (was && is)
+          is->instances.compare_with(was->instances,
+                                     muster::catalog::is_listed_before, add);
+      });
+  now.find_host("h")->checks.compare_with(before.find_host("h")->checks, add);
+  return count;
+}
+
+} // namespace
+
+TEST_CASE_FIXTURE(followed_tables,
+                  "catalog: a change on a large host copies a few entries") {
+  for (int n = 0; n < 600; ++n)
+    change(service_on_one_host(n % 2 == 0 ? "web" : std::to_string(n),
+                               std::to_string(n)));
+  auto before = book;
+  change(service_on_one_host("web", "more"));
+  CHECK(book.find_service("web")->instances.size() == 301);
+  CHECK(entries_copied(before, book) < 70);
+
+  before = book;
+  pb::CatalogChange heartbeat;
+  heartbeat.mutable_check_update()->set_host("h");
+  heartbeat.mutable_check_update()->set_id("c0");
+  heartbeat.mutable_check_update()->set_renews(true);
+  change(heartbeat);
+  CHECK(book.find_host("h")->checks.at("c0")->renewals() == 1);
+  CHECK(book.find_service("web") == before.find_service("web"));
+}
+
+TEST_CASE_FIXTURE(followed_tables, "catalog: documents are found by index") {
+  namespace field = muster::catalog::document_field;
+  const auto write = [&](const char* kind, const char* name, const char* body) {
+    pb::CatalogChange what;
+    auto& one = *what.mutable_documents()->add_writes();
+    one.set_kind(kind);
+    one.set_name(name);
+    if (body != nullptr)
+      one.set_body(body);
+    change(what);
+  };
+  const auto policies_named = [&](std::string_view name) {
+    return book.documents_with("acl-policy", field::name, name).size();
+  };
+  write("acl-policy", "1",
+        R"({"Rules":"\"Name\":\"a\\","In":[{"Name":"b"}],"Name":"C\n\u0001"})");
+  CHECK(policies_named("a") + policies_named("b") == 0);
+  CHECK(policies_named("c\n\x01") == 1);
+  write("acl-policy", "1", R"({"Name":"d"})");
+  CHECK(policies_named("c\n\x01") == 0);
+  CHECK(policies_named("D") == 1);
+  write("acl-policy", "1", nullptr);
+  CHECK(policies_named("d") == 0);
+
+  write("query", "1", R"({"Name":"","Template":{"Type":"t"}})");
+  write("query", "2", R"({"Name":"Geo-","Template":{"Type":"t"}})");
+  write("query", "3", R"({"Name":"geo-d","Template":{"Type":""}})");
+  const auto template_for = [&](std::string_view name) {
+    return book.longest_prefix("query", field::template_name, name)->own_name();
+  };
+  CHECK(template_for("geo-db") == "2");
+  CHECK(template_for("geo") == "1");
+}
+
+TEST_CASE("catalog: only a limited number of rows hold a derived value") {
+  const auto cache = std::make_unique<muster::catalog::derived_cache>();
+  std::vector<std::shared_ptr<muster::catalog::derived_slot>> slots;
+  const auto value = std::make_shared<int>();
+  while (slots.size() <= muster::catalog::derived_cache::slots_max) {
+    slots.push_back(std::make_shared<muster::catalog::derived_slot>());
+    cache->keep(slots.back(), value);
+    cache->keep(slots.back(), value);
+  }
+  CHECK_FALSE(slots[0]->load());
+  CHECK(slots[1]->load());
 }

@@ -1,8 +1,10 @@
 // Services and the catalog show each other's instances.
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <map>
 #include <random>
+#include <vector>
 
 #include "actors/core/catalog/mapping.hpp"
 #include "actors/core/catalog/merger.hpp"
@@ -10,6 +12,7 @@
 #include "actors/core/catalog/stamps.hpp"
 #include "actors/core/distro/journal.hpp"
 #include "actors/core/model/config/values.hpp"
+#include "actors/core/naming/publication.hpp"
 #include "tests/support/logged_catalog.hpp"
 
 using namespace muster;
@@ -86,11 +89,14 @@ struct two_doors : test::logged_catalog {
   void publish() {
     auto view = std::make_shared<naming::service_view>();
     view->key = key_of(one_of({"web", "Web", "db"}));
+    std::vector<naming::hosted_ptr> hosts;
     for (auto n = random() % 3; n > 0; --n) {
       const auto one = instance_at(address(), random() % 2 == 0);
-      view->hosts.push_back(std::make_shared<naming::hosted_instance>(
+      hosts.push_back(std::make_shared<naming::hosted_instance>(
           naming::hosted_instance{one, one, "client"}));
     }
+    std::ranges::sort(hosts, naming::stands_before);
+    view->hosts = naming::host_list(hosts.begin(), hosts.end());
     merger.see(view->key, views[view->key] = view);
   }
 
@@ -174,8 +180,10 @@ TEST_CASE_FIXTURE(
   naming::service_core core(key_of("web"), rules, start);
   change(registration("10.0.0.1", "web"));
   change(registration("10.0.0.2", "web", false));
-  core.show_catalog(catalog::instances_for(*book, core.key(), now, start),
-                    start);
+  core.change_catalog(catalog::changes_for(core.key(), nullptr,
+                                           book->find_service("web").get(), now,
+                                           start),
+                      start);
   const auto view = core.publish_view(now);
   CHECK(select(*view, {}).hosts.size() == 2);
   CHECK(view->kind_fixed);

@@ -172,8 +172,8 @@ TEST_CASE_FIXTURE(agent_fixture,
   REQUIRE(all.size() == 1);
   CHECK(all[0].on->name == host);
   CHECK(book->hosts().size() == 1);
-  CHECK(all[0].on->checks.contains("_service_maintenance:web"));
-  const auto& check = *all[0].on->checks.at("service:web");
+  CHECK(all[0].own_checks.contains("_service_maintenance:web"));
+  const auto& check = *all[0].own_checks.at("service:web");
   CHECK(check.status() == muster::pb::CheckRecord::PASSING);
   CHECK(check.output() == "up");
 }

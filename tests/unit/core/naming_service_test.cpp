@@ -1,5 +1,7 @@
 #include <algorithm>
 #include <cstdlib>
+#include <map>
+#include <random>
 #include <string>
 #include <vector>
 
@@ -31,7 +33,8 @@ instance_ptr at(std::string ip, std::uint16_t port = 80,
 
 service_core fresh() { return service_core{key, rules, start}; }
 
-std::vector<std::string> addresses(const std::vector<hosted_ptr>& hosts) {
+template <class Hosts>
+std::vector<std::string> addresses(const Hosts& hosts) {
   std::vector<std::string> out;
   for (const auto& h : hosts)
     out.push_back(h->shown->ip + ":" + std::to_string(h->shown->port)
@@ -593,4 +596,129 @@ TEST_CASE("changes: what the tables cannot know is decided before the log") {
     if (r.is == state::emptied)
       CHECK(!core.kind_fixed());
   }
+}
+
+namespace {
+
+/// What a core was told piece by piece, to be given to another one at once.
+struct service_mirror {
+  std::map<std::string, instance_ptr> instances;
+  std::map<instance_place, instance_override> overrides;
+  std::map<std::string, catalog_instance> catalog;
+
+  void change_at_random(std::mt19937& random, service_core& core,
+                        steady_time now) {
+    const auto ip = "1.1.1." + std::to_string(random() % 40);
+    const bool removes = random() % 3 == 0;
+    auto one = *persistent(ip, random() % 2 == 0);
+    stored_change change;
+    if (const auto what = random() % 3; what == 0) {
+      one.cluster = random() % 2 == 0 ? "A" : "DEFAULT";
+      auto& endpoint = change.endpoints.emplace_back();
+      endpoint = {ip, 80, {}};
+      instances.erase(ip);
+      if (!removes)
+        endpoint.instances = {instances[ip] = std::make_shared<instance>(one)};
+    } else if (what == 1) {
+      const instance_place place{ip, 80, "DEFAULT"};
+      auto& values = change.overrides.emplace_back(place, std::nullopt).second;
+      overrides.erase(place);
+      if (!removes)
+        values = overrides[place] = {double(random() % 9), {}, {}};
+    } else {
+      const auto id = std::to_string(random() % 60);
+      std::optional<catalog_instance> is;
+      catalog.erase(id);
+      if (!removes)
+        is = catalog[id] = {id, std::make_shared<instance>(one),
+                            one.healthy ? std::nullopt
+                                        : std::optional(now + seconds{30})};
+      core.change_catalog({{id, is}}, now);
+    }
+    core.change_stored(change, now);
+  }
+
+  service_view_ptr view_at_once(steady_time now) const {
+    auto core = fresh();
+    auto all = stored(false);
+    for (const auto& each : instances)
+      all.instances.push_back(each.second);
+    all.overrides.assign(overrides.begin(), overrides.end());
+    core.load(all, now);
+    core.change_catalog({catalog.begin(), catalog.end()}, now);
+    return core.publish_view(today);
+  }
+};
+
+/// How many hosts of a view are not in a node that it shares with another one.
+std::size_t hosts_copied(const service_view& before, const service_view& now) {
+  std::size_t count = 0;
+  now.hosts.compare_with(before.hosts, stands_before,
+                         [&](const auto*, const auto*) { ++count; });
+  return count;
+}
+
+} // namespace
+
+TEST_CASE("service: single changes add up to what loading everything gives") {
+  std::mt19937 random(1);
+  service_mirror mirror;
+  auto core = fresh();
+  core.load(stored(false), start);
+  for (int step = 0; step < 600; ++step) {
+    const auto now = start + seconds{step};
+    mirror.change_at_random(random, core, now);
+    core.expire(now);
+    if (random() % 3 == 0)
+      continue;
+    CAPTURE(step);
+    REQUIRE(std::ranges::equal(
+      core.publish_view(today)->hosts, mirror.view_at_once(now)->hosts,
+      [](const hosted_ptr& a, const hosted_ptr& b) {
+        return *a->shown == *b->shown && a->client_id == b->client_id
+               && a->source == b->source;
+      }));
+  }
+}
+
+TEST_CASE("service: an override stays as long as its instance is there") {
+  auto core = fresh();
+  const instance_place place{"1.1.1.1", 80, "DEFAULT"};
+  REQUIRE(put(core, "c", {at("1.1.1.1")}));
+  core.change_stored({{}, {{place, instance_override{5.0, {}, {}}}}}, start);
+  CHECK(core.publish_view(today)->hosts[0]->shown->weight == 5.0);
+  const auto later = start + 2 * rules.override_kept;
+  CHECK(core.stale_overrides(later).empty());
+  REQUIRE(core.retract("c", start));
+  CHECK(core.stale_overrides(later) == std::vector{place});
+  core.change_stored({{}, {{place, std::nullopt}}}, later);
+  CHECK(core.stale_overrides(later).empty());
+}
+
+TEST_CASE("service: one change copies a few hosts of a large service") {
+  auto core = fresh();
+  auto all = stored(false);
+  catalog_changes in_catalog;
+  for (int n = 0; n < 2'000; ++n) {
+    const auto number = std::to_string(n);
+    all.instances.push_back(persistent("p" + number));
+    in_catalog.emplace_back(number,
+                            catalog_instance{number, at("c" + number), {}});
+  }
+  core.load(all, start);
+  const auto copied_by = [&](const auto& change) {
+    const auto before = core.publish_view(today);
+    change();
+    return hosts_copied(*before, *core.publish_view(today));
+  };
+  const auto put_persistent = [&] {
+    core.change_stored({{{"p77", 80, {persistent("p77")}}}, {}}, start);
+  };
+  constexpr std::size_t few = 70;
+  CHECK(copied_by(put_persistent) < few);
+  core.change_catalog(in_catalog, start);
+  CHECK(copied_by(put_persistent) < few);
+  CHECK(copied_by([&] { core.change_catalog({{"5", std::nullopt}}, start); })
+        < few);
+  CHECK(core.publish_view(today)->hosts.size() == 3'999);
 }

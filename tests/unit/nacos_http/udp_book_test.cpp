@@ -26,7 +26,8 @@ naming::service_view_ptr view(std::uint64_t version, std::size_t hosts = 1,
   auto v = std::make_shared<naming::service_view>();
   v->key = key;
   v->version = version;
-  v->hosts.resize(hosts);
+  while (v->hosts.size() < hosts)
+    v->hosts.push_back(nullptr);
   return v;
 }
 

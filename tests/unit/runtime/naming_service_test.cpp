@@ -186,6 +186,23 @@ TEST_CASE("naming: a durable change is answered once it shows") {
   CHECK(ips(slot->view()) == texts{"2.2.2.2"});
 }
 
+TEST_CASE("naming: one more persistent instance does not read all the others") {
+  started n;
+  const auto slot = n.open(key);
+  const auto add = [&](int number) {
+    REQUIRE(n.ask<model::outcome>(
+      slot->actor(),
+      api::change_service{
+        {}, put_instance(key, "2.2.2." + std::to_string(number))}));
+  };
+  add(0);
+  const auto loads = n.meta.loads;
+  for (int number = 1; number < 20; ++number)
+    add(number);
+  CHECK(n.meta.loads == loads);
+  CHECK(slot->view()->hosts.size() == 20);
+}
+
 TEST_CASE("naming: a registration waits for a change that may fix the kind") {
   started n;
   const auto slot = n.open(key);

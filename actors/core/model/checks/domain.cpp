@@ -1,7 +1,10 @@
 #include "actors/core/model/checks/domain.hpp"
 
-#include <set>
+#include <map>
+#include <memory>
+#include <utility>
 
+#include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/tables.hpp"
 
 namespace muster::model {
@@ -23,10 +26,20 @@ std::string row_of(const pb::HealthVerdict& verdict) {
 
 /// The new revision outdates all verdicts that are still on their way.
 void set_health(const apply_step& step, const pb::HealthVerdict& verdict,
-                pb::InstanceRecord& record) {
+                pb::InstanceRecord& record, service_delta& delta) {
   record.set_healthy(verdict.healthy());
   record.set_revision(step.index.value);
   instance_table::put(step.state, row_of(verdict), record);
+  auto& changed = delta.endpoints.emplace_back();
+  changed.ip = verdict.ip();
+  changed.port = verdict.port();
+  scan_prefix(
+      step.state, table_id::instance,
+      endpoint_prefix(key_of(verdict.key()), verdict.ip(), verdict.port()),
+      [&](std::string_view, std::string_view value) {
+        changed.instances.push_back(instance_table::parse(value));
+        return true;
+      });
 }
 
 applied apply_by_hand(const apply_step& step,
@@ -34,9 +47,10 @@ applied apply_by_hand(const apply_step& step,
   auto record = instance_table::get(step.state, row_of(verdict));
   if (!record)
     return step.refuse(errc::not_found, "persistent instance not found");
-  set_health(step, verdict, *record);
+  const auto delta = std::make_shared<service_delta>();
+  set_health(step, verdict, *record, *delta);
   auto out = step.done(0, true);
-  step.tell(out, service_changed{to_service_key(verdict.key())});
+  step.tell(out, service_changed{to_service_key(verdict.key()), false, delta});
   return out;
 }
 
@@ -44,7 +58,7 @@ applied apply_probed(const apply_step& step, const pb::ChecksChange& command) {
   if (const auto set = switches_in(step.state);
       set.has_checks() && !set.checks())
     return step.refuse(errc::failed_precondition, "health checks are disabled");
-  std::set<service_key> changed;
+  std::map<service_key, service_delta> changed;
   for (const auto& verdict : command.probed()) {
     auto record = instance_table::get(step.state, row_of(verdict));
     if (!record || record->revision() != verdict.instance_revision())
@@ -52,12 +66,13 @@ applied apply_probed(const apply_step& step, const pb::ChecksChange& command) {
     const auto owner = service_table::get(step.state, key_of(verdict.key()));
     if (!owner || owner->revision() != verdict.service_revision())
       continue;
-    set_health(step, verdict, *record);
-    changed.insert(to_service_key(verdict.key()));
+    set_health(step, verdict, *record, changed[to_service_key(verdict.key())]);
   }
   auto out = step.done(0, !changed.empty());
-  for (const auto& key : changed)
-    step.tell(out, service_changed{key});
+  for (auto& [key, delta] : changed)
+    step.tell(out, service_changed{key, false,
+                                   std::make_shared<const service_delta>(
+                                       std::move(delta))});
   return out;
 }
 

@@ -1,3 +1,7 @@
+#include <memory>
+#include <utility>
+
+#include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/rows.hpp"
@@ -15,6 +19,15 @@ applied service_applied(const apply_step& step, const pb::ServiceKey& key,
                         bool existed, bool removed = false) {
   auto out = step.done(0, existed);
   step.tell(out, service_changed{to_service_key(key), removed});
+  return out;
+}
+
+applied delta_applied(const apply_step& step, const pb::ServiceKey& key,
+                      bool existed, service_delta delta) {
+  auto out = step.done(0, existed);
+  step.tell(out, service_changed{
+                     to_service_key(key), false,
+                     std::make_shared<const service_delta>(std::move(delta))});
   return out;
 }
 
@@ -120,7 +133,11 @@ applied naming_domain::apply(const apply_step& step,
       step.state,
       endpoint_key(service, record.ip(), record.port(), record.cluster()),
       record);
-  return service_applied(step, command.key(), replaced > 0);
+  if (!definition)
+    return service_applied(step, command.key(), replaced > 0);
+  service_delta delta;
+  delta.endpoints.push_back({record.ip(), record.port(), {record}});
+  return delta_applied(step, command.key(), replaced > 0, std::move(delta));
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -130,7 +147,9 @@ applied naming_domain::apply(const apply_step& step,
       endpoint_prefix(key_of(command.key()), command.ip(), command.port()));
   if (removed == 0)
     return step.done(0, false);
-  return service_applied(step, command.key(), true);
+  service_delta delta;
+  delta.endpoints.push_back({command.ip(), command.port(), {}});
+  return delta_applied(step, command.key(), true, std::move(delta));
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -148,7 +167,10 @@ applied naming_domain::apply(const apply_step& step,
   lay_metadata(record, command);
   record.set_revision(step.index.value);
   override_table::put(step.state, key, record);
-  return service_applied(step, command.key(), existed);
+  service_delta delta;
+  delta.overrides.push_back(
+      {command.ip(), command.port(), command.cluster(), std::move(record)});
+  return delta_applied(step, command.key(), existed, std::move(delta));
 }
 
 applied naming_domain::apply(const apply_step& step,
@@ -158,7 +180,10 @@ applied naming_domain::apply(const apply_step& step,
   if (!step.state.get(table_id::instance_override, key))
     return step.done(0, false);
   override_table::erase(step.state, key);
-  return service_applied(step, command.key(), true);
+  service_delta delta;
+  delta.overrides.push_back(
+      {command.ip(), command.port(), command.cluster(), std::nullopt});
+  return delta_applied(step, command.key(), true, std::move(delta));
 }
 
 } // namespace muster::model

@@ -176,12 +176,11 @@ reply erase_method(call& c) {
   change.erase(acl_methods, c.name)
       .relies_on(acl_bindings)
       .relies_on(acl_tokens);
-  for (const auto& each : all_documents(c, acl_bindings))
-    if (text_of(each, "AuthMethod") == c.name)
-      change.erase(acl_bindings, text_of(each, "ID"));
-  for (const auto& each : all_documents(c, acl_tokens))
-    if (text_of(each, "AuthMethod") == c.name)
-      erase_token(each, change);
+  constexpr auto by = catalog::document_field::auth_method;
+  for (const auto& each : documents_with(c, acl_bindings, by, c.name))
+    change.erase(acl_bindings, text_of(each, "ID"));
+  for (const auto& each : documents_with(c, acl_tokens, by, c.name))
+    erase_token(each, change);
   return after(change.take(), flag_reply(true));
 }
 
@@ -247,8 +246,9 @@ reply admit(const call& c, const json::object& given, std::string_view keys) {
       identity_of(method, verified_claims(c, object_of(method, "Config"), keys,
                                           text_of(given, "BearerToken")));
   json::object one;
-  for (const auto& rule : all_documents(c, acl_bindings))
-    if (text_of(rule, "AuthMethod") == name && selects(rule, who))
+  for (const auto& rule : documents_with(
+           c, acl_bindings, catalog::document_field::auth_method, name))
+    if (selects(rule, who))
       bind(c, rule, who, one);
   if (one.empty())
     refuse(403, "Permission denied");

@@ -1,7 +1,7 @@
 #include "protocols/consul/v1/acl/resolution.hpp"
 
 #include <algorithm>
-#include <mutex>
+#include <array>
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
@@ -17,7 +17,6 @@ namespace muster::consul::v1 {
 namespace {
 
 constexpr std::string_view anonymous_secret = "anonymous";
-constexpr std::size_t remembered_max = 4'096;
 /// Parsing this many bytes of rules takes a few milliseconds.
 constexpr std::size_t quick_rules_bytes_max = std::size_t{128} << 10U;
 /// The identities in a token or role expand to rules of this multiple of their
@@ -102,12 +101,17 @@ std::shared_ptr<const token> recovery_token(const call& c) {
   return make_token("agent-recovery", {rules, acl::default_policy::deny}, 0);
 }
 
-/// All that a token's rights follow from.
+/// All that a token's permissions depend on, apart from its own document.
 struct grounds {
-  std::shared_ptr<const catalog::document> stored;
   std::uint64_t policies = 0, roles = 0;
   acl::default_policy otherwise{};
   bool operator==(const grounds&) const = default;
+};
+
+/// Kept with the token's document, as `catalog::document::derived`.
+struct resolved_token {
+  grounds by;
+  std::shared_ptr<const token> one;
 };
 
 /// Estimated from the stored sizes, without parsing a policy.
@@ -132,50 +136,36 @@ bool has_large_rules(const call& c, const catalog::document& stored_token) {
   return is_large();
 }
 
-using token_cache = text_map<std::pair<grounds, std::shared_ptr<const token>>>;
-
-/// Shared by all threads, so that a worker can resolve it for an I/O thread.
-std::shared_ptr<const token>
-large_token(const call& c, const std::string& accessor, const grounds& now) {
-  static std::mutex mutex;
-  static token_cache shared;
-  {
-    const std::lock_guard lock(mutex);
-    if (const auto found = shared.find(accessor);
-        found != shared.end() && found->second.first == now)
-      return found->second.second;
-  }
-  if (quick_tokens_only::is_active())
-    throw slow_token();
-  auto resolved = weigh(c, accessor);
-  // What is replaced is destroyed after the lock is released.
-  token_cache evicted;
-  std::pair entry(now, resolved);
-  const std::lock_guard lock(mutex);
-  if (shared.size() > remembered_max)
-    evicted.swap(shared);
-  shared[accessor].swap(entry);
-  return resolved;
+/// The anonymous token has no document until somebody changes it.
+std::shared_ptr<const token> unchanged_anonymous(const call& c) {
+  const auto with = [](acl::default_policy otherwise) {
+    return make_token(std::string(acl::anonymous),
+                      {std::vector<acl::rule>{}, otherwise}, 0);
+  };
+  static const std::array both{with(acl::default_policy::allow),
+                               with(acl::default_policy::deny)};
+  return both[c.at.otherwise == acl::default_policy::allow ? 0 : 1];
 }
 
-/// Each thread remembers for itself, so that a request takes no lock.
 std::shared_ptr<const token> remembered(const call& c,
-                                        const std::string& accessor) {
-  thread_local token_cache known;
-  if (known.size() > remembered_max)
-    known.clear();
+                                        std::string_view accessor) {
+  const auto stored =
+      c.stored->documents().find(groups::document_key(acl_tokens, accessor));
+  if (!stored)
+    return accessor == acl::anonymous ? unchanged_anonymous(c) : nullptr;
   const grounds now{
-      c.stored->documents().find(groups::document_key(acl_tokens, accessor)),
       c.stored->index_of(groups::index_of_documents(acl_policies)),
       c.stored->index_of(groups::index_of_documents(acl_roles)),
       c.at.otherwise};
-  auto& [by, one] = known[accessor];
-  if (!one || by != now) {
-    one = now.stored && has_large_rules(c, *now.stored)
-              ? large_token(c, accessor, now)
-              : weigh(c, accessor);
-    by = now;
+  auto known =
+      std::static_pointer_cast<const resolved_token>(stored->derived.load());
+  if (!known || known->by != now) {
+    if (quick_tokens_only::is_active() && has_large_rules(c, *stored))
+      throw slow_token();
+    known = std::make_shared<const resolved_token>(now, weigh(c, accessor));
+    c.stored->keep_derived(stored, known);
   }
+  const auto& one = known->one;
   return one && (one->expires_ms == 0 || one->expires_ms > to_unix_ms(c.now))
              ? one
              : nullptr;
@@ -212,11 +202,12 @@ std::shared_ptr<const token> resolve_token(const call& c,
   if (by_default)
     secret = *by_default;
   if (secret.empty() || secret == anonymous_secret)
-    return remembered(c, std::string(acl::anonymous));
+    return remembered(c, acl::anonymous);
   // Sums are compared, so that the time it takes tells nothing of a secret.
   const auto sum = sha256(secret);
   if (const auto* link = c.stored->find_document(acl_secrets, hex(sum)))
-    return remembered(c, id_of(parse_object(link->record.body())));
+    return remembered(
+        c, catalog::json_string_at(link->record.body(), "AccessorID"));
   return sum == sha256(c.at.recovery_token) ? recovery_token(c) : nullptr;
 }
 
@@ -248,8 +239,13 @@ std::vector<json::object> all_acl(const call& c, std::string_view sort) {
 
 std::optional<json::object> find_acl_named(const call& c, std::string_view sort,
                                            std::string_view name) {
-  for (auto& each : all_acl(c, sort))
-    if (common::same_letters(text_of(each, "Name"), name))
+  if (const auto found =
+          c.stored->documents_with(sort, catalog::document_field::name, name);
+      !found.empty())
+    return shown(*found.front());
+  for (auto& each : built_in(sort))
+    if (common::same_letters(text_of(each, "Name"), name)
+        && !c.stored->find_document(sort, id_of(each)))
       return std::move(each);
   return std::nullopt;
 }

@@ -304,13 +304,15 @@ std::optional<pb::CatalogChange> seed_tokens(const call& c) {
 std::optional<pb::CatalogChange> reap_tokens(const call& c) {
   edit change(c);
   std::size_t count = 0;
-  for (const auto* each : c.stored->documents_of(acl_tokens))
-    if (count < token_api::reaped_at_once
-        && each->record.body().contains("ExpirationTime"))
-      if (const auto one = shown(*each); has_expired(c, one)) {
-        erase_token(one, change);
-        ++count;
-      }
+  // The times are in UTC and have one format, so their order is that of time.
+  c.stored->documents_by(acl_tokens, catalog::document_field::expiration,
+                         [&](const catalog::document& each) {
+                           const auto one = shown(each);
+                           if (!has_expired(c, one))
+                             return false;
+                           erase_token(one, change);
+                           return ++count < token_api::reaped_at_once;
+                         });
   return count == 0 ? std::nullopt : std::optional(change.take());
 }
 

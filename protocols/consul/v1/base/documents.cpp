@@ -24,6 +24,16 @@ std::vector<json::object> all_documents(const call& c, std::string_view sort) {
   return out;
 }
 
+std::vector<json::object> documents_with(const call& c, std::string_view sort,
+                                         std::string_view field,
+                                         std::string_view value) {
+  std::vector<json::object> out;
+  for (const auto* each : c.stored->documents_with(sort, field, value))
+    if (auto one = shown(*each); text_of(one, field) == value)
+      out.push_back(std::move(one));
+  return out;
+}
+
 pb::DocumentChange::Write& edit::write(std::string_view sort,
                                        std::string_view name) {
   relies_on(sort, name);

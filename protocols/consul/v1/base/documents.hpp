@@ -16,6 +16,12 @@ std::optional<json::object> find_document(const call& c, std::string_view sort,
 /// In the order of their names.
 std::vector<json::object> all_documents(const call& c, std::string_view sort);
 
+/// Those whose `field` (a `catalog::document_field` at the top level) is
+/// exactly `value`, in the order of their names.
+std::vector<json::object> documents_with(const call& c, std::string_view sort,
+                                         std::string_view field,
+                                         std::string_view value);
+
 /// A change that counts only if the documents that it names are still as the
 /// call shows them.
 class edit {

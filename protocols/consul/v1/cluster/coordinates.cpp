@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <cmath>
+#include <cstddef>
 #include <limits>
 
 #include "actors/core/catalog/names.hpp"
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 
 namespace muster::consul::v1 {
@@ -70,6 +72,19 @@ reply datacenters(call& c) {
                                             {"Coordinates", all}}));
 }
 
+/// Erases coordinates whose node is gone. One sweep reads all of them, so the
+/// chance of a sweep falls with their number.
+void erase_unused(const call& c, edit& change) {
+  constexpr std::size_t read_on_average = 64;
+  const auto count =
+      c.stored->documents().count_below(groups::document_key(coordinates));
+  if (count == 0 || draw_number() % count >= read_on_average)
+    return;
+  for (const auto* each : c.stored->documents_of(coordinates))
+    if (!c.stored->find_host(each->own_name()))
+      change.erase(coordinates, each->own_name());
+}
+
 reply update(call& c) {
   const auto given = read_body(c, update_fields);
   auto at = completed(object_of(given, "Coord"), coordinate_fields);
@@ -84,9 +99,7 @@ reply update(call& c) {
   edit change(c);
   change.put(coordinates, host->name, std::move(at));
   if (!c.stored->find_document(coordinates, host->name))
-    for (const auto* each : c.stored->documents_of(coordinates))
-      if (!c.stored->find_host(each->own_name()))
-        change.erase(coordinates, each->own_name());
+    erase_unused(c, change);
   return after(change.take(), text_reply());
 }
 

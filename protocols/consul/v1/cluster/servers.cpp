@@ -42,6 +42,11 @@ pb::HostedServiceRecord server_record(const cluster::member& of) {
   return out;
 }
 
+/// The node of a stored instance. It lives as long as `c.stored`.
+const catalog::host& node_with(const call& c, const catalog::instance& one) {
+  return *c.stored->find_host(one.on->name);
+}
+
 /// Null if the node does not have the `consul` service.
 const pb::HostedServiceRecord* server_service_on(const catalog::host& node) {
   const auto found = node.services.find(catalog::server_service);
@@ -83,7 +88,7 @@ const catalog::host* other_node_with_id(const call& c, const std::string& id,
   if (const auto own = c.stored->find_host(name);
       own && own->record->id() == id)
     return out;
-  c.stored->hosts().visit({}, [&](const catalog::host& one) {
+  c.stored->hosts_by_id(id, [&](const catalog::host& one) {
     if (one.record->id() == id)
       out = &one;
     return out == nullptr;
@@ -158,11 +163,12 @@ void remove_former_nodes(pb::CatalogBatch& to, const call& c,
                          const catalog::service& servers) {
   const auto name = own_host(c).name();
   for (const auto& each : servers.instances)
-    if (is_registered_by(*each.on, self)
-        && each.on->record->meta().contains(std::string(catalog::server_key))
-        && !common::same_letters(each.on->name, name))
-      add_removal(to, *each.on)
-          .set_service_id(std::string(catalog::server_service));
+    if (const auto& node = node_with(c, each);
+        is_registered_by(node, self)
+        && node.record->meta().contains(std::string(catalog::server_key))
+        && !common::same_letters(node.name, name))
+      add_removal(to, node).set_service_id(
+          std::string(catalog::server_service));
 }
 
 /// Members that are starting or suspicious keep their status, so that a single
@@ -198,7 +204,7 @@ void update_member_nodes(pb::CatalogBatch& to, const call& c,
                          const cluster::member_list& members,
                          const catalog::service& servers) {
   for (const auto& each : servers.instances) {
-    const auto& node = *each.on;
+    const auto& node = node_with(c, each);
     if (each.what.get() != server_service_on(node)
         || !node.record->meta().contains(std::string(catalog::server_key)))
       continue;
@@ -219,10 +225,11 @@ const catalog::host* server_node(const call& c, const cluster::member& one) {
   const catalog::host* shared = nullptr;
   if (const auto all = c.stored->find_service(catalog::server_service))
     for (const auto& each : all->instances) {
-      if (is_registered_by(*each.on, one))
-        return each.on.get();
-      if (each.on->record->address() == one.host)
-        shared = each.on.get();
+      const auto& node = node_with(c, each);
+      if (is_registered_by(node, one))
+        return &node;
+      if (node.record->address() == one.host)
+        shared = &node;
     }
   return shared;
 }
@@ -278,11 +285,9 @@ pb::HostRecord agent_host(const call& c) {
     return own_host(c);
   auto out = catalog::implicit_host(c.from);
   if (!c.stored->find_host(out.name()))
-    c.stored->hosts().visit({}, [&](const catalog::host& one) {
-      const bool is_there = one.record->address() == c.from;
-      if (is_there)
-        out = *one.record;
-      return !is_there;
+    c.stored->hosts_at(c.from, [&](const catalog::host& one) {
+      out = *one.record;
+      return false;
     });
   return out;
 }

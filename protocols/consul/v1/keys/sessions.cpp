@@ -157,13 +157,15 @@ reply info(call& c) {
 
 reply list(call& c) {
   json::array out;
-  c.stored->sessions().visit({}, [&](const catalog::session& one) {
-    const auto& host = one.record.host();
-    if ((c.name.empty() || common::same_letters(host, c.name))
-        && c.shows(kind::session, host))
+  const auto add = [&](const catalog::session& one) {
+    if (c.shows(kind::session, one.record.host()))
       out.push_back(show(one));
     return true;
-  });
+  };
+  if (c.name.empty())
+    c.stored->sessions().visit({}, add);
+  else
+    c.stored->sessions_on(c.name, add);
   return answer(out).of(*c.stored, groups::all_sessions).when(news::other_body);
 }
 

@@ -1,5 +1,6 @@
 // Which service may call which. Each destination's are one configuration entry.
 #include <algorithm>
+#include <initializer_list>
 #include <map>
 #include <set>
 
@@ -47,12 +48,35 @@ json::object intention_of(const json::object& entry,
        {"ModifyIndex", index_of(entry, "ModifyIndex")}});
 }
 
+/// Entries by their names.
+using entry_map = std::map<std::string_view, const catalog::document*>;
+
+entry_map entries_to(const call& c,
+                     std::initializer_list<std::string_view> destinations) {
+  entry_map out;
+  for (const auto name : destinations)
+    if (const auto* one = c.stored->find_document(entries(), name))
+      out[one->name] = one;
+  return out;
+}
+
+entry_map entries_with(const call& c, std::string_view by,
+                       std::initializer_list<std::string_view> values) {
+  entry_map out;
+  for (const auto value : values)
+    for (const auto* one : c.stored->documents_with(entries(), by, value))
+      out[one->name] = one;
+  return out;
+}
+
 /// The most exact first.
-std::vector<json::object> all_intentions(const call& c) {
+std::vector<json::object> intentions_in(const entry_map& all) {
   std::vector<json::object> out;
-  for (const auto& entry : all_documents(c, entries()))
+  for (const auto& each : all) {
+    const auto entry = shown(*each.second);
     for (const auto& source : objects_of(entry, "Sources"))
       out.push_back(intention_of(entry, source));
+  }
   std::ranges::stable_sort(out, {}, [](const json::object& one) {
     return std::pair(-integer_of(one, "Precedence"),
                      text_of(one, "SourceName"));
@@ -81,8 +105,11 @@ bool may_read(const call& c, const json::object& one) {
 
 reply list(call& c) {
   const auto fits = intention_filter(c);
+  entry_map all;
+  for (const auto* each : c.stored->documents_of(entries()))
+    all[each->name] = each;
   json::array out;
-  for (const auto& each : all_intentions(c))
+  for (const auto& each : intentions_in(all))
     if (!may_read(c, each))
       c.is_filtered = true;
     else if (fits(each))
@@ -95,12 +122,14 @@ reply match(call& c) {
   if (by != "source" && by != "destination")
     refuse(500, "'by' parameter must be one of 'source' or 'destination'");
   required(c, "name");
-  const auto all = all_intentions(c);
   json::object out;
   for (const auto name : c.all("name")) {
     c.require(action::read, kind::intention, name);
     json::array found;
-    for (const auto& each : all)
+    for (const auto& each :
+         intentions_in(by == "source" ? entries_with(
+                           c, catalog::document_field::source_name, {name, any})
+                                      : entries_to(c, {name, any})))
       if (covers(each, by == "source" ? "SourceName" : "DestinationName", name))
         found.push_back(each);
     out[name] = found.empty() ? json::value() : found;
@@ -112,7 +141,7 @@ reply check(call& c) {
   const auto source = required(c, "source");
   const auto destination = required(c, "destination");
   c.require(action::read, kind::service, destination);
-  for (const auto& each : all_intentions(c))
+  for (const auto& each : intentions_in(entries_to(c, {destination, any})))
     if (covers(each, "SourceName", source)
         && covers(each, "DestinationName", destination))
       return answer({{"Allowed", text_of(each, "Action") == "allow"}});
@@ -126,7 +155,10 @@ reply check(call& c) {
 json::object named_intention(const call& c, unsigned malformed_status = 500) {
   const auto source = c.name.empty() ? required(c, "source") : "";
   const auto destination = c.name.empty() ? required(c, "destination") : "";
-  for (auto& each : all_intentions(c))
+  for (auto& each : intentions_in(
+           c.name.empty()
+               ? entries_to(c, {destination})
+               : entries_with(c, catalog::document_field::source_id, {c.name})))
     if (c.name.empty() ? text_of(each, "SourceName") == source
                              && text_of(each, "DestinationName") == destination
                        : text_of(each, "ID") == c.name) {

@@ -1,5 +1,6 @@
 // Services and checks of the agent that stands for the caller's host.
 #include <algorithm>
+#include <type_traits>
 
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/catalog/names.hpp"
@@ -52,11 +53,15 @@ typename Map::mapped_type find_own(const call& c, Map catalog::host::*all,
   if (auto own = find(*callers_host(c)))
     return own;
   std::vector<typename Map::mapped_type> found;
-  c.stored->hosts().visit({}, [&](const catalog::host& on) {
-    if (const auto one = find(on))
-      found.push_back(is_from_afar(on, *one) ? one : nullptr);
+  const auto add = [&](const catalog::host& on) {
+    const auto one = find(on);
+    found.push_back(is_from_afar(on, *one) ? one : nullptr);
     return found.size() < 2;
-  });
+  };
+  if constexpr (std::is_same_v<Map, catalog::check_map>)
+    c.stored->hosts_with_agent_check(id, add);
+  else
+    c.stored->hosts_with_agent_service(id, add);
   return found.size() == 1 ? found.front() : nullptr;
 }
 
@@ -108,15 +113,8 @@ reply put_service(call& c) {
 
 reply erase_service(call& c) {
   const auto one = service_to_change(c);
-  const auto on = c.stored->find_host(one->host());
   pb::CatalogChange change;
-  for (const auto& [id, each] : on->services)
-    if (each == one || each->sidecar_of() == one->id()) {
-      auto& gone =
-          *change.mutable_batch()->add_changes()->mutable_deregistration();
-      gone.set_host(one->host());
-      gone.set_service_id(id);
-    }
+  deregister_with_sidecars(*c.stored, *one, *change.mutable_batch());
   return after(std::move(change), text_reply());
 }
 
@@ -310,8 +308,8 @@ health write_own_health(const call& c, json_out& out,
   begin_agent_service(out.object().key("Service"), *one, c.at.datacenter);
   out.end().key("Checks").array();
   pb::CheckRecord buffer;
-  for (const auto* each :
-       catalog::checks_of({c.stored->find_host(one->host()), one})) {
+  const auto instance = c.stored->find_host(one->host())->instance_of(one);
+  for (const auto* each : catalog::checks_of(instance)) {
     if (!each->by_agent())
       continue;
     out.raw(
@@ -365,9 +363,11 @@ reply health_by_name(call& c) {
   auto worst = health::passing;
   auto body = written([&](json_out& out) {
     out.array();
-    for (const auto& [id, each] : on->services)
-      if (each->by_agent() && each->name() == c.name)
-        worst = std::max(worst, write_own_health(c, out, each));
+    if (const auto named = c.stored->find_service(c.name))
+      for (auto at = named->lower_bound(on->name, {});
+           at != named->instances.end() && at->on->name == on->name; ++at)
+        if (at->what->by_agent() && at->what->name() == c.name)
+          worst = std::max(worst, write_own_health(c, out, at->what));
     out.end();
   });
   if (body == "[]")

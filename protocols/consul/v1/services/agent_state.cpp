@@ -76,37 +76,26 @@ const catalog::instance* find_on_other_host(const call& c,
   if (what.services().empty())
     return nullptr;
   const auto& sent = what.services(0);
-  const auto known = c.stored->find_service(sent.name());
-  if (!known || sent.address().empty() || means_own_host(sent.address()))
+  if (sent.address().empty() || means_own_host(sent.address()))
     return nullptr;
   const auto own = groups::lower(what.host().name());
   const catalog::instance* found = nullptr;
-  for (const auto& each : known->instances) {
-    if (!each.what->by_agent() || each.what->id() != sent.id()
-        || each.what->address() != sent.address()
-        || each.what->port() != sent.port())
-      continue;
-    if (each.on->name == own)
-      return nullptr;
-    found = &each;
-  }
+  c.stored->instances_at(sent.address(), sent.name(), sent.id(),
+                         [&](const catalog::instance& one) {
+                           if (!one.what->by_agent()
+                               || one.what->port() != sent.port())
+                             return true;
+                           found = one.on->name == own ? nullptr : &one;
+                           return found != nullptr;
+                         });
   return found;
 }
 
 /// Moving would end such a session and release its locks.
 bool has_session(const catalog::book& in, const catalog::instance& one) {
-  const auto is_own = [&](const std::string& id) {
-    const auto* check = find_check(one.on.get(), id);
-    return check && check->service_id() == one.what->id();
-  };
-  bool found = false;
-  in.sessions().visit({}, [&](const catalog::session& each) {
-    found = groups::lower(each.record.host()) == one.on->name
-            && (std::ranges::any_of(each.record.service_checks(), is_own)
-                || std::ranges::any_of(each.record.host_checks(), is_own));
-    return !found;
+  return std::ranges::any_of(one.own_checks, [&](const auto& check) {
+    return in.has_session_with(one.on->name, check.first);
   });
-  return found;
 }
 
 /// Checks keep their status, as in any repeated registration: the caller may be
@@ -118,8 +107,9 @@ void take_over_checks(const call& c, const catalog::instance& from,
     return was.type() == "ttl" ? catalog::latest_output(*c.stored, was)
                                : std::string();
   };
+  const auto on = c.stored->find_host(from.on->name);
   for (auto& each : *what.mutable_checks())
-    if (const auto* was = find_check(from.on.get(), each.id());
+    if (const auto* was = find_check(on.get(), each.id());
         was && !was->service_id().empty()
         && was->service_id() == each.service_id()) {
       each.set_status(was->status());
@@ -128,21 +118,11 @@ void take_over_checks(const call& c, const catalog::instance& from,
   if (what.replaces_checks())
     return;
   const auto to = c.stored->find_host(what.host().name());
-  for (const auto& [id, was] : from.on->checks)
-    if (was->service_id() == from.what->id() && !has_check(what, id)
-        && !find_check(to.get(), id)) {
+  for (const auto& [id, was] : from.own_checks)
+    if (!has_check(what, id) && !find_check(to.get(), id)) {
       auto& copy = *what.add_checks() = *was;
       if (was->has_probe())
         copy.set_output(output_of(*was));
-    }
-}
-
-void leave_host(const catalog::instance& one, pb::CatalogBatch& batch) {
-  for (const auto& [id, each] : one.on->services)
-    if (each == one.what || each->sidecar_of() == one.what->id()) {
-      auto& gone = *batch.add_changes()->mutable_deregistration();
-      gone.set_host(each->host());
-      gone.set_service_id(id);
     }
 }
 
@@ -171,8 +151,8 @@ void remember_service(const call& c, const catalog::host& on,
                       const pb::HostedServiceRecord& sent,
                       const pb::Registration& what, pb::CatalogBatch& batch) {
   std::size_t bytes = 0;
-  for (const auto& [id, check] : on.checks) {
-    if (check->service_id() != sent.id() || has_check(what, id)
+  for (const auto& [id, check] : on.checks_by_service.get(sent.id())) {
+    if (has_check(what, id)
         || (check->service_name() == sent.name()
             && std::ranges::equal(check->service_tags(), sent.tags())))
       continue;
@@ -257,6 +237,18 @@ pb::CatalogChange heartbeat_change(const call& c, const pb::CheckRecord& check,
   return out;
 }
 
+void deregister_with_sidecars(const catalog::book& in,
+                              const pb::HostedServiceRecord& one,
+                              pb::CatalogBatch& batch) {
+  auto ids = in.sidecars_of(one.host(), one.id());
+  ids.push_back(one.id());
+  for (const auto& id : ids) {
+    auto& gone = *batch.add_changes()->mutable_deregistration();
+    gone.set_host(one.host());
+    gone.set_service_id(id);
+  }
+}
+
 void keep_on_known_host(const call& c, pb::Registration& what) {
   const auto* known = agent_state::find_on_other_host(c, what);
   if (known
@@ -269,7 +261,7 @@ void complete_registration(const call& c, pb::Registration& what,
                            pb::CatalogBatch& afterwards) {
   if (const auto* known = agent_state::find_on_other_host(c, what)) {
     agent_state::take_over_checks(c, *known, what);
-    agent_state::leave_host(*known, afterwards);
+    deregister_with_sidecars(*c.stored, *known->what, afterwards);
   }
   const auto on = c.stored->find_host(what.host().name());
   for (const auto& each : what.checks()) {

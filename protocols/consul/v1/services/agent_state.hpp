@@ -34,4 +34,9 @@ void complete_registration(const call& c, pb::Registration& what,
 std::optional<pb::CatalogChange> sync_agent_state(const catalog::book& in,
                                                   std::string& cursor);
 
+/// Adds the removal of a service and of the sidecars that came with it.
+void deregister_with_sidecars(const catalog::book& in,
+                              const pb::HostedServiceRecord& one,
+                              pb::CatalogBatch& batch);
+
 } // namespace muster::consul::v1

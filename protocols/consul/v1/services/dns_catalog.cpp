@@ -188,9 +188,8 @@ public:
       return implicit;
     return asking([&](call& c) {
       std::optional<listed_node> out;
-      c.stored->hosts().visit({}, [&](const v1::catalog::host& one) {
-        if (one.record->address() == text
-            && c.shows(kind::node, one.record->name()))
+      c.stored->hosts_at(text, [&](const v1::catalog::host& one) {
+        if (c.shows(kind::node, one.record->name()))
           out = listed(*one.record);
         return !out;
       });
@@ -203,11 +202,9 @@ public:
   services_at(const dns::ip_address& address) const override {
     return asking([text = address.text()](call& c) {
       std::vector<std::string> out;
-      c.stored->services().visit({}, [&](const v1::catalog::service& one) {
-        for (const auto& each : one.instances)
-          if (each.what->address() == text
-              && c.shows(kind::service, each.what->name()))
-            out = {each.what->name()};
+      c.stored->instances_at(text, [&](const v1::catalog::instance& one) {
+        if (c.shows(kind::service, one.what->name()))
+          out = {one.what->name()};
         return out.empty();
       });
       return out;

@@ -86,18 +86,17 @@ reply node(call& c) {
 /// Consul, that check is listed under the former name until it is updated.
 std::vector<catalog::instance> formerly_named(call& c, std::string_view name) {
   std::vector<catalog::instance> out;
+  const auto has_name = [name](const auto& check) {
+    return common::same_letters(check.second->service_name(), name);
+  };
   const auto& hosts = c.merged->hosts_with_renamed_services();
   hosts.visit({}, [&](const catalog::host& on) {
-    for (const auto& [id, check] : on.checks) {
-      if (!common::same_letters(check->service_name(), name))
-        continue;
-      const auto one = on.services.find(check->service_id());
-      if (one != on.services.end()
-          && !common::same_letters(one->second->name(), name)
-          && std::ranges::count(out, one->second, &catalog::instance::what) == 0
+    for (const auto& [id, what] : on.renamed_services)
+      if (auto one = on.instance_of(what);
+          !common::same_letters(what->name(), name)
+          && std::ranges::any_of(one.own_checks, has_name)
           && is_wanted(c, *on.record) && c.shows(kind::node, on.record->name()))
-        out.push_back({hosts.find(on.name), one->second});
-    }
+        out.push_back(std::move(one));
     return true;
   });
   return out;

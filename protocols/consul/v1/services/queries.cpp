@@ -163,11 +163,16 @@ void validate(const call& c, const json::object& query) {
     rendered(query, name);
   else if (!type.empty())
     renderer::fault("Bad Template.Type '" + type + "'");
-  for (const auto& other : all_documents(c, queries))
-    if (has_name(query) && has_name(other) && other.at("ID") != query.at("ID")
-        && groups::lower(text_of(other, "Name")) == groups::lower(name))
-      refuse(500, "raft apply failed: name '" + name
-                      + "' aliases an existing query name");
+  const auto require_unused = [&](std::string_view field) {
+    for (const auto* other : c.stored->documents_with(queries, field, name))
+      if (other->own_name() != text_of(query, "ID"))
+        refuse(500, "raft apply failed: name '" + name
+                        + "' aliases an existing query name");
+  };
+  if (!name.empty())
+    require_unused(catalog::document_field::name);
+  if (has_name(query))
+    require_unused(catalog::document_field::template_name);
   // A query without a name needs no permission, so only its session keeps
   // anonymous callers from filling the log.
   if (const auto session = text_of(query, "Session");
@@ -333,16 +338,14 @@ std::optional<json::object> find_query(const call& c, std::string_view name) {
   if (auto one = find_document(c, query_api::queries, wanted);
       one && !query_api::is_template(*one))
     return one;
-  std::optional<json::object> best;
-  for (auto& each : all_documents(c, query_api::queries)) {
-    const auto own = groups::lower(text_of(each, "Name"));
-    if (!query_api::is_template(each) && own == wanted)
-      return std::move(each);
-    if (query_api::is_template(each) && wanted.starts_with(own)
-        && (!best || text_of(*best, "Name").size() < own.size()))
-      best = std::move(each);
-  }
-  return best ? std::optional(query_api::rendered(*best, name)) : std::nullopt;
+  if (const auto named = c.stored->documents_with(
+          query_api::queries, catalog::document_field::name, name);
+      !named.empty())
+    return shown(*named.front());
+  const auto* best = c.stored->longest_prefix(
+      query_api::queries, catalog::document_field::template_name, name);
+  return best ? std::optional(query_api::rendered(shown(*best), name))
+              : std::nullopt;
 }
 
 instances run_query(call& c, const json::object& query, std::string_view near) {

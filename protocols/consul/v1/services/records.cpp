@@ -95,7 +95,8 @@ pb::CatalogChange give_virtual_ips(const call& c, pb::Registration& what) {
     auto& address = addresses[name];
     if (address.empty()) {
       const auto n =
-          c.stored->documents_of(virtual_ips).size() + addresses.size();
+          c.stored->documents().count_below(groups::document_key(virtual_ips))
+          + addresses.size();
       address = "240." + std::to_string(n >> 16U) + '.'
                 + std::to_string((n >> 8U) % 256) + '.'
                 + std::to_string(n % 256);
@@ -276,9 +277,8 @@ const catalog::host* host_with_id(const catalog::book& in,
                                   std::string_view front) {
   std::vector<const catalog::host*> found;
   if (!front.empty())
-    in.hosts().visit({}, [&](const catalog::host& one) {
-      if (one.record->id().starts_with(front))
-        found.push_back(&one);
+    in.hosts_by_id(front, [&](const catalog::host& one) {
+      found.push_back(&one);
       return found.size() < 2;
     });
   return found.size() == 1 ? found.front() : nullptr;

@@ -67,20 +67,19 @@ bool is_wanted(const call& c, const pb::HostRecord& one) {
 
 instances instances_of(call& c, std::string_view service, bool in_mesh) {
   instances out;
-  const auto add = [&](const catalog::service& of) {
-    for (const auto& each : of.instances)
-      if ((!in_mesh || common::same_letters(mesh_name(*each.what), service))
-          && c.shows(kind::service, each.what->name())
-          && c.shows(kind::node, each.on->record->name()))
-        out.push_back(&each);
+  const auto add = [&](const catalog::instance& one) {
+    if (c.shows(kind::service, one.what->name())
+        && c.shows(kind::node, one.on->record->name()))
+      out.push_back(&one);
     return true;
   };
   if (in_mesh) {
     if (c.shows(kind::service, service))
-      c.stored->services().visit({}, add);
+      c.stored->instances_in_mesh(service, add);
   } else if (const auto found =
                  c.merged->find_service(spelled(*c.merged, service))) {
-    add(*found);
+    for (const auto& each : found->instances)
+      add(each);
   }
   // Other doors tell `Web` from `web`.
   const auto is_spelled = [service](const auto* one) {
@@ -146,9 +145,9 @@ std::shared_ptr<const catalog::host> select_host(const call& c) {
     return known;
   auto out = std::make_shared<catalog::host>();
   out->name = groups::lower(record->name());
-  out->checks.emplace(groups::host_is_alive,
-                      std::make_shared<const pb::CheckRecord>(
-                          catalog::alive_check(record->name())));
+  out->checks.insert_or_assign(groups::host_is_alive,
+                               std::make_shared<const pb::CheckRecord>(
+                                   catalog::alive_check(record->name())));
   out->record = std::move(record);
   return out;
 }
