@@ -158,3 +158,58 @@ TEST_CASE_FIXTURE(consul_door, "what accounts guard is not open here") {
   }
   CHECK(ask("PUT", "/v1/acl/bootstrap").status == 403);
 }
+
+TEST_CASE_FIXTURE(guarded_door, "policies and queries are found by name") {
+  CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"Web"})").status == 200);
+  CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"wEB"})").status == 500);
+  for (const auto* name : {"web", "global-management"})
+    CHECK(ask("GET", "/v1/acl/policy/name/", name).status == 200);
+  CHECK(ask("GET", "/v1/acl/policy/name/", "we").status == 404);
+
+  const auto add_query = [&](const std::string& name, const std::string& type) {
+    return ask("POST", "/v1/query", "",
+               R"({"Service":{"Service":"s"},"Name":")" + name
+                   + R"(","Template":{"Type":")" + type + "\"}}")
+        .status;
+  };
+  CHECK(add_query("geo", "name_prefix_match") == 200);
+  CHECK(add_query("GEO", "") == 500);
+  CHECK(add_query("geo-db", "") == 200);
+  CHECK(add_query("geo-db", "name_prefix_match") == 500);
+}
+
+TEST_CASE_FIXTURE(consul_door, "intentions are found from both of their ends") {
+  const std::string routes = "/v1/connect/intentions/";
+  ask("PUT", routes + "exact", "?source=*&destination=*",
+      R"({"Action":"deny"})");
+  const auto made =
+      ask("POST", "/v1/connect/intentions", "",
+          R"({"SourceName":"a","DestinationName":"b","Action":"allow"})");
+  CHECK(ask("GET", routes, text_of(parse_object(made.body), "ID")).status
+        == 200);
+  const auto is_allowed = [&](std::string_view query) {
+    return flag_of(parse_object(ask("GET", routes + "check", query).body),
+                   "Allowed");
+  };
+  CHECK(is_allowed("?source=a&destination=b"));
+  CHECK_FALSE(is_allowed("?source=A&destination=b"));
+  const auto matches = [&](const std::string& by, const std::string& name) {
+    const auto found =
+        ask("GET", routes + "match", "?by=" + by + "&name=" + name);
+    return objects_of(parse_object(found.body), name).size();
+  };
+  CHECK(matches("source", "a") == 2);
+  CHECK(matches("destination", "b") == 2);
+  CHECK(matches("destination", "a") == 1);
+}
+
+TEST_CASE_FIXTURE(consul_door,
+                  "a sidecar is found and removed by its service") {
+  ask("PUT", register_service, "",
+      R"({"Name":"web","Port":80,"Connect":{"SidecarService":{}}})");
+  CHECK(ask("GET", "/v1/health/connect/", "Web")
+            .body.contains("web-sidecar-proxy"));
+  CHECK(ask("GET", "/v1/agent/health/service/name/", "web").status == 200);
+  ask("PUT", "/v1/agent/service/deregister/", "web");
+  CHECK(book->services().empty());
+}
