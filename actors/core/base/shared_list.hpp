@@ -118,17 +118,14 @@ public:
     auto was = earlier.begin();
     auto is = begin();
     while (was != earlier.end() || is != end()) {
-      if (was == earlier.end()) {
-        visit(none, &*is++);
-      } else if (is == end()) {
-        visit(&*was++, none);
-      } else if (&*was == &*is) {
+      const bool has_both = was != earlier.end() && is != end();
+      if (has_both && &*was == &*is) {
         const auto run = shared_run(earlier, was.index(), is.index());
         was += run;
         is += run;
-      } else if (less(*was, *is)) {
+      } else if (has_both ? less(*was, *is) : is == end()) {
         visit(&*was++, none);
-      } else if (less(*is, *was)) {
+      } else if (!has_both || less(*is, *was)) {
         visit(none, &*is++);
       } else {
         visit(&*was++, &*is++);

@@ -34,7 +34,8 @@ char take_json_escape(std::string_view& in) {
   in.remove_prefix(1);
   if (letter == 'u' && in.size() >= 4) {
     unsigned code = 0;
-    std::from_chars(in.data(), in.data() + 4, code, 16);
+    const auto digits = in.substr(0, 4);
+    std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
     in.remove_prefix(4);
     return static_cast<char>(code);
   }
