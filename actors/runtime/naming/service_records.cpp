@@ -70,8 +70,8 @@ naming::stored_service to_stored(const api::service_state& state) {
   for (const auto& i : state.instances)
     out.instances.push_back(to_instance(i));
   for (const auto& o : state.overrides)
-    out.overrides.emplace_back(
-      naming::instance_place{o.ip, o.port, o.cluster}, to_override(o.values));
+    out.overrides.emplace_back(naming::instance_place{o.ip, o.port, o.cluster},
+                               to_override(o.values));
   return out;
 }
 
@@ -98,7 +98,8 @@ void follow_catalog(node_context& node,
   if (!snapshot || !node.naming.services_show_catalog)
     return;
   const auto before = std::exchange(
-    seen, snapshot->find_service(catalog::name_in_catalog(core.key().view())));
+      seen,
+      snapshot->find_service(catalog::name_in_catalog(core.key().view())));
   const auto now = node.serving.now();
   core.change_catalog(catalog::changes_for(core.key(), before.get(), seen.get(),
                                            node.time.wall(), now),
