@@ -162,7 +162,11 @@ job::~job() {
 }
 
 void job::start(async_work work) {
-  control_->start([self = runner_, thread = runner_->context.pool.next(),
+  start(std::move(work), runner_->context.pool.next());
+}
+
+void job::start(async_work work, std::size_t thread) {
+  control_->start([self = runner_, thread,
                    shared = std::make_shared<const async_work>(std::move(
                        work))](jobs::round_input input, std::stop_token token) {
     const job_round round(self->context, self->fenced, input, std::move(token));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -109,6 +110,9 @@ public:
   /// Runs all rounds on the same I/O thread. `work` must own what it uses: it
   /// is kept until the job has stopped and its last round has ended.
   void start(async_work work);
+  /// The same on the pool's thread with that index, for state that other code
+  /// on that thread shares with the rounds.
+  void start(async_work work, std::size_t thread);
   /// Runs the rounds on a thread of their own, for libraries that block.
   void start_blocking(blocking_work work);
 
