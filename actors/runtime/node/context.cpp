@@ -4,6 +4,8 @@
 
 #include <caf/send.hpp>
 
+#include "actors/core/model/naming/tables.hpp"
+
 namespace muster::runtime {
 
 namespace {
@@ -18,8 +20,21 @@ void route(node_context& node, const model::event& event,
       caf::anon_send(to, event);
 }
 
+/// Subscribers to the service table get the key of a service whenever its
+/// definition, instances or overrides change.
+void notify_service_subscribers(node_context& node, const model::event& event,
+                                const model::service_changed& change) {
+  for (const auto& to : node.owners.keepers(table_id::service))
+    caf::anon_send(to,
+                   model::event{event.partition, event.index,
+                                model::row_changed{table_id::service,
+                                                   model::key_of(change.key),
+                                                   change.removed}});
+}
+
 void route(node_context& node, const model::event& event,
            const model::service_changed& change) {
+  notify_service_subscribers(node, event, change);
   const auto slot = node.services.find(change.key.view());
   // Made through another node: this one has to show it, too.
   if (!slot) {

@@ -8,7 +8,8 @@ namespace muster::model {
 
 namespace {
 
-using switches_table = table<table_id{110}, pb::NamingSwitches>;
+using switches_table =
+    table<checks_domain::switches_table_id, pb::NamingSwitches>;
 constexpr std::string_view switches_row = "switches";
 
 pb::NamingSwitches switches_in(const state_reader& state) {

@@ -14,7 +14,8 @@ struct checks_domain {
   static constexpr std::uint32_t number = 2;
   static constexpr std::uint32_t command_set = 5;
   static constexpr int verdicts_max = 1'000;
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr table_id switches_table_id{110};
+  static constexpr std::array told_tables{switches_table_id};
   using commands = packed_command<number, pb::ChecksChange>;
   using queries = packed_query<number, pb::ChecksRead, pb::ChecksFound>;
 
