@@ -151,6 +151,7 @@ pb::Probe read_probe(const call& c, const json::object& given,
   out.set_uses_tls(sort == "H2PING" ? !given.contains("H2PingUseTLS")
                                           || flag_of(given, "H2PingUseTLS")
                                     : flag_of(given, sort + "UseTLS"));
+  out.set_disable_redirects(flag_of(given, "DisableRedirects"));
   out.set_tls_skip_verify(flag_of(given, "TLSSkipVerify"));
   out.set_tls_server_name(text_of(given, "TLSServerName"));
   const auto timeout = span_of(given, "Timeout");
