@@ -10,3 +10,4 @@ foreach(part common net http2 http http_client outbound probing grpc dns nacos m
     add_subdirectory(${part})
   endif()
 endforeach()
+add_subdirectory(frontend/checks)

@@ -81,10 +81,11 @@ DIRECTIONS = {
     "protocols/consul/acl/": (("actors/core/access/", "actors/core/base/",
                                "protocols/common/text/words.hpp", "protocols/consul/acl/"),
                               CAF + GRPC + NET + DISK + UI + ("boost/", "openssl/", "thread")),
-    "protocols/consul/checks/": (("actors/core/", "actors/resolver/", "muster/",
+    "protocols/consul/checks/": (("actors/core/", "actors/api/node.hpp", "muster/",
                                   "protocols/common/text/words.hpp",
-                                  "protocols/http_client/trust_store.hpp", "protocols/probing/",
-                                  "protocols/consul/checks/"), CAF + GRPC + DISK + UI),
+                                  "protocols/frontend/checks/", "protocols/outbound/",
+                                  "protocols/probing/", "protocols/consul/checks/"),
+                                 CAF + GRPC + DISK + UI),
     "protocols/consul/v1/": (("actors/core/", "actors/accounts/", "protocols/common/text/",
                               "protocols/common/requests/params.hpp", "protocols/dns/address.hpp",
                               "protocols/consul/acl/", "protocols/consul/dns/",
@@ -97,8 +98,12 @@ DIRECTIONS = {
     "protocols/probing/": (("actors/core/base/", "actors/resolver/", "protocols/probing/",
                             "protocols/common/text/words.hpp"), CAF + GRPC + NET + DISK + UI),
     "protocols/nacos/checks/": (("actors/core/", "protocols/common/text/words.hpp",
-                                 "protocols/probing/", "protocols/nacos/checks/"),
+                                 "protocols/outbound/", "protocols/probing/",
+                                 "protocols/nacos/checks/"),
                                 CAF + GRPC + NET + DISK + UI),
+    "protocols/frontend/checks/": (("actors/core/", "actors/api/", "protocols/common/",
+                                    "protocols/frontend/checks/", "protocols/outbound/"),
+                                   CAF + GRPC + DISK + ("boost/beast",)),
     "protocols/consul/filter/": (("actors/core/base/", "protocols/consul/filter/"),
                                  CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
     "protocols/dns/": (("actors/core/", "actors/api/", "protocols/common/text/",
@@ -210,7 +215,7 @@ def directions_of(name):
         allowed += (folder,)
     if name.startswith("protocols/") and "protocols/common/" in allowed and (
             folder != "protocols/common/"):
-        allowed += ("protocols/frontend/jobs/",)
+        allowed += ("protocols/frontend/jobs/", "protocols/frontend/checks/")
     if not name.startswith("actors/core/"):  # spans and breakers read the clock
         allowed += ("actors/trace/", "actors/breakers/")
     return folder, (allowed, forbidden)

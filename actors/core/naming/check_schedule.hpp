@@ -1,15 +1,19 @@
 #pragma once
 
 #include <array>
+#include <compare>
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
+#include "actors/core/checks/schedule.hpp"
 #include "actors/core/model/keys.hpp"
 
 /// When persistent instances are probed, and what that makes of their health.
@@ -61,11 +65,10 @@ struct check_target {
 };
 using check_target_ptr = std::shared_ptr<const check_target>;
 
-/// The best comes first.
 enum class probe_result : std::uint8_t {
   passed,
   failed,
-  refused, ///< nobody listens there: that needs no second opinion
+  refused, ///< nothing listens there, which counts at once
   not_run, ///< says nothing about the target
 };
 
@@ -74,49 +77,79 @@ struct probe_order {
   check_target_ptr target;
 };
 
-/// One node's targets. Pure: its jitter follows from the seed.
+/// Why a probe did not pass. It holds nothing that the checker sent or that the
+/// target returned, because everyone who can read the service sees it.
+struct probe_cause {
+  /// A literal listed in deploy/docs/apis/nacos/services.md; empty if it
+  /// passed.
+  std::string_view word = {};
+  /// An HTTP status, or an error number of the system or of MySQL.
+  unsigned number = 0;
+};
+
+struct last_probe {
+  wall_time when;
+  check_kind kind;
+  std::uint16_t port; ///< the one that was probed
+  probe_result what;
+  probe_cause why;
+};
+
+/// Identifies a persistent instance.
+struct instance_address {
+  service_key service;
+  std::string ip;
+  std::uint16_t port = 0;
+
+  auto operator<=>(const instance_address&) const = default;
+};
+
+/// What Nacos adds to the shared schedule: the adaptive interval, and results
+/// that count only against the stored health. Holds one node's targets. Pure.
+/// Owned by the check job, and not thread-safe.
 class check_schedule {
 public:
-  explicit check_schedule(std::uint64_t seed) : chance_(seed) {}
+  check_schedule(checks::schedule::limits limits, std::uint64_t seed)
+      : shared_(limits, seed) {}
 
-  /// They count from each target's next probe on.
+  /// They apply from each target's next probe on.
   void set_rules(const check_rules& rules) { rules_ = rules; }
 
-  /// Replaces a service's targets. Of one with other revisions all findings are
-  /// forgotten, that of a probe on its way, too.
+  /// Adds or replaces a target. If its revisions differ, its results so far are
+  /// discarded, including that of a running probe.
+  void put(check_target target, steady_time now);
+  void remove(const instance_address& of);
+  /// Replaces all targets of a service.
   void set_targets(const service_key& service,
                    std::vector<check_target> targets, steady_time now);
 
-  /// Who has waited longest comes first, and not again before it is `found`.
-  std::vector<probe_order> take_due(steady_time now, std::size_t at_most);
+  /// Each order must be passed to `found`.
+  std::vector<probe_order> take_due(steady_time now);
 
-  /// True: the target's health has to be turned. That is said after each probe
-  /// until `set_targets` shows it, so a verdict may get lost.
+  /// True if the target's health must be changed. That is repeated after each
+  /// probe until `put` shows the change, so a proposal may get lost.
   bool found(const probe_order& order, probe_result what, steady_time now);
 
+  /// It is kept for as long as its target.
+  void set_last_probe(const probe_order& order, const last_probe& last);
+  std::optional<last_probe> last_probe_of(const instance_address& of) const;
+
   std::size_t size() const noexcept { return entries_.size(); }
+  const checks::schedule& shared() const noexcept { return shared_; }
 
 private:
-  using queue = std::multimap<steady_time, std::uint64_t>;
-  using tickets =
-      std::map<std::pair<std::string, std::uint16_t>, std::uint64_t>;
   struct entry {
     check_target_ptr target;
-    milliseconds pause{};
-    std::uint32_t contradictions = 0;
-    bool waits = false;
-    queue::iterator place; ///< while it waits
+    milliseconds interval{};
+    std::optional<last_probe> last;
   };
 
   const check_pace& pace_of(const check_target& target) const;
-  void wait(std::uint64_t ticket, steady_time earliest, milliseconds spread);
 
-  std::uint64_t chance_;
+  checks::schedule shared_;
   check_rules rules_;
-  std::uint64_t last_ticket_ = 0;
-  std::map<service_key, tickets> services_;
-  std::unordered_map<std::uint64_t, entry> entries_;
-  queue due_;
+  std::map<instance_address, checks::check_id> tickets_;
+  std::unordered_map<checks::check_id, entry> entries_;
 };
 
 } // namespace muster::naming

@@ -125,7 +125,8 @@ public:
   void stop(milliseconds grace) override {
     shared_->stops = true;
     stop_.request_stop();
-    checks_.reset();
+    if (checks_)
+      checks_->stop();
     if (http_)
       http_->stop(grace);
     shared_->workers.join();
@@ -134,8 +135,8 @@ public:
 private:
   result<void> run_checks() {
     auto& node = parts_.node;
-    auto started = consul::checks::runner::start(
-        {.time = node.time(),
+    auto started = consul::checks::start_runner(
+        {.jobs = parts_.jobs(),
          .book =
              [&node] {
                const bool has_leader =
@@ -165,7 +166,7 @@ private:
   const std::shared_ptr<consul::http_parts> shared_ = parts_.consul_http;
   common::product product_;
   std::unique_ptr<http::server> http_;
-  std::unique_ptr<consul::checks::runner> checks_;
+  std::shared_ptr<frontend::check_runner> checks_;
 };
 
 } // namespace

@@ -53,7 +53,7 @@ topology_of(const front_end_parts& from) {
 std::vector<common::product>
 products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
             std::shared_ptr<nacos::naming_switches> switches,
-            const std::shared_ptr<nacos::last_probes>& probes,
+            const std::shared_ptr<nacos::instance_checks>& probes,
             std::shared_ptr<const admin::backup_parts> backup) {
   const auto& s = from.chosen;
   auto parts = std::make_shared<nacos::http_parts>();
@@ -123,15 +123,14 @@ public:
     locks_ = common::keep_locks(parts_.node, parts_.pool, *parts_.metrics);
     parts_.metrics->add(pushes_->metrics());
     const auto switches = std::make_shared<nacos::naming_switches>();
-    auto checks = nacos::check_runner::start(
-        parts_.node, switches,
+    auto checks = nacos::instance_checks::start(
+        parts_.jobs(), row_news_of(parts_.node), switches,
         {s.naming.checks_enabled, s.naming.check_networks});
     if (!checks)
       return std::unexpected(checks.error());
     checks_ = std::move(*checks);
     parts_.metrics->add(checks_);
-    products_ =
-        products_of(parts_, *pushes_, switches, checks_->results(), backup_);
+    products_ = products_of(parts_, *pushes_, switches, checks_, backup_);
     add_monitoring(products_, parts_);
     const auto signpost = std::make_shared<console::signpost_parts>();
     signpost->context_path = s.console.context_path;
@@ -171,7 +170,7 @@ public:
     backup_->worker.stop();
     locks_.reset();
     if (checks_)
-      checks_->stop();
+      checks_->shut_down();
     if (pushes_)
       pushes_->stop();
   }
@@ -202,7 +201,7 @@ private:
       backup_parts_of(parts_);
   std::shared_ptr<const void> locks_;
   std::unique_ptr<nacos::udp::pusher> pushes_;
-  std::shared_ptr<nacos::check_runner> checks_;
+  std::shared_ptr<nacos::instance_checks> checks_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
   common::product consul_;

@@ -1,4 +1,3 @@
 muster_optimize_less()
-muster_library(muster_protocols_consul_checks PCH json
-  DEPS muster_core muster_protocols_common muster_http_client muster_resolver
-  muster_protocols_probing PkgConfig::NGHTTP2)
+muster_library(muster_protocols_consul_checks PCH net
+  DEPS muster_core muster_frontend_checks muster_protocols_probing)

@@ -2,96 +2,102 @@
 
 #include <algorithm>
 #include <optional>
-#include <stop_token>
-#include <thread>
 #include <utility>
 
-#include "actors/core/base/outage_detector.hpp"
-#include "protocols/consul/checks/prober.hpp"
+#include "actors/api/node.hpp"
+#include "actors/core/model/catalog/tables.hpp"
+#include "actors/trace/propagation.hpp"
+#include "actors/trace/span.hpp"
+#include "protocols/consul/checks/probe.hpp"
 #include "protocols/consul/checks/schedule.hpp"
 
 namespace muster::consul::checks {
 
 namespace {
 
-/// A time to live ends two of these late at most: one until its renewal is
-/// seen, one until its end is.
-constexpr milliseconds tick{50};
-constexpr milliseconds idle_tick{100};
-/// Any more time between two steps is a pause of the process, in which it could
-/// not receive heartbeats. Timers do not count it.
-constexpr milliseconds step_time_max{250};
+/// The catalog's snapshot follows its rows after a moment.
+constexpr milliseconds snapshot_delay{50};
 
-class threaded_runner final : public runner {
+muster::catalog::check_ptr with_traceparent(const pb::CheckRecord& check,
+                                            const trace_context& context) {
+  auto out = std::make_shared<pb::CheckRecord>(check);
+  auto& header = *out->mutable_probe()->add_headers();
+  header.set_name("traceparent");
+  header.set_value(trace::format_traceparent(context));
+  return out;
+}
+
+class catalog_check_runner final : public frontend::check_runner {
 public:
-  threaded_runner(runner_parts parts, networks allowed)
-      : parts_(std::move(parts)),
-        prober_(prober::make({.allowed = std::move(allowed)})),
-        thread_([this](const std::stop_token& stop) { run(stop); }) {}
+  /// The index table changes with every registration, but not with heartbeats.
+  /// The steps that watch for pauses see those.
+  catalog_check_runner(runner_dependencies with, probing::networks allowed)
+      : check_runner(with.jobs, "consul-checks",
+                     {model::catalog::index_table::id}),
+        with_(std::move(with)), allowed_(std::move(allowed)) {}
 
 private:
-  void run(const std::stop_token& stop) {
-    const std::stop_callback on_stop(stop, [this] { prober_->stop(); });
-    while (!stop.stop_requested()) {
-      step();
-      prober_->run_for(schedule_.empty() ? idle_tick : tick);
-    }
-  }
-
-  /// The length of all pauses so far.
-  milliseconds paused(steady_time now) const {
-    return paused_
-           + std::max(now - steps_.polled_at() - step_time_max,
-                      milliseconds{0});
-  }
-
-  void step() {
-    // Before the time is read, so that no renewal is dated too early.
-    auto book = parts_.book();
-    const auto now = parts_.time.steady();
-    paused_ = paused(now);
-    // All timers restart, as they do after a time without a leader.
-    if (steps_.poll(now))
-      book = nullptr;
-    const auto due = schedule_.step(std::move(book), parts_.members(),
-                                    now - paused_, parts_.time.wall());
+  step_result step(step_input input) override {
+    // Read before the time, so that no renewal is dated too early. Without a
+    // snapshot all timers restart.
+    auto book = input.had_outage ? nullptr : with_.book();
+    const bool awaits_snapshot = input.rows_changed || !book;
+    const auto at = now();
+    auto due = schedule_.step(std::move(book), with_.members(), at,
+                              node().time().wall());
     if (!due.changes.empty())
-      parts_.propose(due.changes);
-    for (const auto& order : due.probes)
-      begin(order);
+      with_.propose(due.changes);
+    for (auto& order : due.probes)
+      spawn([this, own = std::move(order)] { return run(own); });
+    return {std::min(schedule_.next_due(), awaits_snapshot
+                                               ? at + snapshot_delay
+                                               : muster::checks::never),
+            !schedule_.empty()};
   }
 
-  void begin(const schedule::order& order) {
-    const auto timeout = span_of(order.check->probe().timeout_ms());
-    prober_->begin(*order.check, order.host_address,
-                   [this, ticket = order.ticket, timeout,
-                    before = paused_](std::optional<finding> what) {
-                     const auto now = parts_.time.steady();
-                     // A timeout may be due to the pause and not to the target.
-                     if (what && what->status == critical
-                         && paused(now) - before > timeout / 2)
-                       what.reset();
-                     schedule_.found(ticket, std::move(what),
-                                     now - paused(now));
-                   });
+  boost::asio::awaitable<void> run(schedule::order order) {
+    trace_context context;
+    auto traced = trace::span::enter(context, trace::kind::client);
+    if (traced)
+      traced.name("check " + order.check->type())
+          .set("muster.door", "consul")
+          .set_sensitive("muster.resource", order.check->id());
+    const auto check = context.is_sampled()
+                           ? with_traceparent(*order.check, context)
+                           : order.check;
+    auto request = request_of(*check, order.host_address, allowed_, names_);
+    std::optional<finding> found;
+    if (request) {
+      const auto got = co_await probe(std::move(*request));
+      found = finding_of(*check, got);
+    } else {
+      found = finding{critical, request.error().message};
+    }
+    if (!found || found->status == critical)
+      traced.fail(found ? "critical" : "not_run");
+    traced.end();
+    schedule_.found(order.ticket, std::move(found), now());
   }
 
-  runner_parts parts_;
-  outage_detector steps_{parts_.time.steady()};
-  milliseconds paused_{0}; ///< until the last step
+  const runner_dependencies with_;
+  const probing::networks allowed_;
+  probing::name_cache names_{nullptr};
   schedule schedule_;
-  std::unique_ptr<prober> prober_;
-  std::jthread thread_; ///< last: it ends before what it uses
 };
 
 } // namespace
 
-result<std::unique_ptr<runner>> runner::start(runner_parts parts) {
-  auto allowed = networks::parse(parts.networks);
+result<std::shared_ptr<frontend::check_runner>>
+start_runner(runner_dependencies with) {
+  auto allowed = probing::networks::parse(with.networks);
   if (!allowed)
     return std::unexpected(allowed.error());
-  return std::make_unique<threaded_runner>(std::move(parts),
-                                           std::move(*allowed));
+  // Reads the CAs from disk here, so that no probe does it on an I/O thread.
+  (void)outbound::trust_store::of_system();
+  auto out = std::make_shared<catalog_check_runner>(std::move(with),
+                                                    std::move(*allowed));
+  out->start();
+  return out;
 }
 
 } // namespace muster::consul::checks

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/cluster/members.hpp"
+#include "protocols/frontend/checks/check_runner.hpp"
 
 namespace muster::catalog {
 class book;
@@ -19,27 +19,22 @@ class CatalogChange;
 
 namespace muster::consul::checks {
 
-/// What the runner works with. The functions are called on its thread, and must
-/// not wait.
-struct runner_parts {
-  const clock& time;
-  /// Null while this node does not serve or knows no leader: then nothing is
-  /// checked, and times to live begin anew afterwards.
+/// The functions are called on the runner's I/O thread, and must not block.
+struct runner_dependencies {
+  frontend::job_context jobs;
+  /// Null while this node does not serve or knows no leader. Nothing is checked
+  /// then, and TTLs restart afterwards.
   std::function<std::shared_ptr<const muster::catalog::book>()> book;
   std::function<cluster::member_list_ptr()> members;
-  /// Proposes changes, which may get lost: the book shows what came of them.
+  /// Proposals may get lost; the catalog shows which were applied.
   std::function<void(const std::vector<pb::CatalogChange>&)> propose;
-  /// That may be checked, between commas; empty: all but link-local ones.
+  /// Comma-separated networks that may be checked. Empty: all but link-local.
   std::string networks;
 };
 
-/// Runs this node's share of the catalog's checks, on a thread of its own,
-/// until it is destroyed.
-class runner {
-public:
-  /// `invalid_argument`: a network is none.
-  static result<std::unique_ptr<runner>> start(runner_parts parts);
-  virtual ~runner() = default;
-};
+/// Starts the job that runs this node's share of the catalog's checks. Fails
+/// with `invalid_argument` if a network is invalid.
+result<std::shared_ptr<frontend::check_runner>>
+start_runner(runner_dependencies with);
 
 } // namespace muster::consul::checks

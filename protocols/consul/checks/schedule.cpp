@@ -14,10 +14,12 @@ namespace {
 
 using muster::catalog::book_ptr;
 using muster::catalog::check_ptr;
+using muster::checks::outcome;
+using muster::checks::verdict;
 
 constexpr milliseconds repeat_after{1'000};
 constexpr milliseconds output_every{300'000};
-/// Room in an output for what stands before the target's words.
+/// Space in an output for the text that precedes the target's response.
 constexpr std::size_t preface_max = 512;
 
 bool is_ttl(const pb::CheckRecord& check) {
@@ -30,6 +32,14 @@ bool is_alias(const pb::CheckRecord& check) {
 
 milliseconds interval_of(const pb::CheckRecord& check) {
   return std::max(span_of(check.probe().interval_ms()), milliseconds{1});
+}
+
+muster::checks::policy policy_of(const pb::CheckRecord& check) {
+  const auto& probe = check.probe();
+  return {.interval = interval_of(check),
+          .successes_to_pass = probe.success_before_passing(),
+          .failures_to_warn = probe.failures_before_warning(),
+          .failures_to_fail = probe.failures_before_critical()};
 }
 
 bool runs_alike(const pb::CheckRecord& a, const pb::CheckRecord& b) {
@@ -62,7 +72,7 @@ finding mirror(const muster::catalog::book& book,
     return {critical, "Node " + name + " could not be found"};
   const pb::CheckRecord* worst = nullptr;
   for (const auto& [id, one] : on->checks) {
-    // Aliases side by side begin critical, and would keep each other so.
+    // Aliases of one service start critical, and would keep each other so.
     if (is_alias(*one) && one->service_id() == alias.service_id()
         && common::same_letters(name, alias.host()))
       continue;
@@ -80,7 +90,7 @@ finding expiry(const std::string& output) {
   const std::string expired = "TTL expired";
   if (output.empty())
     return {critical, expired};
-  // Another node has said so, or this one before it began anew.
+  // Already reported by another node, or by this one before a restart.
   if (output.starts_with(expired))
     return {critical, output};
   return {critical,
@@ -99,53 +109,43 @@ schedule::effects schedule::step(book_ptr book,
   follow(members ? std::move(book) : nullptr);
 
   effects out;
-  while (!due_.empty() && due_.begin()->first <= now
-         && out.changes.size() < changes_max)
-    attend(entries_.at(due_.begin()->second), out);
-  for (; !waiting_.empty() && running_ < running_max; waiting_.pop_front()) {
-    const auto at = entries_.find(waiting_.front());
-    if (at == entries_.end())
-      continue;
-    auto& one = at->second;
-    one.is_probing = one.is_mine;
-    if (!one.is_mine)
-      continue;
-    const auto on = book_->find_host(one.record->host());
-    out.probes.push_back(
-        {one.ticket, one.record, on ? on->record->address() : ""});
-    ++running_;
+  while (out.changes.size() < changes_max) {
+    const auto ticket = shared_.take_expired(now);
+    if (!ticket)
+      break;
+    attend(entries_.at(*ticket), out);
+  }
+  for (const auto ticket : shared_.take_due(now)) {
+    const auto& record = entries_.at(ticket).record;
+    const auto on = book_->find_host(record->host());
+    out.probes.push_back({ticket, record, on ? on->record->address() : ""});
   }
   return out;
 }
 
 void schedule::found(std::uint64_t ticket, std::optional<finding> what,
                      steady_time now) {
-  --running_;
   const auto at = entries_.find(ticket);
-  if (at == entries_.end())
+  if (at == entries_.end() || !what) {
+    shared_.finish(ticket, outcome::skipped, now);
     return;
+  }
   auto& one = at->second;
-  one.is_probing = false;
-  one.runs_at = now + interval_of(*one.record);
-  wake(one, now);
-  if (!what || !one.is_mine)
-    return;
-  const auto& probe = one.record->probe();
   // As in Consul, the first run after a registration has no threshold to reach.
-  const bool is_first = std::exchange(one.is_restarted, false)
-                        || (!one.wanted && one.record->output().empty());
-  const bool failed = what->status == critical;
-  one.successes = failed ? 0 : one.successes + 1;
-  one.failures = failed ? one.failures + 1 : 0;
-  if (is_first
-      || (failed ? one.failures >= probe.failures_before_critical()
-                 : one.successes >= probe.success_before_passing()))
-    want(one, std::move(*what));
-  else if (probe.failures_before_warning() != 0
-           && one.failures >= probe.failures_before_warning()
-           && (one.wanted ? one.wanted->status : one.record->status())
-                  != critical)
-    want(one, {warning, std::move(what->output)});
+  if (!one.wanted && one.record->output().empty())
+    shared_.skip_thresholds_once(ticket);
+  const auto reached = shared_.finish(
+      ticket, what->status == critical ? outcome::failure : outcome::success,
+      now);
+  if (reached == verdict::none)
+    return;
+  if (reached == verdict::warning) {
+    if ((one.wanted ? one.wanted->status : one.record->status()) == critical)
+      return;
+    what->status = warning;
+  }
+  want(one, std::move(*what));
+  wake(one, now);
 }
 
 void schedule::follow(const cluster::member_list& members) {
@@ -229,8 +229,9 @@ void schedule::note(const place& where, const check_ptr& record) {
     const bool was_known = known != tickets_.end();
     remove(where);
     if (record->has_probe()) {
-      auto& added = add(where, record);
-      added.is_restarted = was_known && added.is_mine;
+      const auto& added = add(where, record);
+      if (was_known && added.is_mine)
+        shared_.skip_thresholds_once(added.ticket);
     }
     return;
   }
@@ -243,8 +244,8 @@ void schedule::note(const place& where, const check_ptr& record) {
     one.wanted.reset();
   }
   // Other checks than TTL checks are renewed only by a registration.
-  if (!is_ttl(*record) && was->renewals() != record->renewals())
-    one.is_restarted = one.is_mine;
+  if (!is_ttl(*record) && was->renewals() != record->renewals() && one.is_mine)
+    shared_.skip_thresholds_once(one.ticket);
   if (was->status() != record->status()
       || was->critical_since_ms() != record->critical_since_ms())
     plan_removal(one);
@@ -252,8 +253,9 @@ void schedule::note(const place& where, const check_ptr& record) {
 }
 
 schedule::entry& schedule::add(const place& where, const check_ptr& record) {
-  auto& one = entries_[++last_ticket_];
-  one.ticket = tickets_[where] = last_ticket_;
+  const auto ticket = shared_.add(policy_of(*record));
+  auto& one = entries_[ticket];
+  one.ticket = tickets_[where] = ticket;
   one.hash = stable_hash(where.second, stable_hash(where.first));
   one.record = record;
   one.output_at = now_ + output_every;
@@ -270,15 +272,15 @@ void schedule::remove(const place& where) {
   const auto known = tickets_.find(where);
   if (known == tickets_.end())
     return;
-  auto& one = entries_.at(known->second);
-  wake(one, never);
+  const auto& one = entries_.at(known->second);
+  shared_.remove(one.ticket);
   if (is_alias(*one.record))
     aliases_.erase({mirrored_host(*one.record), one.ticket});
   entries_.erase(known->second);
   tickets_.erase(known);
 }
 
-/// By rendezvous hashing: only the checks of who comes or goes move.
+/// By rendezvous hashing: only the checks of a joining or leaving node move.
 void schedule::assign(entry& one) {
   const auto weight = [&](node_id id) { return mix(one.hash ^ mix(id.value)); };
   const bool is_mine = *std::ranges::max_element(live_, {}, weight) == self_;
@@ -288,10 +290,12 @@ void schedule::assign(entry& one) {
   if (is_ttl(*one.record))
     return;
   one.wanted.reset();
-  one.successes = one.failures = 0;
-  one.runs_at = now_;
-  if (!is_alias(*one.record))
-    one.runs_at += milliseconds(one.hash >> 1U) % interval_of(*one.record);
+  if (is_alias(*one.record))
+    one.runs_at = now_;
+  else if (is_mine)
+    shared_.start(one.ticket, now_, interval_of(*one.record));
+  else
+    shared_.stop(one.ticket);
 }
 
 void schedule::plan_removal(entry& one) const {
@@ -305,7 +309,7 @@ void schedule::plan_removal(entry& one) const {
   const auto wall = to_unix_ms(wall_);
   const auto since = check.critical_since_ms();
   const auto past = span_of(since != 0 && since < wall ? wall - since : 0);
-  // It may have got well while the cluster was away: let it show that first.
+  // It may have recovered while the cluster was down, so it gets time to pass.
   const auto chance =
       span_of(probe.ttl_ms()) + span_of(probe.timeout_ms()) + repeat_after
       + interval_of(check)
@@ -313,21 +317,16 @@ void schedule::plan_removal(entry& one) const {
   one.removes_at = now_ + std::max(after - past, std::min(after, chance));
 }
 
-void schedule::wake(entry& one, steady_time at) {
-  due_.erase({one.wakes_at, one.ticket});
-  one.wakes_at = one.is_mine ? at : never;
-  if (one.wakes_at != never)
-    due_.emplace(at, one.ticket);
+void schedule::wake(const entry& one, steady_time at) {
+  shared_.set_timer(one.ticket, one.is_mine ? at : never);
 }
 
 void schedule::run(entry& one) {
   one.runs_at = never;
   if (is_ttl(*one.record))
     want(one, expiry(muster::catalog::latest_output(*book_, *one.record)));
-  else if (is_alias(*one.record))
+  else
     want(one, mirror(*book_, *one.record));
-  else if (!std::exchange(one.is_probing, true))
-    waiting_.push_back(one.ticket);
 }
 
 void schedule::attend(entry& one, effects& out) {

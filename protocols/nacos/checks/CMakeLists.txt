@@ -1,3 +1,2 @@
-pkg_check_modules(MARIADB REQUIRED IMPORTED_TARGET libmariadb)
-muster_library(muster_protocols_nacos_checks DEPS muster_protocols_probing)
-target_link_libraries(muster_protocols_nacos_checks PRIVATE PkgConfig::MARIADB)
+muster_library(muster_protocols_nacos_checks DEPS muster_outbound_probes muster_protocols_probing
+  PCH net)

@@ -2,7 +2,7 @@
 
 #include <atomic>
 #include <cstdint>
-#include <mutex>
+#include <memory>
 
 #include "actors/api/naming_pauses.hpp"
 #include "actors/core/naming/check_schedule.hpp"
@@ -28,25 +28,30 @@ public:
     // Each beat asks, and in most clusters nobody ever touches a switch.
     if (!is_changed_)
       return {};
-    const std::lock_guard lock(mutex_);
-    return values_;
+    return *values_.load();
   }
 
   /// Puts them in force, unless newer ones are.
   void follow(const switch_values& stored) {
-    const std::lock_guard lock(mutex_);
-    if (stored.changes <= values_.changes)
-      return;
-    values_ = stored;
+    auto latest = values_.load();
+    const auto next = std::make_shared<const switch_values>(stored);
+    do {
+      if (stored.changes <= latest->changes)
+        return;
+    } while (!values_.compare_exchange_weak(latest, next));
     is_changed_ = true;
-    api::naming_paused().expiry = !stored.checks;
-    api::naming_paused().pushes = !stored.pushes;
+    // Repeats if another thread has stored newer switches meanwhile.
+    do {
+      latest = values_.load();
+      api::naming_paused().expiry = !latest->checks;
+      api::naming_paused().pushes = !latest->pushes;
+    } while (latest != values_.load());
   }
 
 private:
   std::atomic<bool> is_changed_{false};
-  mutable std::mutex mutex_;
-  switch_values values_;
+  std::atomic<std::shared_ptr<const switch_values>> values_{
+      std::make_shared<const switch_values>()};
 };
 
 } // namespace muster::nacos

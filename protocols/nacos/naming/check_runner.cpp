@@ -1,19 +1,24 @@
 #include "protocols/nacos/naming/check_runner.hpp"
 
 #include <algorithm>
+#include <array>
+#include <atomic>
+#include <map>
+#include <set>
+#include <vector>
 
+#include <boost/asio/co_spawn.hpp>
 #include <spdlog/spdlog.h>
 #include <sys/resource.h>
 
 #include "actors/core/distro/ring_of.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
-#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/metric_list.hpp"
-#include "protocols/nacos/checks/prober.hpp"
+#include "protocols/frontend/checks/check_runner.hpp"
+#include "protocols/nacos/checks/probe.hpp"
 #include "protocols/nacos/codec/health_checker.hpp"
-#include "protocols/nacos/naming/last_probes.hpp"
 #include "protocols/nacos/naming/stored.hpp"
 
 namespace muster::nacos {
@@ -24,53 +29,64 @@ using common::awaitable;
 using naming::check_target;
 using naming_admin::naming_partition;
 
-constexpr milliseconds probe_every{50};
-constexpr milliseconds follow_every{500};
-constexpr std::size_t begun_at_once_max = 1'000;
+/// Batches changes that need a read of the tables.
+constexpr milliseconds reload_spacing{500};
 
 /// By `check_kind`, and by `probe_result`.
 constexpr std::array kind_words{"tcp", "http", "mysql"};
 constexpr std::array result_words{"passed", "failed", "refused", "not_run"};
 
 /// Silent targets must leave descriptors to clients.
-std::size_t under_way_max() {
+std::size_t running_probes_max() {
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
   return std::clamp<std::size_t>(files.rlim_cur / 4, 16, 16'384);
 }
 
-/// All instances of a service that have a checker and a port.
-std::vector<check_target> targets_of(const service_key& key,
-                                     const api::service_state& stored) {
-  std::vector<check_target> out;
-  if (!stored.record)
-    return out;
-  const auto& clusters = stored.record->clusters();
-  std::map<std::string, std::shared_ptr<const naming::health_checker>> checkers;
-  pb::ClusterRecord usual;
-  usual.set_use_instance_port(true);
-  for (const auto& one : stored.instances) {
-    const auto found = clusters.find(one.cluster());
-    const auto& how = found == clusters.end() ? usual : found->second;
-    auto& checker = checkers[one.cluster()];
-    if (!checker)
-      checker = std::make_shared<const naming::health_checker>(
-          parse_checker(how.health_checker())
-              .value_or(naming::health_checker{naming::check_kind::none}));
-    const auto port = how.use_instance_port() ? one.port() : how.check_port();
-    if (checker->kind != naming::check_kind::none && port != 0)
-      out.push_back({.service = key,
-                     .ip = one.ip(),
-                     .port = static_cast<std::uint16_t>(one.port()),
-                     .cluster = one.cluster(),
-                     .healthy = one.healthy(),
-                     .revision = one.revision(),
-                     .service_revision = stored.record->revision(),
-                     .probed_port = static_cast<std::uint16_t>(port),
-                     .checker = checker});
+/// How the instances of one service are probed.
+class service_checkers {
+public:
+  explicit service_checkers(const pb::ServiceRecord& record)
+      : revision_(record.revision()) {
+    for (const auto& [name, how] : record.clusters())
+      clusters_[name] = {
+          std::make_shared<const naming::health_checker>(
+              parse_checker(how.health_checker())
+                  .value_or(naming::health_checker{naming::check_kind::none})),
+          how.use_instance_port() ? std::nullopt
+                                  : std::optional(how.check_port())};
   }
-  return out;
-}
+
+  /// Nothing if the instance has no checker or no port.
+  std::optional<check_target> target_of(const service_key& key,
+                                        const pb::InstanceRecord& one) const {
+    static const cluster_checker by_default{
+        std::make_shared<const naming::health_checker>(), std::nullopt};
+    const auto found = clusters_.find(one.cluster());
+    const auto& how = found == clusters_.end() ? by_default : found->second;
+    const auto port = how.port.value_or(one.port());
+    if (how.checker->kind == naming::check_kind::none || port == 0)
+      return std::nullopt;
+    return check_target{.service = key,
+                        .ip = one.ip(),
+                        .port = static_cast<std::uint16_t>(one.port()),
+                        .cluster = one.cluster(),
+                        .healthy = one.healthy(),
+                        .revision = one.revision(),
+                        .service_revision = revision_,
+                        .probed_port = static_cast<std::uint16_t>(port),
+                        .checker = how.checker};
+  }
+
+private:
+  struct cluster_checker {
+    std::shared_ptr<const naming::health_checker> checker;
+    std::optional<std::uint32_t> port; ///< nothing: the instance's own
+  };
+
+  std::uint64_t revision_;
+  std::map<std::string, cluster_checker> clusters_;
+};
 
 void turn_health(const check_target& target, pb::HealthVerdict& out) {
   common::set_key(*out.mutable_key(), target.service);
@@ -82,24 +98,46 @@ void turn_health(const check_target& target, pb::HealthVerdict& out) {
   out.set_service_revision(target.service_revision);
 }
 
-class threaded_runner final : public check_runner {
+class instance_check_runner final : public instance_checks,
+                                    public frontend::check_runner {
 public:
-  threaded_runner(api::node& node, std::shared_ptr<naming_switches> switches,
-                  bool probes, probing::networks allowed)
-      : node_(node), switches_(std::move(switches)), probes_(probes),
-        schedule_(to_unix_ms(node.time().wall())), prober_(std::move(allowed)),
-        thread_({.threads = 1}, node.system(), node.time()) {
-    thread_.start();
-    thread_.spawn([this] { return keep_following(); });
-    thread_.spawn([this] { return keep_probing(); });
+  instance_check_runner(frontend::job_context jobs,
+                        std::shared_ptr<naming_switches> switches, bool probes,
+                        probing::networks allowed)
+      : check_runner(jobs, "nacos-checks",
+                     {model::checks_domain::switches_table_id}),
+        switches_(std::move(switches)), probes_(probes),
+        allowed_(std::move(allowed)),
+        schedule_({.running_max = running_probes_max()},
+                  to_unix_ms(node().time().wall())) {}
+
+  /// Subscribes before the first read, so that no change is missed.
+  void start_with(const common::listen_to_rows& listen) {
+    const auto on_row = [this, post = poster()](partition_id partition,
+                                                const model::row_changed& row) {
+      if (partition == naming_partition)
+        post([this, row] { note(row); });
+    };
+    if (probes_)
+      subscription_ = listen(table_id::service, on_row);
+    check_runner::start();
   }
-  ~threaded_runner() override { stop(); }
 
-  std::shared_ptr<last_probes> results() const override { return results_; }
+  void shut_down() override {
+    subscription_.reset();
+    stop();
+  }
 
-  void stop() override {
-    stops_ = true;
-    thread_.stop();
+  void find_last_probe(naming::instance_address of,
+                       std::function<void(last_probe)> done) override {
+    poster()([this, at = std::move(of), own = std::move(done)] {
+      own(schedule_.last_probe_of(at));
+    });
+  }
+
+  awaitable<last_probe> find_last_probe(naming::instance_address of) override {
+    return boost::asio::co_spawn(executor(), read_last_probe(std::move(of)),
+                                 boost::asio::use_awaitable);
   }
 
   std::vector<prometheus::MetricFamily> Collect() const override {
@@ -120,185 +158,212 @@ public:
   }
 
 private:
-  /// From which view, and for which list of members, a service's targets are.
-  using stamp = std::pair<std::uint64_t, std::uint64_t>;
-
-  steady_time now() const { return node_.time().steady(); }
+  awaitable<last_probe> read_last_probe(naming::instance_address of) const {
+    co_return schedule_.last_probe_of(of);
+  }
 
   /// A node that is cut off would find everything dead, and members of an older
   /// version apply no verdicts.
   bool may_probe() const {
     if (!probes_ || !switches_->now().checks
-        || node_.state() != api::node_state::serving)
+        || node().state() != api::node_state::serving)
       return false;
-    return node_.facts().standalone
-           || (node_.group(naming_partition).leader.value != 0
-               && cluster::check_all_apply(*node_.members(),
+    return node().facts().standalone
+           || (node().group(naming_partition).leader.value != 0
+               && cluster::check_all_apply(*node().members(),
                                            model::checks_domain::command_set));
   }
 
-  awaitable<void> keep_following() {
-    const auto pause = common::actor_bridge::here().open_inbox();
-    while (!stops_) {
-      if (!api::is_closed(node_)) {
-        co_await follow_tables();
-        co_await follow_services();
-      }
-      const auto next = now() + (read_at_ ? follow_every : probe_every);
-      co_await pause->wait(next);
-    }
+  step_result step(step_input input) override {
+    const auto at = now();
+    are_switches_stale_ = are_switches_stale_ || input.rows_changed;
+    follow_members();
+    step_result out{.next_due = reload_if_due(at)};
+    propose_verdicts();
+    const bool is_on = may_probe();
+    targets_ = is_on ? schedule_.size() : 0;
+    if (!is_on)
+      return out;
+    for (auto& order : schedule_.take_due(at))
+      spawn([this, own = std::move(order)] { return run(own); });
+    if (schedule_.shared().is_behind(at))
+      delays_.add();
+    out.next_due = std::min(out.next_due, schedule_.shared().next_due());
+    return out;
   }
 
-  /// Reads nothing while partition 0 stands still, and never looks at ephemeral
-  /// instances.
-  awaitable<void> follow_tables() {
-    const auto applied = node_.group(naming_partition).applied;
-    if (read_at_ == applied)
-      co_return;
-    pb::ChecksRead what;
-    what.set_persistent(probes_);
-    what.set_overridden(!read_at_);
-    const api::request_meta meta{};
-    const common::asker by{node_, meta};
-    const auto found = co_await naming_admin::read_stored(by, what, *switches_);
-    if (!found)
-      co_return;
-    read_at_ = applied;
-    take(*found);
+  void follow_members() {
+    const auto members = node().members();
+    if (owners_ && members->version == members_version_)
+      return;
+    members_version_ = members->version;
+    owners_ = distro::ring_of(*members);
+    are_services_stale_ = true;
   }
 
-  void take(const pb::ChecksFound& found) {
-    schedule_.set_rules(switches_->now().rules);
-    // Overrides expire by their service's actor, which nobody else starts if
-    // the instances went with the last process.
-    for (const auto& key : found.overridden())
-      common::tell(node_.namespaces(),
-                   api::open_service{{}, model::to_service_key(key)});
-    auto gone = std::exchange(services_, {});
-    for (const auto& name : found.persistent()) {
-      auto key = model::to_service_key(name);
-      if (auto known = gone.extract(key))
-        services_.insert(services_.end(), std::move(known));
-      else
-        services_.emplace(std::move(key), stamp{});
-    }
-    for (const auto& each : gone)
-      set_targets(each.first, {});
+  void note(const model::row_changed& row) {
+    if (row.key.empty())
+      are_services_stale_ = true;
+    else
+      stale_.insert(model::parse_service_key(row.key));
+    wake();
   }
 
-  /// A service's view is new after each change of what is stored of it.
-  awaitable<void> follow_services() {
-    const auto members = node_.members();
-    const auto owners = distro::ring_of(*members);
-    for (auto& each : services_) {
-      const auto view = common::view_of(node_, each.first.view());
-      const stamp current{view ? view->version : 0, members->version};
-      if (each.second == current)
-        continue;
-      api::load_service wanted{{}, each.first};
-      const auto stored = co_await common::ask(node_.tables(naming_partition),
+  /// Returns when it has to be called again.
+  steady_time reload_if_due(steady_time at) {
+    if (is_reloading_
+        || !(are_switches_stale_ || are_services_stale_ || !stale_.empty()))
+      return muster::checks::never;
+    if (at < reloads_at_)
+      return reloads_at_;
+    is_reloading_ = true;
+    spawn([this] { return reload(); });
+    return muster::checks::never;
+  }
+
+  /// What cannot be read stays stale, and is read by a later call.
+  awaitable<void> reload() {
+    bool succeeded = true;
+    if (are_switches_stale_ || are_services_stale_)
+      succeeded = co_await reload_switches();
+    auto batch = std::exchange(stale_, {});
+    while (succeeded && !batch.empty() && !is_stopped()) {
+      const auto& key = *batch.begin();
+      api::load_service wanted{{}, key};
+      const auto stored = co_await common::ask(node().tables(naming_partition),
                                                std::move(wanted));
       if (!stored)
         break;
-      each.second = current;
-      take_share(each.first, *stored, *owners);
+      take_share(key, *stored);
+      batch.erase(batch.begin());
     }
-    targets_ = may_probe() ? schedule_.size() : 0;
+    stale_.merge(batch);
+    is_reloading_ = false;
+    reloads_at_ = now() + (has_read_tables_ ? reload_spacing : milliseconds{0});
   }
 
-  void take_share(const service_key& key, const api::service_state& stored,
-                  const distro::ring& owners) {
-    auto targets = targets_of(key, stored);
-    std::erase_if(targets, [&](const check_target& one) {
-      // As Nacos names the client of a persistent instance.
-      const auto client = one.ip + ':' + std::to_string(one.port) + "#false";
-      return owners.responsible(client) != owners.self()
-             || !prober_.may_reach(one.ip);
-    });
-    set_targets(key, std::move(targets));
+  /// Also reads which services are persistent, if that may have changed unseen.
+  awaitable<bool> reload_switches() {
+    are_switches_stale_ = false;
+    const bool lists_services = std::exchange(are_services_stale_, false);
+    pb::ChecksRead what;
+    what.set_persistent(probes_ && lists_services);
+    what.set_overridden(!has_read_tables_);
+    const api::request_meta meta{};
+    const common::asker by{node(), meta};
+    const auto found = co_await naming_admin::read_stored(by, what, *switches_);
+    if (!found) {
+      are_switches_stale_ = true;
+      are_services_stale_ = are_services_stale_ || lists_services;
+      co_return false;
+    }
+    has_read_tables_ = true;
+    schedule_.set_rules(switches_->now().rules);
+    // Overrides expire by their service's actor, which nobody else starts if
+    // the instances went with the last process.
+    for (const auto& key : found->overridden())
+      common::tell(node().namespaces(),
+                   api::open_service{{}, model::to_service_key(key)});
+    for (const auto& key : found->persistent())
+      stale_.insert(model::to_service_key(key));
+    if (lists_services)
+      for (const auto& each : services_)
+        stale_.insert(each.first);
+    co_return true;
   }
 
-  void set_targets(const service_key& key, std::vector<check_target> targets) {
-    results_->set_targets(key, targets);
+  void take_share(const service_key& key, const api::service_state& stored) {
+    std::vector<check_target> targets;
+    services_.erase(key);
+    if (stored.record && !stored.record->ephemeral()) {
+      const auto& how = services_.emplace(key, *stored.record).first->second;
+      for (const auto& one : stored.instances)
+        if (auto target = how.target_of(key, one); target && is_mine(*target))
+          targets.push_back(std::move(*target));
+    }
     schedule_.set_targets(key, std::move(targets), now());
   }
 
-  awaitable<void> keep_probing() {
-    const auto pause = common::actor_bridge::here().open_inbox();
-    while (!stops_) {
-      const bool is_idle = schedule_.size() + prober_.under_way() == 0;
-      if (!is_idle)
-        step();
-      const auto next = now() + (is_idle ? follow_every : probe_every);
-      co_await pause->wait(next);
-    }
+  bool is_mine(const check_target& one) const {
+    // As Nacos names the client of a persistent instance.
+    const auto client = one.ip + ':' + std::to_string(one.port) + "#false";
+    return owners_->responsible(client) == owners_->self()
+           && checks::may_reach(allowed_, one.ip);
   }
 
-  void step() {
-    const auto at = now();
-    const bool is_on = may_probe();
-    const auto room =
-        std::min(begun_at_once_max, under_way_max_ - prober_.under_way());
-    auto orders = schedule_.take_due(at, is_on ? room : 0);
-    if (orders.size() == room)
-      delays_.add();
-    pb::ChecksChange change;
-    for (const auto& [order, what, why] : prober_.step(std::move(orders), at)) {
-      const auto& target = *order.target;
-      const auto kind = static_cast<std::size_t>(target.checker->kind);
-      const auto came_to = static_cast<std::size_t>(what);
-      counts_[kind][came_to].add();
-      results_->put(target, {node_.time().wall(), target.checker->kind,
-                             target.probed_port, what, why});
-      if (!schedule_.found(order, is_on ? what : naming::probe_result::not_run,
-                           at))
-        continue;
-      spdlog::info("instance {}:{} of {}@@{} in {} is now {}: {} check {}",
-                   target.ip, target.port, target.service.group,
-                   target.service.service, target.service.space,
-                   target.healthy ? "unhealthy" : "healthy", kind_words[kind],
-                   result_words[came_to]);
-      turn_health(target, *change.add_probed());
-      if (change.probed_size() == model::checks_domain::verdicts_max)
-        propose(std::exchange(change, {}));
-    }
-    if (!change.probed().empty())
-      propose(change);
+  awaitable<void> run(naming::probe_order order) {
+    const auto& target = *order.target;
+    auto request = checks::request_of(target, allowed_, names_);
+    const auto got = co_await probe(std::move(request));
+    if (is_stopped())
+      co_return;
+    const auto found = checks::verdict_of(*target.checker, got);
+    const auto kind = static_cast<std::size_t>(target.checker->kind);
+    const auto came_to = static_cast<std::size_t>(found.what);
+    counts_[kind][came_to].add();
+    if (!got.error || got.error->what != outbound::failure::kind::cancelled)
+      schedule_.set_last_probe(order,
+                               {node().time().wall(), target.checker->kind,
+                                target.probed_port, found.what, found.why});
+    if (!schedule_.found(
+            order, may_probe() ? found.what : naming::probe_result::not_run,
+            now()))
+      co_return;
+    spdlog::info("instance {}:{} of {}@@{} in {} is now {}: {} check {}",
+                 target.ip, target.port, target.service.group,
+                 target.service.service, target.service.space,
+                 target.healthy ? "unhealthy" : "healthy", kind_words[kind],
+                 result_words[came_to]);
+    turn_health(target, *verdicts_.add_probed());
+    if (verdicts_.probed_size() == model::checks_domain::verdicts_max)
+      propose_verdicts();
   }
 
-  void propose(const pb::ChecksChange& change) {
-    common::tell(node_.replica(naming_partition),
-                 api::propose{{}, naming_admin::command_of(node_, change)});
+  void propose_verdicts() {
+    if (verdicts_.probed().empty())
+      return;
+    common::tell(node().replica(naming_partition),
+                 api::propose{{}, naming_admin::command_of(node(), verdicts_)});
+    verdicts_.Clear();
   }
 
-  api::node& node_;
   const std::shared_ptr<naming_switches> switches_;
   const bool probes_;
-  const std::size_t under_way_max_ = under_way_max();
-  std::optional<std::uint64_t> read_at_; ///< applied index of partition 0
-  std::map<service_key, stamp> services_;
-  naming::check_schedule schedule_;
-  checks::prober prober_;
-  const std::shared_ptr<last_probes> results_ = std::make_shared<last_probes>();
+  const probing::networks allowed_;
+  std::shared_ptr<const void> subscription_; ///< used by the owner's thread
 
-  std::atomic<bool> stops_{false};
+  std::shared_ptr<const distro::ring> owners_;
+  std::uint64_t members_version_ = 0;
+  std::map<service_key, service_checkers> services_; ///< the persistent ones
+  std::set<service_key> stale_;
+  bool are_services_stale_ = true;
+  bool are_switches_stale_ = true;
+  bool has_read_tables_ = false;
+  bool is_reloading_ = false;
+  steady_time reloads_at_{};
+
+  naming::check_schedule schedule_;
+  probing::name_cache names_{nullptr};
+  pb::ChecksChange verdicts_; ///< proposed by the next step
+
   std::atomic<std::size_t> targets_{0};
   api::tally delays_;
   std::array<std::array<api::tally, result_words.size()>, kind_words.size()>
       counts_;
-  common::io_pool thread_; ///< last: it ends before what it uses
 };
 
 } // namespace
 
-result<std::shared_ptr<check_runner>>
-check_runner::start(api::node& node, std::shared_ptr<naming_switches> switches,
-                    const settings& with) {
+result<std::shared_ptr<instance_checks>> instance_checks::start(
+    frontend::job_context jobs, const common::listen_to_rows& listen,
+    std::shared_ptr<naming_switches> switches, const settings& with) {
   auto allowed = probing::networks::parse(with.networks);
   if (!allowed)
     return std::unexpected(allowed.error());
-  return std::make_shared<threaded_runner>(node, std::move(switches),
-                                           with.probes, std::move(*allowed));
+  auto out = std::make_shared<instance_check_runner>(
+      jobs, std::move(switches), with.probes, std::move(*allowed));
+  out->start_with(listen);
+  return out;
 }
 
 } // namespace muster::nacos

@@ -1,36 +1,49 @@
 #pragma once
 
+#include <cstdint>
+#include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <utility> // Asio's awaitable.hpp needs it
 
+#include <boost/asio/awaitable.hpp>
 #include <prometheus/collectable.h>
 
-#include "actors/api/node.hpp"
+#include "actors/core/naming/check_schedule.hpp"
+#include "protocols/common/calls/row_news.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/nacos/http/naming_switches.hpp"
 
 namespace muster::nacos {
 
-class last_probes;
-
-/// Follows the stored switches and probes this node's share of the persistent
-/// instances, on a thread of its own. Its metrics may be read by any thread.
-class check_runner : public prometheus::Collectable {
+/// The job that follows the stored switches and probes this node's share of the
+/// persistent instances. The main port owns and stops it. Everything else may
+/// be called by any thread.
+class instance_checks : public prometheus::Collectable {
 public:
   struct settings {
     bool probes = true;
-    /// That may be probed, between commas; empty: all but link-local ones.
+    /// Comma-separated networks that may be probed. Empty: all but link-local.
     std::string networks = {};
   };
+  using last_probe = std::optional<naming::last_probe>;
 
-  /// `invalid_argument`: a network is none.
-  static result<std::shared_ptr<check_runner>>
-  start(api::node& node, std::shared_ptr<naming_switches> switches,
-        const settings& with);
+  /// Fails with `invalid_argument` if a network is invalid.
+  static result<std::shared_ptr<instance_checks>>
+  start(frontend::job_context jobs, const common::listen_to_rows& listen,
+        std::shared_ptr<naming_switches> switches, const settings& with);
 
-  virtual std::shared_ptr<last_probes> results() const = 0;
+  /// Calls `done` on the job's thread, with nothing if this node does not probe
+  /// the instance or has not done so yet.
+  virtual void find_last_probe(naming::instance_address of,
+                               std::function<void(last_probe)> done) = 0;
+  /// The same for a coroutine.
+  virtual boost::asio::awaitable<last_probe>
+  find_last_probe(naming::instance_address of) = 0;
 
-  /// Before the node stops.
-  virtual void stop() = 0;
+  /// Call it before the I/O pool stops.
+  virtual void shut_down() = 0;
 };
 
 } // namespace muster::nacos

@@ -8,8 +8,8 @@
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
 #include "protocols/nacos/http/watchers.hpp"
+#include "protocols/nacos/naming/check_runner.hpp"
 #include "protocols/nacos/naming/handlers.hpp"
-#include "protocols/nacos/naming/last_probes.hpp"
 
 namespace muster::nacos {
 
@@ -22,7 +22,7 @@ constexpr std::array kind_names{"TCP", "HTTP", "MYSQL", "NONE"};
 
 struct probe_parts final : common::product_parts {
   std::shared_ptr<const http_parts> nacos;
-  std::shared_ptr<last_probes> known;
+  std::shared_ptr<instance_checks> known;
 };
 
 const char* name_of(naming::check_kind kind) {
@@ -30,7 +30,7 @@ const char* name_of(naming::check_kind kind) {
 }
 
 /// As it is shown; members tell it each other so, too.
-std::string note_json(const std::optional<last_probes::note>& last) {
+std::string note_json(const instance_checks::last_probe& last) {
   if (!last)
     return "null";
   std::string body;
@@ -53,12 +53,12 @@ std::int64_t time_in(std::string_view note) {
   return time ? parse_number<std::int64_t>(time->text()).value_or(0) : 0;
 }
 
-std::string question_of(const service_key& key,
-                        const last_probes::address& at) {
+std::string question_of(const naming::instance_address& at) {
+  const auto& key = at.service;
   std::string body;
   json_out out(body);
   out.array().value(key.space).value(key.group).value(key.service);
-  out.value(at.first).value(at.second).end();
+  out.value(at.ip).value(at.port).end();
   return common::question_about(probes_topic, body);
 }
 
@@ -88,7 +88,8 @@ std::string probe_json(naming::check_kind checker, std::string last,
   return body;
 }
 
-awaitable<or_error<std::string>> find_probe(context& c, last_probes& known) {
+awaitable<or_error<std::string>> find_probe(context& c,
+                                            instance_checks& known) {
   const auto key = read_service_key(c, naming_names::v3);
   if (!key)
     co_return refuse(key.error());
@@ -103,13 +104,14 @@ awaitable<or_error<std::string>> find_probe(context& c, last_probes& known) {
   const auto checker = checker_of(c, *view, **host);
   if (checker == naming::check_kind::none)
     co_return probe_json(checker, "null", {});
-  const last_probes::address at{place->ip, place->port};
-  api::ask_front_ends message{c.request.meta, question_of(*key, at)};
+  const naming::instance_address at{*key, std::string(place->ip), place->port};
+  api::ask_front_ends message{c.request.meta, question_of(at)};
   const auto balancer = parts_of(c).watching->topology().balancer();
   const auto others = co_await common::ask(balancer, std::move(message));
   if (!others)
     co_return refuse(to_api_error(others.error()));
-  co_return probe_json(checker, note_json(known.find(*key, at)), *others);
+  const auto own = co_await known.find_last_probe(at);
+  co_return probe_json(checker, note_json(own), *others);
 }
 
 awaitable<http::response> instance_probe(context& c) {
@@ -135,7 +137,7 @@ constexpr common::route rows[] = {
 
 } // namespace
 
-api::question_handler tells_of_probes(std::shared_ptr<last_probes> known) {
+api::question_handler tells_of_probes(std::shared_ptr<instance_checks> known) {
   return [from = std::move(known)](
              const std::string& question,
              const std::function<void(result<std::string>)>& say) {
@@ -148,12 +150,15 @@ api::question_handler tells_of_probes(std::shared_ptr<last_probes> known) {
       return std::string{(*json)->items()[at].text()};
     };
     const auto port = parse_number<std::uint16_t>(word(4)).value_or(0);
-    say(note_json(from->find({word(0), word(1), word(2)}, {word(3), port})));
+    from->find_last_probe({{word(0), word(1), word(2)}, word(3), port},
+                          [say](const instance_checks::last_probe& last) {
+                            say(note_json(last));
+                          });
   };
 }
 
 common::product probes_product(std::shared_ptr<const http_parts> parts,
-                               std::shared_ptr<last_probes> known,
+                               std::shared_ptr<instance_checks> known,
                                std::string context_path) {
   auto own = std::make_shared<probe_parts>();
   own->nacos = std::move(parts);

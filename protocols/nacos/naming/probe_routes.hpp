@@ -11,15 +11,15 @@
 /// made it.
 namespace muster::nacos {
 
-class last_probes;
+class instance_checks;
 
 inline constexpr std::string_view probes_topic = "probes";
 
 /// Answers what other members ask under `probes_topic`.
-api::question_handler tells_of_probes(std::shared_ptr<last_probes> known);
+api::question_handler tells_of_probes(std::shared_ptr<instance_checks> known);
 
 common::product probes_product(std::shared_ptr<const http_parts> parts,
-                               std::shared_ptr<last_probes> known,
+                               std::shared_ptr<instance_checks> known,
                                std::string context_path);
 
 } // namespace muster::nacos

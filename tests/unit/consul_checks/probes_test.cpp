@@ -5,12 +5,10 @@
 #include <latch>
 #include <vector>
 
-#include "protocols/consul/checks/dialogue.hpp"
-#include "protocols/consul/checks/prober.hpp"
-#include "protocols/consul/checks/runner.hpp"
+#include "protocols/consul/checks/probe.hpp"
 #include "protocols/probing/name_cache.hpp"
 #include "tests/support/poll.hpp"
-#include "tests/support/stepped_clock.hpp"
+#include "tests/support/run_probe.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/consul_checks/books.hpp"
 #include "tests/unit/consul_checks/target.hpp"
@@ -19,6 +17,7 @@ using namespace muster;
 using namespace muster::consul::checks;
 using namespace std::literals;
 using probing::name_cache;
+using probing::networks;
 using test::check_of;
 using test::target;
 
@@ -36,18 +35,34 @@ result<ip_addresses> own_names(const std::string& name) {
   return fail(errc::not_found, name);
 }
 
-std::string run_on(prober& by, const pb::CheckRecord& check,
-                   const std::string& host = "127.0.0.1") {
-  std::string out;
-  by.begin(check, host,
-           [&](std::optional<finding> what) { out = shown(what.value()); });
-  while (out.empty())
-    by.run_for(2ms);
-  return out;
-}
+/// What a node's checks share.
+struct prober {
+  networks allowed = {};
+  name_cache names{own_names};
+  std::string ca_file = {};
+
+  result<outbound::probes::request> request(const pb::CheckRecord& check,
+                                            const std::string& host) {
+    auto out = request_of(check, host, allowed, names);
+    if (out && !ca_file.empty())
+      out->tls.trusted = outbound::trust_store::read("tls", ca_file).value();
+    return out;
+  }
+  std::string run(const pb::CheckRecord& check,
+                  const std::string& host = "127.0.0.1") {
+    const auto what = request(check, host);
+    return what ? shown(finding_of(check, test::run_probe(*what)).value())
+                : shown({critical, what.error().message});
+  }
+};
 
 std::string run(const pb::CheckRecord& check, const std::string& ca = {}) {
-  return run_on(*prober::make({.ca_file = ca, .names = own_names}), check);
+  return prober{.ca_file = ca}.run(check);
+}
+
+std::string redirect_to(const std::string& url) {
+  return "HTTP/1.1 302 Found\r\nLocation: " + url
+         + "\r\nContent-Length: 0\r\n\r\n";
 }
 
 pb::CheckRecord hasty(pb::CheckRecord check) {
@@ -82,8 +97,8 @@ TEST_CASE("TCP passes if somebody listens, in a network that is allowed") {
         == "CRITICAL dial tcp " + app.at() + ": connect: connection refused");
   app.serve("");
   CHECK(run(check) == "PASSING TCP connect " + app.at() + ": Success");
-  CHECK(run_on(*prober::make({.allowed = *networks::parse("127.0.0.2")}), check)
-            .ends_with("not in a network that may be checked"));
+  CHECK(prober{.allowed = *networks::parse("127.0.0.2")}.run(check).ends_with(
+      "not in a network that may be checked"));
 }
 
 TEST_CASE("UDP passes unless it is refused") {
@@ -96,12 +111,11 @@ TEST_CASE("UDP passes unless it is refused") {
 TEST_CASE("loopback and unknown names mean the check's host") {
   target app;
   app.serve("");
-  const auto by = prober::make({.names = own_names});
+  prober by;
   for (const auto* name : {"LocalHost", "127.0.0.9", "[::1]", "", "no.test"}) {
     const auto check = check_of("tcp", app.at(name));
-    CHECK(run_on(*by, check, "host.test").starts_with("PASSING"));
-    CHECK(run_on(*by, check, "no.test")
-          == "CRITICAL lookup no.test: no such host");
+    CHECK(by.run(check, "host.test").starts_with("PASSING"));
+    CHECK(by.run(check, "no.test") == "CRITICAL lookup no.test: no such host");
   }
 }
 
@@ -109,18 +123,17 @@ TEST_CASE("the unspecified address means the check's host in every type") {
   const target tcp;
   target udp(SOCK_DGRAM);
   udp.refuse_datagrams();
-  const auto by = prober::make(
-      {.allowed = *networks::parse("127.0.0.1"), .names = own_names});
+  prober by{.allowed = *networks::parse("127.0.0.1")};
   for (const auto* name : {"0.0.0.0", "[::]", "[::ffff:0.0.0.0]", ""})
     for (const auto& check :
          {check_of("http", "http://" + tcp.at(name)),
           check_of("tcp", tcp.at(name)), check_of("grpc", tcp.at(name)),
           check_of("h2ping", tcp.at(name)), check_of("udp", udp.at(name))}) {
       CAPTURE(check.probe().target());
-      const auto found = run_on(*by, check);
+      const auto found = by.run(check);
       CHECK(found.contains("127.0.0.1:"));
       CHECK(found.ends_with("connection refused"));
-      CHECK(run_on(*by, check, "127.0.0.2")
+      CHECK(by.run(check, "127.0.0.2")
                 .ends_with("not in a network that may be checked"));
     }
 }
@@ -129,18 +142,25 @@ TEST_CASE("a slow name holds up neither others nor the end") {
   target app;
   app.serve("");
   const auto gate = std::make_shared<std::latch>(1);
-  auto by = prober::make({.names = [gate](const std::string& name) {
-    if (name == "slow.test")
-      gate->wait();
-    return own_names(name);
-  }});
+  prober by{.names = name_cache([gate](const std::string& name) {
+              if (name == "slow.test")
+                gate->wait();
+              return own_names(name);
+            })};
   const auto slow = check_of("tcp", app.at("slow.test"));
-  bool was_told = false;
-  by->begin(slow, "127.0.0.1", [&](const auto&) { was_told = true; });
-  CHECK(run_on(*by, check_of("tcp", app.at("host.test"))).starts_with("PASS"));
-  CHECK(run_on(*by, hasty(slow)).starts_with("PASS"));
-  by.reset();
-  CHECK_FALSE(was_told);
+  outbound::probes::report stopped;
+  std::stop_source stop;
+  boost::asio::io_context io(1);
+  auto patient = slow;
+  patient.mutable_probe()->set_timeout_ms(3'600'000);
+  test::start_probe(io, by.request(patient, "127.0.0.1").value(), stopped,
+                    stop.get_token());
+  io.poll();
+  CHECK(by.run(check_of("tcp", app.at("host.test"))).starts_with("PASS"));
+  CHECK(by.run(hasty(slow)).starts_with("PASS"));
+  stop.request_stop();
+  io.run();
+  CHECK_FALSE(finding_of(slow, stopped));
   gate->count_down();
 }
 
@@ -160,7 +180,7 @@ TEST_CASE("addresses outlast a name server's outage, but not their name") {
   }
 }
 
-TEST_CASE("HTTP: the status decides, however the answer is cut") {
+TEST_CASE("HTTP: the status decides") {
   const struct {
     std::string answer, status, text;
   } table[] = {
@@ -173,8 +193,10 @@ TEST_CASE("HTTP: the status decides, however the answer is cut") {
       {"HTTP/1.1 429 Slow\r\nTransfer-Encoding: "
        "chunked\r\n\r\n1\r\na\r\n1\r\nb\r\n0\r\n\r\n",
        "WARNING", "429 Slow Output: ab"},
-      {"HTTP/1.1 302 Found\r\nLocation: /b\r\nContent-Length: 0\r\n\r\n",
-       "CRITICAL", "302 Found Output: "},
+      {"HTTP/1.1 200 OK\nContent-Length: 2\n\nup", "PASSING",
+       "200 OK Output: up"},
+      {"HTTP/1.1 503\r\nContent-Length: 0\r\n\r\n", "CRITICAL",
+       "503  Output: "},
   };
   for (const auto& row : table) {
     target app;
@@ -184,12 +206,43 @@ TEST_CASE("HTTP: the status decides, however the answer is cut") {
     const auto expected =
         row.status + " HTTP GET http://" + app.at() + ": " + row.text;
     CHECK(run(check) == expected);
-    const auto talk = std::move(plan_of(check)->talk);
-    std::optional<finding> found;
-    for (std::size_t n = 0; !found && n < row.answer.size(); ++n)
-      found = talk->hear(row.answer.substr(n, 1));
-    CHECK(shown(found.value()) == expected);
   }
+}
+
+TEST_CASE("HTTP: redirects are followed unless they are disabled") {
+  target last;
+  last.serve(fine);
+  target first;
+  first.serve(redirect_to("http://" + last.at() + "/b"));
+  const auto url = "http://" + first.at();
+  auto check = check_of("http", url);
+  CHECK(run(check) == "PASSING HTTP GET " + url + ": 200 OK Output: up");
+  CHECK(last.heard().starts_with(
+      "GET /b HTTP/1.1\r\nX-Muster-Outbound: check\r\n"));
+  check.mutable_probe()->set_disable_redirects(true);
+  CHECK(run(check) == "CRITICAL HTTP GET " + url + ": 302 Found Output: ");
+
+  target loop;
+  loop.serve(redirect_to("/again"));
+  CHECK(run(check_of("http", "http://" + loop.at()))
+            .ends_with("stopped after 10 redirects"));
+}
+
+TEST_CASE("HTTP: a redirect cannot leave the allowed networks") {
+  target first;
+  first.serve(redirect_to("http://" + first.at("elsewhere.test")));
+  const auto check = check_of("http", "http://" + first.at());
+  prober by{.allowed = *networks::parse("127.0.0.1")};
+  auto request = by.request(check, "127.0.0.1").value();
+  // Consul's lookup would take any loopback address for the check's host.
+  request.addresses.lookup = [](const std::string& name) {
+    return result<ip_addresses>(
+        ip_addresses(1, name == "elsewhere.test" ? "127.0.0.2" : name));
+  };
+  CHECK(finding_of(check, test::run_probe(request)).value().output
+        == "Get \"http://" + first.at() + "\": dial tcp "
+               + first.at("127.0.0.2")
+               + ": not in a network that may be checked");
 }
 
 TEST_CASE("HTTP: what is sent, and what never is") {
@@ -212,9 +265,10 @@ TEST_CASE("HTTP: what is sent, and what never is") {
   CHECK(run(check).starts_with("PASSING HTTP POST http://127"));
   CHECK(app.heard()
         == "POST /x%20y?z HTTP/1.1\r\nX-Muster-Outbound: check\r\n"
+           "Host: web\r\nAuthorization: Basic YTpi\r\n"
            "User-Agent: Consul Health Check\r\n"
-           "Accept: text/plain, text/*, */*\r\nAuthorization: Basic YTpi\r\n"
-           "host: web\r\nContent-Length: 2\r\nConnection: close\r\n\r\n{}");
+           "Accept: text/plain, text/*, */*\r\nContent-Length: "
+           "2\r\nConnection: close\r\n\r\n{}");
 }
 
 TEST_CASE("silence and nonsense are critical") {
@@ -271,49 +325,4 @@ TEST_CASE("an HTTP/2 ping passes if it comes back") {
   CHECK(run(check_of("h2ping", app.at()))
         == "PASSING HTTP2 ping was successful");
   CHECK(app.heard().contains(frame(6, 0, 0, std::string(8, '\0'))));
-}
-
-TEST_CASE("the runner proposes what its probes find") {
-  target app;
-  app.serve(fine);
-  test::books rows;
-  rows.put_host("H");
-  rows.put(check_of("http", "http://" + app.at("localhost")));
-  std::atomic status = critical;
-  runner_parts parts{system_clock(), [&] { return rows.book(); },
-                     [] { return cluster::alone({.id = node_id{1}}); },
-                     [&](const std::vector<pb::CatalogChange>& all) {
-                       status = all.back().check_update().status();
-                     },
-                     "nonsense"};
-  CHECK_FALSE(runner::start(parts));
-  parts.networks = "127.0.0.1";
-  const auto running = runner::start(parts);
-  CHECK(test::poll_until([&] { return status == passing; }, 10s));
-}
-
-TEST_CASE("a TTL does not count a pause, and restarts after a long one") {
-  auto check = check_of("ttl");
-  check.mutable_probe()->set_ttl_ms(1'000);
-  for (const auto pause : {2'000ms, 60'000ms}) {
-    test::books rows;
-    rows.put(check);
-    test::stepped_clock time;
-    // Time passes only between steps: 200 ms, but the pause before the third.
-    int steps = 0;
-    std::atomic expired_in = 0;
-    const auto next_book = [&] {
-      time.pass(++steps == 3 ? pause : 200ms);
-      return rows.book();
-    };
-    const auto running = runner::start(
-        {time, next_book, [] { return cluster::alone({.id = node_id{1}}); },
-         [&](const std::vector<pb::CatalogChange>&) {
-           if (expired_in == 0)
-             expired_in = steps;
-         },
-         ""});
-    REQUIRE(test::poll_until([&] { return expired_in != 0; }, 60s));
-    CHECK(expired_in == (pause == 2'000ms ? 6 : 9));
-  }
 }

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/checks/active_clock.hpp"
 #include "protocols/consul/checks/schedule.hpp"
 #include "tests/unit/consul_checks/books.hpp"
 
@@ -256,4 +257,56 @@ TEST_CASE_FIXTURE(node, "20,000 probes are spread, bounded, and all run") {
     most = std::max(most, answer(after(0)));
   CHECK(most == schedule::running_max);
   CHECK(run.size() == 20'000);
+}
+
+TEST_CASE("a TTL does not count a pause, and restarts after a long one") {
+  for (const int pause : {2'000, 60'000}) {
+    node one;
+    auto check = check_of("ttl");
+    check.mutable_probe()->set_ttl_ms(1'000);
+    one.put(check);
+    steady_time real{};
+    muster::checks::active_clock time(real);
+    int steps = 0;
+    for (bool has_expired = false; !has_expired && steps < 20;) {
+      const auto now =
+          time.read(real += milliseconds(++steps == 3 ? pause : 200));
+      const auto book = time.take_outage() ? nullptr : one.book();
+      has_expired = !one.core.step(book, one.members, now, {}).changes.empty();
+    }
+    CHECK(steps == (pause == 2'000 ? 6 : 9));
+  }
+}
+
+TEST_CASE("a pause disturbs a probe, but idle time is no pause") {
+  using namespace std::chrono_literals;
+  steady_time real{};
+  muster::checks::active_clock time(real);
+  time.read(real);
+  time.idle();
+  CHECK(time.read(real + 1h) == real + 1h);
+  CHECK_FALSE(time.take_outage());
+  time.read(real + 1h + 2s);
+  CHECK(time.has_disturbed(0ms, 3s));
+  CHECK_FALSE(time.has_disturbed(0ms, 10s));
+  CHECK_FALSE(time.has_disturbed(time.paused(), 3s));
+}
+
+TEST_CASE("a full or stopped schedule asks for no step") {
+  using muster::checks::never;
+  muster::checks::schedule all({.running_max = 1}, 0);
+  const steady_time start{};
+  const auto first = all.add({});
+  const auto second = all.add({});
+  all.start(first, start, {});
+  all.start(second, start, {});
+  CHECK(all.take_due(start) == std::vector{first});
+  CHECK(all.is_behind(start));
+  CHECK(all.next_due() == never);
+  all.stop(first);
+  CHECK(all.finish(first, muster::checks::outcome::failure, start)
+        == muster::checks::verdict::none);
+  CHECK(all.next_due() == start);
+  all.remove(second);
+  CHECK(all.next_due() == never);
 }

@@ -1,1 +1,1 @@
-muster_test(instance_checks_test PCH model DEPS muster_protocols_nacos_checks)
+muster_test(instance_checks_test PCH net DEPS muster_protocols_nacos_checks muster_tls)

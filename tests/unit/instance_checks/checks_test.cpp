@@ -5,8 +5,10 @@
 
 #include "actors/core/model/checks/domain.hpp"
 #include "actors/core/model/naming/tables.hpp"
-#include "protocols/nacos/checks/prober.hpp"
+#include "protocols/nacos/checks/probe.hpp"
 #include "tests/support/map_state.hpp"
+#include "tests/support/run_probe.hpp"
+#include "tests/unit/consul_checks/target.hpp"
 
 using namespace muster;
 using namespace std::literals;
@@ -28,7 +30,7 @@ struct scheduled {
     const auto since = now;
     std::vector<naming::probe_order> due;
     while (due.empty() && now < since + 1min)
-      due = all.take_due(now += 1ms, 1);
+      due = all.take_due(now += 1ms);
     paused_ms = (now - since).count();
     return due.at(0);
   }
@@ -37,7 +39,7 @@ struct scheduled {
     return all.found(order, what, now);
   }
 
-  naming::check_schedule all{1};
+  naming::check_schedule all{{.running_max = 10'000}, 1};
   steady_time now{};
   std::int64_t paused_ms = 0;
 };
@@ -70,6 +72,29 @@ struct judged {
   test::map_state state;
   log_index at;
 };
+
+/// The cause of a probe's result, and its number. Empty if it passed.
+std::string cause_of(const test::target& app, naming::health_checker checker,
+                     const std::string& host = "127.0.0.1",
+                     milliseconds timeout = 60s) {
+  const auto allowed = *probing::networks::parse("127.0.0.0/8");
+  probing::name_cache names(nullptr);
+  const naming::check_target one{
+      .ip = host,
+      .probed_port =
+          static_cast<std::uint16_t>(std::stoi(app.at("").substr(1))),
+      .checker = std::make_shared<naming::health_checker>(std::move(checker))};
+  auto request = nacos::checks::request_of(one, allowed, names);
+  request.timeout = timeout;
+  if (host == "two.test")
+    request.addresses.lookup = [](const std::string&) {
+      return result<ip_addresses>(ip_addresses{"127.0.0.2", "127.0.0.1"});
+    };
+  const auto why =
+      nacos::checks::verdict_of(*one.checker, test::run_probe(request)).why;
+  return std::string(why.word).append(
+      why.number == 0 ? "" : std::to_string(why.number));
+}
 
 } // namespace
 
@@ -114,7 +139,7 @@ TEST_CASE_FIXTURE(scheduled,
   SUBCASE("replaced") {}
   set(target(2));
   CHECK(!all.found(order, probe_result::refused, now));
-  CHECK(all.take_due(now + 1h, 10).size() == 1);
+  CHECK(all.take_due(now + 1h).size() == 1);
 }
 
 TEST_CASE_FIXTURE(scheduled,
@@ -126,7 +151,7 @@ TEST_CASE_FIXTURE(scheduled,
   all.set_targets({}, many, now);
   std::size_t begun = 0;
   for (int i = 0; i < 200; ++i) {
-    const auto due = all.take_due(now += 100ms, many.size()).size();
+    const auto due = all.take_due(now += 100ms).size();
     CHECK(due < 300);
     begun += due;
   }
@@ -167,17 +192,68 @@ TEST_CASE("checks: names are looked up only if they may lead somewhere") {
   for (const auto& each :
        {std::pair{"127.0.0.1, ::1", 0}, {"127.0.0.1, 192.0.2.0/24", 1}}) {
     const auto asked = std::make_shared<std::atomic<int>>();
-    nacos::checks::prober probes(
-        *probing::networks::parse(each.first), [asked](const std::string&) {
-          ++*asked;
-          return result<ip_addresses>(ip_addresses{"127.0.0.2"});
-        });
-    const auto named = std::make_shared<naming::check_target>(target(1));
-    named->ip = "web.invalid";
-    auto ended = probes.step({{1, named}}, system_clock().steady());
-    while (ended.empty())
-      ended = probes.step({}, system_clock().steady());
-    CHECK(ended.front().what == probe_result::not_run);
+    const auto allowed = *probing::networks::parse(each.first);
+    probing::name_cache names([asked](const std::string&) {
+      ++*asked;
+      return result<ip_addresses>(ip_addresses{"127.0.0.2"});
+    });
+    auto named = target(1);
+    named.ip = "web.invalid";
+    const auto got =
+        test::run_probe(nacos::checks::request_of(named, allowed, names));
+    CHECK(nacos::checks::verdict_of(*named.checker, got).what
+          == probe_result::not_run);
     CHECK(asked->load() == each.second);
   }
+}
+
+TEST_CASE("checks: only the expected HTTP status passes") {
+  const std::pair<std::string, std::string> table[] = {
+      {"HTTP/1.1 200\n\n", ""},
+      {"HTTP/1.1 200 OK\r\nnot a header\r\n\r\n", ""},
+      {"HTTP/1.1 204 None\r\n\r\n", "status204"},
+      {"HTTP/1.1 302 Found\r\nLocation: /b\r\n\r\n", "status302"},
+      {"SSH-2.0-OpenSSH\r\n", "not-http"}};
+  for (const auto& [response, cause] : table) {
+    test::target app;
+    app.serve(response);
+    CHECK(cause_of(app, {.kind = naming::check_kind::http,
+                         .headers = {{"(", "ignored"}, {"A", "b"}}})
+          == cause);
+    CHECK(app.heard().contains("\r\nA: b\r\n"));
+  }
+}
+
+TEST_CASE("checks: the best address of a name counts") {
+  test::target app;
+  CHECK(cause_of(app, {}, "two.test") == "refused");
+  app.serve("HTTP/1.1 500 Error\r\n\r\n");
+  CHECK(cause_of(app, {}, "two.test") == "");
+  CHECK(cause_of(app, {naming::check_kind::http}, "two.test") == "status500");
+}
+
+TEST_CASE("checks: a MySQL server that is down or silent fails") {
+  test::target app;
+  const naming::health_checker mysql{.kind = naming::check_kind::mysql,
+                                     .user = "probe"};
+  CHECK(cause_of(app, mysql) == "mysql2002");
+  app.serve("");
+  CHECK(cause_of(app, mysql, "127.0.0.1", 50ms) == "timeout");
+}
+
+TEST_CASE_FIXTURE(scheduled, "checks: one target changes without the others") {
+  auto other = target(1);
+  other.port = 2;
+  all.put(other, now);
+  const auto due = all.take_due(now + 1h);
+  REQUIRE(due.size() == 2);
+  for (const auto& order : due)
+    all.set_last_probe(order, {{}, {}, order.target->port, {}, {}});
+  all.remove({{}, other.ip, 0});
+  CHECK(all.size() == 1);
+  CHECK(!all.last_probe_of({{}, other.ip, 0}));
+  CHECK(all.last_probe_of({{}, other.ip, 2}).value().port == 2);
+  for (const auto& order : due)
+    CHECK(all.found(order, probe_result::refused, now)
+          == (order.target->port == 2));
 }

@@ -1,14 +1,16 @@
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <new>
+#include <vector>
 
 #include <google/protobuf/unknown_field_set.h>
 #include <nghttp2/nghttp2.h>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/consul/checks/dialogue.hpp"
+#include "protocols/outbound/probes/protocols.hpp"
 
-namespace muster::consul::checks {
+namespace muster::outbound::probes {
 
 namespace {
 
@@ -16,14 +18,16 @@ using octet = std::uint8_t;
 using google::protobuf::UnknownField;
 using google::protobuf::UnknownFieldSet;
 
+constexpr std::size_t http2_bytes_max = 256U << 10U;
+
 std::string_view as_text(const octet* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
-/// A client's side of a connection.
-class http2_dialogue : public dialogue {
+/// The client's side of an HTTP/2 connection that makes one exchange.
+class http2_exchange {
 public:
-  http2_dialogue() {
+  http2_exchange() {
     nghttp2_session_callbacks* calls = nullptr;
     if (nghttp2_session_callbacks_new(&calls) != 0)
       throw std::bad_alloc();
@@ -35,22 +39,35 @@ public:
     const nghttp2_settings_entry no_push{NGHTTP2_SETTINGS_ENABLE_PUSH, 0};
     nghttp2_submit_settings(session_, NGHTTP2_FLAG_NONE, &no_push, 1);
   }
-  ~http2_dialogue() override { nghttp2_session_del(session_); }
+  http2_exchange(const http2_exchange&) = delete;
+  http2_exchange& operator=(const http2_exchange&) = delete;
+  virtual ~http2_exchange() { nghttp2_session_del(session_); }
 
-  std::string say() override {
-    std::string out;
-    const octet* bytes = nullptr;
-    for (ssize_t n = 0; (n = nghttp2_session_mem_send(session_, &bytes)) > 0;)
-      out += as_text(bytes, static_cast<std::size_t>(n));
-    return out;
-  }
-
-  std::optional<finding> hear(std::string_view bytes) override {
-    const auto read = nghttp2_session_mem_recv(
-        session_, reinterpret_cast<const octet*>(bytes.data()), bytes.size());
-    if (!found_ && (read < 0 || nghttp2_session_want_read(session_) == 0))
-      return broken("the target does not go on with HTTP/2");
-    return found_;
+  boost::asio::awaitable<report> run(connection& link) {
+    std::string bytes;
+    std::size_t received = 0;
+    outcome<void> done;
+    while (done && !found_) {
+      bytes = unsent();
+      done = co_await link.write(bytes);
+      if (!done)
+        break;
+      bytes.clear();
+      const auto size = co_await link.read(bytes);
+      received += bytes.size();
+      if (!size)
+        done = std::unexpected(size.error());
+      else if (*size == 0)
+        done = link.failed(failure::kind::closed, "end of stream");
+      else if (received > http2_bytes_max)
+        done = link.failed(failure::kind::too_large, "the answer is too long");
+      else if (!receive(bytes))
+        done = link.failed(failure::kind::malformed,
+                           "the target does not go on with HTTP/2");
+    }
+    if (!found_)
+      found_.emplace().error = done.error();
+    co_return std::move(*found_);
   }
 
 protected:
@@ -60,11 +77,26 @@ protected:
   virtual void on_stream_end() {}
 
   nghttp2_session* session_ = nullptr;
-  std::optional<finding> found_;
+  std::optional<report> found_;
 
 private:
-  static http2_dialogue& of(void* self) {
-    return *static_cast<http2_dialogue*>(self);
+  std::string unsent() {
+    std::string out;
+    const octet* bytes = nullptr;
+    for (ssize_t n = 0; (n = nghttp2_session_mem_send(session_, &bytes)) > 0;)
+      out += as_text(bytes, static_cast<std::size_t>(n));
+    return out;
+  }
+
+  /// False if the connection cannot go on.
+  bool receive(const std::string& bytes) {
+    const auto read = nghttp2_session_mem_recv(
+        session_, reinterpret_cast<const octet*>(bytes.data()), bytes.size());
+    return read >= 0 && nghttp2_session_want_read(session_) != 0;
+  }
+
+  static http2_exchange& of(void* self) {
+    return *static_cast<http2_exchange*>(self);
   }
 
   static void listen(nghttp2_session_callbacks* calls) {
@@ -95,18 +127,14 @@ private:
   }
 };
 
-class ping final : public http2_dialogue {
+class ping_exchange final : public http2_exchange {
 public:
-  ping() { nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, nullptr); }
-
-  finding broken(const std::string& why) override {
-    return {critical, "HTTP2 ping failed: " + why};
-  }
+  ping_exchange() { nghttp2_submit_ping(session_, NGHTTP2_FLAG_NONE, nullptr); }
 
 private:
   void on_frame(const nghttp2_frame_hd& head) override {
     if (head.type == NGHTTP2_PING && (head.flags & NGHTTP2_FLAG_ACK) != 0)
-      found_ = {passing, "HTTP2 ping was successful"};
+      found_.emplace();
   }
 };
 
@@ -119,7 +147,7 @@ nghttp2_nv header(std::string_view name, std::string_view value) {
           NGHTTP2_NV_FLAG_NONE};
 }
 
-/// What stands before a gRPC message: not compressed, and that long.
+/// The prefix of an uncompressed gRPC message of that size.
 std::string prefix_of(std::size_t size) {
   std::string out(1, '\0');
   for (const unsigned shift : {24U, 16U, 8U, 0U})
@@ -127,15 +155,15 @@ std::string prefix_of(std::size_t size) {
   return out;
 }
 
-/// None: that is no HealthCheckResponse.
-std::optional<std::string> serving_status(const std::string& answer) {
+/// Nothing if the bytes are not a HealthCheckResponse.
+std::optional<std::string> serving_status(const std::string& response) {
   constexpr std::size_t prefix_size = 5;
   constexpr std::array names{"UNKNOWN", "SERVING", "NOT_SERVING",
                              "SERVICE_UNKNOWN"};
   UnknownFieldSet fields;
-  if (answer.size() < prefix_size
-      || !answer.starts_with(prefix_of(answer.size() - prefix_size))
-      || !fields.ParseFromString(answer.substr(prefix_size)))
+  if (response.size() < prefix_size
+      || !response.starts_with(prefix_of(response.size() - prefix_size))
+      || !fields.ParseFromString(response.substr(prefix_size)))
     return std::nullopt;
   std::uint64_t status = 0;
   for (int n = 0; n < fields.field_count(); ++n)
@@ -145,47 +173,24 @@ std::optional<std::string> serving_status(const std::string& answer) {
   return status < names.size() ? names[status] : std::to_string(status);
 }
 
-/// As Go spells them.
-constexpr std::array code_names{"OK",
-                                "Canceled",
-                                "Unknown",
-                                "InvalidArgument",
-                                "DeadlineExceeded",
-                                "NotFound",
-                                "AlreadyExists",
-                                "PermissionDenied",
-                                "ResourceExhausted",
-                                "FailedPrecondition",
-                                "Aborted",
-                                "OutOfRange",
-                                "Unimplemented",
-                                "Internal",
-                                "Unavailable",
-                                "DataLoss",
-                                "Unauthenticated"};
-
-class health_call final : public http2_dialogue {
+class health_call final : public http2_exchange {
 public:
-  health_call(const pb::Probe& probe, const std::string& authority,
-              const std::string& service)
-      : target_(probe.target()) {
+  health_call(const grpc& what, bool uses_tls) {
     UnknownFieldSet request;
-    if (!service.empty())
-      request.AddLengthDelimited(1, service);
+    if (!what.service.empty())
+      request.AddLengthDelimited(1, what.service);
     std::string message;
     request.SerializeToString(&message);
-    unsent_ = prefix_of(message.size()) + message;
+    request_ = prefix_of(message.size()) + message;
     std::vector headers{header(":method", "POST"),
-                        header(":scheme", probe.uses_tls() ? "https" : "http"),
-                        header(":authority", authority),
+                        header(":scheme", uses_tls ? "https" : "http"),
+                        header(":authority", what.authority),
                         header(":path", "/grpc.health.v1.Health/Check"),
                         header("content-type", "application/grpc"),
-                        header("te", "trailers"),
-                        header("user-agent", user_agent)};
-    for (const auto& each : probe.headers())
-      if (each.name() == "traceparent")
-        headers.push_back(header(each.name(), each.value()));
-    const nghttp2_data_provider body{{.ptr = &unsent_}, give};
+                        header("te", "trailers")};
+    for (const auto& [name, value] : what.headers)
+      headers.push_back(header(name, value));
+    const nghttp2_data_provider body{{.ptr = &request_}, give};
     nghttp2_submit_request(session_, nullptr, headers.data(), headers.size(),
                            &body, nullptr);
   }
@@ -204,42 +209,36 @@ private:
 
   void on_header(std::string_view name, std::string_view value) override {
     if (name == "grpc-status")
-      code_ = parse_number<std::size_t>(value);
+      code_ = parse_number<unsigned>(value);
     else if (name == "grpc-message")
       message_ = value;
   }
-  void on_data(std::string_view bytes) override { answer_ += bytes; }
-  void on_stream_end() override { found_ = verdict(); }
-
-  finding verdict() const {
-    if (code_ && *code_ != 0 && *code_ < code_names.size())
-      return {critical, std::string("rpc error: code = ") + code_names[*code_]
-                            + " desc = " + message_};
-    const auto status = serving_status(answer_);
-    if (code_ != 0U || !status)
-      return {critical, "gRPC check " + target_ + ": no valid answer"};
-    if (*status != "SERVING")
-      return {critical, "gRPC " + target_ + " serving status: " + *status};
-    return {passing, "gRPC check " + target_ + ": success"};
+  void on_data(std::string_view bytes) override { response_ += bytes; }
+  void on_stream_end() override {
+    auto& out = found_.emplace();
+    out.status = code_.value_or(0);
+    out.reason = message_;
+    if (code_ == 0U)
+      out.body = serving_status(response_).value_or("");
   }
 
-  std::string target_;
-  std::string unsent_;
-  std::string answer_;
-  std::optional<std::size_t> code_;
+  std::string request_;
+  std::string response_;
+  std::optional<unsigned> code_;
   std::string message_;
 };
 
 } // namespace
 
-std::unique_ptr<dialogue> ping_dialogue() {
-  return std::make_unique<ping>();
+boost::asio::awaitable<report> ping(connection& link) {
+  ping_exchange exchange;
+  co_return co_await exchange.run(link);
 }
 
-std::unique_ptr<dialogue> grpc_dialogue(const pb::Probe& probe,
-                                        const std::string& authority,
-                                        const std::string& service) {
-  return std::make_unique<health_call>(probe, authority, service);
+boost::asio::awaitable<report> call_health(connection& link, const grpc& what,
+                                           bool uses_tls) {
+  health_call exchange(what, uses_tls);
+  co_return co_await exchange.run(link);
 }
 
-} // namespace muster::consul::checks
+} // namespace muster::outbound::probes

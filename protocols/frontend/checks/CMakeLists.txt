@@ -1,0 +1,1 @@
+muster_library(muster_frontend_checks DEPS muster_frontend_jobs muster_outbound_probes PCH net)

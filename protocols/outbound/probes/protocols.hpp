@@ -1,0 +1,19 @@
+#pragma once
+
+#include <stop_token>
+
+#include "protocols/outbound/connection.hpp"
+#include "protocols/outbound/probes/probe.hpp"
+
+/// The probes that have files of their own. Private to this library. Arguments
+/// must live until the probe has ended.
+namespace muster::outbound::probes {
+
+boost::asio::awaitable<report> ping(connection& link);
+boost::asio::awaitable<report> call_health(connection& link, const grpc& what,
+                                           bool uses_tls);
+boost::asio::awaitable<report>
+query_mysql(const mysql& what, const std::string& ip, std::uint16_t port,
+            milliseconds timeout, const std::stop_token& stop);
+
+} // namespace muster::outbound::probes
