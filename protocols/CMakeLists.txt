@@ -9,3 +9,4 @@ foreach(part common frontend/pipeline frontend/watch frontend/jobs net http2 htt
     add_subdirectory(${part})
   endif()
 endforeach()
+add_subdirectory(frontend/checks)

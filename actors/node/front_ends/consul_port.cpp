@@ -95,7 +95,8 @@ public:
     catalog_jobs_.reset();
     shared_->stops = true;
     shared_->downloads.request_stop();
-    checks_.reset();
+    if (checks_)
+      checks_->stop();
     if (http_)
       http_->stop(grace);
     shared_->workers.join();
@@ -104,8 +105,8 @@ public:
 private:
   result<void> run_checks() {
     auto& node = parts_.node;
-    auto started = consul::checks::runner::start(
-        {.time = node.time(),
+    auto started = consul::checks::start_runner(
+        {.jobs = parts_.jobs(),
          .book =
              [&node] {
                const bool has_leader =
@@ -135,7 +136,7 @@ private:
   std::shared_ptr<const void> catalog_jobs_;
   common::product product_;
   std::unique_ptr<http::server> http_;
-  std::unique_ptr<consul::checks::runner> checks_;
+  std::shared_ptr<frontend::check_runner> checks_;
 };
 
 } // namespace
