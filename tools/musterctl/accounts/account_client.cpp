@@ -23,7 +23,7 @@ result<std::string> log_in(const node_client& at, const std::string& user,
   auto token = text_in(*fields, "accessToken");
   if (token.empty())
     return fail(errc::data_loss, at.name() + " returned no token");
-  // What Nacos' servers say while they take any password.
+  // Nacos returns this token for any password while authentication is off.
   if (token == "AUTH_DISABLED")
     return fail(errc::failed_precondition,
                 at.name()

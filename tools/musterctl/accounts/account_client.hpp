@@ -5,17 +5,17 @@
 #include "actors/core/base/result.hpp"
 #include "tools/musterctl/client/nacos_api.hpp"
 
-/// The API of users, roles and permissions (deploy/docs/security/accounts.md),
-/// by Nacos' names.
+/// Client for the users, roles and permissions API
+/// (deploy/docs/security/accounts.md). It uses Nacos' names.
 namespace muster::ctl {
 
-/// A token. `permission_denied`: there is no such user with that password.
-/// `failed_precondition`: the node has accounts switched off, so that a
-/// password says nothing.
+/// Returns an access token. Fails with `permission_denied` for a wrong user
+/// name or password, and with `failed_precondition` if the node has
+/// authentication disabled and therefore does not check passwords.
 result<std::string> log_in(const node_client& at, const std::string& user,
                            const std::string& password);
 
-/// Users, roles and who has them, or permissions.
+/// The lists of users, role bindings and permissions.
 extern const list_kind users;
 extern const list_kind roles;
 extern const list_kind permissions;

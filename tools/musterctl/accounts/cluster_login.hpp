@@ -19,7 +19,7 @@ result<std::vector<std::string>> log_in_and_save(const node_client& node,
                                                  const std::string& user,
                                                  const std::string& password);
 
-/// Adds how to work without a saved login.
+/// Adds a hint on how to work without a saved login to the error.
 std::unexpected<error> cannot_save_login(const error& why);
 
 } // namespace muster::ctl

@@ -26,8 +26,8 @@ struct login_request {
   bool prints_token = false;
 };
 
-/// For nodes that the user named, but that are not known to be members: they
-/// get a login of their own instead of another node's token.
+/// Logs in at nodes that the user named but that are not known to be members.
+/// They get their own login instead of another node's token.
 void log_in_at_others(const login_request& wanted, const std::string& password,
                       std::vector<std::string> covered) {
   for (const auto& address : addresses_in(wanted.at.node)) {

@@ -64,7 +64,7 @@ result<std::string> add(const role_request& wanted, const list_kind& what,
   return printable(wanted.role) + ": done\n";
 }
 
-/// Whether `rows` has one with exactly these values.
+/// Whether `rows` has a row with these values. An empty value matches anything.
 bool has(const text_table& rows, const parameters& values) {
   for (const auto& row : rows.rows) {
     bool same = true;
@@ -76,8 +76,8 @@ bool has(const text_table& rows, const parameters& values) {
   return false;
 }
 
-/// The API takes any name, and what is misspelt would still count: `missing`
-/// says that it is not there.
+/// The API reports success for any name, so a typo would leave the real entry
+/// in effect. Fails with the message `missing` if the row does not exist.
 result<std::string> remove(const role_request& wanted, const list_kind& what,
                            const parameters& row, const std::string& missing) {
   const auto node = node_client::of_user(wanted.at);
@@ -86,7 +86,7 @@ result<std::string> remove(const role_request& wanted, const list_kind& what,
   const parameters of_role{{"role", wanted.role}};
   auto known = list(*node, what, of_role);
   bool is_there = known && has(*known, row);
-  // A role that nobody has may still have permissions.
+  // A role without users may still have permissions.
   if (known && !is_there && wanted.of_all) {
     known = list(*node, permissions, of_role);
     is_there = known && !known->rows.empty();

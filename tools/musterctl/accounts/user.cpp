@@ -35,7 +35,8 @@ result<std::string> list_users(const user_request& wanted) {
   return shown(sorted(*all), wanted.format);
 }
 
-/// One that is drawn is the result, alone, so that a script can take it.
+/// Returns the command's output. A generated password is the only output, so
+/// that a script can capture it.
 std::string told(const std::string& user, bool drawn,
                  const std::string& password) {
   if (!drawn)
@@ -69,7 +70,7 @@ result<std::string> remove_user(const user_request& wanted) {
   if (!node)
     return std::unexpected(node.error());
   const parameters who{{"username", wanted.name}};
-  // The API takes any name, and one that is misspelt is still there.
+  // The API reports success for any name, so a typo would go unnoticed.
   const auto known = list(*node, users, who);
   if (!known)
     return std::unexpected(known.error());

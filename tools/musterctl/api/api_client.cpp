@@ -13,7 +13,7 @@ namespace muster::ctl {
 
 namespace {
 
-/// As long as an import may take.
+/// Long enough for an import.
 constexpr milliseconds patience{900'000};
 
 bool is_visible(char c) {
@@ -24,7 +24,7 @@ bool is_control(char c) {
   return (static_cast<unsigned char>(c) < ' ' && c != '\t') || c == 127;
 }
 
-/// Without a context path Nacos has some paths below `/v1`, too.
+/// Without a context path, some Nacos paths also start with `/v1`.
 bool is_consuls(std::string_view target) {
   constexpr std::array of_nacos{"/v1/auth/", "/v1/cmdb/", "/v1/console/",
                                 "/v1/core/", "/v1/cs/",   "/v1/ns/"};
@@ -54,7 +54,7 @@ result<parameters::value_type> header_in(std::string_view text) {
       || std::ranges::any_of(text, is_control))
     return fail(errc::invalid_argument,
                 "invalid -H: expected 'Name: value' in one line");
-  // Blanks around a header's value do not count.
+  // The server ignores whitespace around a header value.
   return parameters::value_type{text.substr(0, colon), text.substr(colon + 1)};
 }
 
@@ -88,7 +88,7 @@ result<node_request> request_of(const api_request& wanted) {
   return out;
 }
 
-/// Some refusals come with status 200.
+/// Some rejections come with status 200.
 result<void> check_answer(const api_request& wanted, const std::string& body) {
   const std::string_view target = wanted.target;
   const bool reads = wanted.method == "GET";
@@ -96,7 +96,7 @@ result<void> check_answer(const api_request& wanted, const std::string& body) {
       fail(errc::failed_precondition, "the response was 'false'");
   if (!reads && (body == "false" || body == "false\n"))
     return said_no;
-  // These hand out what users wrote, which may look like anything.
+  // These routes return user content, which may look like an error envelope.
   if (is_consuls(target)
       || (reads
           && target.substr(0, target.find('?')).ends_with("/v1/cs/configs")))
@@ -105,7 +105,7 @@ result<void> check_answer(const api_request& wanted, const std::string& body) {
   if (!envelope || !envelope->contains("code")
       || !envelope->contains("message"))
     return {};
-  // Those of v1 say 200 for done.
+  // The v1 envelopes use code 200 for success.
   if (const auto code = number_in(*envelope, "code"); code != 0 && code != 200)
     return fail(errc::failed_precondition, "code " + std::to_string(code) + ": "
                                                + refusal_in(200, body).message);
@@ -121,7 +121,7 @@ result<std::string> ask_api(const api_request& wanted) {
   const auto sent = request_of(wanted);
   if (!sent)
     return std::unexpected(sent.error());
-  // Consul would take an account's token for one of its own, and refuse it.
+  // The Consul API would treat an account token as an ACL token and reject it.
   const auto node = is_consuls(wanted.target)
                         ? node_client::of_nobody(wanted.at)
                         : node_client::of_user(wanted.at);

@@ -5,7 +5,7 @@
 
 #include "tools/musterctl/client/node_client.hpp"
 
-/// What `musterctl api` does: any request, written as for curl.
+/// Implements `musterctl api`, which sends any request, written as for curl.
 namespace muster::ctl {
 
 struct api_request {
@@ -18,7 +18,8 @@ struct api_request {
   std::string body_file;
 };
 
-/// The answer, to be printed; an error for a refusal, whatever its status.
+/// Returns the response body to print. A rejected request is an error even if
+/// its status is 200.
 result<std::string> ask_api(const api_request& wanted);
 
 } // namespace muster::ctl

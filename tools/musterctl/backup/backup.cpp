@@ -17,7 +17,7 @@ namespace muster::ctl {
 
 namespace {
 
-/// Between tries. It grows, since each of them may hold writes.
+/// The delay between attempts grows, because each attempt may hold writes.
 constexpr milliseconds pause_min{1'000}, pause_max{16'000};
 
 struct archive_request {

@@ -15,7 +15,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// A node waits 5 s for a leader. One that takes longer stands still.
+/// A node waits 5 s for a leader. A node that takes longer is stalled.
 constexpr milliseconds step_timeout{7'000};
 constexpr milliseconds part_timeout{60'000};
 
@@ -47,7 +47,7 @@ std::vector<raft::log_position> positions_in(const json::value& told) {
   return out;
 }
 
-/// `read` throws where the answer has another shape.
+/// `read` throws if the response has an unexpected shape.
 template <class Answer>
 result<Answer> ask_for(const node_client& node, const node_request& what,
                        Answer (*read)(const json::value&)) {

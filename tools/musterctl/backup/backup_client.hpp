@@ -9,36 +9,38 @@
 
 namespace muster::ctl {
 
-/// What a member says of itself and of the partitions.
+/// A member's report about itself and the partitions.
 struct backup_survey {
   struct other {
     std::string address, process;
   };
   struct partition {
-    log_index committed; ///< as a majority confirmed after it was asked
+    log_index committed; ///< Confirmed by a majority after the request arrived.
     bool held = false, leads = false;
   };
 
   archive::origin runs;
-  std::string process;       ///< drawn at its start
+  std::string process; ///< random ID, generated at startup
   std::vector<other> others; ///< members that are not down
   std::vector<partition> partitions;
 };
 
-/// The requests of one back-up to one member (protocols/muster). Blocks.
+/// Sends the requests of one backup to one member (protocols/muster). All calls
+/// block the calling thread.
 class backup_client {
 public:
-  /// Of a new backup. Also sends CONSUL_HTTP_TOKEN and APOLLO_TOKEN.
+  /// Starts a new backup. Requests also carry CONSUL_HTTP_TOKEN and
+  /// APOLLO_TOKEN.
   static result<backup_client> open(const node_options& wanted);
-  /// Of the same back-up, at another member.
+  /// Returns a client for the same backup at another member.
   result<backup_client> at(const std::string& address) const;
 
   const std::string& name() const noexcept { return node_.name(); }
 
   result<backup_survey> survey() const;
-  /// 0 lets writes go.
+  /// A duration of 0 resumes writes.
   result<void> hold_writes(milliseconds at_most) const;
-  /// One position for each.
+  /// Returns one position per partition.
   result<std::vector<raft::log_position>>
   pin(const std::vector<partition_id>& partitions) const;
   result<void> renew_pins() const;

@@ -8,9 +8,9 @@ namespace muster::ctl {
 
 namespace {
 
-/// The longest that nodes grant.
+/// The longest hold that nodes grant.
 constexpr milliseconds hold_max{2'000};
-/// Pins expire after two minutes, also while other members are being read.
+/// Pins expire after two minutes, even while other members are being read.
 constexpr milliseconds renew_every{20'000};
 
 steady_time now() {
@@ -20,7 +20,7 @@ steady_time now() {
 } // namespace
 
 backup_cut::~backup_cut() {
-  // What cannot be released expires.
+  // Pins that cannot be released expire on their own.
   (void)with_each([](const member& each) {
     return each.pins.empty() ? result<void>{} : each.client.release_pins();
   });
@@ -38,7 +38,7 @@ result<void> backup_cut::with_each(
   return {};
 }
 
-/// Before any write waits, so that none waits for a member that stands still.
+/// Runs before writes are held, so that a stalled member cannot delay them.
 result<void> backup_cut::find_members() {
   const auto first = members_.front().client;
   const auto known = first.survey();
@@ -52,7 +52,7 @@ result<void> backup_cut::find_members() {
     const auto said = client->survey();
     if (!said)
       return std::unexpected(said.error());
-    // From here the address may lead to a node of another cluster.
+    // From this host, the address may reach a node of another cluster.
     if (said->process != who.process
         || said->partitions.size() != known->partitions.size())
       return fail(errc::unavailable,
@@ -74,7 +74,7 @@ result<void> backup_cut::find_members() {
   return {};
 }
 
-/// Leaders first: they are never behind, and are spread over the members.
+/// Prefers leaders: they never lag, and they are spread across the members.
 result<void> backup_cut::choose_sources() {
   about_.positions.resize(members_.front().said.partitions.size());
   for (std::size_t p = 0; p < about_.positions.size(); ++p) {
@@ -105,14 +105,14 @@ result<void> backup_cut::pin_all() {
     const auto positions = each.client.pin(each.pins);
     if (!positions)
       return std::unexpected(positions.error());
-    // No two members have the same partition to write to.
+    // Each partition has one source, so the threads write different elements.
     for (std::size_t i = 0; i < each.pins.size(); ++i)
       about_.positions[each.pins[i].value] = (*positions)[i];
     return {};
   });
 }
 
-/// Writes that were in a log before the hold are still committed during it.
+/// Retries, because writes logged before the hold can still commit during it.
 result<void> backup_cut::pin_until_proven(steady_time latest) {
   for (milliseconds pause{2};; pause *= 2) {
     if (auto pinned = pin_all(); !pinned)
@@ -147,7 +147,7 @@ result<archive::manifest> backup_cut::make() {
   auto proven = hold(hold_max);
   if (proven)
     proven = pin_until_proven(began + hold_max);
-  // A hold that cannot be ended ends by itself.
+  // If the hold cannot be ended, it times out.
   const bool has_ended = hold(milliseconds{0}).has_value();
   held_ = has_ended ? std::min(now() - began, hold_max) : hold_max;
   if (!proven)
@@ -159,7 +159,7 @@ result<std::string> backup_cut::part(partition_id partition,
                                      std::uint64_t number) {
   if (now() - renewed_ >= renew_every) {
     renewed_ = now();
-    // A pin that is lost is found when it is read.
+    // A lost pin is detected when it is read.
     (void)with_each([](const member& each) {
       return each.pins.empty() ? result<void>{} : each.client.renew_pins();
     });

@@ -8,30 +8,32 @@
 
 namespace muster::ctl {
 
-/// All partitions as they were at one moment, each pinned at one member.
+/// A consistent snapshot of all partitions, each pinned at one member.
 ///
-/// A pin has only what was committed before it was made. If a barrier that
-/// began after the last pin finds each partition still at its pin's position,
-/// the pins also have all that was committed up to then. That is the whole
-/// proof: holding writes only makes it likely to succeed, so a hold that ends
-/// early or misses a new leader costs another try, never a wrong archive.
+/// A pin contains only entries that were committed before it was made. If a
+/// barrier that starts after the last pin finds each partition still at its
+/// pinned position, the pins also contain everything committed up to then.
+/// Correctness depends only on this check. Holding writes just makes it likely
+/// to pass, so a hold that ends early or misses a new leader costs a retry but
+/// never produces a wrong archive.
 ///
-/// One try; blocks. The pins are released with it.
+/// One object is one attempt. Its calls block, and its destructor releases the
+/// pins.
 class backup_cut {
 public:
-  /// `tell` hears of members that are left out.
+  /// `tell` receives a message for each member that is skipped.
   backup_cut(const backup_client& first,
              std::function<void(const std::string&)> tell)
       : members_{{first}}, tell_(std::move(tell)) {}
   backup_cut(const backup_cut&) = delete;
   ~backup_cut();
 
-  /// `unavailable`, `deadline_exceeded`: another try may succeed.
+  /// After `unavailable` or `deadline_exceeded`, a retry may succeed.
   result<archive::manifest> make();
-  /// As `archive::part_source`, once it is made.
+  /// Implements `archive::part_source`. Call it after `make` has succeeded.
   result<std::string> part(partition_id partition, std::uint64_t number);
 
-  /// For how long `make` had writes wait, at most.
+  /// An upper limit on how long `make` held writes.
   milliseconds held() const noexcept { return held_; }
 
 private:
@@ -45,11 +47,11 @@ private:
   result<void> choose_sources();
   result<void> pin_all();
   result<void> pin_until_proven(steady_time latest);
-  /// Asks all at once, and gives the first error.
+  /// Calls all members in parallel and returns the first error.
   result<void>
   with_each(const std::function<result<void>(const member&)>& ask) const;
 
-  std::vector<member> members_; ///< first the one that was named
+  std::vector<member> members_; ///< the node that the user named is first
   std::function<void(const std::string&)> tell_;
   std::vector<const member*> sources_; ///< by partition
   archive::manifest about_;

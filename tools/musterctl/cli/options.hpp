@@ -9,27 +9,27 @@ namespace CLI {
 class App;
 }
 
-/// Flags that several commands have.
+/// Flags that several commands share.
 namespace muster::ctl {
 
 /// The CLI11 group of the options that are accepted in any position.
 constexpr const char* global_options = "Global options";
 
-/// Declares them for the program as a whole. Their values go to the command's
-/// own declarations (arguments.hpp).
+/// Declares the global options on the root command. Their values are passed to
+/// the chosen command's own declarations (arguments.hpp).
 void add_global_options(CLI::App& root);
 
-/// `--node` and `--ca`, for the commands of `group`, which are added later.
-/// MUSTER_ADDR is the default.
+/// Adds `--node` and `--ca` for the commands of `group`. Call it before those
+/// are added. MUSTER_ADDR is the default.
 void add_node_options(CLI::App& group, node_options& wanted);
 
-/// `--output table|json|yaml`; `format` lives as long as the command line.
+/// Adds `--output table|json|yaml`. `format` must live as long as the parser.
 void add_output_option(CLI::App& command, std::string& format);
 
 /// The same with `raw`, the default, for commands that print a stored value.
 void add_raw_output_option(CLI::App& command, std::string& format);
 
-/// In that format.
+/// Renders `rows` in the given format.
 std::string shown(const text_table& rows, const std::string& format);
 
 } // namespace muster::ctl

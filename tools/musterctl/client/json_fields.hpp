@@ -6,7 +6,7 @@
 
 namespace muster::ctl {
 
-/// The text of that name; empty if there is none, or it is something else.
+/// Returns the string field `name`, or "" if it is missing or not a string.
 inline std::string text_in(const boost::json::object& from, const char* name) {
   const auto* value = from.if_contains(name);
   return value != nullptr && value->is_string()

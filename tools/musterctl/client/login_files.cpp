@@ -34,8 +34,8 @@ std::error_code last_error() {
   return {errno, std::system_category()};
 }
 
-/// An absolute path in that variable; relative ones do not count (XDG Base
-/// Directory Specification).
+/// Returns the path in the variable. Relative paths are ignored, as the XDG
+/// Base Directory Specification requires.
 std::optional<fs::path> folder_in(const char* variable) {
   const char* value = secure_getenv(variable);
   if (value == nullptr || !fs::path(value).is_absolute())
@@ -50,14 +50,14 @@ result<void> make_folder(const fs::path& folder) {
     why = last_error();
   if (why)
     return of_system(folder, "cannot be created", why);
-  // Somebody else may have made it, for all to read.
+  // The folder may already exist and be readable by others.
   fs::permissions(folder, fs::perms::owner_all, why);
   if (why)
     return of_system(folder, "cannot be restricted to its owner", why);
   return {};
 }
 
-/// `text` in a new file beside `path`, only for its owner.
+/// Writes `text` to a new file next to `path` that only its owner can read.
 result<fs::path> write_beside(const fs::path& path, const std::string& text) {
   std::string name = path.string() + ".XXXXXX";
   const int file = ::mkstemp(name.data()); // mode 0600
@@ -86,7 +86,7 @@ result<login_files> login_files::of_user() {
 }
 
 fs::path login_files::file_of(const host_port& node) const {
-  // A host has no slash.
+  // A host name cannot contain a slash.
   return folder_
          / ("login-" + node.host + ':' + std::to_string(node.port) + ".json");
 }

@@ -9,43 +9,44 @@
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Log-ins that last beyond one command: a file for each node.
+/// Saved logins, stored in one file per node.
 namespace muster::ctl {
 
 struct saved_login {
   std::string user;
   std::string token;
-  /// None: it went without TLS. Else the file of the CAs that counted, empty
-  /// for those of the system.
+  /// The CA file used for the login, or empty for the system's CAs. Not set if
+  /// the login did not use TLS.
   std::optional<std::string> ca = std::nullopt;
-  std::string refresh_token = {}; ///< only Conflux' door gives one
+  std::string refresh_token = {}; ///< only the Conflux API issues one
   /// HOST:PORT of the other members that the token may be sent to.
   std::vector<std::string> members = {};
   bool operator==(const saved_login&) const = default;
 };
 
-/// `login-HOST:PORT.json` in a folder, both only for their owner.
+/// Stores logins as `login-HOST:PORT.json` in a folder. Only their owner can
+/// access the folder and the files.
 class login_files {
 public:
   explicit login_files(std::filesystem::path folder)
       : folder_(std::move(folder)) {}
 
-  /// `$XDG_CONFIG_HOME/muster`, else `~/.config/muster`. `failed_precondition`:
-  /// the environment names neither.
+  /// Uses `$XDG_CONFIG_HOME/muster`, or else `~/.config/muster`. Fails with
+  /// `failed_precondition` if the environment provides neither.
   static result<login_files> of_user();
 
-  /// None: nobody has logged in there.
+  /// Returns nullopt if no login is saved for this node.
   result<std::optional<saved_login>> find(const host_port& node) const;
   /// Also considers logins at other members that list this node. The node's own
   /// one wins, unless the same user has logged in at another member since.
   result<std::optional<saved_login>>
   find_for_cluster(const host_port& node) const;
-  /// Makes the folder if need be. An earlier log-in there is replaced at once,
-  /// or stays if that fails.
+  /// Creates the folder if needed. An earlier login for the node is replaced
+  /// atomically, or kept if saving fails.
   result<void> save(const host_port& node, const saved_login& login) const;
-  /// Whether there was one. Logins that list this node are removed too.
+  /// Returns whether a login existed. Also removes logins that list this node.
   result<bool> remove(const host_port& node) const;
-  /// No other member's login applies to this address any more.
+  /// Stops the logins at other members from applying to this address.
   result<void> forget_member(const host_port& node) const;
 
 private:

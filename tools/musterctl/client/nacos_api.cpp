@@ -16,7 +16,7 @@ namespace {
 
 namespace json = boost::json;
 
-/// With the longest names, some hundred KiB.
+/// With the longest names, a page is a few hundred KiB.
 constexpr const char* rows_a_page = "200";
 
 /// Boost would write a weight of 2.5 as 2.5E0.
@@ -131,7 +131,7 @@ result<text_table> list(const node_client& at, const list_kind& of,
 
 result<void> change(const node_client& at, const std::string& method,
                     const std::string& path, const parameters& what) {
-  // Proxies may drop a body that DELETE has.
+  // Proxies may drop the body of a DELETE request.
   const bool in_query = method == "DELETE";
   const auto body = at.ask({.method = method,
                             .path = path,

@@ -33,13 +33,14 @@ constexpr const char* token_variable = "MUSTER_TOKEN";
 constexpr std::string_view with_tls = "https://";
 constexpr std::string_view without_tls = "http://";
 
-/// The last log-in there; none, too, if there is no place to keep one.
+/// Returns the node's saved login, or nullopt if there is none or no folder for
+/// logins exists.
 result<std::optional<saved_login>> last_login(const host_port& node) {
   const auto files = login_files::of_user();
   return files ? files->find_for_cluster(node) : std::optional<saved_login>{};
 }
 
-/// Of MUSTER_TOKEN, else of the last log-in.
+/// Uses MUSTER_TOKEN, or else the saved login.
 result<shown_login> login_of(const std::optional<saved_login>& last) {
   shown_login out;
   if (const char* token = secure_getenv(token_variable);
@@ -47,7 +48,7 @@ result<shown_login> login_of(const std::optional<saved_login>& last) {
     out = {shown_login::source::environment, {}, token};
   else if (last)
     out = {shown_login::source::file, last->user, last->token};
-  // What goes into a header is one word of visible letters.
+  // The token goes into a header, so it must be visible ASCII only.
   if (std::ranges::all_of(out.token, [](char c) { return c > ' ' && c < 127; }))
     return out;
   return fail(errc::invalid_argument,
@@ -86,7 +87,7 @@ choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
                   "--ca cannot be used with an http:// address");
     return std::nullopt;
   }
-  // Later commands may be given elsewhere.
+  // Later commands may run in another working directory.
   if (!wanted.ca.empty())
     return std::filesystem::absolute(wanted.ca).string();
   if (const auto file = variable("MUSTER_CACERT"); !file.empty())
@@ -98,15 +99,15 @@ choose_ca(const node_options& wanted, const std::optional<saved_login>& last) {
   return kept;
 }
 
-/// The sentence in an answer's body that says most.
+/// Extracts the most informative message from a response body.
 std::string sentence_in(const std::string& body) {
-  constexpr std::size_t bytes_max = 500; // a page of a proxy is no sentence
+  constexpr std::size_t bytes_max = 500; // excludes a proxy's error page
   boost::system::error_code broken;
   const auto parsed = json::parse(body, broken);
   const auto* fields = broken ? nullptr : parsed.if_object();
   if (fields == nullptr)
     return body.size() <= bytes_max && !body.starts_with('<') ? body : "";
-  // Nacos' envelopes have a code's name as message, and the reason as data.
+  // Nacos' envelopes put the code's name in `message` and the reason in `data`.
   auto reason = text_in(*fields, "data");
   return reason.empty() ? text_in(*fields, "message") : reason;
 }
@@ -182,7 +183,7 @@ error refusal_in(unsigned status, const std::string& body) {
   constexpr std::string_view nobody = "Code: 401, Message: ";
   constexpr std::string_view somebody = "Code: 403, Message: ";
   auto text = sentence_in(body);
-  // Nacos answers 403 to those it does not know, too.
+  // Nacos also responds with 403 to unauthenticated callers.
   const bool unknown = status == 401 || text.starts_with(nobody);
   if (text.starts_with(nobody) || text.starts_with(somebody))
     text.erase(0, nobody.size());
@@ -335,7 +336,7 @@ result<node_response> node_client::send(const node_request& what) const {
   }
   if (!login_.token.empty())
     sent.headers.emplace_back("Authorization", "Bearer " + login_.token);
-  // The last of a name counts.
+  // For a repeated header name, the last value wins.
   sent.headers.insert(sent.headers.end(), what.headers.begin(),
                       what.headers.end());
   auto answer = http_client::fetch(

@@ -15,16 +15,16 @@ namespace muster::http_client {
 class trust_store;
 } // namespace muster::http_client
 
-/// A node's HTTP port as all commands use it.
+/// The client that all commands use for a node's HTTP port.
 namespace muster::ctl {
 
-/// Which node, and how it is reached.
+/// Selects the node and how to connect to it.
 struct node_options {
-  /// HOST or HOST:PORT; behind `https://` with TLS, behind `http://` without.
-  /// Several are separated by commas.
+  /// HOST or HOST:PORT. The prefix `https://` selects TLS and `http://` plain
+  /// text. Several nodes are separated by commas.
   std::string node = "127.0.0.1:8848";
-  /// A file of CAs in PEM form: with TLS, and only if one of them vouches for
-  /// the node. Empty: those of the system do.
+  /// A PEM file of CA certificates. It enables TLS, and one of the CAs must
+  /// verify the node. If it is empty, TLS uses the system's CAs.
   std::string ca = {};
 };
 
@@ -34,12 +34,12 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 struct node_request {
   std::string method{"GET"};
   std::string path;
-  std::string bytes = {};  ///< the body, if that is no form
-  parameters query = {};   ///< no secrets: servers write it into logs
+  std::string bytes = {}; ///< the body, unless it is a form
+  parameters query = {}; ///< no secrets, because servers log it
   parameters form = {};    ///< the body
-  parameters headers = {}; ///< sent as they are, in place of the usual
+  parameters headers = {}; ///< sent as is; override the defaults
   milliseconds at_most{30'000};
-  /// Enough for a page of a list with the longest names there can be.
+  /// Enough for one page of a list with the longest possible names.
   std::size_t answer_bytes_max = 16U << 20;
 };
 
@@ -48,45 +48,46 @@ struct node_response {
   std::string body;
 };
 
-/// Who asks. Without a token that is nobody, which is enough while the node has
-/// accounts switched off.
+/// The caller's credentials. Without a token the caller is anonymous, which is
+/// enough while the node has authentication disabled.
 struct shown_login {
   enum class source : std::uint8_t { none, file, environment };
 
   source from = source::none;
-  std::string user; ///< only of a file
+  std::string user; ///< only for a saved login
   std::string token;
 };
 
-/// The node's address. `invalid_argument` if there is none in that text.
+/// Parses a node's address. Fails with `invalid_argument` if it is malformed.
 result<host_port> address_in(const std::string& node);
 
-/// The entries of a comma-separated list; never none. A leading `https://`
-/// applies to all that have no scheme.
+/// Splits a comma-separated list. The result is never empty. A leading
+/// `https://` applies to all entries that have no scheme.
 std::vector<std::string> addresses_in(const std::string& nodes);
 
 /// Sets the PEM files that all later connections to nodes present. Without
 /// `key`, the key is in `certificate`. Call it before any thread starts.
 void use_client_certificate(std::string certificate, std::string key);
 
-/// Asks a node, with the same log-in each time. Blocks.
+/// Sends requests to one node, always with the same login. All calls block the
+/// calling thread.
 ///
-/// Of several nodes, one is chosen by its readiness probe before the first
-/// request. A request is never repeated, so no write can be applied twice.
+/// If several nodes are given, one is chosen by its readiness probe before the
+/// first request. A request is never repeated, so no write is applied twice.
 ///
-/// Where the last log-in went by TLS, so does all that follows, unless the
-/// address says `http://`: neither passwords nor tokens go there in plain text
-/// because a flag was forgotten.
+/// If the last login used TLS, later requests do too, unless the address starts
+/// with `http://`. A forgotten flag therefore never sends a password or token
+/// in plain text.
 class node_client {
 public:
   static result<node_client> of_nobody(const node_options& wanted);
-  /// As who MUSTER_TOKEN says, else as who has logged in there last.
+  /// Authenticates with MUSTER_TOKEN, or else with the node's saved login.
   static result<node_client> of_user(const node_options& wanted);
 
-  /// Another node of that cluster, which knows the same log-in.
+  /// Returns a client for another node of the cluster, with the same login.
   result<node_client> at(const std::string& node) const;
 
-  /// A port of the same host, with this token instead of the login.
+  /// Returns a client for another port of this host that uses `token`.
   node_client at_port(std::uint16_t port, std::string token) const;
 
   /// The response, whatever its status.
@@ -94,8 +95,8 @@ public:
   /// Describes a response whose status is not 200.
   error failure(const node_response& response) const;
 
-  /// The body of an answer with status 200. `unauthenticated`: the node wants a
-  /// log-in, or another one; the text says how to get it.
+  /// Returns the body of a response with status 200. `unauthenticated` means
+  /// that a new login is needed; the message explains how to log in.
   result<std::string> ask(const node_request& what) const;
 
   const host_port& where() const noexcept { return where_; }
@@ -121,8 +122,8 @@ private:
   std::shared_ptr<const http_client::trust_store> trusted_;
 };
 
-/// What is wrong, by a node's answer with another status than 200: a message in
-/// JSON, or plain text.
+/// Builds the error for a failed response from its status and its body, which
+/// is JSON with a message or plain text.
 error refusal_in(unsigned status, const std::string& body);
 
 /// `a=1&b=%2F`

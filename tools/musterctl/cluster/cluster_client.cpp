@@ -63,7 +63,7 @@ result<member_table> parse_members(const std::string& body) {
     if (each.is_object())
       out.rows.push_back(member_of(each.get_object()));
   std::ranges::sort(out.rows, natural_less, &member_row::address);
-  // Older nodes do not say it: they answer only if it is so.
+  // Older nodes omit the field; they respond only with a confirmed list.
   out.confirmed = cell_text(*whole, "confirmed") != "false";
   if (const auto* lost = whole->if_contains("leaderless");
       lost && lost->is_array())

@@ -9,11 +9,12 @@
 #include "actors/core/base/result.hpp"
 #include "tools/musterctl/client/node_client.hpp"
 
-/// A node's own HTTP API as musterctl uses it (protocols/muster).
+/// Client for a node's cluster API (protocols/muster).
 namespace muster::ctl {
 
-/// One member as a node shows it. Numbers and flags are texts as they came:
-/// they are for people first; "?" = the node is too old to say.
+/// One member as a node reports it. Numbers and flags are kept as text, because
+/// they are mainly displayed. "?" means that the node is too old to report the
+/// field.
 struct member_row {
   std::string address;
   std::string wish, state, held, votes, leads, drained, entered;
@@ -23,7 +24,8 @@ struct member_row {
 
 struct member_table {
   std::vector<member_row> rows;
-  /// False: partition 0 has no leader, and this is what the node knew last.
+  /// False if partition 0 has no leader; the rows are then the node's last
+  /// known state.
   bool confirmed = true;
   struct leaderless {
     std::uint64_t partition = 0;
@@ -35,30 +37,31 @@ struct member_table {
   const member_row* find(const std::string& address) const;
 };
 
-/// The table in an answer's body. `data_loss` if it is something else.
+/// Parses a response body. Fails with `data_loss` if it is not a member list.
 result<member_table> parse_members(const std::string& body);
 
-/// A member's address in the table as one to connect to: nodes write IPv6
-/// addresses without the brackets that keep the port apart.
+/// Converts an address from the member table to one that can be connected to.
+/// Older nodes write IPv6 addresses without the brackets that separate the
+/// port.
 std::string to_ask(const std::string& address);
 
-/// One member's change, as the API names it.
+/// The API request for one membership change.
 struct member_change {
   std::string method;
   std::string path; ///< below /muster/v1/cluster/members
 };
 
-/// Asks the node it was given, and once it has seen the members, others too:
-/// the one that is removed, for one, soon knows nothing.
+/// Queries the given node. Once it has seen the member list, it can fall back
+/// to the other members, which it needs when that node is being removed.
 class cluster_client {
 public:
   explicit cluster_client(node_client node) : node_(std::move(node)) {}
 
-  /// Of that node, whatever it knows.
+  /// Returns this node's member list, even if it is unconfirmed.
   result<member_table> members();
-  /// Of the first one that answers for the whole cluster.
+  /// Returns the list of the first member that can confirm it.
   result<member_table> confirmed_members();
-  /// True: something was changed; false: it was so already.
+  /// Returns false if the member was already in the requested state.
   result<bool> change(const member_change& what, const std::string& address);
 
 private:

@@ -1,4 +1,4 @@
-// musterctl member …: asks a node's own HTTP API (protocols/muster).
+// musterctl member …, which uses a node's cluster API (protocols/muster).
 #include <chrono>
 #include <cstdio>
 #include <memory>
@@ -40,12 +40,12 @@ struct command {
   const char* process; ///< as in "removal started"
 };
 
-/// Standard output is for results.
+/// Writes to standard error, because standard output is for results.
 void tell(const std::string& text) {
   std::fprintf(stderr, "%s\n", text.c_str());
 }
 
-/// As nodes write it.
+/// Normalizes an address to the form that nodes use.
 std::string plain(const std::string& address) {
   const auto at = parse_host_port(address);
   return at ? cluster::address_text(at->host, at->port) : address;
@@ -66,7 +66,7 @@ result<std::string> list_members(const member_request& wanted) {
   return shown(typed_table(*members), wanted.format);
 }
 
-/// Until it is so; says what is missing each time that changes.
+/// Waits for the desired state and prints the progress whenever it changes.
 result<void> wait_for(member_wish what, const member_request& wanted,
                       cluster_client& cluster) {
   const auto address = plain(wanted.address);
@@ -91,8 +91,8 @@ result<void> wait_for(member_wish what, const member_request& wanted,
   }
 }
 
-/// Whoever is being removed cannot be added before that is over. It may have
-/// ended since `refused` was said.
+/// A member cannot be added again until its removal is complete. The removal
+/// may have completed since `refused` was returned.
 result<bool> add_once_gone(const member_request& wanted, const command& what,
                            cluster_client& cluster, result<bool> refused) {
   const auto now = cluster.confirmed_members();

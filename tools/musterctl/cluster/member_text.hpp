@@ -5,10 +5,11 @@
 #include "tools/musterctl/cluster/cluster_client.hpp"
 #include "tools/musterctl/io/shown_text.hpp"
 
-/// What people read of the members, and when a change of them is over. Pure.
+/// Formats the member list and decides when a membership change is complete.
+/// These functions do no I/O.
 namespace muster::ctl {
 
-/// The table; scripts read its columns.
+/// Formats the table. Scripts depend on its columns.
 std::string table_text(const member_table& from);
 
 /// For JSON and YAML. The table's columns were released as strings, so numbers
@@ -19,10 +20,10 @@ text_table typed_table(const member_table& from);
 std::string quorum_warning(const member_table& from,
                            const std::string& address);
 
-/// What is not well, a line each; empty if all is.
+/// Returns one line per problem, or "" if there are none.
 std::string trouble_text(const member_table& from, const std::string& node);
 
-/// What an operator wants of a member.
+/// The desired state of a member.
 enum class member_wish : std::uint8_t { added, drained, removed };
 
 struct wish_state {
@@ -30,7 +31,8 @@ struct wish_state {
   std::string text; ///< what is still missing
 };
 
-/// How far it is; `address` as the table has it.
+/// Reports the progress toward `what`. `address` must be written as in the
+/// table.
 wish_state state_of(member_wish what, const std::string& address,
                     const member_table& now);
 

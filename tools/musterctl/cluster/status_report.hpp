@@ -4,7 +4,7 @@
 
 #include <boost/json/value.hpp>
 
-/// What `musterctl status` shows. Pure.
+/// Builds the output of `musterctl status`. These functions do no I/O.
 namespace muster::ctl {
 
 /// The responses of one node.
@@ -18,7 +18,7 @@ struct status_sources {
 /// The report, as `--output json` prints it.
 boost::json::object status_report(const status_sources& from);
 
-/// The same report for people.
+/// The same report as human-readable text.
 std::string status_text(const boost::json::value& report);
 
 } // namespace muster::ctl

@@ -1,4 +1,4 @@
-// What `auth` and `admin` do.
+// Implements the `auth` and `admin` commands.
 #include <cstdio>
 #include <ctime>
 
@@ -14,7 +14,7 @@ namespace muster::ctl::conflux {
 
 namespace {
 
-/// Byte by byte: the password follows.
+/// Reads byte by byte, because the password follows in the same input.
 std::string ask_name() {
   if (isatty(STDIN_FILENO) != 0)
     std::fputs("Username: ", stderr);
@@ -30,8 +30,8 @@ std::string ask_name() {
   return name;
 }
 
-/// So that the next commands find that server. A file that is there is its
-/// user's, and stays.
+/// Makes this server the default for later commands. An existing defaults file
+/// belongs to the user and is not changed.
 void remember_server(const client& door) {
   const auto file = defaults_file();
   const auto usual = text_at(read_defaults(), "server_endpoint");
@@ -53,7 +53,7 @@ std::string path_of_tenant(const wishes& wanted) {
   return "/api/v1/tenants" + segment(wanted.tenant, "--tenant");
 }
 
-/// Of a change that may have been so already, which is no failure.
+/// Formats the result of an idempotent change. A no-op is not a failure.
 std::string verdict(const wishes& wanted, const json::value& answer) {
   if (wanted.output != "table")
     return shown_as(wanted.output, answer, {});
@@ -107,7 +107,7 @@ std::string login_status(const wishes& wanted) {
   if (door.token().empty())
     refuse("not logged in; log in with: musterctl login --server " + door.url(),
            errc::unauthenticated);
-  // Only the node knows whether the token still counts.
+  // Only the node knows whether the token is still valid.
   try {
     door.get("/api/v1/_cluster/leader");
   } catch (const stop& refusal) {
@@ -144,7 +144,7 @@ std::string create_user(const wishes& wanted) {
   json::object given{{"username", wanted.name}};
   if (!wanted.role.empty())
     given["role"] = wanted.role;
-  // A script that gives none gets one from the node.
+  // If a script supplies no password, the node generates one.
   if (const auto password = read_new_password(wanted.name);
       password || isatty(STDIN_FILENO) != 0
       || !password.error().message.starts_with("no password"))

@@ -1,4 +1,5 @@
-// What `apply` does: reads all, checks all, and only then changes.
+// Implements `apply`, which reads and validates everything before it changes
+// anything.
 #include <cstdio>
 #include <map>
 #include <set>
@@ -19,7 +20,7 @@ void stop_for(const std::vector<std::string>& faults) {
            + "; nothing was changed");
 }
 
-/// Who may only read still gets to see the differences.
+/// In a dry run, a user with read-only access still sees the differences.
 void check(const client& door, const plan& what, bool is_dry) {
   try {
     validate(door, what);
@@ -30,7 +31,7 @@ void check(const client& door, const plan& what, bool is_dry) {
   }
 }
 
-/// All faults of the files at once; a node that is away is told once.
+/// Reports the errors of all files together, but an unavailable node only once.
 std::vector<plan> plans_for(const client& door, const wanted_folder& folder,
                             const std::string& message, bool is_dry) {
   std::vector<plan> plans;
@@ -52,7 +53,8 @@ std::vector<plan> plans_for(const client& door, const wanted_folder& folder,
   return plans;
 }
 
-/// The configs of the folder's applications that have no file, by their paths.
+/// Returns, by path, the configs in the folder's applications that have no
+/// file.
 std::map<std::string, json::value> strays_of(const client& door,
                                              const wanted_folder& folder) {
   std::set<std::string> known;
@@ -80,7 +82,7 @@ std::map<std::string, json::value> strays_of(const client& door,
   return out;
 }
 
-/// What became of each config. It is printed also if the run ends badly.
+/// The outcome for each config. It is printed even if the run fails.
 class report {
 public:
   explicit report(const wishes& wanted)
@@ -139,7 +141,7 @@ public:
   }
 
 private:
-  /// A failure stays with the stream, and is looked at in the end.
+  /// The stream remembers a write error, which is checked at the end.
   static void print(const std::string& text) {
     std::fwrite(text.data(), 1, text.size(), stdout);
     std::fflush(stdout);
@@ -197,7 +199,7 @@ std::string apply_folder(const wishes& wanted) {
     say(file
         + " is ignored: its path is not TENANT/APP/ENV/NAME, and no side file "
           "refers to it");
-  // A folder one level off must not look like a wish to delete all.
+  // A path that is one level off must not be taken as "delete everything".
   if (folder.configs.empty())
     refuse(wanted.file + " has no config; the layout is TENANT/APP/ENV/NAME");
   auto door = client::of_user(wanted);

@@ -21,7 +21,7 @@ namespace muster::ctl::conflux {
 namespace {
 
 constexpr std::int64_t renewed_within_s = 600;
-constexpr int waits_max = 35; // of two seconds: beyond a quota's minute
+constexpr int waits_max = 35; // 2 s each, so longer than a quota's minute
 constexpr int pages_max = 10'000;
 constexpr std::size_t answer_bytes_max = std::size_t{128} << 20U;
 
@@ -178,7 +178,7 @@ void client::renew() {
                                         json::object{{"refresh_token",
                                                       saved->refresh_token}}));
   } catch (const stop&) {
-    // The old token may still count; what is wrong, the command will tell.
+    // The old token may still be valid. If not, the command reports it.
   }
 }
 

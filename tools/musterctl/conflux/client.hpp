@@ -9,53 +9,56 @@
 #include "tools/musterctl/conflux/documents.hpp"
 #include "tools/musterctl/conflux/wishes.hpp"
 
-/// Conflux' door as its commands use it.
+/// The client that the Conflux commands use for the Conflux API.
 namespace muster::ctl::conflux {
 
 constexpr const char* usual_server = "127.0.0.1:8080";
 
-/// Ends the message of a change whose answer did not come.
+/// Appended to the error message when a change got no response.
 constexpr const char* outcome_unknown =
     "; the change may or may not have been applied";
 
-/// `~/.conflux/config.yaml`; empty without a home.
+/// Returns `~/.conflux/config.yaml`, or an empty path if HOME is not set.
 std::filesystem::path defaults_file();
 /// Null if there is no such file.
 json::value read_defaults();
 
-/// With a port: a URL without one has its scheme's, a bare host 8080.
+/// Adds a missing port: the scheme's default for a URL, 8080 for a bare host.
 std::string with_port(std::string server);
 
-/// A line for people, on standard error.
+/// Prints a message to standard error.
 void say(const std::string& line);
 
-/// `/` and a name as one segment of a path. Stops if it is none.
+/// Returns `/` and the name as one path segment. Throws `stop` if the name is
+/// invalid.
 std::string segment(const std::string& name, const std::string& what);
 
-/// Of a JWT; null for other tokens. Not verified: that is up to the node.
+/// Returns the claims of a JWT, or null for other tokens. Only the node
+/// verifies the signature.
 json::value claims_of(const std::string& token);
 
-/// Asks with the log-in and the TLS that `node_client` chooses. Blocks. A
-/// refusal stops the command, with the node's reason.
+/// Sends requests with the login and TLS settings that `node_client` chooses.
+/// All calls block. A rejected request throws `stop` with the node's reason.
 class client {
 public:
-  /// A saved log-in that ends soon, or has ended, is renewed.
+  /// Renews a saved login that has expired or expires soon.
   static client of_user(const wishes& wanted);
   static client of_nobody(const wishes& wanted);
 
   json::value get(const std::string& target) const {
     return send("GET", target, nullptr);
   }
-  /// Null if the node says that there is no such thing.
+  /// Returns null if the node reports that the resource does not exist.
   json::value find(const std::string& target) const;
-  /// The members `list` of all pages. `target` has a query, or ends with `?`.
+  /// Concatenates the field `list` of all pages. `target` must have a query or
+  /// end with `?`.
   json::array all(const std::string& target, const std::string& list) const;
   json::value send(const std::string& method, const std::string& target,
                    const json::value& body) const;
 
-  /// For later commands.
+  /// Saves the login for later commands.
   void keep_login(const std::string& user, const json::value& answer);
-  /// From now on it waits while a tenant's requests of a minute are used up.
+  /// Makes later requests wait while the tenant's per-minute quota is used up.
   void be_patient() noexcept { is_patient_ = true; }
 
   const node_client& node() const noexcept { return node_; }
@@ -73,15 +76,15 @@ private:
   bool is_patient_ = false;
 };
 
-/// Where a config is found by its name, and where it is made or replaced.
+/// The paths that look up a config by name, and that create or replace it.
 std::string path_by_name(const wishes& of);
 std::string path_to_put(const wishes& of);
-/// Of a config as the node shows it.
+/// `config` is a config as the node returns it.
 inline std::string path_by_id(const json::value& config) {
   return "/api/v1/mgt/configs/" + std::to_string(number_at(config, "id"));
 }
 
-/// Of a version as the node shows it.
+/// Returns the decoded content of a version as the node returns it.
 std::string content_of(const json::value& version);
 
 } // namespace muster::ctl::conflux

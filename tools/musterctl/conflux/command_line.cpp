@@ -12,12 +12,12 @@ namespace muster::ctl::conflux {
 
 namespace {
 
-/// A variable that is not set must not mean the default server or tenant.
+/// An unset shell variable must not select the default server or tenant.
 std::string not_empty(const std::string& value) {
   return value.empty() ? "must not be empty" : "";
 }
 
-/// Declares commands that all fill the same wishes.
+/// Declares commands that all fill the same `wishes` object.
 struct declarer {
   action& chosen;
   std::shared_ptr<wishes> wanted = std::make_shared<wishes>();
@@ -85,9 +85,8 @@ std::string given_to(const CLI::App& command, const char* name) {
   return all.empty() ? "" : all.back();
 }
 
-/// `get`, `list` and `history` are Nacos' commands unless a flag that only
-/// Conflux has says otherwise. Runs when the command has been chosen as one of
-/// Nacos.
+/// `get`, `list` and `history` are Nacos commands unless a Conflux-only flag is
+/// given. This runs after the Nacos command has been chosen.
 void choose_door(const declarer& as, const CLI::App& config) {
   const auto& given = *config.get_subcommands().front();
   auto& wanted = *as.wanted;
@@ -320,7 +319,8 @@ void add_commands(CLI::App& app, action& chosen) {
   add_auth(as, app);
   extend_login(as, app);
   add_apply(as, app);
-  // Else a stray --version is the program's: nothing is done, and all is well.
+  // Otherwise a stray --version would print the program's version and exit with
+  // success, without running the command.
   for (const auto* name : {"config", "release", "admin", "auth"})
     app.get_subcommand(name)->fallthrough(false);
 }

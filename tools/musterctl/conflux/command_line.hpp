@@ -4,7 +4,8 @@
 
 namespace muster::ctl::conflux {
 
-/// As those of commands.hpp; after `add_config`, whose commands it extends.
+/// Works like the functions in commands.hpp. Call it after `add_config`, whose
+/// commands it extends.
 void add_commands(CLI::App& app, action& chosen);
 
 } // namespace muster::ctl::conflux

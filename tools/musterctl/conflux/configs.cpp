@@ -1,4 +1,4 @@
-// What `config` and `release` do.
+// Implements the `config` and `release` commands.
 #include <algorithm>
 
 #include "actors/core/base/base64.hpp"
@@ -12,7 +12,7 @@ namespace muster::ctl::conflux {
 
 namespace {
 
-/// As tables show it, too: `v3`.
+/// Also accepts the form that tables show, such as `v3`.
 std::uint64_t version_in(const std::string& text) {
   const auto number =
       parse_number<std::uint64_t>(text.substr(text.starts_with('v') ? 1 : 0));
@@ -39,7 +39,7 @@ std::string rules_table(const json::value& of) {
   return shown_as("table", rows, {"version", "priority", "labels"});
 }
 
-/// Of a change of the rules, which may have become a proposal.
+/// Formats the result of a rule change, which may have become a proposal.
 std::string released(const wishes& wanted, const json::value& answer) {
   const auto proposal = text_at(answer, "proposal_id");
   if (!proposal.empty())

@@ -28,7 +28,8 @@ json::value scalar_of(const YAML::Node& node) {
   return json::string(text);
 }
 
-/// Aliases can make much of little, or a circle: `room` is for how many nodes.
+/// Aliases can expand exponentially or form a cycle, so `room` limits the
+/// number of nodes.
 json::value value_of(const YAML::Node& node, int depth, int& room) {
   if (depth > 32 || --room < 0)
     refuse("the document is too large or nested too deeply");
@@ -52,7 +53,7 @@ json::value value_of(const YAML::Node& node, int depth, int& room) {
   return all;
 }
 
-/// Without quotes where no reader takes it for something else.
+/// Omits the quotes if no YAML parser could misread the key.
 std::string yaml_key(const std::string& name) {
   const auto is_plain = [](char c) {
     return (c >= 'a' && c <= 'z') || c == '_';
@@ -69,7 +70,7 @@ bool has_parts(const json::value& what) {
   return what.is_object() ? !what.get_object().empty() : !list_of(what).empty();
 }
 
-/// Its first line goes on where `out` ends.
+/// The first line continues the last line of `out`.
 void write_yaml(std::string& out, const json::value& what, std::size_t depth) {
   if (!has_parts(what)) {
     out += printable(json::serialize(what)) + '\n';

@@ -10,12 +10,12 @@
 
 #include "actors/core/base/result.hpp"
 
-/// JSON and YAML, as they are read from people and shown to them. Pure.
+/// Parses and formats JSON and YAML documents. These functions do no I/O.
 namespace muster::ctl::conflux {
 
 namespace json = boost::json;
 
-/// Ends a command; `carry_out` makes its result of it.
+/// Thrown to end a command. `carry_out` converts it to an error result.
 struct stop {
   error why;
 };
@@ -34,34 +34,34 @@ T must(result<T> done) {
 
 /// Null if there is no such member.
 const json::value& member(const json::value& of, std::string_view name);
-/// Empty if it is none.
+/// Returns an empty array if `what` is not an array.
 const json::array& list_of(const json::value& what);
-/// A text as it is, null as nothing, all else as JSON.
+/// Returns a string as is, null as "", and anything else as JSON.
 std::string text_of(const json::value& what);
 inline std::string text_at(const json::value& of, std::string_view name) {
   return text_of(member(of, name));
 }
-/// 0 if it is none.
+/// Returns 0 if the field is missing or not an integer.
 std::int64_t number_at(const json::value& of, std::string_view name);
 
 /// `name=value,name=value`
 std::string pairs_text(const json::value& mapping);
-/// Of such pairs, which `flag` has brought.
+/// Parses such pairs from the values of `flag`.
 json::object pairs_in(const std::vector<std::string>& words,
                       const std::string& flag);
 
-/// Stops unless it is UTF-8.
+/// Throws `stop` unless the bytes are valid UTF-8.
 void check_encoding(std::string_view bytes);
-/// Without a byte order mark, and with LF for CR LF.
+/// Removes a byte order mark and converts CR LF to LF.
 std::string plain_text(std::string_view bytes);
 
-/// One document. A scalar without quotes is a number or a truth only where JSON
-/// writes that the same way: `1.10` and `007` stay texts.
+/// Parses one document. An unquoted scalar becomes an integer or boolean only
+/// if JSON writes it the same way, so `1.10` and `007` stay strings.
 json::value from_yaml(const std::string& text);
 std::string to_yaml(const json::value& what);
 
-/// `json` and `yaml`: all of it. Else a table of these members of the object,
-/// or of each in the list.
+/// `json` and `yaml` print the whole value. Other formats print a table with
+/// these columns, for the object or for each element of the list.
 std::string shown_as(const std::string& output, const json::value& what,
                      const std::vector<std::string>& columns);
 

@@ -33,7 +33,7 @@ bool is_leftover(const std::string& name) {
              endings, [&](const char* each) { return name.ends_with(each); });
 }
 
-/// The config that a side file of this name is for; empty if it is none.
+/// Returns the config that a side file describes, or "" for any other name.
 std::string described_by(const std::string& name) {
   for (const std::string_view ending : side_endings)
     if (name.ends_with(ending))
@@ -41,7 +41,7 @@ std::string described_by(const std::string& name) {
   return {};
 }
 
-/// A misspelt name must not switch anything off unseen.
+/// Rejects unknown keys, so that a typo cannot silently disable a setting.
 void allow_only(const json::value& in, const std::string& what,
                 std::initializer_list<std::string_view> names) {
   std::string all;
@@ -87,7 +87,7 @@ const json::array& rules_in(const json::value& in) {
   return list_of(rules);
 }
 
-/// As the node writes it.
+/// Normalizes the policy to the form that the node returns.
 json::value retention_of(const json::value& given) {
   if (given.is_null())
     return nullptr;
@@ -128,7 +128,8 @@ void read_guards(const json::value& side, wanted_config& to) {
   }
 }
 
-/// Only as the node writes it, or no version would ever be found again.
+/// The format must be spelled as the node returns it, or no existing version
+/// would ever match.
 std::string format_of(const json::value& side) {
   static const std::set<std::string> known{"",    "json", "yaml",       "toml",
                                            "xml", "ini",  "properties", "text"};
@@ -140,7 +141,8 @@ std::string format_of(const json::value& side) {
   return word;
 }
 
-/// By the node's own rules: it has no way to check them without taking them.
+/// Runs the server's check locally, because the API cannot validate rules
+/// without storing them.
 void check_rules(const wanted_config& config) {
   model::releases::rule_list rules;
   std::set<std::map<std::string, std::string>> seen;
@@ -192,7 +194,8 @@ public:
   }
 
 private:
-  /// A repository must not have what it links to on this machine published.
+  /// Rejects links that leave the folder, so that a repository cannot publish
+  /// other files from this machine.
   fs::path inside(const fs::path& file) const {
     std::error_code why;
     auto real = fs::canonical(root_ / file, why);
@@ -224,7 +227,7 @@ private:
     }
   }
 
-  /// -> whether contents are taken byte for byte
+  /// Returns whether contents are used byte for byte.
   bool describe(const json::value& side, const fs::path& at,
                 wanted_config& to) {
     allow_only(side, "a side file",

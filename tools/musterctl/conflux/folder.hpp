@@ -7,13 +7,14 @@
 
 #include "tools/musterctl/conflux/documents.hpp"
 
-/// A folder of configs, TENANT/APP/ENV/NAME, as `apply` reads it. No network.
+/// Reads a folder of configs (TENANT/APP/ENV/NAME) for `apply`. It does not use
+/// the network.
 namespace muster::ctl::conflux {
 
 struct wanted_rule {
-  json::object labels; ///< none: the default release
+  json::object labels; ///< empty for the default release
   std::int64_t priority = 0;
-  std::string file; ///< as messages name it
+  std::string file; ///< the path shown in messages
   std::string content;
 };
 
@@ -22,11 +23,12 @@ struct wanted_config {
   std::string app;
   std::string env;
   std::string name;
-  std::string format; ///< empty: the node knows it, or tells it by the name
+  /// If empty, the node keeps the format or derives it from the name.
+  std::string format;
   std::string description;
   std::string schema;
   json::value retention;
-  /// The guards: where the files say nothing, they stay as they are.
+  /// Approval and encryption settings stay unchanged unless the files set them.
   json::value approval;
   std::optional<bool> encrypts;
   std::string kek;
@@ -38,18 +40,18 @@ struct wanted_config {
 };
 
 struct wanted_folder {
-  std::vector<wanted_config> configs; ///< by their paths
-  /// Tenant and application of each folder at that depth, empty ones too.
+  std::vector<wanted_config> configs; ///< sorted by path
+  /// The tenant and name of each application folder, including empty ones.
   std::vector<std::pair<std::string, std::string>> applications;
-  std::vector<std::string> unused; ///< files that may have been meant
-  std::vector<std::string> faults; ///< each begins with its file
+  std::vector<std::string> unused; ///< ignored files, to warn about
+  std::vector<std::string> faults; ///< each starts with the file's path
 };
 
 wanted_folder read_folder(const std::string& path);
 
-/// False for what is hidden, and what editors and merges leave.
+/// False for hidden names and for leftovers of editors and merges.
 bool can_be_folder(const std::string& name);
-/// False for side files, too.
+/// Like `can_be_folder`, but also false for side files.
 bool can_be_config(const std::string& name);
 
 } // namespace muster::ctl::conflux

@@ -15,7 +15,8 @@ namespace muster::ctl::conflux {
 
 namespace {
 
-/// Encrypted versions have no hash: so many are read to find a content.
+/// Encrypted versions have no hash. At most this many are read to find a
+/// content.
 constexpr int opened_max = 20;
 
 std::string sha256_hex(const std::string& bytes) {
@@ -38,7 +39,7 @@ wishes name_of(const wanted_config& config) {
   return out;
 }
 
-/// Equal for labels that the same clients have.
+/// Returns the same text for label sets that match the same clients.
 std::string labels_text(const json::value& labels) {
   std::map<std::string, std::string> sorted;
   if (labels.is_object())
@@ -54,7 +55,7 @@ std::string labels_text(const json::value& labels) {
   return out.empty() ? "default" : out;
 }
 
-/// In the order in which they are tried.
+/// Lists the rules in evaluation order.
 std::string rules_text(json::array rules) {
   std::stable_sort(rules.begin(), rules.end(),
                    [](const json::value& a, const json::value& b) {
@@ -123,8 +124,9 @@ public:
     return known;
   }
 
-  /// `released`, if it will do, so that nothing changes; else the newest one,
-  /// so that a run that was cut short or a proposal is not doubled. 0: none.
+  /// Finds a version with this content, or returns 0. Prefers `released`, so
+  /// that nothing changes, and then the newest match, so that an interrupted
+  /// run or a proposal does not create duplicates.
   std::int64_t find(const plan& what, const std::string& content,
                     std::int64_t released) {
     const auto& wanted = *what.wanted;
@@ -166,7 +168,7 @@ private:
   std::map<std::int64_t, json::value> read_;
 };
 
-/// The version that the node has for a rule with these labels; 0: none.
+/// Returns the version of the node's rule with these labels, or 0.
 std::int64_t released_for(const json::value& config,
                           const json::value& labels) {
   for (const auto& rule : list_of(member(config, "releases")))
@@ -204,7 +206,8 @@ void compare_settings(plan& to) {
     compare("approval_settings", wanted.approval);
 }
 
-/// A rule that is new is compared with what its clients have had: the default.
+/// A new rule is compared with the default release, which its clients got so
+/// far.
 void compare_content(plan& to, history& known, const wanted_rule& rule,
                      std::int64_t released) {
   if (released == 0)
@@ -221,8 +224,9 @@ void compare_content(plan& to, history& known, const wanted_rule& rule,
     add_diff(to, labels_text(rule.labels), text, rule.content);
 }
 
-/// One of another revision could only fail. A rejected one stands until the
-/// files or the message change, or a job would ask again at each run.
+/// Ignores proposals based on another revision, because they can only fail. A
+/// rejection stands until the files or the message change; otherwise a CI job
+/// would propose again on every run.
 json::value proposal_for(const client& door, const plan& what) {
   const auto rules = rules_text(rules_of(what));
   json::value rejected;
@@ -276,7 +280,7 @@ plan make_plan(const client& door, const wanted_config& wanted,
   return out;
 }
 
-/// Old versions as well: they have to fit the schema that will count.
+/// Also validates existing versions, because they must match the new schema.
 void validate(const client& door, const plan& what) {
   for (const auto& rule : what.wanted->rules)
     try {
@@ -318,7 +322,7 @@ void follow(const client& door, plan& what) {
                      "version_id");
     what.versions[i] = id;
   }
-  // What somebody has released since the plan was made is not lost unseen.
+  // `if_revision` protects a release that was made since the plan was built.
   const auto answer =
       door.send("PUT", path + "/releases",
                 json::object{{"releases", rules_of(what)},

@@ -5,11 +5,11 @@
 
 #include "actors/core/base/result.hpp"
 
-/// What Conflux' commands do (deploy/docs/apis/conflux/command-line.md). None
-/// of them knows a command line.
+/// The Conflux commands (deploy/docs/apis/conflux/command-line.md). They are
+/// independent of command-line parsing.
 namespace muster::ctl::conflux {
 
-/// What is empty was not given.
+/// A command's arguments. An empty field was not given.
 struct wishes {
   std::string server;
   std::string ca;
@@ -38,7 +38,7 @@ struct wishes {
   bool fails_on_drift = false;
 };
 
-/// -> what to print. Throws `stop` (documents.hpp).
+/// Returns the text to print. Throws `stop` (documents.hpp).
 using command = std::string(const wishes& wanted);
 
 command get_config, list_configs, list_versions, create_config;
@@ -48,7 +48,8 @@ command cluster_status, add_node;
 command log_in, log_out, login_status;
 command apply_folder;
 
-/// With the defaults of ~/.conflux/config.yaml for what was not given.
+/// Runs a command, with defaults from ~/.conflux/config.yaml for missing
+/// arguments.
 result<std::string> carry_out(command& what, wishes wanted);
 
 } // namespace muster::ctl::conflux

@@ -19,10 +19,10 @@ namespace muster::ctl {
 
 namespace {
 
-/// Far beyond what a server takes: what is longer is no password.
+/// Far more than a server accepts, so longer input cannot be a password.
 constexpr std::size_t password_bytes_max = 4096;
 
-/// Up to the end of the line, byte by byte: what follows is for others.
+/// Reads byte by byte, to leave the input after this line unconsumed.
 result<std::string> read_line(int input) {
   std::string line;
   for (;;) {
@@ -50,9 +50,8 @@ result<std::string> read_line(int input) {
   return line;
 }
 
-/// A terminal that does not show what is typed. Signals that end or stop the
-/// program wait until it does again, or it would stay as it is for whoever uses
-/// it next.
+/// Disables a terminal's echo. Signals that end or stop the program are blocked
+/// until echo is restored; otherwise it would stay off for the next program.
 class hidden_typing {
 public:
   explicit hidden_typing(int terminal) : terminal_(terminal) {
@@ -78,7 +77,7 @@ public:
 
   bool hides() const { return hides_; }
 
-  /// False: a signal came first.
+  /// Returns false if a signal arrived first.
   bool wait_for_line() const {
     std::array<pollfd, 2> both{{{signals_, POLLIN, 0}, {terminal_, POLLIN, 0}}};
     while (::poll(both.data(), both.size(), -1) < 0 && errno == EINTR)
@@ -94,7 +93,7 @@ private:
   termios shown_{};
 };
 
-/// None: a signal came first, and did not end the program.
+/// Returns nullopt if a signal arrived first and did not end the program.
 std::optional<result<std::string>> ask_once(const std::string& question,
                                             int terminal) {
   std::optional<result<std::string>> line;
@@ -106,7 +105,7 @@ std::optional<result<std::string>> ask_once(const std::string& question,
   std::fprintf(stderr, "%s: ", printable(question).c_str());
   if (now.wait_for_line())
     line = read_line(terminal);
-  // The one that was typed is not seen either.
+  // The newline that the user typed was not echoed.
   std::fputc('\n', stderr);
   return line;
 }

@@ -4,17 +4,16 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Passwords come from a terminal or through a pipe, never from a command line,
-/// which everybody on the machine can read.
+/// Passwords are read from a terminal or a pipe, never from the command line,
+/// which every user of the machine can see.
 namespace muster::ctl {
 
-/// If `input` is a terminal, asks there and does not show what is typed; else
-/// takes the first line, without its end (also CR LF), and reads no further.
-/// Call it before the program has other threads: signals are held back
-/// meanwhile.
+/// If `input` is a terminal, prompts without echo. Otherwise reads exactly one
+/// line and strips its LF or CR LF. Call it before the program starts other
+/// threads, because it blocks signals while it waits.
 result<std::string> read_password(const std::string& question, int input = 0);
 
-/// A new one for `user`: at a terminal it has to be typed twice.
+/// Reads a new password for `user`. On a terminal it must be typed twice.
 result<std::string> read_new_password(const std::string& user, int input = 0);
 
 } // namespace muster::ctl

@@ -7,8 +7,8 @@
 
 namespace muster::ctl {
 
-/// Does `work`. While that lasts standard error gets a line each second, with
-/// what `state` says then; work that is over sooner is silent.
+/// Runs `work` on another thread and prints `state()` to standard error every
+/// second. Work that takes less than a second prints nothing.
 template <class State, class Work>
 auto with_progress(State state, Work work) {
   using std::chrono::seconds;

@@ -19,7 +19,7 @@ struct range {
   char32_t last;
 };
 
-/// All below U+10000, so that four digits name them.
+/// All are below U+10000, so four hex digits are enough to escape them.
 constexpr std::array disturbing{
     range{0x00, 0x1F},     range{0x7F, 0x9F}, // controls
     range{0x061C, 0x061C}, range{0x200E, 0x200F},
@@ -37,7 +37,7 @@ std::string json_string(const std::string& text) {
   return printable(boost::json::serialize(boost::json::value(text)));
 }
 
-/// In JSON, which YAML reads as well.
+/// Returns the cell as JSON, which is also valid YAML.
 std::string value_of(const text_table& in, std::size_t column,
                      const std::string& cell) {
   return in.json_names.contains(in.names[column]) ? printable(cell)
@@ -65,8 +65,8 @@ std::string printable(std::string_view text) {
 }
 
 std::size_t columns_of(std::string_view text) {
-  // `wcwidth` goes by the locale of its thread; beyond ASCII only one of UTF-8
-  // will do, whatever that of the user is.
+  // `wcwidth` uses the thread's locale. Non-ASCII text needs a UTF-8 locale,
+  // regardless of the user's.
   static const auto utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
   const auto before = uselocale(utf8);
   const auto whole = to_utf8(text);

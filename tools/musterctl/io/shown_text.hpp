@@ -6,23 +6,23 @@
 #include <string_view>
 #include <vector>
 
-/// What musterctl shows of texts that others wrote. Pure.
+/// Formats untrusted text for display. These functions do no I/O.
 namespace muster::ctl {
 
-/// The text with `\u001b` for each character that would do something to a
-/// terminal instead of being seen: controls, and those that turn the direction
-/// of what follows. In JSON the same stands for that character.
+/// Escapes, as in `\u001b`, each character that would affect a terminal instead
+/// of being shown: control characters and bidirectional formatting characters.
+/// The escapes are also valid in JSON.
 std::string printable(std::string_view text);
 
-/// Columns that a printable text takes: two for a Chinese letter, none for an
-/// accent that joins the letter before it.
+/// Returns the display width of printable text. A Chinese character takes two
+/// columns and a combining accent none.
 std::size_t columns_of(std::string_view text);
 
-/// Rows, each with a cell for each name.
+/// A table in which each row has one cell per name.
 struct text_table {
   std::vector<std::string> names;
   std::vector<std::vector<std::string>> rows;
-  /// Of columns whose cells are JSON, such as numbers, and get no quotes.
+  /// The columns whose cells are JSON, such as numbers, and are not quoted.
   std::set<std::string> json_names = {};
 };
 
@@ -32,10 +32,11 @@ bool natural_less(std::string_view one, std::string_view other);
 /// By the first column, then by the second one, and so on.
 text_table sorted(text_table table);
 
-/// Names above, columns as wide as their widest cell and two blanks apart.
+/// Prints a header line and the rows. Columns are as wide as their widest cell
+/// and two spaces apart.
 std::string as_table(const text_table& from);
 
-/// An array with an object for each row, one a line.
+/// Prints an array with one object per row, each on its own line.
 std::string as_json(const text_table& from);
 
 /// A list with a mapping for each row.

@@ -16,7 +16,7 @@ constexpr std::size_t context_lines = 3;
 
 using edit = std::pair<std::string_view, dtl::elemInfo>;
 
-/// With their ends, which may be all that differs.
+/// Keeps the line endings, which may be the only difference.
 std::vector<std::string_view> lines_of(std::string_view text) {
   std::vector<std::string_view> lines;
   while (!text.empty()) {
@@ -26,7 +26,7 @@ std::vector<std::string_view> lines_of(std::string_view text) {
   return lines;
 }
 
-/// How many lines of both texts have gone by.
+/// The number of lines consumed from each text.
 struct position {
   std::size_t before = 0;
   std::size_t after = 0;
@@ -45,7 +45,7 @@ std::string range_of(std::size_t from, std::size_t to) {
 std::string hunk_of(std::span<const edit> lines, position& at) {
   const auto from = at;
   std::string body;
-  std::string added; // of one change; they stand behind what it takes away
+  std::string added; // a change's additions, printed after its deletions
   for (const auto& line : lines) {
     at.pass(line);
     const auto type = line.second.type;

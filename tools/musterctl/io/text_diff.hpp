@@ -9,7 +9,8 @@ struct named_text {
   std::string text;
 };
 
-/// As `diff -u` writes it, and `patch` reads it; empty if they are equal. Pure.
+/// Returns a diff in the format of `diff -u`, which `patch` can read, or "" if
+/// the texts are equal.
 std::string unified_diff(const named_text& before, const named_text& after);
 
 } // namespace muster::ctl

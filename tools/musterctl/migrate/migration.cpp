@@ -21,7 +21,7 @@ namespace {
 using imports::record;
 using imports::verdict;
 
-/// By `verdict::Kind`.
+/// Indexed by `verdict::Kind`.
 constexpr std::array verdict_names{"refused", "added", "updated", "same",
                                    "kept"};
 constexpr milliseconds progress_every{2'000};
@@ -33,7 +33,7 @@ void report(const char* what, const record& one, const std::string& reason) {
   std::printf("%s %s\n", what, printable(line).c_str());
 }
 
-/// Sends records in batches, and keeps count of what became of them.
+/// Sends records in batches and counts the outcomes.
 class sender {
 public:
   sender(const node_client& to, const migration_options& wanted)
@@ -59,7 +59,7 @@ public:
   }
 
   result<void> add(record one) {
-    // Roles depend on what became of their users.
+    // Roles depend on the outcome for their users, so those are sent first.
     const bool follows_users = one.has_role() && !batch_.records().empty()
                                && !batch_.records(0).has_role();
     if (follows_users || bytes_ >= imports::batch_bytes
@@ -68,7 +68,7 @@ public:
         return done;
     if (wanted_.overwrite)
       one.set_policy(record::OVERWRITE);
-    // Another person may have that name in Muster.
+    // In Muster, this user name may belong to a different person.
     if (one.has_role() && !users_.contains(one.role().user()))
       one.set_policy(record::COMPARE_ONLY);
     if (one.has_config())
@@ -161,7 +161,7 @@ private:
   steady_time next_progress_;
   std::map<imports::record_kind, std::array<std::size_t, verdict_names.size()>>
       counts_;
-  /// Who is the same person on both sides.
+  /// The users that are the same person in the source and in Muster.
   std::set<std::string> users_;
   /// Keys at the source, by namespace.
   std::map<std::string, std::set<std::string>> configs_;
@@ -245,7 +245,8 @@ result<std::string> migrate(const migration_options& wanted) {
   if (!node)
     return std::unexpected(node.error());
   sender out(*node, wanted);
-  // Before the source is troubled: is the node there, and does it let us in?
+  // Check that the node is reachable and authorizes us before reading the
+  // source.
   pb::ImportBatch nothing;
   nothing.set_dry_run(true);
   if (const auto answer = out.ask(nothing); !answer)

@@ -25,7 +25,8 @@ using sql_row = storage::sql::row;
 const http_client::bounds within{milliseconds{60'000}, 256U << 20U};
 constexpr const char* page_size = "100";
 
-/// Paths and names of parameters. Queries carry what only v1 needs, too.
+/// The paths and parameter names of an API version. Queries always include the
+/// parameters that only v1 needs.
 struct api_version {
   const char *login, *spaces, *users, *roles, *permissions;
   const char *configs, *config, *client_config, *beta, *changes, *change;
@@ -58,7 +59,7 @@ constexpr api_version v3{.login = "/v3/auth/user/login",
                          .space_parameter = "namespaceId",
                          .group_parameter = "groupName"};
 
-/// The column that a member of an answer shows.
+/// Maps a response field to its database column.
 std::string column_of(std::string_view member) {
   static const std::map<std::string_view, std::string_view> renamed{
       {"id", "nid"},
@@ -95,7 +96,7 @@ std::string column_of(std::string_view member) {
   return std::string(found == renamed.end() ? member : found->second);
 }
 
-/// Of "2024-01-31T10:00:00.123+08:00"; a number stays as it is.
+/// Converts "2024-01-31T10:00:00.123+08:00". A number is returned unchanged.
 std::string unix_ms_of(const std::string& time) {
   std::tm parts{};
   const char* end = ::strptime(time.c_str(), "%Y-%m-%dT%H:%M:%S", &parts);
@@ -233,7 +234,7 @@ private:
     return data != nullptr ? row_of(*data)["content"] : std::string();
   }
 
-  /// An empty row is of something that is not there, or no longer.
+  /// An empty row means that the item does not exist or has been deleted.
   void give(imports::record_kind kind, const sql_row& one) const {
     if (one.empty())
       return;
@@ -282,7 +283,7 @@ private:
     return data_in(call(path, query), path);
   }
 
-  /// Without its envelope; null if there is no such thing.
+  /// Unwraps the envelope. Returns null if the item does not exist.
   static json::value data_in(const http_client::answer& answer,
                              const char* asked) {
     if (answer.status == 404 || (answer.status == 200 && answer.body.empty()))

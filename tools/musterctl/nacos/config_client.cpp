@@ -60,13 +60,13 @@ result<json::object> ask_object(const node_client& node, node_request what) {
   return std::move(data->get_object());
 }
 
-/// As it is now, or in that version.
+/// Fetches the current config, or the requested version.
 result<json::object> fetch(const node_client& node,
                            const config_request& wanted) {
   auto found = ask_object(
       node, {.path = wanted.version.empty() ? config_path : history_path,
              .query = key_of(wanted)});
-  // Nacos' words for an id that it does not know.
+  // This is Nacos' message for an unknown history ID.
   if (!found && found.error().message.ends_with("Source must not be null"))
     return fail(errc::not_found,
                 "version " + name_of(wanted)
@@ -94,7 +94,7 @@ result<std::int64_t> count_configs(const node_client& node, parameters query) {
   return number_in(*page, "totalCount");
 }
 
-/// 1 if that very config is there, else 0.
+/// Returns 1 if exactly this config exists, otherwise 0.
 result<std::int64_t> count_named(const node_client& node,
                                  const config_request& wanted) {
   auto query = key_of(wanted);
@@ -102,7 +102,7 @@ result<std::int64_t> count_named(const node_client& node,
   return count_configs(node, query);
 }
 
-/// What a publish would wipe unless it is sent again.
+/// Returns the fields that a publish would clear unless they are sent again.
 result<json::object> kept_fields(const node_client& node,
                                  const config_request& wanted) {
   const auto count = count_named(node, wanted);
@@ -115,7 +115,7 @@ result<json::object> kept_fields(const node_client& node,
   return fresh;
 }
 
-/// Of a list in an import's answer.
+/// Returns the names in one list of an import response.
 std::vector<std::string> names_in(const json::object& answer, const char* key) {
   const auto* items = answer.if_contains(key);
   if (items == nullptr)
@@ -221,7 +221,7 @@ result<std::string> put_config(const node_client& node,
 
 result<std::string> remove_config(const node_client& node,
                                   const config_request& wanted) {
-  // The API takes any name, and one that is misspelt is still there.
+  // The API reports success for any name, so a typo would go unnoticed.
   const auto count = count_named(node, wanted);
   if (!count && count.error().code != errc::permission_denied)
     return std::unexpected(count.error());
@@ -321,7 +321,7 @@ result<std::string> export_configs(const node_client& node,
     return fail(errc::invalid_argument,
                 "cannot write a ZIP file to a terminal; redirect the output or "
                 "name a file");
-  // A misspelt name would give an archive that only looks like a copy.
+  // A typo in a name would produce an empty archive that looks like a backup.
   const auto count = count_configs(node, filter_of(wanted));
   if (!count)
     return std::unexpected(count.error());

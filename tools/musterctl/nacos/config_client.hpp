@@ -4,17 +4,18 @@
 
 #include "tools/musterctl/client/node_client.hpp"
 
-/// What `musterctl config` does (deploy/docs/apis/nacos/transfer.md). Each
-/// returns what to print.
+/// Implements `musterctl config` (deploy/docs/apis/nacos/transfer.md). Each
+/// command returns the text to print.
 namespace muster::ctl {
 
-/// What is empty was not given.
+/// A command's arguments. An empty field was not given.
 struct config_request {
   node_options at;
   std::string space = "public";
-  std::string group; ///< of one config DEFAULT_GROUP then, of several any
+  /// Empty means DEFAULT_GROUP for one config and any group for a list.
+  std::string group;
   std::string data_id;
-  std::string version; ///< an id of the history
+  std::string version; ///< a history ID
   std::string file;    ///< `-`: standard input, or output
   std::string other_space;
   std::string type;

@@ -50,7 +50,7 @@ result<std::string> list_spaces(const node_client& node,
 
 result<std::string> add_space(const node_client& node,
                               const space_request& wanted) {
-  // The API would draw one, and not say which.
+  // The API would generate an ID without returning it.
   if (!is_word(wanted.id))
     return fail(errc::invalid_argument, "invalid namespace ID '"
                                             + printable(wanted.id)
@@ -70,7 +70,7 @@ result<std::string> remove_space(const node_client& node,
     return fail(errc::invalid_argument, "invalid namespace ID '"
                                             + printable(wanted.id)
                                             + "': it must be one word");
-  // The API says "done" to this one, and to those that are not there.
+  // The API reports success for `public` and for unknown namespaces.
   if (wanted.id == "public")
     return fail(errc::invalid_argument,
                 "the namespace public cannot be deleted");

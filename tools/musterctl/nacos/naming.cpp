@@ -22,7 +22,7 @@ struct naming_request {
   std::string format;
   std::string address; ///< of an instance
   std::string cluster = "DEFAULT";
-  /// Empty: stays as it is.
+  /// An empty value leaves the field unchanged.
   std::string weight;
   std::string enabled;
   std::string metadata;
@@ -36,7 +36,7 @@ result<text_table> services(const node_client& node,
   auto all =
       list(node, kind,
            {{"namespaceId", wanted.space}, {"groupNameParam", wanted.group}});
-  // The API finds every group that has those letters in its name.
+  // The API matches group names by substring.
   if (all && !wanted.group.empty())
     std::erase_if(all->rows,
                   [&](const auto& row) { return row[0] != wanted.group; });
@@ -86,7 +86,7 @@ CLI::App& add_list(CLI::App& parent,
 }
 
 result<std::string> set_instance(const naming_request& wanted) {
-  // As it was registered: parse_host_port would write it otherwise.
+  // Keep the address as registered; parse_host_port would normalize it.
   const auto colon = wanted.address.rfind(':');
   auto ip = wanted.address.substr(0, colon);
   if (colon == std::string::npos || ip.empty())

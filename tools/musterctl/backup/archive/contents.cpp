@@ -31,13 +31,13 @@ std::optional<manifest> manifest_in(std::string_view text) {
   for (raft::log_position at;
        in >> name >> at.term.value >> name >> at.index.value;)
     out.positions.push_back(at);
-  // Writing it again checks the names, and that nothing was left over.
+  // Serializing it again checks the field names and detects trailing text.
   if (out.positions.size() < 2 || text_of(out) != text)
     return std::nullopt;
   return out;
 }
 
-/// Counts rows on their way to another importer, or to none.
+/// Counts rows and forwards them to another importer, if there is one.
 class counting_importer final : public importer {
 public:
   counting_importer(summary& total, std::unique_ptr<importer> next)

@@ -9,22 +9,22 @@
 #include "actors/core/raft/ports.hpp"
 #include "tools/musterctl/backup/archive/frames.hpp"
 
-/// What the frames of an archive hold: the manifest, then the rows of each
-/// partition in the parts of `raft::snapshot_source`. Nothing here knows a
-/// table, and one part is in memory at a time.
+/// The contents of an archive's frames: the manifest, then each partition's
+/// rows, split into the parts of `raft::snapshot_source`. This code does not
+/// interpret tables and keeps one part in memory at a time.
 namespace muster::archive {
 
-/// What a program has to know to use the rows.
+/// The versions that a program must support to use the rows.
 struct origin {
-  std::string version; ///< of Muster, for people
+  std::string version; ///< Muster version, for display only
   std::uint64_t data_format = 0;
   std::uint64_t command_set = 0;
 };
 
 struct manifest {
   origin made_by;
-  std::uint64_t time_ms = 0; ///< of the cut, since the Unix epoch
-  /// By partition, from 0 on.
+  std::uint64_t time_ms = 0; ///< snapshot time, since the Unix epoch
+  /// Indexed by partition.
   std::vector<raft::log_position> positions;
 };
 
@@ -44,9 +44,9 @@ result<summary> write(frame_writer& to, const manifest& about,
 using importer = raft::state_store::importer;
 using importer_source = std::function<std::unique_ptr<importer>(partition_id)>;
 
-/// Reads and checks all of an archive, and refuses one of a newer Muster. If
-/// there is `into`, each partition goes to an importer of it, which is finished
-/// with the position and no members.
+/// Reads and verifies a whole archive, and rejects one from a newer Muster. If
+/// `into` is set, each partition is passed to an importer from it, which is
+/// finished with the partition's position and no members.
 result<summary> read(const std::filesystem::path& file,
                      const importer_source& into = {});
 

@@ -33,7 +33,7 @@ std::uint32_t number_of(std::string_view bytes) {
   return out;
 }
 
-/// 0 if that is not the first line of an archive.
+/// Returns 0 if `line` is not an archive header.
 unsigned format_in(std::string_view line) {
   if (!line.starts_with(first_words) || !line.ends_with('\n'))
     return 0;

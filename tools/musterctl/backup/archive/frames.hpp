@@ -10,17 +10,17 @@
 
 #include "actors/core/base/result.hpp"
 
-/// An archive as a file: a first line with the format, frames, and an empty
-/// frame as the end mark. A frame is
+/// The archive file format: a header line with the format version, the frames,
+/// and an empty frame as the end marker. A frame is
 ///
 ///     length(4) checksum(4) bytes(length) checksum(4)
 ///
-/// Numbers are big endian. Each checksum is the CRC-32C of all lengths and
-/// bytes before it, so a frame that is missing or in another place is found,
-/// and a damaged length before memory is taken for it. Errors name the file.
+/// Numbers are big endian. Each checksum is the CRC-32C of all preceding
+/// lengths and bytes. This detects missing and reordered frames, and detects a
+/// corrupt length before memory is allocated for it. Errors name the file.
 namespace muster::archive {
 
-/// What protobuf can parse; one row may have a GiB.
+/// The most that protobuf can parse. A single row can be 1 GiB.
 inline constexpr std::size_t frame_bytes_max = 0x7FFF'FFFF;
 
 struct file_closer {
@@ -28,17 +28,17 @@ struct file_closer {
 };
 using open_file = std::unique_ptr<std::FILE, file_closer>;
 
-/// Writes under a temporary name, for the owner only. Without `finish` nothing
-/// is left, unless the process is killed.
+/// Writes an archive to a temporary file that only its owner can read. Unless
+/// `finish` succeeds or the process is killed, the destructor removes the file.
 class frame_writer {
 public:
-  /// `already_exists`: an archive never takes the place of another file.
+  /// Fails with `already_exists` instead of replacing an existing file.
   static result<frame_writer> create(const std::filesystem::path& path);
   frame_writer(frame_writer&&) noexcept = default;
   ~frame_writer();
 
   result<void> add(std::string_view bytes);
-  /// Once it has succeeded the file has its name, also after a power cut.
+  /// Renames the file. After success, the archive survives a power failure.
   result<void> finish();
 
 private:
@@ -52,17 +52,17 @@ private:
   std::uint32_t checksum_ = 0;
 };
 
-/// `data_loss` for a file that is damaged or cut off.
+/// Reads an archive. A corrupt or truncated file causes `data_loss`.
 class frame_reader {
 public:
-  /// Refuses what is no archive, or of a newer format.
+  /// Rejects a file that is not an archive or has a newer format.
   static result<frame_reader> open(const std::filesystem::path& path);
 
-  /// Valid until the next call.
+  /// The result is valid until the next call.
   result<std::string_view> next();
-  /// The end mark comes next, and nothing behind it.
+  /// Checks that the end marker comes next and that nothing follows it.
   result<void> finish();
-  /// For frames whose content cannot be.
+  /// Builds the error for a frame with invalid content.
   std::unexpected<error> damaged(const std::string& why) const;
 
 private:
@@ -76,10 +76,10 @@ private:
   std::string buffer_;
 };
 
-/// Makes the names in it durable.
+/// Makes the directory's entries durable.
 result<void> sync_directory(const std::filesystem::path& directory);
 
-/// "PATH: WHAT: " and what `errno` says.
+/// Builds the error "PATH: WHAT: " followed by the text for `errno`.
 std::unexpected<error> system_failure(const std::filesystem::path& path,
                                       const char* what);
 

@@ -15,12 +15,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Within the data directory, which may be a file system of its own.
+/// Inside the data directory, because that may be a separate file system.
 constexpr const char* unfinished = "unfinished-restore";
 
-/// Leaves a group as if its only voter had written the rows and compacted its
-/// log. The log goes on behind the archive's position, since ids and indexes
-/// that clients know are positions in it.
+/// Initializes a Raft group as if its only voter had written the rows and
+/// compacted its log. The log continues from the archive's position, because
+/// the IDs and indexes that clients have seen are log positions.
 class group_importer final : public importer {
 public:
   group_importer(storage::engine& stores, partition_id partition)
@@ -41,7 +41,7 @@ public:
       return done;
     if (auto done = stores_.logs().compact(partition_, alone); !done)
       return done;
-    // Terms in a log never fall.
+    // Terms in a log must never decrease.
     const raft::append_batch term{
         partition_, raft::hard_state{meta.last.term, node_id{}}, {}};
     return stores_.logs().append({&term, 1});
@@ -53,7 +53,7 @@ private:
   std::unique_ptr<importer> rows_;
 };
 
-/// `own`: a name that may be there.
+/// An entry named `own` is allowed.
 result<void> check_empty(const fs::path& directory, std::string_view own = {}) {
   std::error_code problem;
   for (fs::directory_iterator at(directory, problem), end;
@@ -69,7 +69,7 @@ result<void> check_empty(const fs::path& directory, std::string_view own = {}) {
   return {};
 }
 
-/// With ids of its own, by which it refuses members of the old cluster.
+/// Generates new IDs, so that the node rejects members of the old cluster.
 result<void> fill(const fs::path& directory, const fs::path& file,
                   const manifest& checked) {
   std::random_device device;
@@ -117,7 +117,7 @@ result<summary> restore(const fs::path& file, const fs::path& directory) {
   const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
   if (!is_new && errno != EEXIST)
     return system_failure(directory, "cannot create the directory");
-  // Of two restores at once, one fails here.
+  // If two restores run at once, one fails here.
   const auto work = directory / unfinished;
   if (::mkdir(work.c_str(), S_IRWXU) != 0)
     return system_failure(work, "cannot create the directory");

@@ -6,10 +6,11 @@
 
 namespace muster::archive {
 
-/// Makes of an archive the data directory of a new node that stands alone.
-/// `directory` is empty or not there, and is not touched before the whole
-/// archive was checked. Its IDENTITY comes last, and no node starts on data
-/// without one: so a crash leaves everything, or nothing that starts.
+/// Creates the data directory of a new standalone node from an archive.
+/// `directory` must be empty or absent, and is not touched until the whole
+/// archive has been verified. IDENTITY is written last, and a node refuses to
+/// start on data without it, so a crash leaves either a complete directory or
+/// one that cannot be used.
 result<summary> restore(const std::filesystem::path& file,
                         const std::filesystem::path& directory);
 

@@ -7,7 +7,7 @@ namespace muster::ctl::apollo {
 using storage::sql::row;
 
 std::string database::name_of(const std::string& table) const {
-  // Servers with `lower_case_table_names` have the second.
+  // Servers with `lower_case_table_names` use the second spelling.
   for (const auto& name : {table, model::apollo::lower(table)})
     if (session_->has_table(name))
       return name;

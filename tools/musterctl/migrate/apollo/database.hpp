@@ -8,18 +8,19 @@
 
 namespace muster::ctl::apollo {
 
-/// One of Apollo's databases at one moment. Throws `state_error`.
+/// A snapshot of one of Apollo's databases. Throws `state_error`.
 class database {
 public:
-  /// `has_zone`: Apollo's servers took the times that they wrote to be of the
-  /// zone that the session reads them in. Else the database's own word counts.
+  /// If `has_zone` is set, Apollo's servers wrote their timestamps in the
+  /// session's time zone. Otherwise the database's own conversion is used.
   database(std::unique_ptr<storage::sql::session> session, bool has_zone)
       : session_(std::move(session)), has_zone_(has_zone) {}
 
   bool has(const std::string& table) const { return !name_of(table).empty(); }
 
-  /// The rows that are not deleted and meet `condition`, with their times as
-  /// `created_ms` and `modified_ms`. `visit` may not ask the database.
+  /// Visits the rows that are not deleted and meet `condition`, with their
+  /// times as `created_ms` and `modified_ms`. `visit` must not query the
+  /// database.
   void each(const std::string& table, const std::string& condition,
             const storage::sql::row_visitor& visit,
             const std::string& order = "Id",
@@ -31,14 +32,14 @@ public:
                                      const std::string& columns = "*") const;
 
 private:
-  /// Empty if there is none.
+  /// Returns "" if the table does not exist.
   std::string name_of(const std::string& table) const;
 
   std::unique_ptr<storage::sql::session> session_;
   bool has_zone_;
 };
 
-/// A literal of SQL that compares as the column does.
+/// Returns an SQL literal that compares with the column's collation.
 std::string literal(const std::string& text);
 
 } // namespace muster::ctl::apollo

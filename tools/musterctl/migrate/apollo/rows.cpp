@@ -52,7 +52,7 @@ Number number_of(const json::value& value) {
   return parse_number<Number>(text_of(value)).value_or(0);
 }
 
-/// Of "2024-01-31 10:00:00" as if that were UTC; 0 if it is no such text.
+/// Parses "2024-01-31 10:00:00" as UTC. Returns 0 for any other text.
 std::int64_t clock_ms_of(const json::value& value) {
   std::tm parts{};
   if (::strptime(text_of(value).c_str(), "%Y-%m-%d %H:%M:%S", &parts)
@@ -61,8 +61,8 @@ std::int64_t clock_ms_of(const json::value& value) {
   return std::int64_t{::timegm(&parts)} * 1000;
 }
 
-/// The times within a commit are in the zone of the server that wrote it. One
-/// of them is the commit's own, which gives that zone away.
+/// Timestamps inside a commit are in the writing server's time zone. One of
+/// them is the commit's own time, which reveals the zone's offset.
 std::int64_t zone_ms_of(const json::value& changed, const ap::Stamps& commit) {
   constexpr std::int64_t quarter_ms = 900'000;
   const auto there = clock_ms_of(member(changed, "dataChangeLastModifiedTime"));

@@ -9,8 +9,8 @@
 #include "muster/apollo_migration.pb.h"
 #include "storage/sql/session.hpp"
 
-/// Rows of Apollo's tables as records. Pure. Columns that older versions lack
-/// are empty; what cannot be read is thrown as `unreadable`.
+/// Converts rows of Apollo's tables to records, without I/O. Columns that older
+/// versions lack are empty. Invalid data throws `unreadable`.
 namespace muster::ctl::apollo {
 
 namespace ap = pb::apollo;
@@ -23,7 +23,7 @@ struct unreadable {
 
 std::string text_at(const row& from, std::string_view column);
 std::uint64_t number_at(const row& from, std::string_view column);
-/// Of a BIT or a number.
+/// Reads a BIT or numeric column.
 bool flag_at(const row& from, std::string_view column);
 
 ap::Stamps stamps_of(const row& from);
@@ -31,22 +31,22 @@ ap::App app_of(const row& from);
 ap::Definition definition_of(const row& from);
 ap::AccessKey access_key_of(const row& from);
 mg::Setting setting_of(const row& from);
-/// Without roles.
+/// The result has no roles.
 pb::apollo::access::Consumer consumer_of(const row& from, const row& token);
-/// Of a row of `Namespace`: only its names.
+/// Reads only the names from a row of `Namespace`.
 mg::Unit namespace_named(const row& from);
 ap::Item item_of(const row& from);
 ap::Commit commit_of(const row& from);
-/// Without id and place.
+/// The result has no ID and no place.
 ap::Release release_of(const row& from);
 std::vector<ap::GrayRule> rules_of(const row& from);
 
-/// Gives the id in Muster of one of Apollo's releases; 0 if it is gone.
+/// Maps an Apollo release ID to its ID in Muster, or to 0 if it is gone.
 using release_ids = std::function<std::uint64_t(std::uint64_t)>;
 ap::History history_of(const row& from, const release_ids& id_of);
 
-/// Puts the keys that a row of history names as the branch's own into `to`.
-/// False: it names none, as in old versions.
+/// Copies the branch's own keys from a history row to `to`. Returns false if
+/// the row does not list them, as in old Apollo versions.
 bool take_branch_keys(const row& history, ap::Release& to);
 
 } // namespace muster::ctl::apollo

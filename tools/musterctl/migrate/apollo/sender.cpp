@@ -21,10 +21,10 @@ using verdict = mg::Verdict;
 
 constexpr const char* taking = "/migration";
 constexpr const char* comparing = "/migration/comparison";
-/// By `verdict::Kind`.
+/// Indexed by `verdict::Kind`.
 constexpr std::array verdict_names{"refused", "added", "updated",
                                    "same",    "kept",  "left out"};
-/// By `mg::Unit::WhatCase`.
+/// Indexed by `mg::Unit::WhatCase`.
 constexpr std::array kind_names{"",          "app",         "definition",
                                 "cluster",   "access-keys", "setting",
                                 "namespace", "consumer",    "role"};
@@ -193,7 +193,7 @@ bool sender::has(mg::Unit::WhatCase kind, const std::string& called) const {
 }
 
 void sender::finish() {
-  // What a run that broke off has left.
+  // Clean up after an interrupted run.
   if (!wanted_.dry_run)
     sweep();
   name_extras(false);

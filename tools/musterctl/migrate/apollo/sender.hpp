@@ -12,25 +12,26 @@
 
 namespace muster::ctl::apollo {
 
-/// Prints that the source has it, and that it stays out.
+/// Reports that a unit of the source is not migrated.
 void leave_out(const mg::Unit& unit, const std::string& why);
 
-/// Sends units to Apollo's door, prints each difference, and keeps count.
-/// Throws `state_error`.
+/// Sends units to the node's Apollo API, prints each difference and counts the
+/// outcomes. Throws `state_error`.
 class sender {
 public:
-  /// `token`: empty for the usual log-in. Asks whether the door lets it in.
+  /// An empty `token` selects the normal login. The constructor checks that the
+  /// API accepts the credentials.
   sender(node_client to, const migration_options& wanted, std::string token);
 
-  /// Any but namespaces; none of them belongs to another of them.
+  /// Sends units other than namespaces. They must not depend on each other.
   void send(const std::vector<mg::Unit>& units);
-  /// Rows of the table `Namespace`.
+  /// Sends a namespace, given as rows of the table `Namespace`.
   void send(const database& from, const row& main, const row* branch);
 
-  /// Whether the source has one of that name, and Muster has or would have it.
+  /// Whether the source has this unit, and Muster has it or would have it.
   bool has(mg::Unit::WhatCase kind, const std::string& name) const;
 
-  /// Names what earlier runs brought and the source has no more.
+  /// Reports units from earlier runs that the source no longer has.
   void finish();
 
   std::string sums() const;
@@ -39,7 +40,7 @@ public:
 
 private:
   using name = std::pair<mg::Unit::WhatCase, std::string>;
-  /// By `mg::Verdict::Kind`.
+  /// Indexed by `mg::Verdict::Kind`.
   using counts = std::array<std::size_t, mg::Verdict::Kind_ARRAYSIZE>;
 
   mg::Answer ask(const char* path, const google::protobuf::MessageLite& what,
@@ -53,7 +54,7 @@ private:
   const node_client to_;
   const migration_options& wanted_;
   const std::string token_;
-  /// All that was sent, in lower case; true if Muster has it, too.
+  /// The lowercase names of all units sent; true if Muster also has the unit.
   std::map<name, bool> seen_;
   std::map<mg::Unit::WhatCase, counts> counts_;
   std::size_t items_ = 0, commits_ = 0, releases_ = 0, histories_ = 0;

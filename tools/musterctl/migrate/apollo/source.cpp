@@ -40,7 +40,7 @@ void send_settings(const database& from, bool of_portal, sender& out) {
   out.send(all);
 }
 
-/// Sends an ApolloConfigDB, each thing after what it belongs to.
+/// Sends an ApolloConfigDB, parents before their children.
 class environment {
 public:
   environment(const database& from, sender& out) : from_(from), out_(out) {}
@@ -51,7 +51,8 @@ public:
     for (const auto& one : from_.all("App"))
       *apps.emplace_back().mutable_app() = app_of(one);
     out_.send(apps);
-    // Keys first: no client reads without one what has needed one.
+    // Access keys go first, so that protected configs are never readable
+    // without one.
     send_keys(apps);
     send_definitions();
     send_clusters();
@@ -157,14 +158,14 @@ private:
 
   const database& from_;
   sender& out_;
-  /// Keys in lower case: of public definitions, by name; of all definitions; of
-  /// branches, by application and name.
+  /// Lowercase lookup tables: the owners of public definitions by name, all
+  /// definitions, and the parents of branches by application and name.
   std::map<std::string, std::string> owners_;
   std::set<std::string> defined_;
   std::map<std::string, std::string> parents_;
 };
 
-/// Names of roles by what `holder` says in the rows of `table`.
+/// Returns the role names, grouped by the column `holder` of `table`.
 std::map<std::string, std::set<std::string>>
 roles_in(const database& from, const char* table, const char* holder) {
   std::map<std::uint64_t, std::string> names;
@@ -210,7 +211,7 @@ void send_portal(const database& from, sender& out) {
   out.send(all);
 }
 
-/// `mark`: a table that only the right one of Apollo's databases has.
+/// `mark` is a table that only the expected Apollo database has.
 database open(const database_url& url, const std::string& flag,
               const char* mark, const char* usual_name) {
   if (url.kind != database_url::product::mysql)
@@ -265,7 +266,7 @@ result<std::string> migrate(const migration_options& wanted) {
     const auto open_portal = [&] {
       return open(*portal_url, "--portal", "ConsumerToken", "ApolloPortalDB");
     };
-    // Only to see that it can be read: a session that waits would be closed.
+    // Only check access now, because the server would close an idle session.
     if (portal_url)
       open_portal();
     const auto from = open(url, "--from", "ReleaseHistory", "ApolloConfigDB");

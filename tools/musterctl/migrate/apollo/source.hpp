@@ -6,7 +6,7 @@
 
 namespace muster::ctl::apollo {
 
-/// As `ctl::migrate`, from the databases of an Apollo.
+/// Like `ctl::migrate`, but reads Apollo's databases.
 result<std::string> migrate(const migration_options& wanted);
 
 } // namespace muster::ctl::apollo

@@ -10,7 +10,7 @@ namespace muster::ctl::apollo {
 
 using model::apollo::lower;
 
-/// Gathers rows into pieces that keep a replica busy for milliseconds.
+/// Packs rows into pieces that a replica can apply in milliseconds.
 class space::packer {
 public:
   explicit packer(const std::function<void(mg::Piece&)>& take) : take_(take) {}
@@ -72,7 +72,7 @@ space::space(const database& from, const row& main, const row* branch)
     served_gray_ = list_releases(rows_in(gray.place().cluster()));
     const auto its =
         own + " AND BranchName = " + literal(gray.place().cluster());
-    // The newest row is the one that counts.
+    // Only the newest row is in effect.
     for (const auto& one : from_.all("GrayReleaseRule", its, "Id DESC LIMIT 1"))
       if (number_at(one, "BranchStatus") == 1) {
         const auto rules = rules_of(one);
@@ -136,7 +136,7 @@ void space::read_items(packer& out, bool of_branch) {
     out.item_bytes += checks::bytes_of(item);
     if (auto fits = checks::check_item_sums(++out.items, out.item_bytes); !fits)
       throw unreadable{std::move(fits.error().message)};
-    // Apollo's table lets a key stand twice; a release has the last value.
+    // Apollo's table allows duplicate keys. A release uses the last value.
     const auto [known, is_new] = places.emplace(item.key(), all.size());
     if (is_new || item.key().empty()) {
       all.push_back(std::move(item));
@@ -199,7 +199,7 @@ void space::complete(ap::Release& gray, std::uint64_t source_id) const {
         && (!main || main.mapped() != value.value()))
       gray.add_branch_keys(value.key());
   }
-  // Older ones lack what the main one has got since.
+  // Older releases only lack keys that the main namespace gained later.
   if (source_id == served_gray_)
     for (const auto& [key, value] : lacking)
       gray.add_deleted_keys(key);

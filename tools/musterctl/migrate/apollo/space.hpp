@@ -12,22 +12,22 @@
 
 namespace muster::ctl::apollo {
 
-/// One namespace with its gray branch, as the database has it. Holds ids and
+/// Reads one namespace and its gray branch from the database. It keeps IDs and
 /// one piece in memory, not all rows. Throws `unreadable` and `state_error`.
 class space {
 public:
-  /// Rows of the table `Namespace`.
+  /// `main` and `branch` are rows of the table `Namespace`.
   space(const database& from, const row& main, const row* branch);
 
-  /// Without its digest.
+  /// The digest is not set.
   const mg::Head& head() const { return head_; }
 
-  /// Gives all its rows, the same at each call. Releases get the ids from
-  /// `first_release` on.
+  /// Passes all rows to `take`, the same ones on each call. Release IDs start
+  /// at `first_release`.
   void read(std::uint64_t first_release,
             const std::function<void(mg::Piece&)>& take);
 
-  /// What `read` has left out, and why.
+  /// What `read` skipped, and why.
   const std::vector<std::string>& remarks() const { return remarks_; }
 
 private:
@@ -39,16 +39,19 @@ private:
   void read_commits(packer& out, bool of_branch);
   void read_releases(packer& out, bool of_branch, std::uint64_t first);
   void read_history(packer& out, std::uint64_t first);
-  /// Muster keeps with a branch's release what Apollo keeps in the history.
+  /// Adds the data that Apollo keeps in the history and Muster keeps in a
+  /// branch's release.
   void complete(ap::Release& gray, std::uint64_t source_id) const;
 
   const database& from_;
   mg::Head head_;
-  /// By Apollo's ids: the place among the releases of both.
+  /// Maps Apollo's release IDs to positions among the releases of the namespace
+  /// and its branch.
   std::map<std::uint64_t, std::uint64_t> releases_;
-  /// By Apollo's ids of the branch's releases.
+  /// The branch's own keys, by Apollo's release ID.
   std::map<std::uint64_t, ap::Release> branch_keys_;
-  /// What the main one and the branch serve: its values; Apollo's id.
+  /// The values that the main namespace serves, and Apollo's ID of the release
+  /// that the branch serves.
   std::map<std::string, std::string> served_;
   std::uint64_t served_gray_ = 0;
   std::vector<std::string> remarks_;
