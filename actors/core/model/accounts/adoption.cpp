@@ -6,7 +6,8 @@ result<void> check_adoption(const pb::UserAdopt& command,
                             const std::string* source) {
   if (source == nullptr && command.must_exist())
     return fail(errc::not_found, "user " + command.name() + " not exist!");
-  // Else whoever could choose their name there would become somebody here.
+  // Otherwise anyone who can choose a name at the source could take over this
+  // user.
   if (source != nullptr && *source != command.source())
     return fail(errc::already_exists,
                 "user '" + command.name()

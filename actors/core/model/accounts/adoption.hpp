@@ -7,8 +7,9 @@
 
 namespace muster::model {
 
-/// `not_found`, `already_exists`: why the state machine refuses to adopt the
-/// user. `source`: of the user who has that name; null: nobody has it.
+/// Returns the error with which the state machine would reject the adoption:
+/// `not_found` or `already_exists`. `source` is the source of the existing user
+/// with that name, or null if there is no such user.
 result<void> check_adoption(const pb::UserAdopt& command,
                             const std::string* source);
 

@@ -24,7 +24,7 @@ void give_role(const apply_step& step, const std::string& binding) {
   role_binding_table::put(step.state, binding, record, std::nullopt);
 }
 
-/// Without any administrator whoever comes first could become one.
+/// Without an administrator, the first caller could become one.
 bool is_last_admin(const state_reader& state, std::string_view user) {
   const auto admins = key_codec::encode(admin_role);
   return is_admin(state, user)
@@ -32,7 +32,8 @@ bool is_last_admin(const state_reader& state, std::string_view user) {
                 < 2;
 }
 
-/// Administrators stay, but for those of another source while there are others.
+/// Administrators cannot be removed, except for an external one who is not the
+/// last.
 bool has_to_stay(const state_reader& state, const std::string& name,
                  const pb::UserRecord& record) {
   return record.source().empty() ? is_admin(state, name)
@@ -70,7 +71,7 @@ applied account_domain::apply(const apply_step& step,
     record->clear_source();
   if (command.has_source())
     record->set_source(command.source());
-  // By it the user could log in when the source no longer lets them.
+  // A local password would still work after the source has revoked access.
   if (!command.password_hash().empty() && !record->source().empty())
     return step.refuse(errc::failed_precondition,
                        "the password of user '" + name + "' is managed by '"
@@ -79,7 +80,7 @@ applied account_domain::apply(const apply_step& step,
     give_role(step, binding_key(admin_role, name));
   if (command.has_password_hash())
     record->set_password_hash(command.password_hash());
-  // Tokens of an earlier user of that name end, too.
+  // This also revokes the tokens of an earlier user with the same name.
   if (command.has_password_hash() || !existed)
     record->set_credentials(step.index.value);
   record->set_modify_time_ms(step.time_ms);
@@ -120,7 +121,7 @@ applied account_domain::apply(const apply_step& step,
   return step.done(0, false);
 }
 
-/// Permissions stay while a role changes hands.
+/// Unbinding a single user keeps the role's permissions.
 applied account_domain::apply(const apply_step& step,
                               const pb::RoleUnbind& command) {
   if (command.role() == admin_role)

@@ -5,8 +5,8 @@
 
 namespace muster::model {
 
-/// Users, their roles, what these may do, and what nodes keep secret. What is
-/// refused is refused in Nacos' words.
+/// Stores users, roles, permissions and the secrets that nodes share.
+/// Rejections use Nacos' error texts.
 struct account_domain {
   static constexpr std::uint32_t command_set = 2;
   static constexpr std::array told_tables{

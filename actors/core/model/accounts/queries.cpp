@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t page_rows_max = 1'000;
 
-/// No page is empty, so that whoever asks for pages comes to an end.
+/// The page size is at least 1, so that pagination always terminates.
 std::size_t page_size(std::uint32_t asked) {
   return std::clamp<std::size_t>(asked, 1, page_rows_max);
 }

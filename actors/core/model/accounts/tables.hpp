@@ -12,18 +12,18 @@
 /// format.
 namespace muster::model {
 
-/// Who has this role may do everything. Only the first administrator gets it,
-/// and for whom another system vouches.
+/// This role has all permissions. It is given only to the first administrator
+/// and to users who get it from an external identity provider.
 inline constexpr std::string_view admin_role = "ROLE_ADMIN";
 
-/// Bytes at most. Nacos allows 50 characters for names of its own, and users of
-/// other directories have longer ones.
+/// Length limits in bytes. Nacos allows 50 characters for its own names, but
+/// external directories have longer ones.
 inline constexpr std::size_t user_bytes_max = 256;
 inline constexpr std::size_t role_bytes_max = 256;
 inline constexpr std::size_t resource_bytes_max = 512;
 inline constexpr std::size_t password_hash_bytes_max = 512;
 inline constexpr std::size_t source_bytes_max = 128;
-/// Roles that another system may decide on.
+/// The most roles that an external identity provider can manage.
 inline constexpr int managed_roles_max = 256;
 inline constexpr std::size_t secret_name_bytes_max = 128;
 inline constexpr std::size_t secret_bytes_max = 4'096;
@@ -37,13 +37,13 @@ struct permission_key {
   std::string resource;
   std::string action;
 };
-/// They throw `state_error` (data_loss) for bytes that are no such key.
+/// These throw `state_error` (data_loss) for a malformed key.
 role_binding_key parse_role_binding_key(std::string_view bytes);
 permission_key parse_permission_key(std::string_view bytes);
-/// Of a user or a secret.
+/// Parses the key of a user or a secret.
 std::string parse_name_key(std::string_view bytes);
 
-/// Leads from a user to the roles.
+/// Indexes role bindings by user.
 std::vector<std::string> user_of_binding(std::string_view key,
                                          const pb::RoleBindingRecord& record);
 

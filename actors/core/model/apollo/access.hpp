@@ -12,18 +12,19 @@
 
 namespace muster::model {
 
-/// Who calls Apollo's Open API: consumers, users' tokens, and their roles.
+/// Stores the callers of Apollo's Open API: consumers, user tokens and their
+/// roles.
 struct apollo_access_domain {
   static constexpr std::uint32_t number = 11;
   static constexpr std::uint32_t command_set = apollo::command_set;
 
   static constexpr std::size_t text_bytes_max = 512;
-  /// Of a list in a change.
+  /// The most entries in one list of a change.
   static constexpr int entries_max = 1'000;
-  static constexpr std::size_t user_tokens_max = 100; ///< of one user
-  static constexpr std::uint32_t rows_max = 5'000;    ///< of an answer
+  static constexpr std::size_t user_tokens_max = 100; ///< per user
+  static constexpr std::uint32_t rows_max = 5'000; ///< per response
 
-  /// Users and their roles are those of Muster's accounts.
+  /// Users and their roles are stored in Muster's account tables.
   static constexpr std::array told_tables{table_id::user,
                                           table_id::role_binding};
   using change = pb::apollo::access::Change;
@@ -42,17 +43,17 @@ struct apollo_access_domain {
 
 namespace muster::model::apollo {
 
-/// The super administrator who needs no account.
+/// The built-in super administrator, who needs no account.
 inline constexpr const char* built_in_user = "apollo";
 inline constexpr std::string_view user_token_front = "apollo_pat_";
 
-/// Checks it, refuses a name or a token that another has, and draws the id.
-/// Stamps that `wanted` has are kept. Of its roles those are left out that
-/// mean nothing here, or are of something that is not there.
+/// Validates and stores a consumer with a new ID. Rejects a name or token that
+/// is already in use. Keeps the stamps of `wanted`. Drops roles that are
+/// unknown or refer to something that does not exist.
 result<pb::apollo::access::Consumer>
 make_consumer(work& on, pb::apollo::access::Consumer wanted);
 
-/// By its application id.
+/// Finds a consumer by its application ID.
 std::optional<pb::apollo::access::Consumer>
 consumer_named(const state_reader& state, std::string_view app);
 

@@ -11,22 +11,23 @@
 
 namespace muster::model {
 
-/// What Apollo's config service answers, which instances have read it, and
-/// where the members serve it.
+/// Serves the reads of Apollo's config service, and stores which instances have
+/// read what and where each member serves the API.
 struct apollo_clients_domain {
   static constexpr std::uint32_t number = 10;
   static constexpr std::uint32_t command_set = apollo::command_set;
 
-  /// An instance is forgotten so long after its last read.
+  /// An instance is removed this long after its last read.
   static constexpr std::uint64_t kept_ms = std::uint64_t{25} * 3'600'000;
-  /// A read of the same release is noted no sooner.
+  /// The minimum interval between recorded reads of the same release.
   static constexpr std::uint64_t quiet_ms = 600'000;
-  /// Noted or forgotten by one command; releases wait behind it.
+  /// The most visits that one command adds or removes, because releases wait
+  /// behind it.
   static constexpr int batch_max = 1'000;
-  /// Anybody can claim any address, so there has to be an end.
+  /// Clients can claim any address, so the number of records needs a limit.
   static constexpr std::uint64_t visits_max = 1'000'000;
   static constexpr std::uint32_t page_max = 10'000;
-  /// Of each thing that a client says of itself.
+  /// The limit for each field that a client reports about itself.
   static constexpr std::size_t word_bytes_max = 128;
 
   using change = pb::apollo::clients::Change;
@@ -39,7 +40,7 @@ struct apollo_clients_domain {
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 
-  /// Whether it can be noted.
+  /// Whether the visit is valid and can be recorded.
   static bool fits(const pb::apollo::clients::Visit& visit);
 
   static result<void> check(const change& what);

@@ -16,7 +16,7 @@ namespace {
 using item_list = std::span<const ap::Item>;
 using items_by_key = std::map<std::string_view, const ap::Item*>;
 
-/// Without comments and blank lines.
+/// Skips comments and blank lines.
 items_by_key by_key(item_list all) {
   items_by_key out;
   for (const auto& one : all)
@@ -30,7 +30,8 @@ bool says_the_same(const ap::Item& a, const ap::Item& b) {
          && a.comment() == b.comment();
 }
 
-/// Notes what makes `was`, which may be null, into `wanted` in that line.
+/// Adds to `to` the change that turns `was` (null for a new item) into `wanted`
+/// at that line.
 void note_change(ap::Commit& to, const ap::Item* was, const ap::Item& wanted,
                  std::uint32_t line) {
   if (was != nullptr && was->line() == line && says_the_same(*was, wanted))
@@ -104,8 +105,8 @@ std::optional<ap::Namespace> parent_of(const state_reader& state,
   return namespaces::get(state, key_of(place));
 }
 
-/// Only what changes is measured: a limit that was lowered does not keep
-/// people from editing other items.
+/// Checks only changed items, so that lowering a limit does not block edits of
+/// other items.
 result<void> check_lengths(const state_reader& state, const ap::Settings& all,
                            const ap::Namespace& in, const ap::Commit& change) {
   const auto key_max = length_in(all, "item.key.length.limit", 128);
@@ -138,7 +139,7 @@ struct extent {
   }
 };
 
-/// What is too large already may still shrink.
+/// A namespace that is already too large may still shrink.
 result<void> check_extent(const ap::Settings& all, item_list present,
                           const ap::Commit& change) {
   extent was;
@@ -173,7 +174,7 @@ result<void> check_extent(const ap::Settings& all, item_list present,
   return {};
 }
 
-/// Whether a release would now give clients other values.
+/// Whether a release would now change the values that clients get.
 bool is_modified(const state_reader& state, const ap::Namespace& in) {
   using values = std::map<std::string, std::string>;
   const auto released = [&](const ap::Namespace& of) {
@@ -191,7 +192,7 @@ bool is_modified(const state_reader& state, const ap::Namespace& in) {
   return next != released(in);
 }
 
-/// -> what a commit tells of it
+/// Returns the part of the change that the commit records.
 ap::Commit write(work& on, std::uint64_t namespace_id, ap::Commit change) {
   ap::Commit told;
   for (auto& one : *change.mutable_deleted()) {

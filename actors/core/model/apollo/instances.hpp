@@ -7,8 +7,8 @@
 /// Which clients have read which namespace.
 namespace muster::model::apollo {
 
-/// How many have lately read a release of that namespace; of a branch, if the
-/// place is one.
+/// Counts the instances that recently read a release of the namespace or branch
+/// at `place`.
 std::uint64_t count_instances(const state_reader& state,
                               const ap::Place& place);
 

@@ -10,8 +10,8 @@
 
 namespace muster::model {
 
-/// The items of Apollo's namespaces, their commits, and archives of them.
-/// apollo_items.proto says what each change and question means.
+/// Stores the items of Apollo's namespaces and their commits, and imports and
+/// exports them. apollo_items.proto describes each change and query.
 struct apollo_items_domain {
   static constexpr std::uint32_t number = 8;
   static constexpr std::uint32_t command_set = apollo::command_set;
@@ -21,10 +21,10 @@ struct apollo_items_domain {
   using read = pb::apollo::items::Read;
   using found = pb::apollo::items::Found;
 
-  /// Of a command, and of the items of an answer.
+  /// The limit for a command, and for the items in a response.
   static constexpr std::size_t bytes_max = std::size_t{16} << 20U;
-  static constexpr int targets_max = 100; ///< of a sync
-  static constexpr int pieces_max = 200;  ///< of an import's command
+  static constexpr int targets_max = 100; ///< per sync
+  static constexpr int pieces_max = 200; ///< per import command
 
   static constexpr std::array told_tables{table_id::role_binding};
   using commands = packed_command<number, change>;

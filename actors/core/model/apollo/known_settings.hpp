@@ -6,13 +6,13 @@
 #include <span>
 #include <string_view>
 
-/// The stored settings that have an effect, and the values that they take.
+/// The stored settings that Muster uses, and their valid values.
 namespace muster::model::apollo {
 
 enum class takes : std::uint8_t {
   flag,
   number,
-  number_or_none, ///< -1
+  number_or_none, ///< -1 means none
   numbers_by_name,
   names,
   words,

@@ -10,12 +10,13 @@
 
 namespace muster::model {
 
-/// Takes in what an Apollo has; apollo_migration.proto says how.
+/// Imports the data of an Apollo installation; see apollo_migration.proto.
 struct apollo_migration_domain {
   static constexpr std::uint32_t number = 13;
   static constexpr std::uint32_t command_set = apollo::command_set;
 
-  /// Of one command. Senders stay far below, but for a single large row.
+  /// Limits per command. Senders stay far below them, except for a single large
+  /// row.
   static constexpr std::size_t bytes_max = std::size_t{6} << 20U;
   static constexpr int rows_max = 1'000;
 

@@ -4,15 +4,16 @@
 
 #include "actors/core/model/state_view.hpp"
 
-/// What front-ends have to know of Apollo's records.
+/// The constants of Apollo's records that front ends need.
 namespace muster::model::apollo {
 
-/// All is in one partition: notices need one sequence, and a client's answer
-/// may come from the namespaces of two applications.
+/// All data is in one partition, because notices need a single sequence and a
+/// client's response may combine the namespaces of two applications.
 inline constexpr partition_id home{0};
 inline constexpr std::uint32_t command_set = 6;
 
-/// Told. A `pb::apollo::Notice` for each main namespace that ever had one.
+/// One `pb::apollo::Notice` for each main namespace that ever had one. Row
+/// changes are reported to listeners.
 inline constexpr table_id notice_table{160};
 
 } // namespace muster::model::apollo

@@ -16,7 +16,7 @@ struct apollo_releases_domain {
   static constexpr std::uint32_t command_set = apollo::command_set;
 
   static constexpr std::size_t text_bytes_max = 1'024;
-  /// Of a branch's rules together; and of the keys that it takes away.
+  /// The limit for all rules of a branch together, and for the keys it deletes.
   static constexpr std::size_t list_bytes_max = std::size_t{256} << 10U;
   static constexpr std::size_t page_bytes_max = std::size_t{32} << 20U;
 

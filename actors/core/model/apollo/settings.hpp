@@ -11,10 +11,10 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/apollo/tables.hpp"
 
-/// Apollo's settings that are stored, so that all nodes have the same.
+/// Apollo settings that are replicated, so that all nodes use the same values.
 namespace muster::model::apollo {
 
-/// Of an environment; with an empty one the portal's.
+/// Returns an environment's settings, or the portal's if `env` is empty.
 inline ap::Settings settings_of(const state_reader& state,
                                 std::string_view env) {
   return stored_settings::get(state, encode(env)).value_or(ap::Settings{});
@@ -36,7 +36,7 @@ inline std::int64_t number_in(const ap::Settings& all, const std::string& name,
   return parse_number<std::int64_t>(text_in(all, name)).value_or(otherwise);
 }
 
-/// Of a setting like `dev, PRO`.
+/// Parses a setting such as `dev, PRO`.
 inline std::vector<std::string> envs_in(const ap::Settings& all,
                                         const std::string& name) {
   const auto list = text_in(all, name);
@@ -53,7 +53,8 @@ inline bool allows_emergencies(const state_reader& state,
   return std::ranges::find(envs, env) != envs.end();
 }
 
-/// Of a setting like `{"a":200,"b":30}`; people leave the quotes out, too.
+/// Looks up `name` in a setting such as `{"a":200,"b":30}`. The quotes are
+/// optional, because users omit them.
 inline std::optional<std::int64_t> override_in(std::string map,
                                                std::string_view name) {
   std::erase_if(

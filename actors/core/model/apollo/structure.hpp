@@ -16,12 +16,12 @@ struct apollo_structure_domain {
   static constexpr std::uint32_t number = 7;
   static constexpr std::uint32_t command_set = apollo::command_set;
 
-  static constexpr int list_max = 1'000; ///< of any list in a change
+  static constexpr int list_max = 1'000; ///< for any list in a change
   static constexpr std::size_t keys_max =
-      5; ///< of an application in an environment
+      5; ///< per application and environment
   static constexpr std::size_t setting_bytes_max = std::size_t{64} << 10U;
   static constexpr int settings_max = 100;
-  /// Of the items in one answer.
+  /// The limit for the items in one response.
   static constexpr std::size_t shown_bytes_max = std::size_t{32} << 20U;
 
   using change = pb::apollo::structure::Change;

@@ -11,13 +11,15 @@
 #include "actors/core/model/table.hpp"
 
 /// The tables that Apollo's domains share. Key layouts are part of the disk
-/// format. Names in keys are in lower case, as MySQL compares them.
+/// format. Names in keys are lowercase, because MySQL compares them without
+/// regard to case.
 namespace muster::model::apollo {
 
 using key_codec::encode;
 using index_keys = std::vector<std::string>;
 
-/// Of the parts that the place has; so it begins the keys of all below it.
+/// Encodes only the parts that are set, so the result is a prefix of the keys
+/// of everything below the place.
 inline std::string key_of(const ap::Place& place) {
   auto key = encode(lower(place.app()));
   for (const auto* part : {&place.env(), &place.cluster(), &place.name()}) {
@@ -33,7 +35,7 @@ inline std::string app_key(std::string_view app) {
 inline std::string definition_key(std::string_view app, std::string_view name) {
   return encode(lower(app), lower(name));
 }
-/// Of what belongs to a namespace. Scans meet the newest first.
+/// The key of a row that belongs to a namespace. Scans return the newest first.
 inline std::string newest_first(std::uint64_t namespace_id, std::uint64_t id) {
   return encode(namespace_id, ~id);
 }
@@ -56,7 +58,7 @@ inline index_keys names_of_definition(std::string_view /*key*/,
 using definitions_by_name = lookup_index<table_id{164}, names_of_definition>;
 using definitions = table<table_id{163}, ap::Definition, definitions_by_name>;
 
-/// Branches are none.
+/// Branches have no row here.
 using clusters = table<table_id{165}, ap::Cluster>;
 
 inline index_keys uses_of_namespace(std::string_view key,
@@ -70,8 +72,8 @@ inline index_keys uses_of_namespace(std::string_view key,
 using namespace_index = lookup_index<table_id{167}, uses_of_namespace>;
 using namespaces = table<table_id{166}, ap::Namespace, namespace_index>;
 
-/// Key: the namespace's id, the item's key; that of a comment or a blank line
-/// goes on with its id.
+/// Key: the namespace's ID and the item's key. For a comment or a blank line,
+/// the item's ID follows.
 using items = table<table_id{168}, ap::Item>;
 inline std::string item_key(std::uint64_t namespace_id, const ap::Item& row) {
   return row.key().empty() ? encode(namespace_id, "", row.id())
@@ -96,7 +98,7 @@ using access_keys = table<table_id{173}, ap::AccessKey>;
 /// Key: the environment; empty for the portal's.
 using stored_settings = table<table_id{174}, ap::Settings>;
 
-/// The last id of each kind.
+/// The last assigned ID of each kind.
 inline constexpr table_id sequence_table{175};
 
 /// All rows whose keys begin with `prefix`.
@@ -111,7 +113,7 @@ auto rows_of(const state_reader& state, std::string_view prefix) {
   return rows;
 }
 
-/// The row that one key of an index leads to.
+/// Looks up a row by an index key.
 template <class Table, class Index>
 std::optional<typename Table::value_type> row_by(const state_reader& state,
                                                  std::string_view index_key) {

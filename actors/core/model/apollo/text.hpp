@@ -3,15 +3,15 @@
 #include <string>
 #include <string_view>
 
-/// Values as the text of a file of Java properties.
+/// Formats values as a Java properties file.
 namespace muster::model::apollo {
 
-/// One line, as `Properties.store(Writer)` writes it: what is beyond ASCII
-/// stays as it is.
+/// Appends one line as `Properties.store(Writer)` writes it. Non-ASCII
+/// characters are not escaped.
 void append_property(std::string& to, std::string_view key,
                      std::string_view value);
 
-/// Of anything with `key()` and `value()`, in the order given.
+/// Formats elements that have `key()` and `value()`, in the given order.
 template <class Values>
 std::string properties_text(const Values& all) {
   std::string out;

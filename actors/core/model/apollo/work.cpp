@@ -94,7 +94,7 @@ void announce(work& on, const ap::Namespace& changed) {
   const auto last = notices::get(on.state, key);
   const auto kind = definitions::get(
       on.state, definition_key(notice.place().app(), notice.place().name()));
-  // The definition of a namespace that goes may have gone before it.
+  // When a namespace is deleted, its definition may already be gone.
   notice.set_is_public(kind ? kind->is_public() : last && last->is_public());
   notices::put(on.state, key, notice, last);
 }

@@ -15,7 +15,7 @@ using imports::make_verdict;
 using imported = imports::record;
 using imports::verdict;
 
-// -- what differs: times and authors alone do not count -----------------------
+// -- comparison: timestamps and authors are ignored ---------------------------
 
 bool same(const pb::ConfigRecord& a, const pb::ConfigRecord& b) {
   return a.content() == b.content() && a.type() == b.type()
@@ -45,7 +45,8 @@ bool same(const pb::CapacityRecord& a, const pb::CapacityRecord& b) {
          && a.max_history_count() == b.max_history_count();
 }
 
-/// When this config or gray was last changed here and not at the source.
+/// Returns when this config or gray version was last changed in Muster, as
+/// opposed to at the source.
 std::optional<std::uint64_t> own_change_ms(const state_reader& state,
                                            const imported& one) {
   std::optional<std::uint64_t> found;
@@ -59,7 +60,8 @@ std::optional<std::uint64_t> own_change_ms(const state_reader& state,
   return found;
 }
 
-/// A row without `source_nid` was made here, and comes back from a mirror.
+/// A row without `source_nid` was created here and is coming back from a
+/// mirror.
 bool has_history(const state_reader& state, const imported& one) {
   const auto config = key_of(one.key());
   const auto& given = one.history();
@@ -88,7 +90,7 @@ verdict judge_row(const state_reader& state, const imported& one,
   if (stored && same(*stored, given))
     return make_verdict(verdict::SAME);
   if (one.policy() != imported::OVERWRITE) {
-    // Of namespaces and users no source says when they changed.
+    // No source records when a namespace or user was changed.
     if constexpr (Table::id == table_id::name_space
                   || Table::id == table_id::user) {
       if (stored)
@@ -147,7 +149,7 @@ verdict judge(const state_reader& state, const imported& one) {
     if (const auto* manager = manager_of(state, key_of(one.key())))
       return make_verdict(verdict::KEPT,
                           std::string("is managed by ") + manager->name);
-  // Such a user could never log in, not even by a company's directory.
+  // Such a user could never log in, not even through a company directory.
   if (writes(said) && one.has_user() && one.user().password_hash().empty())
     return make_verdict(verdict::REFUSED, "the source has no password hash");
   return said;
@@ -155,7 +157,7 @@ verdict judge(const state_reader& state, const imported& one) {
 
 // -- writing ------------------------------------------------------------------
 
-/// The source's history knows nothing of a version that was published here.
+/// The source's history lacks a version that was published here, so record it.
 void keep_own_version(const apply_step& step, const imported& one,
                       pb::HistoryRecord replaced) {
   if (own_change_ms(step.state, one))
@@ -187,7 +189,7 @@ config_changed store_gray(const apply_step& step, imported& one) {
   row.set_id(stored ? stored->id() : step.new_id());
   row.set_revision(step.index.value);
   if (auto formal = config_table::get(step.state, config)) {
-    row.set_type(formal->type()); // no source keeps a gray's own
+    row.set_type(formal->type()); // no source stores a gray's own type
     formal->set_gray_count(formal->gray_count() + (stored ? 0U : 1U));
     formal->set_revision(step.index.value);
     config_table::put(step.state, config, *formal, formal);
@@ -254,7 +256,7 @@ void store_imported(const apply_step& step, imported& one, applied& out) {
   }
 }
 
-/// Of no kind if the bytes are no record.
+/// Returns a record without a kind if the bytes do not parse.
 imported parse(const std::string& bytes) {
   imported one;
   if (!one.ParseFromString(bytes))
@@ -271,7 +273,7 @@ result<void> import_domain::check(const std::string& bytes) {
 applied import_domain::apply(const apply_step& step, const std::string& bytes) {
   auto one = parse(bytes);
   auto said = judge(step.state, one);
-  // Not in `judge`: in a dry run the user was not added before.
+  // This check is not in `judge`, because a dry run has not added the user.
   if (writes(said) && one.has_role()
       && !step.state.get(table_id::user, key_codec::encode(one.role().user())))
     said = make_verdict(verdict::REFUSED, "the user does not exist");

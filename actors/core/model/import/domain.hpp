@@ -9,12 +9,14 @@
 
 namespace muster::model {
 
-/// Records of another system, with their times and password hashes. Command and
-/// query are an `ImportedRecord` (import.proto); the outcome's data and the
-/// answer are an `ImportVerdict`. A repeated import changes nothing.
+/// Imports records from another system, with their timestamps and password
+/// hashes. The command and the query are an `ImportedRecord` (import.proto);
+/// the outcome's data and the query result are an `ImportVerdict`. Repeating an
+/// import changes nothing.
 struct import_domain {
   static constexpr std::uint32_t command_set = 4;
-  /// The tables are other domains', which tell what a snapshot changed in them.
+  /// The tables belong to other domains, which report a snapshot's changes to
+  /// them.
   static constexpr std::array<table_id, 0> told_tables{};
   using commands =
       kinds<command_kind<pb::Command::kImported, &pb::Command::imported>>;

@@ -38,7 +38,7 @@ bool belongs_to_config(const record& one) {
   return one.has_config() || one.has_gray() || one.has_history();
 }
 
-/// With a wrong digest listeners would be told of a change for ever.
+/// With a wrong digest, listeners would be notified of a change forever.
 result<void> check_digest(const auto& version) {
   if (version.md5() != plain_md5_hex(version.content()))
     return fail(errc::invalid_argument, "md5 does not match the content");

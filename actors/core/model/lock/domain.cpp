@@ -48,7 +48,7 @@ applied not_done(const apply_step& step, const std::optional<LockRecord>& row) {
   return out;
 }
 
-/// The row's time begins anew.
+/// Stores the row and restarts its TTL.
 applied hold(const apply_step& step, const std::string& key, LockRecord row,
              const std::optional<LockRecord>& was) {
   row.set_version(step.index.value);

@@ -9,8 +9,8 @@
 
 namespace muster::model {
 
-/// Locks that are not re-entrant. No command compares times: a lock is held
-/// until it is released, or a sweep says that its time is over (timers.hpp).
+/// Non-reentrant locks. No command compares times: a lock is held until it is
+/// released or a sweep expires it (timers.hpp).
 struct lock_domain {
   static constexpr std::uint32_t number = 3;
   static constexpr std::uint32_t command_set = 5;
@@ -18,7 +18,7 @@ struct lock_domain {
   static constexpr std::uint32_t ttl_ms_max = 1'800'000;
   static constexpr std::size_t name_bytes_max = 1'024;
   static constexpr std::uint64_t held_max = 100'000;
-  /// Of a query's answer, and of a sweep.
+  /// The most rows in a query result or a sweep.
   static constexpr std::uint32_t rows_max = 1'000;
 
   static constexpr std::array<table_id, 0> told_tables{};

@@ -10,17 +10,17 @@
 
 namespace muster::model {
 
-/// Says which locks' time is over. It counts from when it heard of a grant or
-/// renewal, by a clock that never jumps: so no lock ends early, whatever the
-/// members' clocks say. Pure; not thread-safe.
+/// Decides which locks have expired. It measures from when it learned of a
+/// grant or renewal, on a monotonic clock, so no lock expires early whatever
+/// the members' clocks say. It does no I/O and is not thread-safe.
 class lock_timers {
 public:
-  /// An expired lock is shown as such, and can be released, for so long.
+  /// How long an expired lock stays visible and can still be released.
   static constexpr milliseconds kept_for{60'000};
 
   std::uint64_t heard_up_to() const noexcept { return heard_; }
 
-  /// Takes the rows after `heard_up_to`, in the order of their versions.
+  /// Takes the rows after `heard_up_to`, in version order.
   void hear(const pb::Locks& news, steady_time now) {
     for (const auto& row : news.rows()) {
       heard_ = row.version();
@@ -46,7 +46,8 @@ public:
     return true;
   }
 
-  /// The sweep that is due. It is said again until `swept` is called.
+  /// Returns the sweep that is due, and keeps returning it until `swept` is
+  /// called.
   std::optional<pb::LockChange> due(steady_time now) {
     while (!timers_.empty() && timers_.begin()->first < now
            && size() < int{lock_domain::rows_max}) {
@@ -77,7 +78,7 @@ private:
 
   outage_detector outage_;
   std::uint64_t heard_ = 0;
-  /// Those of released or renewed locks run out, too, and change nothing.
+  /// Timers of released or renewed locks also fire, but have no effect.
   std::multimap<steady_time, timer> timers_;
   pb::LockChange sweep_;
 };

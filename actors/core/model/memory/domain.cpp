@@ -36,7 +36,7 @@ using entry_table = table<table_id{134}, Entry>;
 using group_count = counting_index<table_id{136}, stream_of>;
 using group_table = table<table_id{135}, Group, group_count>;
 
-/// The work of one page of keys, so that the shard's other readers get on.
+/// Limits the work for one page of keys, so that other readers are not blocked.
 constexpr std::size_t page_steps_max = 2'000'000;
 constexpr std::size_t row_steps = 200;
 
@@ -64,7 +64,7 @@ result<void> check_consumed(const Consumed& consumed) {
   return {};
 }
 
-/// -> whether a key was deleted
+/// Returns whether a key was deleted.
 bool store(state_writer& state, const Write& write) {
   const auto key = memory::value_row(write.user(), write.key());
   if (write.has_value()) {

@@ -10,23 +10,23 @@
 
 namespace muster::model {
 
-/// One shard: its users' values, how far Kafka was read into them, and, apart
-/// from the values, a stream of entries for each topic.
+/// One shard: its users' values, the Kafka offsets consumed into them and,
+/// separately, one stream of entries per topic.
 struct memory_domain {
   static constexpr std::uint32_t number = memory::domain_number;
   static constexpr std::uint32_t command_set = 6;
 
-  /// Beyond one of these a stream drops its oldest entries.
+  /// A stream drops its oldest entries when it exceeds either limit.
   static constexpr std::uint64_t stream_entries_max = 100'000;
   static constexpr std::uint64_t stream_bytes_max = std::uint64_t{64} << 20;
-  /// Of one shard, and of one stream.
+  /// The most streams per shard, and the most groups per stream.
   static constexpr std::uint64_t streams_max = 1'000;
   static constexpr std::uint64_t groups_max = 1'000;
-  /// A member that is silent for so long loses its turn.
+  /// A group member that is inactive for this long loses its lease.
   static constexpr std::uint64_t turn_ms = 10'000;
-  /// A group that had no member for so long may have to make room.
+  /// A group without a member for this long may be evicted.
   static constexpr std::uint64_t group_kept_ms = 7ULL * 24 * 3'600 * 1'000;
-  /// Of one answer; it has one entry at least.
+  /// Limits per response. One entry is always allowed, whatever its size.
   static constexpr std::uint32_t page_entries_max = 1'000;
   static constexpr std::size_t page_bytes_max = std::size_t{1} << 20;
 

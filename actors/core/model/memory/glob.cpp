@@ -70,8 +70,8 @@ bool glob::part::takes(char32_t one) const {
          });
 }
 
-/// Only the last star is ever tried anew: what earlier ones could take more,
-/// it can take as well.
+/// Backtracks only to the last star, because it can absorb anything that an
+/// earlier star could.
 bool glob::matches(std::string_view text, std::size_t& steps) const {
   std::size_t at = 0;
   std::optional<std::size_t> after_star;

@@ -8,17 +8,17 @@
 
 namespace muster::model::memory {
 
-/// `*` is any text, `?` one character, `[a-c]` one of these and `[^a-c]` or
-/// `[!a-c]` any other; after `\` a character stands for itself, and so does a
-/// `[` that is never closed. Characters are code points.
+/// A glob pattern. `*` matches any text, `?` one character, `[a-c]` one
+/// character in the set, and `[^a-c]` or `[!a-c]` any other. A character after
+/// `\` is literal, and so is an unclosed `[`. Characters are code points.
 class glob {
 public:
   explicit glob(std::string_view pattern);
 
-  /// What all that match begin with.
+  /// The literal prefix of every match.
   const std::string& prefix() const noexcept { return prefix_; }
 
-  /// Adds the work it took to `steps`: at most the product of both lengths.
+  /// Adds the work done to `steps`. It is at most the product of both lengths.
   bool matches(std::string_view text, std::size_t& steps) const;
 
 private:
@@ -30,7 +30,8 @@ private:
     bool takes(char32_t one) const;
   };
 
-  /// False, and nothing is taken, unless it begins with a whole `[...]`.
+  /// Returns false and consumes nothing unless `pattern` starts with a complete
+  /// `[...]`.
   bool take_set(std::string_view& pattern);
 
   std::vector<part> parts_;

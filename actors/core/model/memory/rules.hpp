@@ -7,24 +7,25 @@
 #include "actors/core/base/ids.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Whose a key is, where it lives and how large it may be: the same for every
-/// way in. Pure, any thread.
+/// The ownership, sharding and size rules for keys, shared by all APIs. These
+/// pure functions can run on any thread.
 namespace muster::model::memory {
 
 inline constexpr std::uint32_t domain_number = 4;
 
-/// Of a user, a topic, a group and a pattern.
+/// The limit for a user, a topic, a group and a pattern.
 inline constexpr std::size_t name_bytes_max = 256;
 inline constexpr std::size_t key_bytes_max = 1'024;
-/// With its key it fits into the 4 MiB that gRPC's clients take.
+/// A value and its key must fit into the 4 MiB that gRPC clients accept.
 inline constexpr std::size_t value_bytes_max =
     (std::size_t{4} << 20) - (std::size_t{4} << 10);
 
-/// Java's `String.hashCode` of a text in UTF-8. A byte that begins no character
-/// counts as U+FFFD.
+/// Computes Java's `String.hashCode` of UTF-8 text. An invalid byte counts as
+/// U+FFFD.
 std::int32_t java_hash(std::string_view text) noexcept;
 
-/// The floor modulus of that. Part of the disk format: never change.
+/// The floor modulus of that hash. It is part of the disk format and must never
+/// change.
 std::uint32_t shard_of(std::string_view user, std::uint64_t shards) noexcept;
 
 inline partition_id partition_of_shard(std::uint32_t shard) noexcept {
@@ -37,13 +38,13 @@ struct owned_key {
   bool operator==(const owned_key&) const = default;
 };
 
-/// `user:U:K` and `U:K` are U's key K. Where there is no K the whole text is
-/// the key, and where there is no U it is the user, too. An empty text is the
-/// key `unknown` of the user `default`. The views are into `combined`.
+/// Splits `user:U:K` or `U:K` into user U and key K. Without K, the whole text
+/// is the key; without U, it is also the user. An empty text is the key
+/// `unknown` of the user `default`. The views point into `combined`.
 owned_key split_key(std::string_view combined) noexcept;
 
-/// `invalid_argument` naming `what`, unless it is UTF-8 of 1 to `bytes_max`
-/// bytes.
+/// Fails with `invalid_argument`, naming `what`, unless `name` is 1 to
+/// `bytes_max` bytes of UTF-8.
 result<void> check_name(std::string_view what, std::string_view name,
                         std::size_t bytes_max = name_bytes_max);
 result<void> check_key(std::string_view user, std::string_view key);

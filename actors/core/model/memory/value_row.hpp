@@ -8,7 +8,7 @@
 
 namespace muster::model::memory {
 
-/// Its rows are bare values.
+/// Rows are raw values.
 inline constexpr table_id value_table{130};
 
 inline std::string value_row(std::string_view user, std::string_view key) {

@@ -8,11 +8,11 @@
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/releases/tables.hpp"
 
-/// What the parts of this domain share.
+/// Declarations shared by the source files of this domain.
 namespace muster::model::releases {
 
-/// One change on its way. `state` is a draft that is thrown away if the change
-/// is refused, so a part may write before it knows.
+/// A change in progress. `state` is a draft that is discarded if the change is
+/// rejected, so a step may write before all checks are done.
 struct work {
   state_writer& state;
   std::uint64_t time_ms;
@@ -20,13 +20,14 @@ struct work {
   const std::string& actor;
   cx::Changed out = {};
 
-  /// Above all that were drawn of this kind before, and at least `floor`.
+  /// Returns an ID above all earlier ones of this kind, and at least `floor`.
   std::uint64_t draw(std::string_view kind, std::uint64_t floor = 1);
 };
 
 // -- configs.cpp
 
-/// `permission_denied` if it is suspended. One that is not there has no quotas.
+/// Fails with `permission_denied` if the tenant is suspended. An unknown tenant
+/// has no quotas.
 result<cx::Tenant> active_tenant(const work& on, const std::string& name);
 
 result<void> create(work& on, const cx::Change::Create& what);
@@ -43,7 +44,7 @@ result<void> execute(work& on, const cx::Proposal& approved);
 
 result<void> propose(work& on, const cx::Config& config, cx::Plan plan);
 result<void> decide(work& on, const cx::Change::Decide& what);
-/// Of a config that is deleted.
+/// Ends the proposals of a deleted config.
 void end_proposals(work& on, std::uint64_t config);
 std::vector<cx::Proposal> open_proposals(const state_reader& state,
                                          std::uint64_t config);
@@ -53,16 +54,17 @@ void delivered(work& on, const cx::Change::Delivered& what);
 
 // -- plans.cpp
 
-/// Changes rules and promotion as the plan says, whose versions have their ids.
-/// -> the version that it brings, else the default one, else 0
+/// Applies the plan to the rules and the promotion. The plan's versions must
+/// have their IDs. Returns the version that it releases, or else the default
+/// version, or else 0.
 std::uint64_t follow(const cx::Plan& plan, std::uint64_t time_ms,
                      cx::Config& config);
-/// The waiting canary becomes the default, and its rules go.
+/// Promotes the waiting canary to the default and removes its rules.
 void make_canary_default(cx::Config& config);
 std::vector<std::uint64_t> versions_in(const cx::Plan& plan);
 
-/// Tells of each version, the newest first and while `visit` returns true, what
-/// it is kept for; empty: for nothing.
+/// Calls `visit` with each version, newest first, and the reason for keeping it
+/// (empty if there is none). Stops when `visit` returns false.
 void judge_versions(
     const state_reader& state, const cx::Config& config, std::uint64_t now_ms,
     const std::function<bool(const cx::Version&, std::string_view)>& visit);

@@ -14,7 +14,7 @@ using std::to_string;
 
 constexpr std::uint64_t suspended_retry_ms = 60'000;
 
-/// A config and its tenant while they are changed.
+/// A config and its tenant during a change.
 struct edit {
   std::optional<cx::Config> was;
   cx::Config config;
@@ -96,7 +96,8 @@ void erase_version(work& on, edit& it, const cx::Version& row) {
   it.tenant.set_stored_bytes(it.tenant.stored_bytes() - row.size());
 }
 
-/// The revision is the log's index, but rises also where a log begins anew.
+/// The revision is the log index, but keeps increasing even if the log
+/// restarts.
 cx::Release next_release(work& on, const cx::Name& name) {
   cx::Release out;
   *out.mutable_name() = name;
@@ -121,7 +122,8 @@ void release(work& on, cx::Config& config, std::uint64_t version,
   unmirrored::put(on.state, key_of(config.name()), told);
 }
 
-/// The config as the plan would leave it. -> the version that it brings
+/// Applies the plan to `config` without storing it. Returns the released
+/// version.
 result<std::uint64_t> try_plan(const work& on, const cx::Plan& plan,
                                cx::Config& config) {
   for (const auto version : versions_in(plan))
@@ -135,7 +137,7 @@ result<std::uint64_t> try_plan(const work& on, const cx::Plan& plan,
   return brought;
 }
 
-/// Rules that stay as they are tell nobody.
+/// Watchers are not notified if the rules stay the same.
 result<void> carry_out(work& on, edit& it, const cx::Plan& plan) {
   const auto brought = try_plan(on, plan, it.config);
   if (!brought)
@@ -286,7 +288,7 @@ result<void> remove(work& on, std::uint64_t id) {
   auto it = open(on, id);
   if (!it)
     return std::unexpected(it.error());
-  // Deleting it and making it anew would release without approval.
+  // Deleting and recreating the config would release without approval.
   if (it->config.approval().is_required())
     return fail(
         errc::failed_precondition,

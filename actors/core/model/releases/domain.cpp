@@ -27,7 +27,7 @@ using cx::Change;
 using std::to_string;
 using limits = releases_domain;
 
-/// More than one, so that old ones go faster than new ones come.
+/// More than one, so that old entries are removed faster than new ones arrive.
 constexpr std::size_t forgotten_per_key = 4;
 constexpr int retention_rules_max = 8;
 
@@ -196,7 +196,7 @@ result<void> mirror_again(work& on, std::uint64_t id) {
   if (!row)
     return fail(errc::not_found, "there is no config " + to_string(id));
   unmirrored::put(on.state, *key, *row);
-  // Wakes the leader's keeper, and no watcher.
+  // Wakes the leader's background job without waking any watcher.
   on.state.put(chore_table, encode("mirror"), encode(on.index));
   return {};
 }
@@ -258,7 +258,8 @@ result<void> dispatch(work& on, const Change& change) {
   return fail(errc::unimplemented, "unknown change type");
 }
 
-/// A refusal is not remembered: it did nothing that could be done twice.
+/// A rejection is not remembered, because it had no effect that could be
+/// repeated.
 result<void> dispatch_once(work& on, const Change& change) {
   if (change.idempotency_key().empty())
     return dispatch(on, change);

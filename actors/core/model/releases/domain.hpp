@@ -10,8 +10,8 @@
 
 namespace muster::model {
 
-/// Configs with immutable versions and release rules, their tenants, proposals
-/// and webhooks. conflux.proto says what each change and question means.
+/// Stores configs with immutable versions and release rules, and their tenants,
+/// proposals and webhooks. conflux.proto describes each change and query.
 struct releases_domain {
   static constexpr std::uint32_t number = releases::domain_number;
   static constexpr std::uint32_t command_set = 6;
@@ -21,11 +21,11 @@ struct releases_domain {
   static constexpr std::size_t text_bytes_max = 4'096;
   static constexpr std::size_t schema_bytes_max = std::size_t{256} << 10U;
   static constexpr std::size_t key_bytes_max = 256;
-  static constexpr int applications_max = 1'000;         ///< of a tenant
-  static constexpr std::size_t webhooks_max = 20;        ///< of a tenant
-  static constexpr std::size_t open_proposals_max = 20;  ///< of a config
-  static constexpr std::uint64_t deliveries_max = 1'000; ///< of a webhook
-  /// Of a page, and of the versions that one command prunes.
+  static constexpr int applications_max = 1'000; ///< per tenant
+  static constexpr std::size_t webhooks_max = 20; ///< per tenant
+  static constexpr std::size_t open_proposals_max = 20; ///< per config
+  static constexpr std::uint64_t deliveries_max = 1'000; ///< per webhook
+  /// The most rows in a page, and the most versions that one command prunes.
   static constexpr std::uint32_t rows_max = 1'000;
   static constexpr std::size_t page_bytes_max = std::size_t{2} << 20U;
 

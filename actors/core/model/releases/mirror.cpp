@@ -30,8 +30,8 @@ using mirror_domain = release_mirror_domain;
 
 // -- from releases to commands ------------------------------------------------
 
-/// The default one first, so that no canary takes its room; then those that
-/// count before it, in that order.
+/// Returns the default rule first, so that no canary uses up its size budget,
+/// and then the rules that take precedence over it, in order.
 std::vector<const cx::Rule*> rules_in_force(const cx::Config& row) {
   std::vector<const cx::Rule*> out(row.rules().pointer_begin(),
                                    row.rules().pointer_end());
@@ -105,7 +105,7 @@ Mirror mirror_of(const state_reader& state, const cx::Release& owed) {
     add_rules(state, *row, out);
   else
     out.set_is_deleted(true);
-  // One more than it fills: most changes drop one rule at most.
+  // One more place than is filled, because most changes drop at most one rule.
   out.set_gray_places(
       static_cast<std::uint32_t>(std::min(out.grays_size() + 1, rules_max)));
   return out;
@@ -163,7 +163,7 @@ result<void> release_mirror_domain::check(const pb::conflux::Mirror& mirror) {
   name.set_app(mirror.app());
   name.set_env(mirror.env());
   name.set_name(mirror.name());
-  // These go into fields that cannot be read again unless they are UTF-8.
+  // These are stored in fields that cannot be parsed unless they are UTF-8.
   const auto is_text = [](const pb::conflux::Mirror::Text& text) {
     return is_utf8(text.md5()) && is_utf8(text.type());
   };

@@ -10,13 +10,14 @@
 
 namespace muster::model {
 
-/// Shows releases as configs of Nacos: the default one as the formal version,
-/// rules with labels as grays. Partition 0 is asked what is owed, and each
-/// answer is a command for the partition of its config.
+/// Mirrors releases as Nacos configs: the default release as the formal
+/// version, and rules with labels as gray versions. Partition 0 is queried for
+/// pending updates, and each of them is a command for its config's partition.
 struct release_mirror_domain {
   static constexpr std::uint32_t number = 6;
   static constexpr std::uint32_t command_set = 6;
-  /// Of the contents of one config's rules; those beyond are withheld.
+  /// The limit for the contents of one config's rules. Contents beyond it are
+  /// withheld.
   static constexpr std::size_t contents_bytes_max = std::size_t{24} << 20U;
   static constexpr int page_rows_max = 256;
   static constexpr std::size_t page_bytes_max = std::size_t{4} << 20U;
@@ -36,7 +37,7 @@ struct release_mirror_domain {
 
 namespace releases {
 
-/// Of a `Mirror` or a `Name`.
+/// `of` is a `Mirror` or a `Name`.
 template <class Named>
 pb::ConfigKey nacos_key(const Named& of) {
   pb::ConfigKey key;
@@ -46,11 +47,12 @@ pb::ConfigKey nacos_key(const Named& of) {
   return key;
 }
 
-/// A note of a mirror. That config stays as it is.
+/// The mirror's note for a name conflict. The Nacos config is left unchanged.
 inline constexpr const char* name_is_taken =
     "Nacos has a config of its own under this name";
 
-/// `conflux-01` for place 0. Among grays of one priority the name decides.
+/// Returns `conflux-01` for place 0. The name orders gray versions of equal
+/// priority.
 std::string gray_name(std::uint32_t place);
 
 } // namespace releases

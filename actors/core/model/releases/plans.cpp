@@ -6,12 +6,12 @@
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/releases/rules.hpp"
 
-/// What a plan makes of rules, and a retention of versions.
+/// Applies plans to rules, and retention policies to versions.
 namespace muster::model::releases {
 
 namespace {
 
-/// Leaves room for rules that are put between by hand.
+/// Leaves gaps for rules that users insert later.
 constexpr std::int64_t priority_step = 10;
 
 std::int32_t as_priority(std::int64_t wanted) {
@@ -31,7 +31,7 @@ void cancel_promotion(cx::Config& config) {
   config.clear_promote_at_ms();
 }
 
-/// A canary that waited would overwrite what was decided later.
+/// Cancels a pending promotion, which would overwrite this later decision.
 void set_default(cx::Config& config, std::uint64_t version) {
   cancel_promotion(config);
   std::int32_t lowest = 0;
@@ -45,7 +45,8 @@ void set_default(cx::Config& config, std::uint64_t version) {
   last.set_priority(lowest);
 }
 
-/// It replaces the rules with the same labels, and goes before all others.
+/// The canary replaces rules with the same labels and takes precedence over all
+/// others.
 void set_canary(cx::Config& config, const label_list& labels,
                 std::uint64_t version) {
   drop_rules(config, [&labels](const cx::Rule& rule) {

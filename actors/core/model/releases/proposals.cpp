@@ -5,7 +5,7 @@
 #include "actors/core/model/releases/domain.hpp"
 #include "actors/core/model/rows.hpp"
 
-/// Proposals, and the webhooks that hear of them.
+/// Proposals, and the webhooks that are notified of them.
 namespace muster::model::releases {
 
 namespace {
@@ -14,7 +14,7 @@ using cx::Proposal;
 using std::to_string;
 using limits = releases_domain;
 
-/// More than one, so that old ones go faster than new ones come.
+/// More than one, so that old entries are removed faster than new ones arrive.
 constexpr std::size_t forgotten_per_proposal = 4;
 
 std::string event_of(const Proposal& row) {
@@ -47,7 +47,7 @@ std::vector<std::string> owed_to(const state_reader& state,
   return values_below(state, delivery_index::id, encode("webhook", webhook));
 }
 
-/// Stores the step together with the calls that tell of it.
+/// Stores the transition together with its webhook deliveries.
 void move_to(work& on, Proposal& row, Proposal::Status status,
              const std::string& comment) {
   row.set_status(status);
@@ -132,7 +132,8 @@ result<void> propose(work& on, const cx::Config& config, cx::Plan plan) {
   *row.mutable_plan() = std::move(plan);
   row.set_base_revision(config.release_revision());
   row.set_webhook(config.approval().webhook());
-  // Only new proposals wait for a webhook: an open one can always be ended.
+  // A full webhook queue blocks only new proposals, so an open one can always
+  // end.
   for (const auto& hook : who_hears(on.state, row))
     if (owed_to(on.state, hook.id()).size() >= limits::deliveries_max)
       return fail(errc::resource_exhausted,

@@ -15,7 +15,7 @@ using cx::Read;
 using limits = releases_domain;
 
 constexpr std::uint32_t rows_default = 100;
-/// Rows that one question looks at, also if they are not what it asks for.
+/// The most rows that one query scans, including those that do not match.
 constexpr std::size_t looked_at_max = 10'000;
 
 template <class Row>
@@ -31,7 +31,7 @@ bool fits(const std::string& wanted, const std::string& part) {
   return wanted.empty() || wanted == part;
 }
 
-/// Answers one question.
+/// Executes one query.
 class inquiry {
 public:
   inquiry(const state_reader& state, const Read& what, cx::Found& answer)
@@ -126,8 +126,8 @@ private:
         with_content(state_, config.id(), rule->version()));
   }
 
-  /// Visits the rows of one page. `take(key, value)` gives the bytes that it
-  /// has added to the answer, 0 for a row that it left out, nothing to end.
+  /// Visits the rows of one page. `take(key, value)` returns the bytes that it
+  /// added to the result, 0 for a skipped row, or nullopt to stop.
   template <class Take>
   void walk(table_id in, const std::string& prefix, const Take& take) {
     std::size_t rows = 0;
@@ -196,7 +196,8 @@ private:
          });
   }
 
-  /// A verdict depends on the newer versions, so each page begins at the top.
+  /// A verdict depends on the newer versions, so each page scans from the
+  /// newest.
   void list_verdicts(const cx::Config& config) {
     judge_versions(state_, config, what_.now_ms(),
                    [&](const cx::Version& row, std::string_view kept_for) {

@@ -59,7 +59,7 @@ result<void> check_part(std::string_view what, std::string_view text) {
 }
 
 result<void> check_name(const pb::conflux::Name& name) {
-  // Without a dot in env, `app.env` is the group of one pair only.
+  // Because env has no dot, the group `app.env` identifies exactly one pair.
   for (const auto& fine :
        {check_part("tenant", name.tenant()), check_part("app", name.app()),
         check_word("env", name.env(), part_bytes_max, "_-"),

@@ -6,36 +6,37 @@
 #include "actors/core/base/result.hpp"
 #include "muster/conflux.pb.h"
 
-/// Names, labels, and which rule a client meets. Pure, any thread. Errors are
-/// `invalid_argument` and name the cause.
+/// Validates names and labels, and matches clients to rules. These pure
+/// functions can run on any thread. Errors are `invalid_argument` and name the
+/// cause.
 namespace muster::model::releases {
 
 inline constexpr std::size_t part_bytes_max = 128;
 inline constexpr std::size_t name_bytes_max = 255;
 inline constexpr std::size_t label_name_bytes_max = 64;
 inline constexpr std::size_t label_value_bytes_max = 256;
-inline constexpr int labels_max = 16; ///< of a rule
-inline constexpr int rules_max = 64;  ///< of a config
+inline constexpr int labels_max = 16; ///< per rule
+inline constexpr int rules_max = 64; ///< per config
 
 using label_list = google::protobuf::RepeatedPtrField<pb::conflux::Label>;
 using rule_list = google::protobuf::RepeatedPtrField<pb::conflux::Rule>;
 
-/// A tenant or an application; `what` is the word for it in the message.
+/// Validates a tenant or application name. `what` names it in the message.
 result<void> check_part(std::string_view what, std::string_view text);
 result<void> check_name(const pb::conflux::Name& name);
-/// Of a rule. A client's labels may be anything.
+/// Validates a rule's labels. A client's labels are not restricted.
 result<void> check_labels(const label_list& labels);
 result<void> check_rules(const rule_list& rules);
 
-/// Without regard to case.
+/// Ignores letter case.
 bool same_label_name(std::string_view a, std::string_view b);
 /// Whether each of `wanted` is among `given`.
 bool has_labels(const label_list& given, const label_list& wanted);
 
-/// Of the rules whose labels the client has, the one with the highest priority;
-/// among equals the first. Null: it gets nothing.
+/// Returns the highest-priority rule whose labels the client has, and the first
+/// of them on a tie. Returns null if no rule matches.
 const pb::conflux::Rule* match(const rule_list& rules, const label_list& given);
-/// The one without labels, or null.
+/// Returns the rule without labels, or null.
 const pb::conflux::Rule* default_rule(const rule_list& rules);
 
 } // namespace muster::model::releases

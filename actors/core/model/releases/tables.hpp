@@ -20,7 +20,7 @@ using index_keys = std::vector<std::string>;
 inline std::string key_of(const cx::Name& name) {
   return encode(name.tenant(), name.app(), name.env(), name.name());
 }
-/// Scans meet the newest version, and the newest proposal, first.
+/// Scans return the newest version, and the newest proposal, first.
 inline std::string version_key(std::uint64_t config, std::uint64_t version) {
   return encode(config, ~version);
 }
@@ -46,7 +46,8 @@ using configs_by_id = lookup_index<table_id{144}, id_of>;
 using configs = table<table_id{143}, cx::Config, configs_by_id,
                       lookup_index<chore_table, promotion_of>>;
 
-/// Contents stand apart, under the same keys, so that lists do not read them.
+/// Contents are in a separate table with the same keys, so that lists do not
+/// read them.
 using versions = table<table_id{145}, cx::Version>;
 inline constexpr table_id content_table{146};
 
@@ -90,10 +91,10 @@ using outcomes_by_age = lookup_index<table_id{154}, age_of>;
 using outcomes = table<table_id{153}, cx::Remembered, outcomes_by_age>;
 
 using current_releases = table<release_table, cx::Release>;
-/// Those that the configs of Nacos do not show yet; config 0: it was deleted.
+/// Releases that are not mirrored to Nacos yet. Config 0 marks a deletion.
 using unmirrored = table<table_id{155}, cx::Release>;
 
-/// The last id of each kind, and what the last collection did.
+/// The last assigned ID of each kind, and the result of the last collection.
 inline constexpr table_id singles_table{156};
 using collections = table<singles_table, cx::Collected>;
 inline constexpr std::string_view last_collection = "collected";

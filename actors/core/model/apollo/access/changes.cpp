@@ -43,7 +43,7 @@ result<void> check_list(const char* name, const Texts& all) {
   return {};
 }
 
-/// It stands bare in a header and in a path.
+/// The token appears unescaped in headers and paths.
 bool is_consumer_token(std::string_view text) {
   constexpr std::size_t bytes_max = 128;
   return !text.empty() && text.size() <= bytes_max
@@ -173,7 +173,7 @@ result<void> change_roles(work& on, const Change::UserRoles& what) {
                     + "; its application, cluster or namespace does not exist");
   const auto bindings = bindings_of(on.state, *role);
   for (const auto& user : what.users()) {
-    // The built-in one may do everything, and stays so.
+    // The built-in user always has all permissions.
     const bool is_account = person_named(on.state, user).has_value();
     if (!is_account && (user != built_in_user || what.takes_away()))
       return no_such_user(user);
@@ -192,7 +192,8 @@ result<void> change_roles(work& on, const Change::UserRoles& what) {
   return {};
 }
 
-/// Who sets a user's password has all that this user has, at every door.
+/// Setting a user's password gives access to all of that user's permissions, on
+/// every API.
 result<void> check_reach(const state_reader& state,
                          const Change::PutUser& what) {
   const auto held = roles_of_user(state, what.name());
@@ -249,7 +250,7 @@ bool is_active(const work& on, const acc::UserToken& one) {
          && as_of_now(on.state, one).revoked_ms() == 0;
 }
 
-/// The oldest that has ended makes room for it.
+/// At the limit, the oldest inactive token is deleted to make room.
 result<void> make_token(work& on, acc::UserToken wanted, acc::UserToken& out) {
   wanted.clear_stamps();
   if (!is_active(on, wanted))

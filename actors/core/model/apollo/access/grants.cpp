@@ -83,9 +83,9 @@ namespace {
 using roles::kind;
 using role_test = std::function<bool(const roles::role&)>;
 
-/// How bindings spell the front of a role's name. Administrators and
-/// directories give roles in any letter case; this takes two searches for each
-/// letter, however many bindings there are.
+/// Returns the spellings of a role name prefix that occur in bindings.
+/// Administrators and directories assign roles in any letter case. This takes
+/// two lookups per letter, regardless of the number of bindings.
 std::vector<std::string> spellings_of(const state_reader& state,
                                       std::string_view text) {
   std::vector<std::string> fronts{std::string(roles::front)};
@@ -104,12 +104,12 @@ std::vector<std::string> spellings_of(const state_reader& state,
   return fronts;
 }
 
-/// Of that kind in that application.
+/// Returns the keys of the matching bindings of that kind in that application.
 std::vector<std::string> bindings_where(const state_reader& state, kind is,
                                         std::string_view app,
                                         const role_test& fits) {
   std::string text(roles::word_of(is));
-  if (!app.empty()) // in a key, a zero ends the role's name
+  if (!app.empty()) // in a key, a NUL byte ends the role name
     text.append("+").append(app).push_back(is >= kind::modify ? '+' : '\0');
   std::vector<std::string> keys;
   for (const auto& spelled : spellings_of(state, text))

@@ -56,7 +56,7 @@ namespace {
 using acc::Read;
 constexpr auto rows_max = apollo_access_domain::rows_max;
 
-/// False: there is none of that name.
+/// Returns false if there is no such user.
 bool add_user(const state_reader& state, const std::string& name,
               acc::Standing& out) {
   if (name.empty()) {
@@ -77,7 +77,8 @@ bool add_user(const state_reader& state, const std::string& name,
   return true;
 }
 
-/// Of the applications in which the caller's rights differ by cluster.
+/// Adds the branches of the applications in which the caller's permissions
+/// differ by cluster.
 void add_branches(const state_reader& state, const ap::Place& about,
                   acc::Standing& out) {
   std::set<std::string> wanted;
@@ -144,7 +145,7 @@ void find_standing(const state_reader& state, const Read::Who& who,
   *answer.mutable_standing() = std::move(out);
 }
 
-/// Counts what fits, and says which of it belongs to the page.
+/// Counts matching rows and decides which of them belong to the page.
 class pager {
 public:
   explicit pager(const Read::Window& window)

@@ -7,10 +7,11 @@
 
 #include "actors/core/model/apollo/names.hpp"
 
-/// Apollo's roles. None is stored: its name says all of it.
+/// Apollo's roles. They are not stored, because a role's name describes it
+/// fully.
 namespace muster::model::apollo::roles {
 
-/// Among the roles of Muster's users: `apollo/Master+shop`.
+/// The prefix among Muster's role names, as in `apollo/Master+shop`.
 inline constexpr std::string_view front = "apollo/";
 
 enum class kind : std::uint8_t {
@@ -26,17 +27,19 @@ enum class kind : std::uint8_t {
 
 struct role {
   kind is = kind::master;
-  /// The parts that it names; they are empty where it holds for all.
+  /// The role's scope. An empty part applies to all.
   ap::Place of;
 };
 
-/// `ModifyNamespace`, in any letter case.
+/// Parses a word such as `ModifyNamespace`, in any letter case.
 std::optional<kind> kind_named(std::string_view word);
 std::string_view word_of(kind one);
 
-/// `ModifyNamespace+shop+application+DEV`, in any letter case.
+/// Parses a name such as `ModifyNamespace+shop+application+DEV`, in any letter
+/// case.
 std::optional<role> role_named(std::string_view name);
-/// The one spelling of it. Takes of the place what the kind has.
+/// Returns the canonical name. It uses only the parts of the place that the
+/// kind has.
 std::string name_of(const role& one);
 
 } // namespace muster::model::apollo::roles

@@ -13,7 +13,7 @@ namespace muster::model::apollo::callers {
 
 namespace acc = pb::apollo::access;
 
-/// A digest, so that the time of a search tells nothing of stored tokens.
+/// Uses a digest, so that lookup time reveals nothing about stored tokens.
 inline std::string token_key(std::string_view token) {
   return plain_md5_hex(token);
 }
@@ -39,24 +39,24 @@ using profiles = table<table_id{189}, acc::Profile>;
 std::optional<acc::Consumer> consumer_with(const state_reader& state,
                                            std::string_view token);
 
-/// None: Muster has no such user.
+/// Returns nullopt if Muster has no such user.
 std::optional<acc::Person> person_named(const state_reader& state,
                                         const std::string& name);
-/// All of Muster's that the user has.
+/// Returns all of the user's Muster roles.
 std::vector<std::string> roles_of_user(const state_reader& state,
                                        std::string_view user);
-/// Shows it as revoked if its user is gone or has another password.
+/// Marks the token as revoked if its user was deleted or changed the password.
 acc::UserToken as_of_now(const state_reader& state, acc::UserToken token);
 
-/// Whether what a role or a question is about is there. A namespace without a
-/// cluster is if the application has it anywhere.
+/// Whether the target of a role or query exists. A namespace without a cluster
+/// exists if the application has it anywhere.
 bool is_there(const state_reader& state, const ap::Place& place);
 
-/// The keys of the bindings by which users have that role.
+/// Returns the keys of the bindings that give users this role.
 std::vector<std::string> bindings_of(const state_reader& state,
                                      const roles::role& wanted);
 void add_binding(work& on, const roles::role& given, std::string_view user);
-/// Unless it has it.
+/// Does nothing if the consumer already has the role.
 void add_role(acc::Consumer& to, const roles::role& given);
 
 } // namespace muster::model::apollo::callers

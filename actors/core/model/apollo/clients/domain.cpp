@@ -23,7 +23,7 @@ std::string client_key(const cl::Client& of) {
 std::string visit_key(const cl::Visit& row) {
   return encode(row.namespace_id()) + client_key(row.client());
 }
-/// A client has one release of a name, from whichever cluster or branch.
+/// A client holds one release per namespace name, from any cluster or branch.
 std::string reader_key(const cl::Visit& row) {
   return encode("reader", lower(row.place().app()), row.place().env(),
                 lower(row.place().name()))
@@ -78,11 +78,11 @@ void forget_old(const apply_step& step) {
     visits::erase(step.state, key);
 }
 
-/// False: there is no room.
+/// Returns false if the table is full.
 bool note(state_writer& state, cl::Visit row) {
   auto was = row_by<visits, visit_index>(state, reader_key(row));
   const bool is_same = was && was->release() == row.release();
-  // Another node may have written of a later read.
+  // Another node may have recorded a later read.
   if (was
       && row.seen_ms()
              < was->seen_ms() + (is_same ? clients_domain::quiet_ms : 0))
@@ -105,8 +105,8 @@ void open_door(const apply_step& step, const cl::Change::Opening& what) {
   if (!renewal) {
     serving::renewals::put(step.state, serving::renewal_key, {});
   } else if (known.empty()) {
-    // Restored. Clients have ids and values that are lost, and would keep them
-    // until the next release.
+    // The data was restored from a backup. Clients hold IDs and values that
+    // were lost, and would keep them until the next release.
     const ap::Author nobody;
     work on{step.state, step.time_ms, nobody};
     renewal->set_id(on.draw("notice", step.time_ms));
@@ -118,7 +118,7 @@ void open_door(const apply_step& step, const cl::Change::Opening& what) {
   doors::put(step.state, what.door().member(), what.door());
 }
 
-/// Gives `take` the values that the question's page shows.
+/// Passes the values on the requested page to `take`.
 template <class Take>
 void scan_page(const state_reader& state, table_id in, std::string_view prefix,
                const cl::Read::Instances& what, Take take) {
@@ -134,7 +134,7 @@ void scan_page(const state_reader& state, table_id in, std::string_view prefix,
                 });
 }
 
-/// False: the environment has none of that id.
+/// Returns false if the environment has no release with that ID.
 bool add_release(const state_reader& state, const std::string& env,
                  std::uint64_t id, cl::Found& to) {
   auto row = release_with(state, id);
@@ -170,8 +170,8 @@ void find_by_namespace(const state_reader& state,
   });
 }
 
-/// Of all namespaces of an application, or of all applications if the place
-/// names none. `total` counts the records of all applications.
+/// Finds the visits to all namespaces of an application, or of all applications
+/// if the place names none. `total` counts the records of all applications.
 void find_by_app(const state_reader& state, const cl::Read::Instances& what,
                  cl::Found& answer) {
   auto prefix = encode("reader");
@@ -183,7 +183,7 @@ void find_by_app(const state_reader& state, const cl::Read::Instances& what,
   });
 }
 
-/// `total` says how many there are, up to one more than a page.
+/// `total` counts the matches, up to one more than the largest page.
 void find_behind(const state_reader& state, const cl::Read::Instances& what,
                  cl::Found& answer) {
   const auto& env = what.place().env();

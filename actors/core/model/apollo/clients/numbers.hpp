@@ -4,9 +4,10 @@
 
 namespace muster::model::apollo {
 
-/// A row for each member. A restore leaves it out, and is known by that.
+/// One row per member. A restore omits this table, which is how it is detected.
 inline constexpr table_id door_table{183};
-/// Told. One row, from the first opening of a door on.
+/// Has one row once any member has served the Apollo API. Row changes are
+/// reported to listeners.
 inline constexpr table_id renewal_table{184};
 
 } // namespace muster::model::apollo

@@ -11,7 +11,7 @@ namespace muster::model::apollo::serving {
 
 namespace {
 
-/// What a client without an application's id calls itself, in lower case.
+/// The placeholder that a client without an application ID sends, in lowercase.
 constexpr std::string_view no_app = "apollonoappidplaceholder";
 
 using value_list = google::protobuf::RepeatedPtrField<ap::Value>;
@@ -44,7 +44,7 @@ std::uint64_t last_notice(const state_reader& state) {
   return id;
 }
 
-/// In the order in which they are tried.
+/// Returns the clusters in lookup order.
 std::vector<std::string> clusters_of(const cl::Client& client) {
   std::vector<std::string> out;
   for (const auto* said : {&client.cluster(), &client.data_center()})
@@ -55,7 +55,7 @@ std::vector<std::string> clusters_of(const cl::Client& client) {
   return out;
 }
 
-/// The applications that a client reads a name from; empty where there is none.
+/// The applications from which a client reads a namespace. Each may be empty.
 struct owners {
   std::string own, of_public;
 };
@@ -81,8 +81,9 @@ bool matches(const ap::GrayRule& rule, const cl::Read::Config& what) {
              || has(rule.labels(), what.label()));
 }
 
-/// Gives `take` each namespace of `app` that the client might read, and whether
-/// it is meant for it, the first choice first, until that returns true.
+/// Calls `take` with each namespace of `app` that the client might read, and
+/// with whether it applies to the client. Goes in order of preference and stops
+/// when `take` returns true.
 template <class Take>
 void search(const state_reader& state, const cl::Read::Config& what,
             const std::string& app, Take take) {
@@ -108,7 +109,7 @@ void search(const state_reader& state, const cl::Read::Config& what,
   }
 }
 
-/// The first one's values go over those of the second.
+/// The first release's values override those of the second.
 value_list merged(std::span<ap::Release> from) {
   value_list out = std::move(*from.back().mutable_values());
   if (from.size() == 1)
@@ -125,8 +126,9 @@ value_list merged(std::span<ap::Release> from) {
   return out;
 }
 
-/// What the client has by its key. Empty unless all of that is still known:
-/// from a part one could not tell all that it has to delete.
+/// Returns the values that the client holds, according to its release key.
+/// Returns nothing unless all of its releases are still stored, because a
+/// partial set would not show every key that the client must delete.
 value_list held_values(const state_reader& state, const cl::Read::Config& what,
                        const owners& from) {
   const std::string_view both = what.release_key();

@@ -4,7 +4,7 @@
 #include "actors/core/model/apollo/tables.hpp"
 #include "muster/apollo_clients.pb.h"
 
-/// Which releases and notices are a client's.
+/// Finds the releases and notices that apply to a client.
 namespace muster::model::apollo::serving {
 
 namespace cl = pb::apollo::clients;

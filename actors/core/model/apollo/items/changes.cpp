@@ -68,8 +68,8 @@ result<void> set_text(work& on, ap::Namespace& in, const Change::Text& text) {
   return done(set_items(on, in, lines, edited_by::person));
 }
 
-/// Gives these the type, comment and line that they had when they were
-/// deleted, if one of the last commits tells.
+/// Restores the type, comment and line that these items had when they were
+/// deleted, if a recent commit records them.
 void recall(const state_reader& state, const ap::Namespace& in,
             std::map<std::string, ap::Item*> unknown) {
   std::size_t bytes = 0;
@@ -237,7 +237,7 @@ result<void> check_sync(const ap::items::Sync& sync) {
   if (sync.targets_size() > domain::targets_max)
     return refuse("syncToNamespaces has more entries than "
                   + std::to_string(domain::targets_max));
-  // An item costs its stamps and its commit, however short it is.
+  // Even a short item needs space for its stamps and its commit.
   constexpr std::size_t item_bytes = 128;
   const auto each = sync.ByteSizeLong()
                     + item_bytes * static_cast<std::size_t>(sync.items_size());
@@ -269,7 +269,8 @@ result<void> try_import(const state_reader& state,
     if (!trial.continues()
         || (piece.has_filled() && namespace_at(draft, place)))
       return bring(on, trial.bring(), piece, unused);
-    // The limits can be told without what earlier pieces will make.
+    // The limits can be checked without the rows that earlier pieces will
+    // create.
     ap::Namespace to_come;
     to_come.set_id(~on.draw("trial"));
     *to_come.mutable_place() = place;

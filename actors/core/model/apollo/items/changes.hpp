@@ -5,21 +5,21 @@
 #include "actors/core/model/apollo/editing.hpp"
 #include "actors/core/model/apollo/items.hpp"
 
-/// What questions about a change share with the change itself.
+/// Code shared by changes and the queries that preview them.
 namespace muster::model::apollo {
 
 result<void> check_sync(const ap::items::Sync& sync);
 
-/// The items of a sync for one target: keys that are there keep their types.
+/// Returns the items of a sync for one target. Existing keys keep their types.
 std::vector<ap::Item> synced_into(const state_reader& state,
                                   const ap::Namespace& target,
                                   const ap::items::Sync& sync);
 
-/// The refusal that the import would meet now. Changes nothing.
+/// Returns the error that the import would cause now. Changes nothing.
 result<void> try_import(const state_reader& state,
                         const ap::items::Read::Trial& trial);
 
-/// Apollo's words for it.
+/// Uses Apollo's error text.
 error item_not_found(const ap::Place& place, const std::string& key);
 
 } // namespace muster::model::apollo

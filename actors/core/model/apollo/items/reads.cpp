@@ -26,7 +26,7 @@ result<void> show_branch(const state_reader& state, const ap::Namespace& of,
   auto place = of.place();
   place.set_cluster(name);
   const auto branch = namespace_at(state, place);
-  // Else it would show another cluster to who may read only this one.
+  // Otherwise a caller who may read only this cluster could see another one.
   if (!branch || (branch->id() != of.id() && lower(name) != lower(of.branch())))
     return fail(errc::not_found, "namespace not found for " + in_words(place));
   for (auto& one : items_of(state, branch->id()))
@@ -101,7 +101,7 @@ result<void> compare(const state_reader& state, const ap::items::Sync& sync,
   return {};
 }
 
-/// -> the bytes that it read
+/// Returns the number of bytes read.
 std::size_t take_namespace(const state_reader& state, const ap::Namespace& row,
                            const Read::Walk& walk, Found& out) {
   const auto in_key = lower(walk.in_key());
@@ -125,7 +125,7 @@ std::size_t take_namespace(const state_reader& state, const ap::Namespace& row,
   return bytes;
 }
 
-/// Reads about a MiB: other questions and changes wait meanwhile.
+/// Reads only about 1 MiB, because other queries and changes wait meanwhile.
 template <class Table, class Take>
 void walk_over(const state_reader& state, const Read& what, Found& out,
                Take take) {

@@ -15,14 +15,14 @@ namespace {
 
 using limits = apollo_migration_domain;
 
-/// Apollo's widest column but for values, in bytes.
+/// The size in bytes of Apollo's widest column other than values.
 constexpr std::size_t text_bytes_max = 8'192;
 constexpr std::size_t unit_bytes_max = std::size_t{128} << 10U;
 constexpr std::uint32_t releases_max = 10'000'000;
 /// The end of the year 9999.
 constexpr std::uint64_t time_ms_max = 253'402'300'799'000;
 
-/// Keeps the first thing that is wrong.
+/// Keeps the first error.
 class checker {
 public:
   result<void> outcome;

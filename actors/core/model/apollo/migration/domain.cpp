@@ -14,14 +14,14 @@ using limits = apollo_migration_domain;
 
 /// Key: environment (empty for the portal's), kind, name.
 using marks = table<table_id{198}, mg::Mark>;
-/// Key: `stage_key`. Beside them, without values, "litter" and the id of each
-/// namespace that is none any more and still has rows.
+/// Key: `stage_key`. The table also has rows without values, keyed by "litter"
+/// and the ID of each discarded namespace that still has rows.
 using stages = table<table_id{199}, mg::Stage>;
 
 std::string mark_key(const std::string& env, const mg::Unit& unit) {
   const bool is_portals =
       unit.setting().of_portal() || unit.has_consumer() || unit.has_grant();
-  // Names of users differ by their letter case.
+  // User names are case-sensitive.
   return encode(is_portals ? "" : env,
                 static_cast<std::uint64_t>(unit.what_case()),
                 unit.has_grant() ? name_of(unit) : lower(name_of(unit)));
@@ -45,7 +45,7 @@ bool is_taken(const mg::Verdict& said) {
          || said.kind() == mg::Verdict::UPDATED;
 }
 
-/// Who has changed what since the two sides last agreed.
+/// Decides based on which side has changed since the two last agreed.
 mg::Verdict judge(const state_reader& state, const std::string& env,
                   bool overwrites, const mg::Unit& unit) {
   if (const auto sound = check_unit(unit); !sound)
@@ -136,7 +136,7 @@ private:
     auto& main = *stage.mutable_head()->mutable_main();
     auto& place = *main.mutable_place();
     place.set_env(env_);
-    // The spellings of those that it belongs to.
+    // Use the spelling of the definition and the cluster that it belongs to.
     if (const auto kind = definition_for(on_.state, place.app(), place.name()))
       place.set_name(kind->name());
     if (const auto cluster = clusters::get(
@@ -235,7 +235,8 @@ private:
     return {};
   }
 
-  /// It is judged anew: Muster has gone on while the pieces came.
+  /// Judges the unit again, because Muster's data may have changed while the
+  /// pieces arrived.
   result<void> finish(const mg::Stage& stage) {
     const auto& head = stage.head();
     if (stage.releases() != head.releases())

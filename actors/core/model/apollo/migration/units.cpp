@@ -59,7 +59,7 @@ std::uint64_t digest_of_keys(const Rows& rows) {
   return sum;
 }
 
-/// Empty if the namespace has no row there.
+/// Returns "" if the namespace has no row in that table.
 std::string first_key(const state_reader& state, table_id table,
                       const ap::Namespace& of) {
   std::string first;
@@ -71,7 +71,8 @@ std::string first_key(const state_reader& state, table_id table,
   return first;
 }
 
-/// Each change of releases and rules writes history.
+/// The newest history key covers releases and rules, because each change of
+/// them writes history.
 std::uint64_t digest_of_namespace(const state_reader& state, ap::Place place) {
   const auto row = namespaces::get(state, key_of(place));
   if (!row)
@@ -114,7 +115,8 @@ result<void> check_room(const state_reader& state, const std::string& env,
   return {};
 }
 
-/// None if it is for what is not there: the next of that name would have it.
+/// Drops a role whose target is missing, because it would apply to the next
+/// object with that name.
 std::optional<roles::role> role_here(const state_reader& state,
                                      const std::string& name) {
   auto role = roles::role_named(name);
@@ -158,7 +160,7 @@ void store_app(work& on, ap::App row) {
   apps::put(on.state, key, row);
 }
 
-/// As the application's own row spells it.
+/// Returns the name as the application's own row spells it.
 std::string spelling_of(const state_reader& state, const std::string& app) {
   const auto row = apps::get(state, app_key(app));
   return row ? row->app() : app;

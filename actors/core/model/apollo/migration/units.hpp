@@ -6,35 +6,35 @@
 #include "actors/core/model/apollo/migration/checks.hpp"
 #include "actors/core/model/apollo/work.hpp"
 
-/// Units beside what the tables have in their places. All have passed
-/// `check_unit`.
+/// Compares units with the stored rows, and stores them. All units must have
+/// passed `check_unit`.
 namespace muster::model::apollo::migration {
 
-/// Digests of what matters; 0: there is nothing. Those of the two sides are
-/// equal if the sides are, but for namespaces.
+/// Digests of the relevant fields at the source and in Muster; 0 means absent.
+/// Equal data has equal digests, except for namespaces.
 std::uint64_t digest_there(const state_reader& state, const mg::Unit& unit);
 std::uint64_t digest_here(const state_reader& state, const std::string& env,
                           const mg::Unit& unit);
 
-/// A namespace that is there, and in which nobody has done anything.
+/// Whether the unit is a namespace that exists and has never been edited.
 bool is_blank(const state_reader& state, const std::string& env,
               const mg::Unit& unit);
 
-/// Of a role: whether Muster knows it and its user.
+/// For a role, checks that Muster knows the role and its user.
 result<void> check_known(const state_reader& state, const mg::Unit& unit);
-/// Of a consumer: which of its roles are unknown or for what is not there.
+/// For a consumer, lists the roles that are unknown or whose target is missing.
 std::string roles_left_out(const state_reader& state, const mg::Unit& unit);
-/// Whether nothing else has its name.
+/// Checks that nothing else uses the unit's name.
 result<void> check_room(const state_reader& state, const std::string& env,
                         const mg::Unit& unit);
-/// Whether what it belongs to is there.
+/// Checks that the unit's parents exist.
 result<void> check_owners(const state_reader& state, const std::string& env,
                           const mg::Unit& unit);
 
-/// Any but a namespace. A row that is there keeps its id and its spelling.
+/// Stores any unit but a namespace. An existing row keeps its ID and spelling.
 void store(work& on, const std::string& env, const mg::Unit& unit);
 
-/// In that environment.
+/// Returns `place` with its environment set to `env`.
 ap::Place within(const std::string& env, ap::Place place);
 
 } // namespace muster::model::apollo::migration

@@ -114,7 +114,8 @@ result<void> apollo_nacos_domain::check(const change& what) {
 applied apollo_nacos_domain::apply(const apply_step& step, const change& what) {
   if (what.has_show())
     return apollo::show_config(step, what.show());
-  // Among `told_tables`, a snapshot would tell of Nacos' namespaces twice.
+  // If this were in `told_tables`, a snapshot would report Nacos' namespaces
+  // twice.
   static constexpr std::array borrowed{table_id::name_space};
   told_rows rows{step.state, borrowed};
   changed out;

@@ -11,9 +11,9 @@
 
 namespace muster::model {
 
-/// Shows Apollo's releases as configs of Nacos, and makes releases of the
-/// configs that are linked. Partition 0 knows what is owed; `show` and
-/// `versions` are for the partition of their config.
+/// Mirrors Apollo's releases as Nacos configs, and creates releases from linked
+/// configs. Partition 0 tracks the pending work; `show` and `versions` go to
+/// the partition of their config.
 struct apollo_nacos_domain {
   static constexpr std::uint32_t number = 12;
   static constexpr std::uint32_t command_set = apollo::command_set;
@@ -21,7 +21,7 @@ struct apollo_nacos_domain {
   static constexpr int page_rows_max = 256;
   static constexpr std::size_t page_bytes_max = std::size_t{4} << 20U;
   static constexpr std::size_t links_max = 1'000;
-  /// Of a config's changes that are made up for; older ones are left out.
+  /// Limits on catching up with a config's changes. Older changes are skipped.
   static constexpr int versions_max = 64;
   static constexpr std::size_t versions_bytes_max = std::size_t{16} << 20U;
   static constexpr std::size_t problem_bytes_max = 1'024;
@@ -56,7 +56,7 @@ inline pb::ConfigKey nacos_key(const pb::apollo::Link& config) {
   return key;
 }
 
-/// What Nacos calls one of Apollo's formats.
+/// Returns the Nacos type for an Apollo format.
 inline std::string_view nacos_type(std::string_view format) {
   if (format == "yml")
     return "yaml";

@@ -16,7 +16,8 @@ namespace muster::model::apollo {
 namespace {
 
 using links_domain = apollo_nacos_domain;
-/// Keys are those of the namespaces; a row counts while that one is linked.
+/// Keyed like the namespaces. A row is valid only while its namespace is
+/// linked.
 using followed_rows = table<table_id{196}, nx::Followed>;
 
 std::string name_of(const ap::Link& config) {
@@ -51,7 +52,7 @@ result<void> release_version(work& on, ap::Namespace& row,
   return {};
 }
 
-/// -> why there is no release of it
+/// Returns the reason why the version was not released, or "" on success.
 std::string try_release(work& on, ap::Namespace row,
                         const nx::Version& version) {
   if (version.md5().empty())
@@ -100,7 +101,7 @@ bool is_used(const state_reader& state, const ap::Namespace& row) {
          || !items::read(state, encode(row.id()), {}, 1).rows.empty();
 }
 
-/// Of a config's record, or of a row of its history.
+/// `record` is a config's record or a row of its history.
 template <class Record>
 nx::Version version_of(const ap::Link& config, Record record,
                        std::uint64_t revision) {
@@ -120,7 +121,7 @@ nx::Version version_of(const ap::Link& config, Record record,
   return out;
 }
 
-/// A row of history has what was valid up to the change that it tells of.
+/// A history row holds the content that was valid until the change it records.
 std::vector<nx::Version> replaced_since(const state_reader& state,
                                         const ap::Link& config,
                                         std::uint64_t revision) {
@@ -199,7 +200,7 @@ result<nx::Linked> follow_link(work& on, const nx::Change::Follow& next) {
   auto link = linked_of(on.state, std::move(*row));
   auto& followed = *link.mutable_followed();
   const auto& version = next.version();
-  // An end has the revision of the last version that was seen.
+  // A deletion carries the revision of the last version that was seen.
   if (version.revision() < followed.revision()
       || (version.revision() == followed.revision() && !version.md5().empty()))
     return link;

@@ -3,21 +3,21 @@
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apollo/work.hpp"
 
-/// Public namespaces whose releases follow a config of Nacos.
+/// Public namespaces whose releases follow a Nacos config.
 namespace muster::model::apollo {
 
-/// Makes the namespace, unless it is there and was never used. The same link
-/// again changes nothing.
+/// Creates the namespace, or reuses one that was never used. Repeating the same
+/// link changes nothing.
 result<nx::Linked> make_link(work& on, const nx::Change::MakeLink& wanted);
-/// Leaves the namespace as if it had just been made.
+/// Resets the namespace to its newly created state.
 result<void> remove_link(work& on, const ap::Place& place);
 /// A version that is not newer than the last changes nothing.
 result<nx::Linked> follow_link(work& on, const nx::Change::Follow& next);
 
 void list_links(const state_reader& state, const ap::Place& below,
                 nx::Found& into);
-/// Of the tables of the config's partition. Nacos' history has those that were
-/// replaced before anybody looked.
+/// Reads the tables of the config's partition. Versions that were replaced
+/// before they were polled come from Nacos' history.
 void list_versions(const state_reader& state, const nx::Read::Versions& what,
                    nx::Found& into);
 

@@ -16,8 +16,8 @@ namespace {
 
 using links_domain = apollo_nacos_domain;
 using progress_row = table<links_domain::progress_table, nx::Progress>;
-/// Nacos minds the case of letters and Apollo does not, so a namespace that is
-/// made anew may have another config. Keys are those of the notices.
+/// Nacos names are case-sensitive and Apollo's are not, so a recreated
+/// namespace may map to another config. Keyed like the notices.
 using spellings = table<table_id{195}, ap::Place>;
 
 constexpr std::string_view progress_key = "mirror";
@@ -47,7 +47,8 @@ void begin_again(work& on, nx::Progress& progress) {
   progress_row::put(on.state, progress_key, progress);
 }
 
-/// A key that is off or only observes keeps nobody out of Apollo's door either.
+/// A key that is disabled or only observes does not restrict the Apollo API
+/// either.
 bool is_guarded(const state_reader& state, const ap::Place& place) {
   return std::ranges::any_of(
       rows_of<access_keys>(state, key_of(place_of(place.env(), place.app()))),
@@ -64,13 +65,13 @@ std::string text_of(const ap::Release& release, std::string_view format) {
     for (const auto& one : release.values())
       if (one.key() == content_key)
         text = one.value();
-  // Nacos knows no blank config.
+  // Nacos does not allow blank configs.
   if (text.find_first_not_of(" \t\r\n") == std::string::npos)
     return "# empty";
   return text;
 }
 
-/// Fills a page.
+/// Builds one page of pending mirror updates.
 class owing {
 public:
   owing(const state_reader& state, const nx::Progress& progress, nx::Owed& out)
@@ -115,7 +116,8 @@ private:
     *out_.add_configs() = std::move(shown);
   }
 
-  /// By the environment that the space shows now, which may be another one.
+  /// Uses the environment that the Nacos namespace mirrors now, which may
+  /// differ from that of `place`.
   nx::Shown config_in(const std::string& space, ap::Place place) const {
     nx::Shown out;
     auto& config = *out.mutable_config();
@@ -140,7 +142,7 @@ private:
 
   void fill(const ap::Place& place, nx::Shown& out) const {
     const auto row = namespaces::get(state_, key_of(place));
-    // What is linked is in Nacos already, under permissions of its own.
+    // A linked config is already in Nacos, with its own permissions.
     if (!row || !is_same(row->place(), place) || row->has_link()
         || (!progress_.rules().shows_guarded() && is_guarded(state_, place)))
       return;
@@ -270,7 +272,7 @@ applied show_config(const apply_step& step, const nx::Shown& shown) {
     write.publish(std::move(formal));
   } else if (manager_of(step.state, write.key())) {
     write.run(pb::ConfigRemove{});
-    // Else an access key could be avoided by reading Nacos' history.
+    // Otherwise Nacos' history would let a reader bypass an access key.
     history_table::erase_prefix(step.state, write.key());
   }
   return write.finish(!shown.content().empty());

@@ -13,7 +13,7 @@ namespace {
 
 using limits = apollo_releases_domain;
 
-/// Without comments and blank lines.
+/// Skips comments and blank lines.
 std::vector<ap::Item> keyed_items(const state_reader& state,
                                   const ap::Namespace& of) {
   auto rows = items_of(state, of.id());
@@ -32,7 +32,7 @@ value_list values_to_release(const state_reader& state,
   return out;
 }
 
-/// A lock counts also when the setting that took it is off by now.
+/// A lock still applies after the setting that caused it has been turned off.
 result<void> check_four_eyes(const work& on, const ap::Namespace& row,
                              const rp::Note& note) {
   const auto& env = row.place().env();
@@ -44,7 +44,7 @@ result<void> check_four_eyes(const work& on, const ap::Namespace& row,
   return {};
 }
 
-/// One change. Its steps give the refusal, or fill `out_`.
+/// Applies one change. Each step returns an error or fills `out_`.
 class changer {
 public:
   changer(work& on, const rp::Change& what, rp::Changed& out)
@@ -76,7 +76,7 @@ private:
   bool is_gray() const { return branch_.id() != 0; }
   ap::Namespace& subject() { return is_gray() ? branch_ : main_; }
 
-  /// A branch is named beside its namespace, or stands in place of the cluster.
+  /// A request names a branch either next to its namespace or as the cluster.
   result<void> find() {
     const auto& place = what_.place();
     auto row = editable_at(on_.state, place);
@@ -140,7 +140,8 @@ private:
       return refuse("current release equal to target release");
     if (auto active = check_active(how.release()); !active)
       return active;
-    // Apollo abandons an older one, says yes, and clients see no change.
+    // Apollo would abandon an older release and report success, with no effect
+    // on clients.
     if (how.release() != subject().release())
       return refuse("release " + std::to_string(how.release())
                     + " is not in effect: only the newest active one, "
@@ -153,7 +154,7 @@ private:
     if (auto fine = check_rollback(how); !fine)
       return fine;
     auto& of = subject();
-    std::vector<std::uint64_t> ids; // the last one stays
+    std::vector<std::uint64_t> ids; // the last one stays active
     each_active(on_.state, of, [&](std::uint64_t id, std::string_view) {
       ids.push_back(id);
       return how.has_to() ? id != how.to() : ids.size() < 2;
@@ -176,7 +177,8 @@ private:
     }
     record(on_, main_, of, how.release(), {ap::History::ROLLBACK});
     announce(on_, main_);
-    // A branch goes back to just what it had; its next release has the rest.
+    // A branch returns to exactly its earlier values. Its next release picks up
+    // the main namespace's changes.
     if (is_gray())
       return {};
     rp::Note note;
@@ -186,7 +188,7 @@ private:
   }
 
   result<void> make_branch() {
-    // Apollo's words for a namespace that has a branch already.
+    // Apollo uses this text for a namespace that already has a branch.
     if (!main_.branch().empty())
       return refuse("namespace not exist for " + in_words(what_.place()));
     main_.set_branch(on_.draw_name());
@@ -219,7 +221,8 @@ private:
     if (!are_alike(values_to_release(on_.state, main_), released.values()))
       return refuse(
           "Merge operation failed. Because master has modified items");
-    // The branch's too: a merge releases what its editor has not.
+    // The branch's lock also applies, because a merge releases its unreleased
+    // edits.
     for (const auto* row : {&main_, &branch_})
       if (auto seen = check_four_eyes(on_, *row, how.note()); !seen)
         return seen;
@@ -228,7 +231,7 @@ private:
         !edited)
       return std::unexpected(std::move(edited.error()));
     const auto name = std::string(main_.branch());
-    // So that a branch which is about to go is not rebased.
+    // Avoid rebasing a branch that is about to be deleted.
     if (!how.keeps_branch())
       main_.clear_branch();
     auto made = give(release_main(
@@ -261,7 +264,7 @@ private:
   const rp::Change& what_;
   rp::Changed& out_;
   ap::Namespace main_;
-  ap::Namespace branch_; ///< if the change is about one
+  ap::Namespace branch_; ///< set only if the change is about a branch
 };
 
 result<void> check_note(const rp::Note& note) {

@@ -13,7 +13,7 @@ namespace muster::model::apollo::releasing {
 
 namespace {
 
-/// A setting that is new meets a long history; it is shortened in steps.
+/// A new retention setting may find a long history, which is trimmed in steps.
 constexpr std::size_t forgotten_at_once_max = 100;
 
 std::string list_member(std::string_view name, const key_list& texts) {
@@ -33,7 +33,8 @@ std::string emergency_member(const rp::Note& note) {
          + (note.is_emergency() ? "true" : "false");
 }
 
-/// How many lines of that branch or cluster are kept; below 1: all.
+/// How many history entries of that branch or cluster are kept. Below 1, all
+/// are.
 std::int64_t retention_of(const state_reader& state, const ap::Place& main,
                           const std::string& branch) {
   const std::string name = "apollo.release-history.retention.size";
@@ -44,7 +45,7 @@ std::int64_t retention_of(const state_reader& state, const ap::Place& main,
       .value_or(number_in(all, name, -1));
 }
 
-/// Releases go with the last line that names them.
+/// A release is deleted with the last history entry that refers to it.
 void forget_old(work& on, const ap::Namespace& main, const ap::Namespace& of) {
   const auto& branch = of.place().cluster();
   const auto room = retention_of(on.state, main.place(), branch);
@@ -66,7 +67,7 @@ void forget_old(work& on, const ap::Namespace& main, const ap::Namespace& of) {
   }
 }
 
-/// `row` has its values, and becomes the release of `of`.
+/// Makes `row`, whose values are already set, the current release of `of`.
 result<ap::Release> add_release(work& on, const ap::Namespace& main,
                                 ap::Namespace& of, ap::Release row,
                                 const rp::Note& note, const deed& what) {
@@ -88,7 +89,7 @@ result<ap::Release> add_release(work& on, const ap::Namespace& main,
   return row;
 }
 
-/// Keys of `main`'s release keep their places.
+/// Keys from the release of `main` keep their order.
 ap::Release laid_over(const state_reader& state, const ap::Namespace& main,
                       const value_list& own, const key_list& deleted) {
   ap::Release out;
@@ -203,7 +204,7 @@ result<void> rebase(work& on, const ap::Namespace& main, const rp::Note& note,
   auto row = laid_over(on.state, main, own, was->deleted_keys());
   if (are_alike(row.values(), was->values()))
     return {};
-  // The branch's lock stays: what its editor has not released is not in here.
+  // The branch stays locked, because this release omits its unreleased edits.
   const deed what{operation, gray_context(main, *branch, row, note)};
   if (auto made = add_release(on, main, *branch, std::move(row), note, what);
       !made)

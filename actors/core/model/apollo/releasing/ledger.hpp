@@ -9,14 +9,15 @@
 #include "actors/core/model/apollo/publishing.hpp"
 #include "muster/apollo_releases.pb.h"
 
-/// How releases and their history are written and found.
+/// Writes and finds releases and their history.
 namespace muster::model::apollo::releasing {
 
 namespace rp = pb::apollo::releasing;
 using rule_list = google::protobuf::RepeatedPtrField<ap::GrayRule>;
 using key_list = google::protobuf::RepeatedPtrField<std::string>;
 
-/// Members of a history's context: `"name":value`, with commas between.
+/// These format one `"name":value` field of a history context. The caller joins
+/// fields with commas.
 std::string json_member(std::string_view name, const rule_list& rules);
 std::string json_member(std::string_view name, std::string_view text);
 
@@ -25,27 +26,28 @@ struct deed {
   std::string context = {}; ///< without its braces
 };
 
-/// Writes a line of `main`'s history about `of`, which is `main` or its branch
-/// and has the release that the line is about. Applies the retention setting.
+/// Adds an entry about `of` to the history of `main`, and applies the retention
+/// setting. `of` is `main` or its branch, and holds the release being recorded.
 void record(work& on, const ap::Namespace& main, const ap::Namespace& of,
             std::uint64_t previous_release, const deed& what);
 
-/// `publish`, with another line in the history.
+/// Like `publish`, but with a custom history entry.
 result<ap::Release> release_main(work& on, ap::Namespace& main,
                                  value_list values, const rp::Note& note,
                                  deed what);
 
-/// The branch's next release: `main`'s with `own` over it, less `deleted`.
+/// Releases the branch: the values of `main`, overridden by `own`, without
+/// `deleted`.
 result<ap::Release> release_branch(work& on, const ap::Namespace& main,
                                    ap::Namespace& branch, const value_list& own,
                                    const key_list& deleted,
                                    const rp::Note& note);
 
-/// Gives a released branch what is new in `main`'s release, if anything is.
+/// Updates a released branch with any changes in the release of `main`.
 result<void> rebase(work& on, const ap::Namespace& main, const rp::Note& note,
                     ap::History::Operation operation);
 
-/// The same keys with the same values, in any order.
+/// Whether both have the same keys and values, in any order.
 bool are_alike(const value_list& one, const value_list& other);
 
 /// Visits the stored releases of `of` that are not abandoned, newest first,
@@ -56,10 +58,10 @@ void each_active(
 
 std::optional<ap::Namespace> branch_of(const state_reader& state,
                                        const ap::Namespace& main);
-/// Its own, unless it is a branch.
+/// Returns the namespace's place, or its parent's for a branch.
 ap::Place main_place(const ap::Namespace& row);
 
-/// Apollo's words for a namespace that lacks the branch `name`.
+/// Returns Apollo's error text for a namespace that lacks the branch `name`.
 std::string no_branch(const ap::Place& place, const std::string& name);
 
 } // namespace muster::model::apollo::releasing

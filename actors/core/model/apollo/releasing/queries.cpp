@@ -23,7 +23,7 @@ public:
     return true;
   }
 
-  /// -> whether there is room for another row
+  /// Returns whether there is room for another row.
   bool took(std::size_t bytes) {
     bytes_ += bytes;
     if (bytes_ <= apollo_releases_domain::page_bytes_max)
@@ -63,7 +63,8 @@ void find_history(const state_reader& state, const ap::Namespace& of,
                 const auto& line = *answer.add_history() =
                     histories::parse(raw);
                 auto release = release_with(state, line.release());
-                // Each line shows its release, though it travels only once.
+                // Count the release for each entry that shows it, although it
+                // is sent only once.
                 const auto shown = release ? release->ByteSizeLong() : 0;
                 if (release && given.insert(release->id()).second)
                   *answer.add_releases() = std::move(*release);
@@ -97,7 +98,7 @@ void find(const state_reader& state, const rp::Read& what, rp::Found& answer) {
     return find_by_id(state, what, answer);
   const auto row = namespaces::get(state, key_of(what.place()));
   if (!row) {
-    // As in Apollo, what is not there has no releases.
+    // As in Apollo, a missing namespace has an empty list of releases.
     if (what.has_branch())
       answer.set_refusal("namespace not exist for " + in_words(what.place()));
   } else if (what.has_active()) {

@@ -16,7 +16,7 @@ namespace {
 namespace st = ap::structure;
 using domain = apollo_structure_domain;
 
-/// Keeps the row that was made for the answer.
+/// Stores the created row in the response.
 template <class Row>
 result<void> keep(result<Row> made, Row& in) {
   if (!made)
@@ -52,7 +52,7 @@ result<void> switch_key(work& on, const ap::AccessKey& wanted) {
   auto row = access_keys::get(on.state, key_of_key(wanted));
   if (!row)
     return refuse("accessKey not exist.");
-  // The mirror in Nacos leaves out what a key guards, and goes by notices.
+  // The Nacos mirror follows notices and omits what an access key protects.
   if (guards(*row) != guards(wanted))
     announce_keys(on, row->place());
   row->set_is_enabled(wanted.is_enabled());
@@ -130,7 +130,7 @@ result<void> update_app(work& on, ap::App wanted) {
     return fits;
   wanted.set_id(was->id());
   wanted.set_app(was->app());
-  // Apollo takes it from the user, so callers leave it out.
+  // Apollo takes the email from the user record, so callers omit it.
   if (wanted.owner_email().empty() && wanted.owner_name() == was->owner_name())
     wanted.set_owner_email(was->owner_email());
   *wanted.mutable_stamps() = was->stamps();
@@ -139,7 +139,8 @@ result<void> update_app(work& on, ap::App wanted) {
   return {};
 }
 
-/// Those below `place`; only those of one name, if it is given. -> their names
+/// Erases the namespaces below `place`, or only those called `name` if it is
+/// given. Returns their names.
 std::set<std::string> erase_namespaces(work& on, const ap::Place& place,
                                        std::string_view name = {}) {
   std::set<std::string> names;
@@ -153,7 +154,8 @@ std::set<std::string> erase_namespaces(work& on, const ap::Place& place,
   return names;
 }
 
-/// What others have associated with its public definitions stays theirs.
+/// Namespaces that other applications associated with its public definitions
+/// are kept.
 result<void> delete_app(work& on, const std::string& app) {
   if (const auto row = app_named(on.state, app); !row)
     return std::unexpected(row.error());
@@ -169,7 +171,7 @@ result<void> delete_app(work& on, const std::string& app) {
 
 result<ap::Cluster> create_cluster(work& on, ap::Cluster wanted) {
   on.stamp(*wanted.mutable_stamps());
-  // Apollo answers with no such member.
+  // Apollo's response does not have this field.
   wanted.mutable_stamps()->clear_modified_by();
   return make_cluster(on, std::move(wanted));
 }
@@ -227,7 +229,7 @@ result<void> delete_definition(work& on, const ap::Place& place) {
   return {};
 }
 
-/// `make_namespace` writes nothing when it refuses, so the others can stay.
+/// `make_namespace` writes nothing when it fails, so the others can be kept.
 void create_namespaces(work& on, const st::Places& wanted, st::Changed& out) {
   for (const auto& place : wanted.places()) {
     if (const auto made = make_namespace(on, place)) {
@@ -332,7 +334,7 @@ result<void> holds(bool condition, const char* otherwise) {
   return {};
 }
 
-/// A part that is left out would widen the key to all that lies above it.
+/// An omitted part would widen the key to everything under the parent.
 bool has_parts(const ap::Place& place, bool cluster, bool name) {
   return !place.env().empty() && !place.app().empty()
          && place.cluster().empty() != cluster && place.name().empty() != name;

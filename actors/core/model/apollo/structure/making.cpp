@@ -50,7 +50,7 @@ void add_definition(work& on, ap::Definition& row) {
   definitions::put(on.state, definition_key(row.app(), row.name()), row);
 }
 
-/// `list` has commas between its words, and maybe blanks.
+/// `list` is comma-separated and may contain whitespace.
 bool is_in_list(std::string_view word, std::string list) {
   std::erase_if(list, [](unsigned char c) { return c <= ' '; });
   return ("," + lower(list) + ",").contains("," + lower(word) + ",");
@@ -184,7 +184,7 @@ result<ap::Cluster> make_cluster(work& on, ap::Cluster wanted) {
     return std::unexpected(app.error());
   place.set_app(app->app());
   place.clear_name();
-  // A branch has a name like a cluster's, and only a namespace there.
+  // A branch occupies a cluster name, but has only a namespace row there.
   if (on.state.get(clusters::id, key_of(place))
       || namespaces_in(on.state, place) > 0)
     return refuse("cluster already exists for clusterName:" + place.cluster());

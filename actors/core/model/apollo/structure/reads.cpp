@@ -93,7 +93,7 @@ result<void> find_definitions(const state_reader& state, const ap::Place& place,
   return {};
 }
 
-/// Of a branch's release only those that are not its parent's.
+/// For a branch, returns only its own values, not the inherited ones.
 std::map<std::string, std::string> released_in(const state_reader& state,
                                                const ap::Namespace& row) {
   std::map<std::string, std::string> values;
@@ -108,7 +108,7 @@ std::map<std::string, std::string> released_in(const state_reader& state,
   return values;
 }
 
-/// Marks what differs from the current release, and adds what only that has.
+/// Marks items that differ from the current release, and adds the deleted ones.
 void compare(const state_reader& state, st::Shown& shown) {
   auto released = released_in(state, shown.row());
   for (auto& one : *shown.mutable_lines()) {
@@ -166,8 +166,8 @@ result<void> find_namespaces(const state_reader& state, const st::Read& what,
   return {};
 }
 
-/// The owner's in a cluster of the same name, unless only the default one has
-/// a release.
+/// Finds the owner's namespace in the cluster of the same name, unless only the
+/// one in the default cluster has a release.
 result<void> find_public_one(const state_reader& state, const st::Read& what,
                              st::Found& out) {
   auto place = what.place();
@@ -188,7 +188,8 @@ result<void> find_public_one(const state_reader& state, const st::Read& what,
   return {};
 }
 
-/// The main namespaces of that name in that environment, while `visit` agrees.
+/// Visits the main namespaces with that name in that environment, while `visit`
+/// returns true.
 template <class Visit>
 void visit_namesakes(const state_reader& state, const ap::Place& of,
                      Visit visit) {
@@ -250,7 +251,7 @@ st::Found::Usage usage_at(const state_reader& state, ap::Place place) {
   return out;
 }
 
-/// Only the clusters in which it is used.
+/// Lists only the clusters in which the namespace is used.
 void find_usages(const state_reader& state, const st::Read& what,
                  st::Found& out) {
   const auto& app = what.place().app();

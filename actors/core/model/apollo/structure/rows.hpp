@@ -7,10 +7,10 @@
 
 #include "actors/core/model/apollo/work.hpp"
 
-/// What making, changing and reading the structure look up alike.
+/// Lookups shared by the code that creates, changes and reads the structure.
 namespace muster::model::apollo::structure {
 
-/// As `rows_of`, the oldest first.
+/// Like `rows_of`, but sorted oldest first.
 template <class Table>
 auto oldest_first(const state_reader& state, std::string_view prefix) {
   auto rows = rows_of<Table>(state, prefix);
@@ -29,13 +29,14 @@ inline std::string no_definition(const ap::Place& place) {
 }
 
 result<ap::App> app_named(const state_reader& state, const std::string& app);
-/// Of a place that has one; it may name a namespace, too.
+/// `place` must name a cluster, and may also name a namespace.
 result<ap::Cluster> cluster_at(const state_reader& state, ap::Place place);
 
-/// Of all that is told of an application.
+/// Validates all fields of an application.
 result<void> check_app(const ap::App& wanted);
 
-/// The application's private definitions without a namespace there, sorted.
+/// Returns the application's private definitions that have no namespace in that
+/// cluster, sorted.
 std::vector<ap::Definition> missing_in(const state_reader& state,
                                        const ap::Place& cluster);
 
