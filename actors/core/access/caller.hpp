@@ -8,51 +8,53 @@
 
 #include "actors/core/access/role.hpp"
 
-/// Who asks, and whether they may do that.
+/// Callers and the authorization check.
 namespace muster::access {
 
-/// Somebody who can be told apart: a user, a token, a service. Immutable, any
-/// thread; a directory that replaces another shares those that did not change.
+/// An identity, such as a user, a token or a service. It is immutable and can
+/// be used on any thread. A new directory shares unchanged principals with the
+/// old one.
 struct principal {
-  /// Unique in its directory; empty = whoever shows no credential.
+  /// Unique in its directory. Empty for callers without credentials.
   std::string name;
-  /// An administrator: may do everything.
+  /// An administrator, who has all permissions.
   bool unbounded = false;
   std::vector<std::shared_ptr<const role>> roles;
-  /// Whose rights these are a part of (a user's token): both must allow it.
-  /// Null: nobody's.
+  /// The principal that limits this one, such as a token's user: both must
+  /// allow an action. May be null.
   std::shared_ptr<const principal> within;
 };
 using principal_ptr = std::shared_ptr<const principal>;
 
-/// Who passes where no credentials are asked for. Copies count no references.
+/// The principal used where no credentials are required. Copying it does not
+/// touch a reference count.
 principal_ptr anybody() noexcept;
 
-/// By what a caller was recognised.
+/// How a caller was authenticated.
 enum class credential : std::uint8_t { none, password, token };
-/// Which protocol the request came through.
+/// The protocol that the request arrived on.
 enum class door : std::uint8_t { http, grpc };
 
-/// Who asks: made once for a request or a stream, and right for as long as that
-/// lasts, whatever becomes of the accounts meanwhile. One who is not known is a
-/// caller, too.
+/// The caller of a request or stream. It is created once and stays valid for
+/// the whole request, even if the accounts change meanwhile. An unauthenticated
+/// client is a caller too.
 struct caller {
-  /// Null: nobody known, who may do nothing.
+  /// Null for an unauthenticated caller, who has no permissions.
   principal_ptr who;
   credential by = credential::none;
   door through = door::http;
-  /// Address of the connection's other end; lives as long as the connection.
+  /// The remote address. It lives as long as the connection.
   std::string_view from;
 
-  /// For lists, which show what their reader may read.
+  /// Used to filter lists to what the caller is allowed to read.
   bool may(action what, std::string_view resource) const noexcept;
 };
 
-/// Whether the caller may do that. Pure, takes no lock; any thread. Asked for
-/// `action::none` everybody may.
+/// Whether the caller is allowed to do that. It is pure, takes no lock and can
+/// run on any thread. `action::none` is always allowed.
 bool may(const caller& who, action what, std::string_view resource) noexcept;
 
-/// Whether the caller may do everything, whatever the resource is called.
+/// Whether the caller is allowed to do everything, on any resource.
 bool may_everything(const caller& who) noexcept;
 
 } // namespace muster::access

@@ -8,21 +8,21 @@
 #include "actors/core/access/caller.hpp"
 #include "actors/core/base/named_set.hpp"
 
-/// Everybody who is known.
+/// The set of all known principals.
 namespace muster::access {
 
-/// All principals as of one moment. Immutable, any thread: a change of accounts
-/// makes a new directory, and callers keep what they were given.
+/// A snapshot of all principals. It is immutable and can be used on any thread:
+/// an account change creates a new directory, and callers keep the old one.
 class directory {
 public:
-  /// Of two with one name the last one counts.
+  /// If two principals have the same name, the last one wins.
   explicit directory(const std::vector<principal_ptr>& all);
   explicit directory(named_set<principal> all) : all_(std::move(all)) {}
 
-  /// Null: nobody has that name.
+  /// Returns null if there is no such principal.
   principal_ptr find(std::string_view name) const { return all_.find(name); }
 
-  /// To make the next directory of.
+  /// Used to build the next directory.
   const named_set<principal>& all() const noexcept { return all_; }
 
 private:

@@ -50,7 +50,7 @@ bool pattern::matches(std::string_view resource) const noexcept {
   if (!resource.ends_with(back))
     return false;
   resource.remove_suffix(back.size());
-  // Where a part is found first leaves the most room for the next ones.
+  // Taking the first occurrence of a part leaves the most room for the rest.
   for (std::size_t i = 1; i + 1 < parts_.size(); ++i) {
     const auto at = find_in_linear_time(resource, parts_[i]);
     if (at == resource.npos)

@@ -6,32 +6,33 @@
 #include <string_view>
 #include <vector>
 
-/// Which resources a policy speaks of.
+/// The resources that a policy applies to.
 namespace muster::access {
 
-/// A set of texts: one, all with the same front, or what a text with `*` for
-/// any characters (also none) stands for. Everything else is literal.
-/// Immutable, any thread.
+/// Matches one exact name, all names with a prefix, or a glob in which `*`
+/// matches zero or more characters and everything else is literal. It is
+/// immutable and can be used on any thread.
 class pattern {
 public:
-  /// `text` and nothing else, stars in it included.
+  /// Matches only `text`. Stars in it are literal.
   static pattern exactly(std::string_view text);
-  /// All that begin with `front`, stars in it included; empty = all there are.
+  /// Matches names that start with `front`, in which stars are literal. An
+  /// empty prefix matches everything.
   static pattern below(std::string_view front);
-  /// `*` stands for any characters.
+  /// `*` matches any characters.
   static pattern glob(std::string_view text);
 
   bool matches(std::string_view resource) const noexcept;
 
-  /// Of two policies that speak of a resource, the one with the greater number
-  /// counts: one text before many, a longer front before a shorter one. Never
-  /// 0.
+  /// When two policies match a resource, the one with the greater number wins:
+  /// an exact name beats a pattern, and a longer prefix beats a shorter one.
+  /// Never 0.
   std::size_t exactness() const noexcept {
     return parts_.size() == 1 ? exact : front().size() + 1;
   }
   static constexpr auto exact = std::numeric_limits<std::size_t>::max();
 
-  /// What all that match begin with.
+  /// The literal prefix of every match.
   std::string_view front() const noexcept { return parts_.front(); }
 
 private:

@@ -9,26 +9,26 @@
 
 #include "actors/core/access/pattern.hpp"
 
-/// What a role may do.
+/// Roles and their policies.
 namespace muster::access {
 
-/// What somebody wants to do with a resource. Products translate their own
-/// words; one that has more of them appends here, up to 31.
+/// An action on a resource. Products map their own terms to these. New actions
+/// are appended here, up to 31.
 enum class action : std::uint8_t {
-  none, ///< nothing that needs a permission
+  none, ///< needs no permission
   read,
-  list, ///< see which names there are
+  list, ///< list the names that exist
   write,
 };
 
-/// Some actions.
+/// A set of actions.
 class action_set {
 public:
   constexpr action_set(std::initializer_list<action> some) noexcept {
     for (const auto one : some)
       add(one);
   }
-  /// Those to come included.
+  /// Includes actions that are added later.
   static constexpr action_set all() noexcept {
     action_set out{};
     out.bits_ = ~std::uint32_t{0};
@@ -46,36 +46,39 @@ private:
   std::uint32_t bits_ = 0;
 };
 
-/// How a policy speaks of the actions it names, and of the others.
+/// How a policy treats the actions that it lists, and the other actions.
 enum class effect : std::uint8_t {
-  allow, ///< these are allowed; of others it says nothing
-  only,  ///< these are allowed, others not unless an equally exact policy does
-  deny,  ///< these are refused, whatever an equally exact policy allows
+  allow, ///< allows these; has no effect on others
+  /// Allows these and denies others, unless an equally exact policy allows
+  /// them.
+  only,
+  deny, ///< denies these, even if an equally exact policy allows them
 };
 
-/// One line of a role.
+/// One rule of a role.
 struct policy {
   pattern on;
   action_set actions;
   effect how = effect::allow;
 };
 
-/// What policies say, the weakest first: of two that are equally exact the
-/// greater one counts.
+/// A policy's result, weakest first. Of two equally exact policies, the greater
+/// verdict wins.
 enum class verdict : std::uint8_t { silent, left_out, allowed, denied };
 
-/// The verdict that counts, and how exact its policy is. The greater of two
-/// findings counts, so those of several roles are put together by `max`.
+/// The winning verdict and the exactness of its policy. The greater of two
+/// findings wins, so `std::max` combines those of several roles.
 struct finding {
   std::size_t exactness = 0;
   verdict says = verdict::silent;
   auto operator<=>(const finding&) const = default;
 };
 
-/// A named list of policies. Immutable, any thread; shared by all who have it.
+/// A named list of policies. It is immutable, can be used on any thread, and is
+/// shared by all principals that have the role.
 ///
-/// Nacos' permissions are `allow` with globs, so that any of them suffices.
-/// Consul's rules are `only` and `deny` with exact names and fronts, so that
+/// Nacos' permissions map to `allow` with globs, so any one of them is enough.
+/// Consul's rules map to `only` and `deny` with exact names and prefixes, so
 /// the most exact one decides.
 class role {
 public:
@@ -83,12 +86,12 @@ public:
 
   const std::string& name() const noexcept { return name_; }
 
-  /// Costs two searches for each length of front among the policies.
+  /// Costs two searches per distinct prefix length among the policies.
   finding find(action what, std::string_view resource) const noexcept;
 
 private:
   std::string name_;
-  /// The most exact first, then by front.
+  /// Sorted with the most exact first, then by prefix.
   std::vector<policy> policies_;
   /// Where each run of equally exact policies ends.
   std::vector<std::size_t> ends_;

@@ -8,11 +8,11 @@
 
 namespace muster::accounts {
 
-/// Whether anybody is an administrator, but for the one of that name.
+/// Whether any user other than `but` is an administrator.
 bool has_admin(const book& in, std::string_view but = {});
 
-/// Whether the command would change nothing, so that it need not be proposed;
-/// or the error that it would end with. Pure.
+/// Returns whether the command would change nothing and so need not be
+/// proposed, or the error that it would fail with. It has no side effects.
 result<bool> is_adopted(const book& in, const pb::UserAdopt& command);
 
 } // namespace muster::accounts

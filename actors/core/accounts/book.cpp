@@ -14,11 +14,10 @@ namespace muster::accounts {
 
 namespace {
 
-/// Such a role may mean something by its name alone, without permissions.
+/// Such a role can have an effect by its name alone, without permissions.
 constexpr std::string_view built_in_front = "conflux/";
 
-/// Of a list that belongs to a name: what is in it from now on, and what is
-/// not.
+/// Changes to named lists: for each element, whether it is now in the list.
 template <class T>
 using list_changes = std::map<std::string, std::map<T, bool>>;
 
@@ -68,7 +67,7 @@ book::changes book::read(const pb::Rows& rows) {
     case table_id::user: {
       auto name = model::parse_name_key(key);
       auto& one = out.users[name];
-      one = nullptr; // of two rows for one name the later one counts
+      one = nullptr; // of two rows for one name, the later one wins
       if (is_there)
         one = to_user(std::move(name), model::user_table::parse(row.record()));
       break;
@@ -93,7 +92,7 @@ book::changes book::read(const pb::Rows& rows) {
             std::move(name), model::secret_table::parse(row.record()).value()});
       break;
     }
-    default: // of a later version
+    default: // a table of a later version
       break;
     }
   }
@@ -115,7 +114,7 @@ void book::bind(const changes& what,
   bound_ = bound_.with(bound);
 }
 
-/// Touches all who have one of the roles.
+/// Adds every user with one of the changed roles to `touched`.
 void book::permit(const changes& what,
                   named_set<access::principal>::changes& touched) {
   if (what.permissions.empty())

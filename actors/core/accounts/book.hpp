@@ -15,17 +15,17 @@ namespace muster::pb {
 class Rows;
 } // namespace muster::pb
 
-/// Users, their roles and what these may do, in memory.
+/// Users, roles and permissions in memory.
 namespace muster::accounts {
 
 struct user {
   std::string name;
-  /// Crypt text. Empty: no password is right.
+  /// A crypt(3) hash. If it is empty, no password matches.
   std::string password_hash;
-  /// Where the user comes from: empty = here, `ldap`, `oidc:NAME`.
+  /// Where the user comes from: `ldap`, `oidc:NAME`, or empty for a local user.
   std::string source;
-  /// When the password was last set: a token that names another index has
-  /// ended.
+  /// The log index of the last password change. A token with another index is
+  /// revoked.
   log_index credentials;
   std::uint64_t create_time_ms = 0;
   std::uint64_t modify_time_ms = 0;
@@ -44,23 +44,23 @@ struct role {
   std::shared_ptr<const access::role> rights;
 };
 
-/// What all nodes know and nobody else.
+/// A secret that only the cluster's nodes know.
 struct secret {
   std::string name;
   std::string value;
 };
 
-/// All accounts as of one moment. Immutable, any thread. The next book shares
-/// with this one what did not change, so that the change of a user among
-/// 100,000 costs microseconds; that of a permission looks at all users once.
+/// A snapshot of all accounts. It is immutable and can be used on any thread.
+/// The next snapshot shares unchanged data with this one, so changing one of
+/// 100,000 users takes microseconds. Changing a permission scans all users
+/// once.
 class book {
 public:
-  /// Nobody and nothing.
+  /// Creates an empty snapshot.
   book();
 
-  /// The next book, in which these rows are what the tables say. What belongs
-  /// together may come in any order. Throws `state_error` for rows that do not
-  /// parse.
+  /// Returns the next snapshot, updated with these table rows. Related rows may
+  /// come in any order. Throws `state_error` for rows that do not parse.
   book with(const pb::Rows& rows) const;
 
   const named_set<user>& users() const noexcept { return users_; }
@@ -70,8 +70,8 @@ public:
   const named_set<role>& roles() const noexcept { return roles_; }
   const named_set<secret>& secrets() const noexcept { return secrets_; }
 
-  /// The users with their rights. Never null; the same one while these are the
-  /// same.
+  /// The users with their permissions. It is never null, and stays the same
+  /// object while they are unchanged.
   const access::directory_ptr& directory() const noexcept { return directory_; }
 
 private:

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view for_admins = "console/";
 
-/// Whoever may read a thing sees its name, too.
+/// Read permission includes seeing the name in lists.
 access::action_set actions_of(std::string_view text) {
   access::action_set out{};
   if (text.contains('r')) {
@@ -32,8 +32,8 @@ access::pattern pattern_of(const std::string& resource) {
 
 } // namespace
 
-/// Of what is left none is as exact as the refusal where that speaks, so that
-/// it counts.
+/// Permissions below `console/` are dropped, so no remaining policy is as exact
+/// as the deny policy there, and that one wins.
 std::shared_ptr<const access::role>
 rights_of(std::string role, std::span<const permission> permissions) {
   std::vector<access::policy> policies;

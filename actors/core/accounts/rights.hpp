@@ -7,20 +7,21 @@
 
 #include "actors/core/access/role.hpp"
 
-/// Nacos' permissions as policies.
+/// Converts Nacos' permissions to policies.
 namespace muster::accounts {
 
-/// One thing that a role may do.
+/// One permission of a role.
 struct permission {
-  /// As it was given: `*` stands for any characters, all else for itself, and a
-  /// colon in front for `public:`.
+  /// Stored as given. `*` matches any characters, everything else is literal,
+  /// and a leading colon means `public:`.
   std::string resource;
   std::string action; ///< r, w or rw
   auto operator<=>(const permission&) const = default;
 };
 
-/// What the permissions allow, any of them by itself. Resources that begin with
-/// `console/` are for administrators, whatever is granted. Pure.
+/// Builds a role that allows what any one of the permissions allows. Resources
+/// that start with `console/` are reserved for administrators, whatever is
+/// granted. It has no side effects.
 std::shared_ptr<const access::role>
 rights_of(std::string role, std::span<const permission> permissions);
 

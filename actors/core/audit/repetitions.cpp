@@ -6,11 +6,11 @@ namespace muster::audit {
 
 namespace {
 
-/// Of what is too manifold to be told apart.
+/// The shared key for kinds beyond the limit.
 constexpr std::string_view others = "others";
 
 std::string key_of(const pb::AuditRecord& one) {
-  // With their lengths, or two texts could pass for two others.
+  // Length prefixes keep different fields from producing the same key.
   std::string key = std::to_string(one.code());
   for (const auto* part : {&one.address(), &one.request(), &one.user()})
     key.append(" ")

@@ -12,29 +12,30 @@
 namespace muster::audit {
 
 struct repetition_limits {
-  /// Of one kind, a record in so much time.
+  /// The interval at which repetitions of one kind are recorded.
   milliseconds every{60'000};
-  /// Kinds that are told apart; all others are one more.
+  /// The most kinds tracked separately. All others share one additional kind.
   std::size_t kinds_max = 1'000;
 };
 
-/// Sums up what was refused or failed again and again, so that nobody fills a
-/// disk with what he may not do.
+/// Aggregates repeated denials and failures, so that forbidden requests cannot
+/// fill the disk.
 ///
-/// Of one kind are requests of the same user from the same address to the same
-/// route, with the same code. The first one is recorded at once, those that
-/// follow within a while by one record, which is the last of them and says how
-/// many there were. What was done is never summed up. Pure; one thread.
+/// Requests are of one kind if they have the same user, address, route and
+/// code. The first is recorded immediately. Those that follow within the
+/// interval become one record: the last of them, with their count. Successful
+/// requests are never aggregated. The class does no I/O and is not thread-safe.
 class repetitions {
 public:
   explicit repetitions(const repetition_limits& limits = {})
       : limits_(limits) {}
 
-  /// Whether the record is to be kept by itself; else it was counted.
+  /// Returns true if the record must be stored itself, and false if it was
+  /// counted.
   bool is_new(const pb::AuditRecord& one, steady_time now);
-  /// What was counted until `now`, as far as its time is over.
+  /// Returns the aggregates whose interval has ended by `now`.
   std::vector<pb::AuditRecord> take(steady_time now);
-  /// The same of all that was counted.
+  /// Returns all aggregates, even if their interval has not ended.
   std::vector<pb::AuditRecord> take_all();
   bool empty() const noexcept { return kinds_.empty(); }
 
@@ -50,7 +51,7 @@ private:
 
   const repetition_limits limits_;
   text_map<kind> kinds_;
-  std::deque<deadline> ends_; ///< of all kinds, the first one first
+  std::deque<deadline> ends_; ///< one per kind, earliest first
 };
 
 } // namespace muster::audit

@@ -8,26 +8,26 @@
 
 #include "actors/core/audit/ports.hpp"
 
-/// A page of the audit log, by what somebody looks for.
+/// Searches the audit log, one page at a time.
 namespace muster::audit {
 
 struct question {
   std::optional<pb::AuditRecord::Operation> operation = {};
-  std::string user = {}; ///< empty: any
-  /// Part of its name, or of the details; empty: any.
+  std::string user = {}; ///< empty matches any user
+  /// A substring of the resource name or the details. Empty matches anything.
   std::string resource = {};
   wall_time first{};
   wall_time last = wall_time::max();
-  std::size_t skipped = 0; ///< of what fits, before the page
-  std::size_t size = 20;   ///< of the page
-  /// Records that are looked at. Older ones are found by an earlier `last`.
+  std::size_t skipped = 0; ///< matches to skip before the page
+  std::size_t size = 20; ///< page size
+  /// The most records scanned. To find older ones, use an earlier `last`.
   std::size_t seen_max = 100'000;
 };
 
 struct page {
-  std::vector<pb::AuditRecord> records; ///< the newest first
-  std::uint64_t total = 0;              ///< that fit, of those looked at
-  bool complete = true;                 ///< whether all were looked at
+  std::vector<pb::AuditRecord> records; ///< newest first
+  std::uint64_t total = 0; ///< matches among the scanned records
+  bool complete = true; ///< whether all records were scanned
 };
 
 bool fits(const question& asked, const pb::AuditRecord& record) noexcept;

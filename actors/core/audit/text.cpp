@@ -21,7 +21,7 @@ std::string clip(std::string_view text) {
   if (text.size() <= text_bytes_max)
     return is_utf8(text) ? std::string(text) : to_utf8(text);
   text = text.substr(0, text_bytes_max);
-  // A character that was cut apart goes, and does not become another one.
+  // Drop a character that was cut in half, instead of replacing it.
   const auto whole = utf8_prefix(text);
   constexpr std::size_t character_bytes_max = 4;
   return text.size() - whole < character_bytes_max

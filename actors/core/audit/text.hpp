@@ -5,13 +5,13 @@
 
 #include "muster/audit.pb.h"
 
-/// Records as text. Pure, any thread.
+/// Formats records as text. These pure functions can run on any thread.
 namespace muster::audit {
 
-/// Of any text that a client has sent.
+/// The limit for any text that a client has sent.
 inline constexpr std::size_t text_bytes_max = 512;
 
-/// A client's text as a record may hold it: UTF-8, and not longer than that.
+/// Converts a client's text to valid UTF-8 and truncates it at that limit.
 std::string clip(std::string_view text);
 
 /// "create" …
@@ -19,8 +19,7 @@ std::string_view name_of(pb::AuditRecord::Operation operation) noexcept;
 /// "ok", "denied", "failed"
 std::string_view name_of(pb::AuditRecord::Outcome outcome) noexcept;
 
-/// Appends the record as an object of JSON on a line of its own. What is empty
-/// is left out.
+/// Appends the record as a JSON object on its own line, without empty fields.
 void append_line(std::string& out, const pb::AuditRecord& record);
 
 } // namespace muster::audit

@@ -7,7 +7,7 @@ namespace muster::compare {
 
 namespace {
 
-/// What more than half of the voters say, if anything.
+/// Returns the checksum that a majority of the voters reports, if there is one.
 std::optional<tables_sum> majority_of(const std::vector<node_id>& voters,
                                       const answers& given) {
   for (const auto& [_, sum] : given) {

@@ -10,11 +10,11 @@
 #include "actors/core/base/ids.hpp"
 #include "actors/core/compare/tables_sum.hpp"
 
-/// Whose tables are right, if those of a group's members differ. A member that
-/// has not answered is never taken for equal.
+/// Decides whose tables are correct when the members of a Raft group differ. A
+/// member that has not responded never counts as equal.
 namespace muster::compare {
 
-/// Whose tables are compared: the members when the comparison was asked for.
+/// The members at the time the comparison was requested.
 struct members {
   std::vector<node_id> voters;
   std::vector<node_id> learners;
@@ -23,49 +23,50 @@ struct members {
 using answers = std::map<node_id, tables_sum>;
 
 struct verdict {
-  /// What more than half of all voters have.
+  /// The checksum that a majority of the voters has.
   std::optional<tables_sum> agreed{};
-  std::vector<node_id> equal{};     ///< to that
-  std::vector<node_id> differing{}; ///< from that
+  std::vector<node_id> equal{}; ///< equal to `agreed`
+  std::vector<node_id> differing{}; ///< different from `agreed`
   std::vector<node_id> silent{};
-  /// Answers differ, and no half is large enough: nobody can tell who is right.
+  /// The responses differ and there is no majority, so the correct one is
+  /// unknown.
   bool undecided = false;
 };
 
-/// Answers of others than `asked` do not count.
+/// Ignores responses from members that are not in `asked`.
 verdict judge(const members& asked, const answers& given);
 
-/// The comparisons of one group, as one of its members sees them. All members
-/// tell each other what they have, so each finds out by itself whether it is
-/// wrong, whoever leads. Not thread-safe.
+/// Tracks one group's comparisons on one member. All members send each other
+/// their checksums, so each detects its own divergence regardless of who leads.
+/// Not thread-safe.
 class comparisons {
 public:
-  /// The newest so many are open; an older one ends when another begins.
+  /// The most comparisons that stay open. Starting another one ends the oldest.
   static constexpr std::size_t open_max = 4;
 
-  /// Another member's answer; it may come before one's own.
+  /// Records another member's response, which may arrive before our own.
   void heard(node_id from, const tables_sum& sum);
-  /// One's own; the others have time until then.
+  /// Records our own checksum. The others have until `until` to respond.
   void added_up(node_id self, const tables_sum& sum, members asked,
                 steady_time until);
 
-  /// Of one comparison, what was not told before.
+  /// The results of one comparison that have not been reported yet.
   struct news {
     log_index at;
     verdict now;
-    std::vector<node_id> differing; ///< told once each
-    /// All have answered, or time is up; told once.
+    std::vector<node_id> differing; ///< each is reported once
+    /// All members have responded or the time is up. Reported once.
     bool is_over = false;
   };
   std::vector<news> take_news(steady_time now);
 
-  /// What was compared is of no more use: the tables will be others.
+  /// Discards all comparisons, because the tables are about to be replaced.
   void forget() { open_.clear(); }
 
 private:
   struct comparison {
     answers given;
-    /// None until the own tables are added up: nothing is judged before.
+    /// Unset until our own checksum is known. Nothing is judged before that.
     std::optional<members> asked;
     steady_time until;
     std::set<node_id> told;

@@ -23,7 +23,7 @@ bool schedule::is_due(const schedule_rules& rules, log_index applied,
   const auto since = now - began_;
   if (rules.every == 0 || since < took_ * rules.pause_factor)
     return false;
-  // A group that begins anew is behind what was compared before.
+  // A group whose log has restarted is behind the last compared index.
   const auto entries = applied > at_ ? applied.value - at_.value : 0;
   if (entries >= rules.every || (entries > 0 && since >= rules.at_latest))
     return true;

@@ -11,15 +11,15 @@
 namespace muster::compare {
 
 struct schedule_rules {
-  /// After so many entries of the group's log; 0 = never at all.
+  /// Compare after this many log entries. 0 disables comparisons.
   std::uint64_t every = 10'000;
-  /// After any entry at the latest then.
+  /// The longest time between comparisons if there are any new entries.
   milliseconds at_latest{3'600'000};
-  /// Who did not answer, or answered otherwise, is asked again then.
+  /// The retry delay for a member that did not respond or that differed.
   milliseconds again_after{600'000};
-  /// A pause lasts so many times as long as it took to add up the tables: of
-  /// one core no more than this share is spent, however large the tables are
-  /// and however much is written.
+  /// The pause between comparisons, as a multiple of the time that the checksum
+  /// took. It limits their share of one core, whatever the table size and write
+  /// rate.
   unsigned pause_factor = 50;
 };
 
@@ -30,20 +30,23 @@ struct running_member {
   bool operator==(const running_member&) const = default;
 };
 
-/// Of one group. Every member keeps it, by what it sees of each comparison, so
-/// that the next leader need not begin anew. Not thread-safe.
+/// The comparison schedule of one group. Every member maintains it from the
+/// comparisons it sees, so that a new leader need not start over. Not
+/// thread-safe.
 class schedule {
 public:
-  /// A comparison at `at`, with these processes.
+  /// Records the start of a comparison at `at` with these processes.
   void begun(log_index at, steady_time now, std::vector<running_member> asked);
   void added_up(milliseconds took) { took_ = took; }
-  /// It has what the majority has; or it does not. Who was not asked may have
-  /// started since another process of that member answered, and does not count.
+  /// These record whether a member agrees with the majority. A process that was
+  /// not asked is not recorded as equal, because it may have started after an
+  /// earlier process of that member responded.
   void found_equal(running_member who);
   void found_differing(node_id who) { equal_.erase(who); }
 
-  /// Whether it is time for another one, for who leads. `members` are those
-  /// that run now: one that started is compared without any writes.
+  /// Tells the leader whether another comparison is due. `members` are the
+  /// running processes; a newly started one is compared even without any
+  /// writes.
   bool is_due(const schedule_rules& rules, log_index applied,
               const std::vector<running_member>& members,
               steady_time now) const;

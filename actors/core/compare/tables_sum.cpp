@@ -17,8 +17,8 @@ void put_length(char* to, std::size_t length) {
 
 } // namespace
 
-/// The lengths are part of it, so that no byte can move from one text to the
-/// next unseen.
+/// Includes the lengths, so that moving a byte between key and value changes
+/// the checksum.
 void tables_adder::add(table_id table, std::string_view key,
                        std::string_view value) {
   std::array<char, 9> head{static_cast<char>(table)};

@@ -7,12 +7,11 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/raft/ports.hpp"
 
-/// What a group's tables add up to, so that its members can see whether theirs
-/// are the same.
+/// A checksum of a group's tables, with which its members compare their data.
 namespace muster::compare {
 
-/// Equal on all members whose logs and tables are the same there: no row
-/// belongs to one member alone.
+/// Equal on all members whose logs and tables agree at that position, because
+/// no row is local to one member.
 struct tables_sum {
   raft::log_position at;
   std::uint64_t rows = 0;
@@ -22,16 +21,17 @@ struct tables_sum {
   bool operator==(const tables_sum&) const = default;
 };
 
-/// Adds up open tables, some rows at a time. One thread.
+/// Computes the checksum of open tables incrementally. Not thread-safe.
 class tables_adder {
 public:
   explicit tables_adder(std::shared_ptr<raft::state_store::exporter> tables)
       : tables_(std::move(tables)), sum_{.at = tables_->position()} {}
 
-  /// Of the rows so far.
+  /// The checksum of the rows read so far.
   const tables_sum& sum() const { return sum_; }
 
-  /// Goes on for about so many bytes, but at least a row. True: that was all.
+  /// Reads about `bytes_max` more bytes, and at least one row. Returns true
+  /// when all rows have been read.
   result<bool> go_on(std::size_t bytes_max);
 
 private:

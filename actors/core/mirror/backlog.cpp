@@ -16,7 +16,7 @@ using imports::record;
 using imports::record_kind;
 using imports::table_of;
 
-/// Fills `out` from a row of the tables. -> the index of its last change
+/// Fills `out` from a table row. Returns the index of the row's last change.
 std::uint64_t read_row(record_kind kind, std::string_view key,
                        std::string_view value, record& out) {
   const auto take = [&key](auto*... parts) {
@@ -78,7 +78,7 @@ record record_of(record_kind kind, std::string_view key,
   return out;
 }
 
-/// Of a key of the index of history.
+/// Parses a key of the history index.
 std::pair<std::uint64_t, std::uint64_t> time_and_nid(std::string_view key) {
   std::pair<std::uint64_t, std::uint64_t> out;
   if (!key_codec::decode(key, out.first, out.second))
@@ -193,7 +193,7 @@ std::vector<record_kind> backlog::kinds_to_sweep() const {
           record::kPermission, record::kGroupCapacity, record::kSpaceCapacity};
 }
 
-/// No table is in the order of nids, so each portion costs a pass of the index.
+/// No table is ordered by nid, so each batch needs a full scan of the index.
 backlog::history_keys backlog::history_behind(const state_reader& state,
                                               std::uint64_t nid) const {
   history_keys lowest;

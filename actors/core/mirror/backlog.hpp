@@ -12,38 +12,43 @@
 
 namespace muster::mirror {
 
-/// What a mirror lacks that has one partition up to some index. The log says
-/// only where to look; what is written comes from the tables, so that refused
-/// and repeated commands need no thought. Pure; reading throws `state_error`.
+/// Tracks what a mirror is missing, given that it has one partition up to some
+/// index. The log only indicates which rows to read. The data comes from the
+/// tables, so rejected and repeated commands need no special handling. The
+/// class does no I/O of its own; reading the tables throws `state_error`.
 class backlog {
 public:
   using visitor = std::function<void(const imports::record&)>;
 
-  /// It remembers `keys_max` keys at most.
+  /// Remembers at most `keys_max` keys.
   backlog(partition_id partition, log_index after,
           std::size_t keys_max = 50'000)
       : partition_(partition), after_(after), keys_max_(keys_max) {}
 
-  /// Each command behind `after`. -> whether it concerns a mirror
+  /// Call this for each command after `after`. Returns whether it affects a
+  /// mirror.
   bool note(const pb::Command& command, log_index index);
-  /// The log does not tell: the whole partition is looked at.
+  /// Marks the whole partition for scanning, when the log does not say what
+  /// changed.
   void widen();
 
   partition_id partition() const { return partition_; }
   bool is_empty() const {
     return !trims() && history_.empty() && pruned_.empty();
   }
-  /// Whether old history may have gone.
+  /// Whether old history may have been deleted.
   bool trims() const { return trims_ || is_whole_; }
 
-  /// Records that came or changed; then new history, in the order of the log.
+  /// Visits new and changed records, and then new history in log order.
   void visit_written(const state_reader& state, const visitor& visit) const;
-  /// Keys of records that are known to have gone.
+  /// Visits the keys of records that are known to be deleted.
   void visit_removed(const state_reader& state, const visitor& visit) const;
-  /// Keys of configs whose history was cut, and how many rows each keeps.
+  /// Visits the keys of configs whose history was pruned, with the number of
+  /// rows that each keeps.
   void visit_pruned(const std::function<void(const imports::record&,
                                              std::uint32_t)>& visit) const;
-  /// Kinds of which any record may have gone: ask `is_gone` about each.
+  /// The kinds of which any record may be deleted. Check each record with
+  /// `is_gone`.
   std::vector<imports::record_kind> kinds_to_sweep() const;
   /// False for another partition's record, and for one that no table can hold.
   bool is_gone(const state_reader& state, const imports::record& mirrored,
@@ -68,8 +73,8 @@ private:
   std::map<std::string, std::uint32_t> pruned_;
 };
 
-/// The tables have no history from before this time, which is `at_most_ms` or
-/// earlier.
+/// Returns a time before which the tables have no history. It is at most
+/// `at_most_ms`.
 std::uint64_t history_begin_ms(const state_reader& state,
                                std::uint64_t at_most_ms);
 
