@@ -15,8 +15,8 @@ namespace {
 using boost::system::error_code;
 using piece = boost::json::string_view;
 
-/// Takes the parser's events. Values of Boost.JSON would not tell that a name
-/// came twice.
+/// Handles parser events, because a Boost.JSON value would hide duplicate
+/// names.
 class reader {
 public:
   static constexpr std::size_t max_object_size = std::size_t(-1);
@@ -24,7 +24,7 @@ public:
   static constexpr std::size_t max_key_size = std::size_t(-1);
   static constexpr std::size_t max_string_size = std::size_t(-1);
 
-  /// What was read, if nothing is missing.
+  /// Returns the claims if all required ones were read.
   std::optional<claims> take() {
     if (!user_ || user_->empty() || !end_)
       return std::nullopt;
@@ -74,7 +74,7 @@ public:
   bool on_null(error_code& e) { return other(e); }
 
 private:
-  /// Year 9999: further on, milliseconds would overflow some day.
+  /// The end of year 9999. Larger values could overflow as milliseconds.
   static constexpr std::int64_t end_max = 253'402'300'799;
 
   static bool check(bool fine, error_code& e) {
@@ -82,7 +82,7 @@ private:
       e = boost::json::error::syntax;
     return fine;
   }
-  /// A value that none of our claims can have.
+  /// Handles a value that is not valid for any of our claims.
   bool other(error_code& e) const {
     return check(in_ && name_ != "sub" && name_ != "exp" && name_ != "cred", e);
   }
@@ -91,7 +91,7 @@ private:
     return true;
   }
 
-  bool in_ = false; ///< the one object
+  bool in_ = false; ///< inside the top-level object
   std::string text_;
   std::string name_;
   std::set<std::string> names_;

@@ -7,14 +7,15 @@
 
 #include "actors/core/base/ids.hpp"
 
-/// What a token says: the part between its dots, as JSON. Pure, any thread.
+/// A token's claims: the JSON between its dots. These pure functions can run on
+/// any thread.
 namespace muster::accounts {
 
 struct claims {
   std::string user;             ///< `sub`; never empty
-  std::chrono::sys_seconds end; ///< `exp`: the last second in which it counts
-  /// `cred`: where in the log the user's password was set. None in a token that
-  /// a Nacos made; Nacos passes over it in ours.
+  std::chrono::sys_seconds end; ///< `exp`: the last valid second
+  /// `cred`: the log index at which the user's password was set. Tokens from
+  /// Nacos lack it, and Nacos ignores it in ours.
   std::optional<log_index> credentials;
 
   bool operator==(const claims&) const = default;
@@ -22,8 +23,8 @@ struct claims {
 
 std::string to_json(const claims& all);
 
-/// Nothing unless the text is one flat object without repeated names, and those
-/// three claims are what they have to be. Others do not count.
+/// Returns nullopt unless the text is one flat object without duplicate names
+/// in which those three claims are valid. Other claims are ignored.
 std::optional<claims> read_claims(std::string_view json);
 
 } // namespace muster::accounts

@@ -21,7 +21,7 @@ login_throttle::keys_of login_throttle::find_keys(std::string_view user,
     return out;
   };
   const auto network = network_of(address);
-  // The length in front tells where the name begins.
+  // The length prefix marks where the name begins.
   return {digest(std::to_string(network.size()) + ':' + network
                  + std::string(user)),
           digest(network)};
@@ -58,7 +58,7 @@ void login_throttle::count(const key& of, const attempts& limit,
 
 milliseconds login_throttle::begin(std::string_view user,
                                    std::string_view address, steady_time now) {
-  // Two at most come in, so the past is cleared up faster than it grows.
+  // Each call adds at most two keys, so cleanup outpaces growth.
   for (int i = 0; i < 4 && !all_.empty() && all_.front().none_at <= now; ++i) {
     known_.erase(all_.front().of);
     all_.pop_front();

@@ -9,39 +9,39 @@
 
 #include "actors/core/base/clock.hpp"
 
-/// How often somebody may try a password.
+/// Rate limits for password attempts.
 namespace muster::accounts {
 
-/// So many tries at once, and one more each time that `every` has passed.
+/// Allows a burst of `at_once` attempts, and one more per `every`.
 struct attempts {
   unsigned at_once = 1; ///< at least 1
   milliseconds every{1000};
 };
 
 struct login_limits {
-  /// Of one user from one address. Who guesses a password there does not keep
-  /// its owner out elsewhere.
+  /// The limit per user and address. Guessing a password from one address does
+  /// not lock its owner out elsewhere.
   attempts of_user{20, milliseconds{10'000}};
-  /// Of all users from one address. Less at once than a password_checker lets
-  /// wait, so that others still get in.
+  /// The limit per address, for all users. The burst is smaller than the queue
+  /// of a password_checker, so that other clients can still log in.
   attempts of_address{50, milliseconds{1'000}};
-  /// Users at addresses, and addresses, that are remembered. Beyond it whoever
-  /// tried least recently starts anew. At least 2.
+  /// The most user-address pairs and addresses that are tracked. Beyond it, the
+  /// least recently used one is reset. At least 2.
   std::size_t keys_max = 100'000;
 };
 
-/// Counts tries until they turn out to be right. Pure: time is given, and never
-/// goes back. Not for several threads at once.
+/// Counts login attempts, except those that turn out to be correct. The caller
+/// passes the time, which must never decrease. Not thread-safe.
 ///
-/// Who shows what was shown a moment ago tries nothing
+/// Repeating recently checked credentials is not an attempt
 /// (password_checker::is_new).
 class login_throttle {
 public:
   explicit login_throttle(const login_limits& limits = {}) : limits_(limits) {}
 
-  /// Zero: somebody at that address may try a password of that user, and that
-  /// is counted. Else how long there is none to be tried; nothing is counted.
-  /// Whether the user exists makes no difference.
+  /// Counts an attempt and returns zero if it is allowed. Otherwise counts
+  /// nothing and returns how long to wait. It makes no difference whether the
+  /// user exists.
   milliseconds begin(std::string_view user, std::string_view address,
                      steady_time now);
 
@@ -49,21 +49,21 @@ public:
   bool is_throttled(std::string_view user, std::string_view address,
                     steady_time now) const;
 
-  /// The password was right (or was never looked at): the try does not count.
+  /// Refunds an attempt whose password was correct or was never checked.
   void give_back(std::string_view user, std::string_view address);
 
   std::size_t keys() const noexcept { return known_.size(); }
 
 private:
-  /// The front of a SHA-256: names have any length, and nobody finds two with
-  /// the same one.
+  /// A SHA-256 prefix, because names can have any length and collisions must be
+  /// infeasible to find.
   using key = std::array<std::uint64_t, 2>;
   struct key_hash {
     std::size_t operator()(const key& k) const noexcept { return k[0]; }
   };
   struct tries {
     key of;
-    steady_time none_at; ///< when none will count any more
+    steady_time none_at; ///< when all attempts have expired
   };
   struct keys_of {
     key user, address;
@@ -76,7 +76,7 @@ private:
   void count(const key& of, const attempts& limit, steady_time now);
 
   login_limits limits_;
-  std::list<tries> all_; ///< who tried least recently first
+  std::list<tries> all_; ///< least recently used first
   std::unordered_map<key, std::list<tries>::iterator, key_hash> known_;
 };
 

@@ -27,7 +27,7 @@ struct password_checker::job {
   password_digest id{};
   password_question what;
   std::vector<answer> callers;
-  hash_answer then; ///< set: the password is a new one
+  hash_answer then; ///< set if the job hashes a new password
 };
 
 password_checker::password_checker(const checker_limits& limits,
@@ -191,7 +191,7 @@ password_checker::job_ptr password_checker::next() {
 void password_checker::finish(job& done, bool is_right) {
   wipe(done.what.password);
   const std::lock_guard lock(mutex_);
-  // From now on nobody joins.
+  // From here on, no other caller can join this job.
   open_.erase(done.id);
   callers_ -= done.callers.size();
   (is_right ? right_ : wrong_).put(done.id, {}, time_.steady());

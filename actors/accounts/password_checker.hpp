@@ -18,53 +18,54 @@
 #include "actors/core/base/ids.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Passwords are checked here, where that blocks no actor and no connection.
+/// Checks passwords on separate threads, so that no actor or connection blocks.
 namespace muster::accounts {
 
-/// Whether a user has a password.
+/// A request to check a user's password.
 struct password_question {
   std::string user;
-  /// Where in the log the user's password was last set: what was right before
-  /// counts no longer.
+  /// The log index of the user's last password change. It invalidates results
+  /// cached before that.
   log_index credentials;
   std::string password;
-  std::string hash; ///< as stored; empty: there is no such user, or no password
+  std::string hash; ///< as stored; empty if there is no user or no password
 };
 
 struct checker_limits {
   unsigned threads = 2;
-  /// Questions that wait for a thread: some 3 s of work.
+  /// The most checks queued for a thread, which is about 3 s of work.
   std::size_t questions_max = 100;
-  /// Who waits for an answer; many may have the same question.
+  /// The most waiting callers. Many can share one check.
   std::size_t callers_max = 10'000;
-  /// Right passwords and wrong ones, so many of each, and for how long.
+  /// How many correct and how many wrong passwords are cached, and for how
+  /// long.
   std::size_t remembered_max = 10'000;
   milliseconds remembered_for{60'000};
-  /// Of new hashes, and of what is looked at for a user who does not exist.
+  /// The bcrypt cost of new hashes, and of the dummy check for an unknown user.
   int cost = bcrypt_cost;
 };
 
-/// Has a few threads of its own that verify passwords by their hashes and hash
-/// new ones, which is slow on purpose.
+/// Verifies and hashes passwords, which is slow by design, on a few threads
+/// that it owns.
 ///
-/// Old clients of Nacos send user and password with every call. So a question
-/// that is being worked on is not worked on twice, and its answer is known for
-/// a while: not by the password, but by a digest that is salted anew in every
-/// process.
+/// Old Nacos clients send the user and password with every call. Identical
+/// concurrent checks therefore run only once, and results are cached for a
+/// while. The cache key is not the password but a digest with a per-process
+/// salt.
 ///
-/// Any thread may call it.
+/// It can be called on any thread.
 class password_checker {
 public:
-  /// Whether the password is right; `resource_exhausted`: too many wait, or
-  /// `unavailable`: it was stopped. Must not throw.
+  /// Receives whether the password is correct, `resource_exhausted` if too many
+  /// callers wait, or `unavailable` after `stop`. Must not throw.
   using answer = std::move_only_function<void(result<bool>)>;
-  /// What is stored of a new password; the same errors, and those of
-  /// hash_password().
+  /// Receives the hash to store, the same errors, or those of hash_password().
   using hash_answer = std::move_only_function<void(result<std::string>)>;
   using verifier =
       std::function<bool(const std::string& password, const std::string& hash)>;
 
-  /// `time` has to outlive it. `verify`: verify_password(), but for tests.
+  /// `time` must outlive the checker. Tests can pass `verify` to replace
+  /// verify_password().
   explicit password_checker(const checker_limits& limits = {},
                             const clock& time = system_clock(),
                             verifier verify = {});
@@ -72,23 +73,23 @@ public:
   password_checker& operator=(const password_checker&) = delete;
   ~password_checker() { stop(); }
 
-  /// Whether it is known to be right without any work.
+  /// Whether the password is cached as correct.
   bool remembers(const password_question& what);
 
-  /// Whether it is a try that a login_throttle has to count. Not so what is
-  /// being worked on or was answered a while ago: many clients with one user
-  /// may start at the same time, and one with an old password repeats it.
+  /// Whether a login_throttle must count this attempt. Checks that are in
+  /// progress or cached do not count, because many clients with one user may
+  /// start at once, and a client with an old password repeats it.
   bool is_new(const password_question& what);
 
-  /// Calls `then` once: on one of its own threads, or at once on the caller's
-  /// if there is nothing to work on.
+  /// Calls `then` once: on a checker thread, or immediately on the caller's
+  /// thread if there is no work to do.
   void check(password_question what, answer then);
 
-  /// Hashes a new password, and calls `then` once, likewise.
+  /// Hashes a new password and calls `then` once, like `check`.
   void hash(std::string password, hash_answer then);
 
-  /// Answers everybody who waits, and ends the threads. Not to be called by an
-  /// answer.
+  /// Completes all waiting calls and joins the threads. Must not be called from
+  /// a callback.
   void stop();
 
 private:
@@ -96,10 +97,10 @@ private:
   using job_ptr = std::shared_ptr<job>;
 
   password_digest digest_of(const password_question& what) const;
-  /// These want the lock to be held.
+  /// These require the lock to be held.
   std::optional<bool> known_answer(const password_digest& id);
   result<void> find_room(bool is_new) const;
-  /// Takes question and answer only if it succeeds.
+  /// Moves from `what` and `then` only on success.
   result<void> enter(const password_digest& id, password_question& what,
                      answer& then);
 
@@ -118,7 +119,7 @@ private:
   bool is_stopped_ = false;
   std::size_t callers_ = 0;
   std::deque<job_ptr> waiting_;
-  /// Not yet answered.
+  /// Checks that have not completed yet.
   std::unordered_map<password_digest, job_ptr, password_digest_hash> open_;
   struct nothing {};
   password_memory<nothing> right_;

@@ -16,7 +16,7 @@ password_digester::password_digester() {
 password_digest password_digester::operator()(std::string_view user,
                                               log_index credentials,
                                               std::string_view password) const {
-  // The length in front tells where the name ends.
+  // The length prefix marks where the name ends.
   std::string text(salt_.begin(), salt_.end());
   text += std::to_string(credentials.value) + ':' + std::to_string(user.size())
           + ':';

@@ -11,10 +11,10 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ids.hpp"
 
-/// Passwords that were found right, for a while, in a form that shows none.
+/// A short-lived cache of password checks that does not reveal the passwords.
 namespace muster::accounts {
 
-/// Stands for a user and a password.
+/// Identifies a user and a password.
 using password_digest = std::array<std::uint64_t, 4>;
 struct password_digest_hash {
   std::size_t operator()(const password_digest& d) const noexcept {
@@ -22,12 +22,13 @@ struct password_digest_hash {
   }
 };
 
-/// Makes digests, with a salt that no other object has. Any thread.
+/// Computes digests with a salt that is unique to this object. It can be used
+/// on any thread.
 class password_digester {
 public:
   password_digester();
 
-  /// `credentials`: of which of the user's passwords in the course of time.
+  /// `credentials` identifies the version of the user's password.
   password_digest operator()(std::string_view user, log_index credentials,
                              std::string_view password) const;
 
@@ -35,9 +36,9 @@ private:
   std::array<unsigned char, 32> salt_{};
 };
 
-/// What was found out about right passwords. Asking does not make it last
-/// longer; beyond the bound the oldest goes first. Not for several threads at
-/// once.
+/// Caches the results of password checks. A lookup does not extend an entry's
+/// lifetime, and the oldest entry is evicted at the size limit. Not
+/// thread-safe.
 template <class Value>
 class password_memory {
 public:
@@ -46,7 +47,7 @@ public:
     // nop
   }
 
-  /// Null: not known, or no longer.
+  /// Returns null if the entry is unknown or has expired.
   const Value* find(const password_digest& of, steady_time now) {
     forget(now);
     const auto at = rows_.find(of);
@@ -79,7 +80,7 @@ private:
   const std::size_t size_max_;
   const milliseconds lasts_;
   std::unordered_map<password_digest, row, password_digest_hash> rows_;
-  std::deque<password_digest> oldest_; ///< those of `rows_`, the oldest first
+  std::deque<password_digest> oldest_; ///< keys of `rows_`, oldest first
 };
 
 } // namespace muster::accounts

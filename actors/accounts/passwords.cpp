@@ -22,7 +22,7 @@ constexpr std::size_t digest_size = 31;
 constexpr std::string_view letters =
     "./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-/// Without those that look like another: 0 O o, 1 I l.
+/// Omits characters that look alike: 0 O o, 1 I l.
 constexpr std::string_view drawn_letters =
     "abcdefghijkmnpqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789_.";
 
@@ -44,7 +44,7 @@ bool is_bcrypt(std::string_view hash) {
          && hash.find_first_not_of(letters, 7) == hash.npos;
 }
 
-/// The hash of a password by the salt and cost in front of `like`.
+/// Hashes a password with the salt and cost at the start of `like`.
 std::optional<std::string> hash_as(const std::string& password,
                                    const std::string& like) {
   const auto room = std::make_unique<crypt_data>(); // 32 KiB
@@ -53,7 +53,7 @@ std::optional<std::string> hash_as(const std::string& password,
   return made == nullptr ? std::nullopt : std::optional<std::string>(made);
 }
 
-/// Whether bcrypt looks at all of it.
+/// Checks that bcrypt would use the whole password.
 result<void> check_bytes(std::string_view password) {
   if (password.empty())
     return fail(errc::invalid_argument, "the password is empty");
@@ -78,7 +78,7 @@ std::bitset<4> classes(std::string_view password) {
 }
 
 char draw_letter() {
-  // A remainder over all values would prefer the first letters.
+  // Rejection sampling: a plain remainder would favor the first letters.
   constexpr auto fair = 256 / drawn_letters.size() * drawn_letters.size();
   std::array<unsigned char, 1> drawn{};
   do
@@ -115,7 +115,7 @@ bool verify_password(const std::string& password, const std::string& hash,
       is_somebodys ? hash
                    : beginning(cost_of_none) + std::string(hash_size - 7, '.');
   const auto made = hash_as(password, like);
-  // Front and salt are those of `like`.
+  // The prefix and salt come from `like`, so only the digest is compared.
   return made && made->size() == hash_size
          && CRYPTO_memcmp(made->data() + hash_size - digest_size,
                           like.data() + hash_size - digest_size, digest_size)
@@ -128,7 +128,7 @@ result<void> check_password(std::string_view password,
   if (auto fine = check_bytes(password); !fine)
     return fine;
   const auto length = std::ranges::count_if(password, [](char c) {
-    return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; // a first byte
+    return (static_cast<unsigned char>(c) & 0xC0U) != 0x80U; // a lead byte
   });
   if (static_cast<std::size_t>(length) < policy.length_min)
     return fail(errc::invalid_argument, "the password has fewer than "

@@ -4,8 +4,8 @@
 
 namespace muster::accounts {
 
-/// Fills with bytes that nobody can guess. Any thread. Ends the process if the
-/// system has none: what is drawn here guards everything else.
+/// Fills `out` with cryptographically secure random bytes, on any thread. Ends
+/// the process if the system has none, because all security depends on them.
 void fill_with_chance(std::span<unsigned char> out);
 
 } // namespace muster::accounts

@@ -19,10 +19,10 @@ namespace {
 
 constexpr std::size_t bytes_min = 32;
 
-/// SHA-256 of keys that are public, in base64.
+/// SHA-256 digests of publicly known keys, in base64.
 constexpr std::array<std::string_view, 6> known{
-    // The default of Nacos and its images before 2.2.0.1, as it was read, and
-    // turned into base64 first.
+    // The default of Nacos and its images before 2.2.0.1, both used as is and
+    // base64-encoded first.
     "7qKm6zOqf46Zgzc9AohmTL0iGUQp4TdEVpwXZHmiwrk=",
     "wHeZwY2LgO7ZU2eSF3BDAAiiF8Yh+nt2X+1Rbwj8f5E=",
     // Nacos' manual, and the examples of nacos-docker.
@@ -45,8 +45,8 @@ bool is_known(std::string_view key) {
          != known.end();
 }
 
-/// Without what Nacos passes over at both ends. Nothing if there are more or
-/// less `=` than belong there.
+/// Strips the characters that Nacos ignores at both ends. Returns "" if the
+/// padding is wrong.
 std::string_view letters_of(std::string_view text) {
   const auto counts = [](char c) {
     return c == '=' || is_letter(base64::plain, c);

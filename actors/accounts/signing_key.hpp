@@ -8,36 +8,36 @@
 
 #include "actors/core/base/result.hpp"
 
-/// What tokens are signed with.
+/// The key that signs tokens.
 namespace muster::accounts {
 
-/// The three that Nacos knows; others do not exist here.
+/// The three algorithms that Nacos supports. No others are accepted.
 enum class signature : std::uint8_t { hs256, hs384, hs512 };
 
-/// A secret that all nodes of a cluster share. Immutable, any thread.
+/// A secret that all nodes of a cluster share. It is immutable and can be used
+/// on any thread.
 class signing_key {
 public:
-  /// Reads a key as Nacos does: base64, whose `=` at the end may be missing;
-  /// what else stands around it, such as quotes, does not count.
-  /// `failed_precondition` names the setting: no base64, less than 32 bytes, or
-  /// a key that everybody knows from samples.
+  /// Parses a key as Nacos does: base64 with optional padding, ignoring
+  /// surrounding characters such as quotes. Fails with `failed_precondition`,
+  /// naming the setting, if the key is not base64, is shorter than 32 bytes, or
+  /// is a well-known sample key.
   static result<signing_key> read(std::string_view setting,
                                   std::string_view text);
 
-  /// The text of a new key, for a cluster that was given none.
+  /// Generates the text of a key for a cluster that has none configured.
   static std::string draw();
 
-  /// How new tokens are signed, which follows from the key's length as in
-  /// Nacos.
+  /// The algorithm for new tokens. As in Nacos, it depends on the key's length.
   signature usual() const noexcept;
-  /// Whether the key is long enough for that (RFC 7518, section 3.2). Old
-  /// versions of Nacos sign by HS256 whatever the key.
+  /// Whether the key is long enough for that algorithm (RFC 7518, section 3.2).
+  /// Old Nacos versions use HS256 with any key.
   bool allows(signature how) const noexcept;
 
-  /// Of that text, as tokens have it.
+  /// Returns the signature of `text`, encoded as in a token.
   std::string sign(signature how, std::string_view text) const;
 
-  /// 32 bytes for another purpose, which tell nothing of the key (HKDF).
+  /// Derives 32 bytes for another purpose without revealing the key (HKDF).
   std::string derive(std::string_view purpose) const;
 
 private:

@@ -24,14 +24,14 @@ std::unexpected<error> refuse(std::string why) {
   return fail(errc::unauthenticated, std::move(why));
 }
 
-/// In a time that does not tell where they differ.
+/// Compares in constant time.
 bool is_same(std::string_view a, std::string_view b) {
   return a.size() == b.size()
          && CRYPTO_memcmp(a.data(), b.data(), a.size()) == 0;
 }
 
-/// Tokens that one thread found to be right, each in the place that follows
-/// from its signature: no lock, and an old one makes room for a new one.
+/// A per-thread cache of verified tokens, indexed by signature. It needs no
+/// lock, and a new token overwrites the old one in its slot.
 class seen_tokens {
 public:
   static seen_tokens& here() {
@@ -55,7 +55,7 @@ private:
   };
   static constexpr std::size_t count = 4096;
 
-  /// The end of a signature is as good as drawn.
+  /// The end of a signature is effectively random.
   static std::size_t place(std::string_view token) {
     std::uint64_t end = 0;
     if (token.size() >= sizeof end)

@@ -14,54 +14,54 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Tokens: what a client shows in place of user and password. A Nacos with the
-/// same key takes ours, and we its.
+/// Access tokens, which a client sends instead of a user and password. They are
+/// interchangeable with those of a Nacos server that has the same key.
 namespace muster::accounts {
 
 using claims_ptr = std::shared_ptr<const claims>;
 
-/// Longer ones are not looked at.
+/// Longer tokens are rejected without parsing.
 inline constexpr std::size_t token_bytes_max = 2048;
 
 /// When a user's password was last set.
 struct password_change {
-  log_index at; ///< in the log
-  /// None if a hash was taken over from a Nacos, whose tokens go on.
+  log_index at; ///< log index
+  /// Unset if the hash was imported from Nacos, whose tokens stay valid.
   std::optional<wall_time> time;
 };
 
-/// Makes tokens and tells whose they are. Immutable, any thread.
+/// Issues and verifies tokens. It is immutable and can be used on any thread.
 class tokens {
 public:
-  /// `previous` still counts, so that a cluster can change its key node by
-  /// node and nobody is logged out. `ttl`: how long a token lasts.
+  /// The `previous` key is still accepted, so that a cluster can rotate its key
+  /// node by node without logging anyone out. `ttl` is a token's lifetime.
   tokens(signing_key key, std::optional<signing_key> previous,
          std::chrono::seconds ttl);
 
   std::chrono::seconds ttl() const noexcept { return ttl_; }
 
-  /// `credentials`: where in the log the user's password was last set.
+  /// `credentials` is the log index of the user's last password change.
   std::string make(std::string_view user, log_index credentials,
                    wall_time now) const;
 
-  /// What a token says that was made with one of the keys and has not ended.
-  /// One that this thread has seen before costs a comparison. `unauthenticated`
-  /// with Nacos' texts.
+  /// Returns the claims of an unexpired token that one of the keys has signed.
+  /// A token that this thread has seen before costs only a comparison. Fails
+  /// with `unauthenticated` and Nacos' error texts.
   ///
-  /// That its user still exists and has that password is for the caller to see:
-  /// made_since().
+  /// The caller must check that the user still exists and has the same
+  /// password; see made_since().
   result<claims_ptr> read(std::string_view token, wall_time now) const;
 
-  /// Whether a token was made since its user's password was last set. One for a
-  /// later password than this node knows of counts: another node was faster.
+  /// Whether a token was issued after its user's last password change. A token
+  /// for a later password than this node knows is accepted, because another
+  /// node may be ahead.
   ///
-  /// A Nacos does not write for which password one is, so its age decides, as
-  /// if it lasted as long as ours; one of the very second of the change does
-  /// not count.
+  /// Nacos' tokens do not identify the password, so their age decides, assuming
+  /// our TTL. A token from the same second as the change is rejected.
   bool made_since(const claims& token, const password_change& last) const;
 
-  /// Keys of 32 bytes for another purpose: the first for what is made now, all
-  /// for what is read.
+  /// Derives 32-byte keys for another purpose. Use the first for new data, and
+  /// try all of them when reading.
   std::vector<std::string> derive_keys(std::string_view purpose) const;
 
 private:
@@ -70,7 +70,7 @@ private:
   signing_key key_;
   std::optional<signing_key> previous_;
   std::chrono::seconds ttl_;
-  /// Never that of another: what threads remember is not mixed up.
+  /// Unique per object, so that the per-thread caches cannot mix up keys.
   std::uint64_t id_;
 };
 

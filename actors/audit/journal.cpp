@@ -11,7 +11,7 @@ namespace muster::audit {
 
 namespace {
 
-/// How often the thread looks after what has to be done at some time.
+/// How often the thread checks for periodic work.
 constexpr std::chrono::seconds look_every{1};
 constexpr std::chrono::minutes forget_every{10};
 

@@ -20,40 +20,39 @@
 namespace muster::audit {
 
 struct journal_limits {
-  /// Records that wait to be written: what comes at full load while a disk does
-  /// nothing for some seconds.
+  /// The most queued records: enough for a disk stall of a few seconds at full
+  /// load.
   std::size_t records_max = 65'536;
-  /// Readers that wait.
+  /// The most waiting readers.
   std::size_t readers_max = 16;
-  /// How long the first record of a group waits for others.
+  /// How long the first record of a batch waits for more.
   milliseconds gather{100};
-  /// How much a machine may lose that loses its power.
+  /// Limits what a power failure can lose.
   milliseconds sync_every{1'000};
-  /// After an error nothing is tried for so long.
+  /// How long a destination is skipped after an error.
   milliseconds retry_after{5'000};
-  /// Older records are forgotten.
+  /// Older records are deleted.
   std::chrono::days kept{90};
   repetition_limits repetitions = {};
 };
 
-/// What became of the records; any thread.
+/// Counters of written and lost records. They can be read on any thread.
 struct journal_figures {
-  std::atomic<std::uint64_t> records{0}; ///< those that were written
+  std::atomic<std::uint64_t> records{0}; ///< written
   std::atomic<std::uint64_t> lost_full{0};
   std::atomic<std::uint64_t> lost_table{0};
   std::atomic<std::uint64_t> lost_file{0};
 };
 
-/// Takes records from everywhere, and writes them on a thread of its own to a
-/// table and to a file. An error of one of them does not keep the records from
-/// the other one.
+/// Accepts records from any thread, and writes them to a table and a file on a
+/// thread that it owns. An error in one destination does not affect the other.
 ///
-/// Whoever adds a record never waits: what does not fit into the queue is
-/// counted and lost, which the log says. A killed process loses what its thread
-/// had not written yet: some 100 ms.
+/// Adding a record never blocks. Records that do not fit into the queue are
+/// dropped, counted and reported in the log. A killed process loses the records
+/// that were not written yet, about 100 ms of them.
 class journal final : public recorder {
 public:
-  /// `records` or `lines` may be null. `time` has to outlive it.
+  /// `records` or `lines` may be null. `time` must outlive the journal.
   journal(std::unique_ptr<table> records, std::unique_ptr<line_sink> lines,
           const journal_limits& limits = {},
           const clock& time = system_clock());
@@ -66,22 +65,23 @@ public:
 
   const journal_figures& figures() const noexcept { return figures_; }
 
-  /// Writes what was added, and ends the thread. Not to be called by a reader.
+  /// Writes all queued records and joins the thread. Must not be called from a
+  /// reader.
   void stop();
 
 private:
-  /// One of the two places that records go to.
+  /// One of the two destinations.
   struct outlet {
     std::string_view name;
     std::atomic<std::uint64_t>& lost;
     bool is_broken = false;
-    steady_time retry_at{};     ///< if it is
-    std::uint64_t lost_now = 0; ///< since it is
+    steady_time retry_at{}; ///< only while broken
+    std::uint64_t lost_now = 0; ///< records lost since it broke
   };
   using group = std::vector<pb::AuditRecord>;
 
   void work();
-  /// What waits, at most one reader of it. The lock is held.
+  /// Waits until there is work for the thread. The lock must be held.
   void wait(std::unique_lock<std::mutex>& lock);
   void write(group& records, bool is_last);
   static void lose(outlet& from, std::size_t records);
@@ -100,7 +100,7 @@ private:
   std::deque<reader> readers_;
   bool is_stopped_ = false;
 
-  // Of the thread.
+  // Only the journal's thread uses these.
   const std::unique_ptr<table> table_;
   const std::unique_ptr<line_sink> lines_;
   outlet to_table_{"table", figures_.lost_table};
@@ -110,7 +110,7 @@ private:
   bool is_synced_ = true;
   steady_time sync_at_{};
   steady_time forget_at_{};
-  std::uint64_t lost_told_ = 0; ///< of those the queue had no room for
+  std::uint64_t lost_told_ = 0; ///< queue overflows already logged
   steady_time tell_at_{};
   std::thread thread_;
 };

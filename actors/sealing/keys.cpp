@@ -23,7 +23,7 @@ constexpr std::size_t salt_bytes = 16;
 constexpr std::size_t tag_bytes = 16;
 constexpr std::size_t head_bytes = sealing_key::id_bytes + salt_bytes;
 constexpr std::size_t keys_max = 64;
-/// Shorter than a key's text: names are logged.
+/// Names are logged, so they must be too short to hold a key.
 constexpr std::size_t name_bytes_max = 32;
 
 bool is_name(std::string_view text) {
@@ -162,7 +162,7 @@ result<key_ring> parse_key_ring(std::string_view text) {
 std::string draw_salt() {
   std::string out(salt_bytes, '\0');
   // OpenSSL's generator would keep state in RocksDB's threads, which outlive
-  // it.
+  // OpenSSL.
   const int status = ::getentropy(out.data(), out.size());
   MUSTER_INVARIANT(status == 0, "the system has random bytes");
   return out;

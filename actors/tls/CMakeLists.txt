@@ -1,2 +1,2 @@
-# Free of actors: the doors for clients and the peers' connections use it.
+# Has no actors. The front ends and the peer connections use it.
 muster_library(muster_tls DEPS muster_core OpenSSL::SSL OpenSSL::Crypto)

@@ -14,7 +14,7 @@ namespace muster::tls {
 
 namespace {
 
-/// What Java's own old format begins with.
+/// The magic number of Java's old JKS format.
 constexpr std::array<unsigned char, 4> java_store{0xFE, 0xED, 0xFE, 0xED};
 
 std::array<unsigned char, 4> first_bytes(const std::string& path) {
@@ -28,7 +28,7 @@ std::array<unsigned char, 4> first_bytes(const std::string& path) {
 
 bool is_binary(const std::string& path) {
   const auto first = first_bytes(path);
-  // A sequence of DER.
+  // 0x30 starts a DER sequence.
   return first == java_store || first[0] == 0x30;
 }
 

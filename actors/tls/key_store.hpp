@@ -9,12 +9,12 @@
 
 namespace muster::tls {
 
-/// Whether the file is no text: then it may be a key store, as Java has them.
+/// Whether the file is binary, and so may be a Java key store.
 bool is_binary(const std::string& path);
 
-/// Takes certificate, key and what leads to the CA from one PKCS #12 file
-/// (`.p12`, `.pfx`), whose pass phrase is `password`. `failed_precondition`
-/// names the setting of the certificate.
+/// Loads the certificate, key and chain from one PKCS #12 file (`.p12`, `.pfx`)
+/// that is protected by `password`. Fails with `failed_precondition`, naming
+/// the certificate's setting.
 result<void> read_key_store(SSL_CTX* into, const std::string& path,
                             const std::string& password,
                             const pem_names& names);

@@ -16,7 +16,7 @@ namespace muster::tls {
 
 namespace {
 
-/// In place of OpenSSL's own, which asks at the terminal.
+/// Replaces OpenSSL's callback, which would prompt on the terminal.
 int give_password(char* into, int size, int, void* password) {
   if (password == nullptr)
     return 0;
@@ -26,8 +26,8 @@ int give_password(char* into, int size, int, void* password) {
   return static_cast<int>(length);
 }
 
-/// OpenSSL's own word, if it read the file and does not like what is in it;
-/// else `unread`.
+/// Returns OpenSSL's reason if it read the file and rejected the content.
+/// Otherwise returns `unread`.
 std::string why_not(const std::string& unread) {
   const auto last = ERR_peek_last_error();
   const auto* reason = ERR_reason_error_string(last);

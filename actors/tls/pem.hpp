@@ -7,16 +7,16 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Certificates and keys in PEM files, with messages that name the setting at
-/// fault: for clients' doors and between nodes.
+/// Loads PEM certificates and keys for client and peer connections. Error
+/// messages name the invalid setting.
 namespace muster::tls {
 
 struct pem_files {
-  std::string ca;          ///< whose certificates count; one or more
-  std::string certificate; ///< the own one, and what leads from it to its CA
-  std::string key;         ///< of that certificate
-  std::string password;    ///< of the key, if it has one
-  /// `certificate` may be a key store with both (PKCS #12).
+  std::string ca; ///< one or more trusted CA certificates
+  std::string certificate; ///< our certificate and its chain
+  std::string key; ///< that certificate's key
+  std::string password; ///< the key's password, if it has one
+  /// Whether `certificate` may be a PKCS #12 store that also holds the key.
   bool may_be_store = false;
 };
 
@@ -25,10 +25,11 @@ struct pem_names {
   std::string_view ca, certificate, key;
 };
 
-/// `failed_precondition`: "setting: what is wrong". Forgets OpenSSL's errors.
+/// Returns `failed_precondition` with "setting: what", and clears OpenSSL's
+/// error queue.
 std::unexpected<error> wrong(std::string_view setting, const std::string& what);
 
-/// Reads the files into a context; an empty `ca` is left out.
+/// Loads the files into a context. An empty `ca` is skipped.
 result<void> read_files(SSL_CTX* into, const pem_files& files,
                         const pem_names& names);
 

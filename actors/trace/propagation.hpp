@@ -9,14 +9,15 @@
 /// W3C trace context. Source: https://www.w3.org/TR/trace-context/ (level 1).
 namespace muster::trace {
 
-/// Parses a `traceparent` header. Nothing if it is malformed, of the forbidden
-/// version ff, or has an all-zero id; then the standard wants a new trace.
+/// Parses a `traceparent` header. Returns nullopt if it is malformed, has the
+/// forbidden version ff, or has an all-zero ID. The standard then requires a
+/// new trace.
 std::optional<trace_context> parse_traceparent(std::string_view header);
 
 /// "00-<trace>-<parent>-<flags>".
 std::string format_traceparent(const trace_context& trace);
 
-/// As Jaeger shows it; empty if there is no trace.
+/// Formats the trace ID as Jaeger shows it. Returns "" if there is no trace.
 std::string trace_id(const trace_context& trace);
 
 } // namespace muster::trace

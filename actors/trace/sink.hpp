@@ -17,7 +17,7 @@ struct span_record {
   using value = std::variant<std::string, std::uint64_t>;
 
   trace_context own;                    ///< its `parent` is the id of this span
-  std::array<std::uint8_t, 8> parent{}; ///< all zero: it is the root
+  std::array<std::uint8_t, 8> parent{}; ///< all zero for a root span
   std::string name = {};
   kind of = kind::internal;
   std::chrono::system_clock::time_point began = {}, ended = {};
@@ -25,25 +25,25 @@ struct span_record {
   bool failed = false;
 };
 
-/// What is recorded.
+/// Sampling and recording options.
 struct rules {
-  double ratio = 1; ///< of traces
-  /// A caller's decision goes before the ratio.
+  double ratio = 1; ///< share of traces that are sampled
+  /// A caller's sampling decision overrides the ratio.
   bool follows_parent = true;
-  /// False: what callers say of their traces is not looked at.
+  /// If false, callers' trace contexts are ignored.
   bool reads_parent = true;
   bool has_sensitive = false;
 };
 
-/// Where finished spans go. Any thread; never waits.
+/// Receives finished spans. It is called on any thread and must never block.
 class sink {
 public:
   virtual ~sink() = default;
   virtual void take(std::unique_ptr<span_record> finished) noexcept = 0;
 };
 
-/// For the whole process; null: off. Only while no other thread makes or ends
-/// spans.
+/// Sets the process-wide sink; null turns tracing off. Call it only while no
+/// other thread creates or ends spans.
 void install(sink* to, const rules& by = {});
 
 } // namespace muster::trace

@@ -20,7 +20,7 @@ constexpr std::size_t value_bytes_max = 256;
 sink* the_sink = nullptr;
 rules the_rules;
 
-/// Ids tell requests apart; they are no secrets. Never all zero.
+/// IDs must be unique but need not be secret. The result is never all zero.
 void draw(std::span<std::uint8_t> id) {
   thread_local std::mt19937_64 source{[] {
     std::random_device seed;
@@ -32,8 +32,8 @@ void draw(std::span<std::uint8_t> id) {
   }
 }
 
-/// By the id's last seven bytes, which W3C wants random: all who sample by one
-/// ratio keep the same traces.
+/// Uses the ID's last seven bytes, which W3C requires to be random, so that all
+/// samplers with the same ratio keep the same traces.
 bool is_within_ratio(const trace_context& one) {
   std::uint64_t value = 0;
   for (const auto byte : std::span(one.trace).last<7>())
@@ -62,7 +62,7 @@ void span::begin(const trace_context& parent, std::string_view text, kind of) {
 
 void span::to_sink::operator()(span_record* finished) const noexcept {
   std::unique_ptr<span_record> owned(finished);
-  // The time of day may be set back.
+  // The wall clock may have been set back.
   owned->ended = std::max(owned->began, std::chrono::system_clock::now());
   if (is_on())
     the_sink->take(std::move(owned));

@@ -18,9 +18,9 @@ enum class kind : std::uint8_t { internal = 1, server, client, producer };
 /// Whether this process records any spans.
 bool is_on() noexcept;
 
-/// A piece of work, from the object's making to `end` or its destruction. One
-/// that is not sampled is empty, and all its functions do nothing. One thread
-/// at a time.
+/// A unit of work that lasts from construction until `end` or destruction. An
+/// unsampled span is empty, and its functions do nothing. Only one thread may
+/// use it at a time.
 class span {
 public:
   span() = default;
@@ -30,25 +30,29 @@ public:
       begin(parent, name, of);
   }
 
-  /// Where work enters the process: the sampler decides. `context` is what came
-  /// in, if anything, and becomes what is to be handed on.
+  /// Starts a span where work enters the process, if the sampler chooses it.
+  /// `context` holds the incoming context, if any, and receives the one to pass
+  /// on.
   static span enter(trace_context& context, kind of = kind::server);
-  /// Of a request to an actor, named after the message. `context` as above.
+  /// Starts a span for a request to an actor, named after the message.
+  /// `context` works as in `enter`.
   static span ask(trace_context& context, const std::type_info& message);
 
   explicit operator bool() const noexcept { return record_ != nullptr; }
-  /// For the spans below this one.
+  /// The context for child spans.
   trace_context context() const noexcept;
 
   span& name(std::string_view text);
-  /// `key` is static. An empty value is left out, a long one cut.
+  /// `key` must be static. An empty value is omitted and a long one truncated.
   span& set(const char* key, std::string_view value);
   span& set(const char* key, std::uint64_t value);
-  /// A name that a client chose: left out unless the operator wants those.
+  /// For names that a client chose. They are omitted unless the operator
+  /// enables them.
   span& set_sensitive(const char* key, std::string_view value);
-  /// `type` is one of few texts, and no message: those hold clients' names.
+  /// `type` must come from a small fixed set. Do not pass a message, because
+  /// messages contain clients' names.
   void fail(std::string_view type);
-  /// The same, unless it only says that the request was not a good one.
+  /// The same, but it ignores codes that only indicate a bad request.
   void fail(errc code);
   void end() noexcept { record_.reset(); }
 
@@ -61,9 +65,9 @@ private:
   std::unique_ptr<span_record, to_sink> record_;
 };
 
-/// Ends when the last of many has done its part. Null: not sampled.
+/// A span that ends when its last owner releases it. Null if it is not sampled.
 using shared_span = std::shared_ptr<const span>;
-/// Of telling so many watchers of a change.
+/// Starts a span for notifying `watchers` watchers of a change.
 shared_span push_span(const trace_context& change, std::string_view name,
                       std::uint64_t watchers);
 

@@ -1,3 +1,3 @@
-# Free of actors: who may wait logs users in by it.
+# Has no actors. Its calls block, so callers run them on threads that may wait.
 muster_optimize_less()
 muster_library(muster_ldap DEPS muster_core muster_resolver PkgConfig::LDAP)

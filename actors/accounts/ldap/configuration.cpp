@@ -22,7 +22,7 @@ std::unexpected<error> wrong(std::string_view setting,
                                           + ": " + std::string(problem));
 }
 
-/// What stands between separators, without blanks around it.
+/// Splits the text at the separators and trims whitespace.
 std::vector<std::string_view> parts_of(std::string_view text,
                                        std::string_view separators) {
   std::vector<std::string_view> out;
@@ -64,7 +64,7 @@ result<void> read_servers(configuration& into) {
   }
   if (into.servers.empty())
     return wrong("url", "is missing");
-  // Else who disturbs the first server could read passwords.
+  // Otherwise an attacker could disrupt the first server to read passwords.
   const auto secured = std::ranges::count_if(
       into.servers, [](const auto& each) { return each.is_ldaps; });
   if (secured != 0 && secured != std::ssize(into.servers)
@@ -80,7 +80,7 @@ result<void> read_servers(configuration& into) {
 
 result<void> read_roles(configuration& into) {
   for (const auto rule : parts_of(into.values.role_mapping, ";")) {
-    // The name of a group may have colons.
+    // A group name may contain colons.
     const auto colon = std::min(rule.rfind(':'), rule.size());
     const auto group = normal_dn(std::string(rule.substr(0, colon)));
     const auto role = parts_of(rule.substr(colon), ":");
@@ -93,7 +93,7 @@ result<void> read_roles(configuration& into) {
   return {};
 }
 
-/// Whether it can stand in a filter as it is.
+/// Whether the name can be used in a filter without escaping.
 bool is_attribute(std::string_view name) {
   constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz"
                                        "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.";
@@ -137,7 +137,7 @@ result<configuration> check(ldap_settings values) {
     return wrong(
         "userDn",
         "is missing; set it to the DN of the account that searches for users");
-  // Directories take such a log-in for one of nobody, and let it pass.
+  // Directories treat an empty password as an anonymous bind and accept it.
   if (v.password.text.empty())
     return wrong("password",
                  "is missing; set it to the password of core.auth.ldap.userDn");

@@ -9,35 +9,35 @@
 
 namespace muster::ldap {
 
-/// A server of the directory.
+/// An LDAP server.
 struct server_address {
   std::string host;
   std::uint16_t port = 0;
-  bool is_ldaps = false; ///< TLS from the first byte on
+  bool is_ldaps = false; ///< TLS from the first byte
 
-  /// As a URL.
+  /// Formats the address as a URL.
   std::string text() const;
 };
 
-/// What members of a group are.
+/// The role that the members of a group get.
 struct group_role {
   std::string group; ///< see normal_dn()
   std::string role;
 };
 
-/// Settings that were checked, and what they come to.
+/// Validated settings and the values derived from them.
 struct configuration {
   ldap_settings values;
   std::vector<server_address> servers; ///< at least one
   std::vector<group_role> roles;
 
-  /// Of somebody in these groups; each once.
+  /// Returns the roles for a member of these groups, without duplicates.
   std::vector<std::string>
   roles_of(const std::vector<std::string>& groups) const;
 };
 
-/// `invalid_argument`: names the setting at fault, and not its value. Reads the
-/// file of the CA.
+/// Validates the settings and reads the CA file. Fails with `invalid_argument`,
+/// naming the invalid setting but not its value.
 result<configuration> check(ldap_settings values);
 
 } // namespace muster::ldap

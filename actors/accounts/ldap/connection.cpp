@@ -18,17 +18,17 @@ namespace muster::ldap {
 
 namespace {
 
-/// Whom Debian trusts (package ca-certificates).
+/// Debian's trusted CAs (package ca-certificates).
 constexpr const char* system_authorities = "/etc/ssl/certs/ca-certificates.crt";
 
-/// What the directory says of a user it does not let in, whatever the reason.
+/// The result codes with which a directory rejects a user, for any reason.
 constexpr std::array refusals{
     LDAP_INVALID_CREDENTIALS,  LDAP_INAPPROPRIATE_AUTH,
     LDAP_NO_SUCH_OBJECT,       LDAP_INSUFFICIENT_ACCESS,
     LDAP_UNWILLING_TO_PERFORM, LDAP_CONSTRAINT_VIOLATION};
 
-/// libldap reads and writes by these: by itself it can wait for ever, in the
-/// handshake of TLS too.
+/// libldap does its I/O through these callbacks, because on its own it can wait
+/// forever, including in the TLS handshake.
 Sockbuf_IO timed{
     .sbi_setup =
         [](Sockbuf_IO_Desc* at, void* of) {
@@ -47,9 +47,9 @@ Sockbuf_IO timed{
     },
     .sbi_close = [](Sockbuf_IO_Desc*) { return 0; }};
 
-/// The first call of libldap must not be one of several, and looks up this
-/// machine's own name, for as long as that takes. False: longer than allowed,
-/// or there is no thread for it.
+/// Initializes libldap. Its first call must not run concurrently with others,
+/// and resolves this machine's name with no timeout. Returns false on timeout
+/// or if no thread can be started.
 bool begin_with_libldap(milliseconds at_most) {
   try {
     static const auto begun = [] {
@@ -63,7 +63,7 @@ bool begin_with_libldap(milliseconds at_most) {
     }();
     return begun.wait_for(at_most) == std::future_status::ready;
   } catch (const std::system_error&) {
-    return false; // the next log-in tries again
+    return false; // the next login tries again
   }
 }
 
@@ -84,10 +84,10 @@ std::vector<std::string> values_of(LDAP* handle, LDAPMessage* entry,
 
 } // namespace
 
-/// How a request ended.
+/// The result of a request.
 struct connection::answer {
   int code = LDAP_OTHER;
-  std::string text; ///< the server's own words
+  std::string text; ///< the server's diagnostic message
 };
 
 connection::connection(const configuration& how, std::stop_token stop)
@@ -111,7 +111,7 @@ result<void> connection::open(const server_address& to) {
 
 result<bool> connection::bind(const std::string& dn,
                               std::string_view password) {
-  // Only read, but C has no way to say so.
+  // libldap only reads the password, although its type is not const.
   berval secret{password.size(), const_cast<char*>(password.data())};
   int request = 0;
   if (const int sent = ldap_sasl_bind(handle_, dn.c_str(), LDAP_SASL_SIMPLE,
@@ -166,7 +166,7 @@ result<std::vector<entry>> connection::find(std::string_view name) {
       return out;
     }
     refers = refers || kind == LDAP_RES_SEARCH_REFERENCE;
-    // A server may ignore how many are wanted.
+    // A server may ignore the size limit.
     if (kind == LDAP_RES_SEARCH_ENTRY && out.size() < entries_max)
       out.push_back(read_entry(*message));
     ldap_msgfree(*message);
@@ -185,7 +185,7 @@ std::unexpected<error> connection::failed(std::string_view doing,
   text += ldap_err2string(with.code);
   if (!with.text.empty())
     text += ", " + with.text;
-  // It may have come from the network, and goes to a log.
+  // The text may come from the network and is written to the log.
   std::ranges::replace_if(
       text, [](unsigned char each) { return each < ' ' || each == 127; }, ' ');
   return fail(errc::unavailable, std::move(text));
@@ -194,7 +194,7 @@ std::unexpected<error> connection::failed(std::string_view doing,
 result<void> connection::prepare(const server_address& to) {
   if (!begin_with_libldap(socket_.left()))
     return failed("connection", {LDAP_TIMEOUT, {}});
-  // The URL is for the name that the certificate has to have.
+  // The URL provides the host name that the certificate must match.
   if (const int done = ldap_init_fd(socket_.descriptor(), LDAP_PROTO_EXT,
                                     to.text().c_str(), &handle_);
       done != LDAP_SUCCESS)
@@ -204,7 +204,7 @@ result<void> connection::prepare(const server_address& to) {
   ber_sockbuf_add_io(buffer, &timed, LBER_SBIOD_LEVEL_PROVIDER, &socket_);
   ber_len_t message_bytes_max = 4 << 20;
   ber_sockbuf_ctrl(buffer, LBER_SB_OPT_SET_MAX_INCOMING, &message_bytes_max);
-  // All that files and variables of this machine could have set otherwise.
+  // Override options that this machine's files or variables could have changed.
   const int version = LDAP_VERSION3;
   const int never = LDAP_DEREF_NEVER;
   ldap_set_option(handle_, LDAP_OPT_PROTOCOL_VERSION, &version);
@@ -232,7 +232,7 @@ result<void> connection::secure() {
   const int demand = LDAP_OPT_X_TLS_DEMAND;
   const int as_client = 0;
   ldap_set_option(handle_, LDAP_OPT_X_TLS_REQUIRE_CERT, &demand);
-  // A name beside the subject's counts if there is one, else the subject's.
+  // Use the subject alternative name if there is one, or else the subject.
   const int if_present = LDAP_OPT_X_TLS_TRY;
   ldap_set_option(handle_, LDAP_OPT_X_TLS_REQUIRE_SAN, &if_present);
   ldap_set_option(handle_, LDAP_OPT_X_TLS_CACERTFILE,
@@ -244,7 +244,7 @@ result<void> connection::secure() {
   if (const int done = ldap_install_tls(handle_); done != LDAP_SUCCESS) {
     char* why = nullptr;
     ldap_get_option(handle_, LDAP_OPT_DIAGNOSTIC_MESSAGE, &why);
-    // Of a certificate it does not like, libldap only says "unknown error".
+    // For a rejected certificate, libldap only reports "unknown error".
     const std::string text =
         std::string(why != nullptr ? why : "")
         + " (the server's certificate must be valid, match the host name and "
@@ -252,8 +252,8 @@ result<void> connection::secure() {
     ldap_memfree(why);
     return failed("TLS", {done, text});
   }
-  // To name the versions beforehand costs 8 KiB each time, which Debian's
-  // libldap forgets to free.
+  // Check the version afterwards, because setting it in advance makes Debian's
+  // libldap leak 8 KiB each time.
   char* version = nullptr;
   ldap_get_option(handle_, LDAP_OPT_X_TLS_VERSION, &version);
   const std::string_view spoken = version != nullptr ? version : "none";

@@ -15,35 +15,36 @@ struct ldapmsg;
 
 namespace muster::ldap {
 
-/// Somebody in the directory.
+/// A user's entry in the directory.
 struct entry {
   std::string dn;
-  std::vector<std::string> names;  ///< values of the attribute with the name
+  std::vector<std::string> names; ///< values of the name attribute
   std::vector<std::string> groups; ///< values of `memberOf`
 };
 
-/// A conversation with one server of the directory, over after the time that
-/// the configuration gives it. Every call blocks. One thread.
+/// A session with one LDAP server, which ends after the configured timeout.
+/// Every call blocks. Not thread-safe.
 ///
-/// All errors are `unavailable`, for the operator: the server cannot be
-/// reached, does not prove who it is, or cannot do what it is asked. After one
-/// the connection is of no use any more.
+/// All errors are `unavailable` and are meant for the operator: the server is
+/// unreachable, fails certificate verification, or cannot execute the request.
+/// The connection is unusable after an error.
 class connection {
 public:
-  /// `how` has to outlive it.
+  /// `how` must outlive the connection.
   connection(const configuration& how, std::stop_token stop);
   connection(const connection&) = delete;
   connection& operator=(const connection&) = delete;
   ~connection();
 
-  /// Once, before all else. With TLS if the settings want it, or not at all.
+  /// Call this once, first. If the settings require TLS, it never falls back to
+  /// plain text.
   result<void> open(const server_address& to);
 
-  /// Whether the directory lets them in. It may refuse for other reasons than
-  /// the password: an account that is locked, say.
+  /// Returns whether the directory accepts the credentials. It may also reject
+  /// them for other reasons than the password, such as a locked account.
   result<bool> bind(const std::string& dn, std::string_view password);
 
-  /// Entries below the base that have this name; of many the first two.
+  /// Returns at most two entries below the base that have this name.
   result<std::vector<entry>> find(std::string_view name);
 
 private:
@@ -54,7 +55,7 @@ private:
   result<void> prepare(const server_address& to);
   result<void> start_tls();
   result<void> secure();
-  /// The next message that answers a request.
+  /// Returns the next response message for a request.
   result<ldapmsg*> receive(int request);
   /// Frees the message.
   answer read_answer(ldapmsg* from);

@@ -11,18 +11,18 @@ namespace muster::ldap {
 
 namespace {
 
-/// So that not every log-in waits for a server that is gone.
+/// Keeps every login from waiting for a server that is down.
 constexpr milliseconds avoided_for{30'000};
 
 std::unexpected<error> refused() {
   return fail(errc::unauthenticated, "unknown user or wrong password");
 }
 
-/// Nobody has a longer name or password.
+/// No real name or password is longer.
 constexpr std::size_t typed_bytes_max = 1024;
 
-/// Directories take a log-in without password for one of nobody, and let it
-/// pass (RFC 4513, 5.1.2). One may stop reading at a zero.
+/// Directories treat an empty password as an anonymous bind and accept it (RFC
+/// 4513, 5.1.2). A server may also stop reading at a NUL byte.
 bool can_be_asked(std::string_view name, std::string_view password) {
   return name.find_first_not_of(" \t\r\n") != name.npos && !password.empty()
          && password.find('\0') == password.npos
@@ -76,7 +76,7 @@ result<identity> directory::ask(const server_address& server,
     return std::unexpected(found.error());
   const bool is_one = found->size() == 1 && !found->front().dn.empty();
   if (!is_one) {
-    // The way is as long as for a wrong password, whatever comes of it.
+    // Bind anyway and ignore the result, to take as long as a wrong password.
     static_cast<void>(to.bind("cn=nobody," + v.base, password));
     return refused();
   }

@@ -11,35 +11,36 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Log-in by a company's directory (LDAP): bind and search.
+/// LDAP login by search and bind.
 namespace muster::ldap {
 
 struct entry;
 
-/// What the names of all users of a directory begin with, as in Nacos.
+/// The prefix of all directory users' names, as in Nacos.
 inline constexpr std::string_view user_prefix = "LDAP_";
 
-/// Who logged in, as the directory knows them.
+/// A logged-in user, as the directory knows them.
 struct identity {
-  /// How Muster keeps the user: `user_prefix` and the name as the directory
-  /// spells it. Who types it otherwise is the same user.
+  /// The user's name in Muster: `user_prefix` and the directory's spelling of
+  /// the name. Other spellings at login map to the same user.
   std::string name;
   std::string dn;
   std::vector<std::string> groups; ///< their DNs
-  std::vector<std::string> roles;  ///< by the settings' role mapping
+  std::vector<std::string> roles; ///< from the role mapping
 };
 
-/// The company's directory. Any thread; keeps no connection.
+/// Authenticates users against an LDAP directory. It can be used on any thread
+/// and keeps no connection open.
 class directory {
 public:
-  /// `time` has to outlive it.
+  /// `time` must outlive this object.
   explicit directory(configuration from, const clock& time = system_clock());
 
-  /// Blocks, for as long as the settings allow for each URL or until `stop`.
+  /// Blocks for up to the configured timeout per URL, or until `stop`.
   ///
-  /// `unauthenticated`: no, with the same text whether the user, the password
-  /// or the account is at fault. `unavailable`: the directory gives no answer;
-  /// the text says why, and is for the operator, not for who logs in.
+  /// `unauthenticated` has the same text for a wrong user, a wrong password and
+  /// a blocked account. `unavailable` means that no server responded; its text
+  /// is for the operator, not for the user.
   result<identity> log_in(const std::string& name, const std::string& password,
                           const std::stop_token& stop = {});
 
@@ -47,13 +48,13 @@ private:
   result<identity> ask(const server_address& server, const std::string& name,
                        const std::string& password,
                        const std::stop_token& stop) const;
-  /// Places in `from_.servers`, in the order to ask.
+  /// Indexes into `from_.servers`, in the order to try them.
   std::vector<std::size_t> order() const;
   identity identity_of(const entry& who, const std::string& typed) const;
 
   const configuration from_;
   const clock& time_;
-  /// For each server: until when it is asked last, since it failed.
+  /// For each server, the time until which it is tried last after a failure.
   std::vector<std::atomic<steady_time>> avoided_;
 };
 

@@ -66,7 +66,7 @@ void log_in_queue::stop() {
     wipe(each.password);
     each.then(stopping());
   }
-  // Here the threads are joined.
+  // The threads are joined here.
 }
 
 void log_in_queue::work(const std::stop_token& stop) {

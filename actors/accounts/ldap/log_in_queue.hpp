@@ -16,36 +16,37 @@
 namespace muster::ldap {
 
 struct queue_limits {
-  unsigned threads = 8; ///< log-ins under way; they cost no CPU
-  /// Log-ins that wait for a thread. With a directory that says nothing the
-  /// last of them waits for some 15 s.
+  unsigned threads = 8; ///< concurrent logins; they use no CPU
+  /// The most logins queued for a thread. With an unresponsive directory, the
+  /// last one waits about 15 s.
   std::size_t waiting_max = 32;
 };
 
-/// Has a few threads of its own that ask the directory, where that blocks no
-/// actor and no connection. Any thread may call it.
+/// Runs directory logins on a few threads that it owns, so that no actor or
+/// connection blocks. It can be called on any thread.
 class log_in_queue {
 public:
   /// Must not throw.
   using answer = std::move_only_function<void(result<identity>)>;
-  /// directory::log_in(), but for tests.
+  /// Lets tests replace directory::log_in().
   using asker = std::function<result<identity>(
       const std::string&, const std::string&, const std::stop_token&)>;
 
   explicit log_in_queue(asker ask, const queue_limits& limits = {});
-  /// `whom` has to outlive it.
+  /// `whom` must outlive the queue.
   explicit log_in_queue(directory& whom, const queue_limits& limits = {});
   log_in_queue(const log_in_queue&) = delete;
   log_in_queue& operator=(const log_in_queue&) = delete;
   ~log_in_queue() { stop(); }
 
-  /// Calls `then` once, on a thread of its own, with what directory::log_in()
-  /// says; or at once on the caller's with `resource_exhausted` if too many
-  /// wait, and with `unavailable` once it is stopped.
+  /// Calls `then` once, on a queue thread, with the result of
+  /// directory::log_in(). It calls `then` immediately on the caller's thread
+  /// with `resource_exhausted` if the queue is full, or with `unavailable`
+  /// after `stop`.
   void log_in(std::string name, std::string password, answer then);
 
-  /// Breaks off the log-ins under way, answers everybody, ends the threads.
-  /// Not to be called by an answer.
+  /// Cancels running logins, completes all calls and joins the threads. Must
+  /// not be called from a callback.
   void stop();
 
 private:

@@ -7,27 +7,27 @@
 
 namespace muster {
 
-/// The directory that knows the users, as the operator describes it: names and
-/// defaults are Nacos' where it has them. What is wrong with it, ldap::check()
-/// tells.
+/// The operator's LDAP settings. Names and defaults follow Nacos where it has
+/// them. ldap::check() validates them.
 struct ldap_settings {
-  /// Separated by blanks. The first that works counts.
+  /// Separated by spaces. The first server that works is used.
   std::string urls = "ldap://localhost:389";
   std::string base = "dc=example,dc=org"; ///< users are below it
-  /// Who searches for them. Nacos has a sample password as well; here there is
-  /// none.
+  /// The account that searches for users. Unlike in Nacos, there is no default
+  /// password.
   std::string account = "cn=admin,dc=example,dc=org";
   secret password;
-  std::string attribute = "uid"; ///< holds the name that a user types
-  /// False: names are kept in lower case.
+  std::string attribute = "uid"; ///< holds the login name
+  /// If false, names are stored in lower case.
   bool case_sensitive = true;
-  milliseconds timeout{3000}; ///< of a log-in, for each of the URLs
-  /// Active Directory answers a search from its root also with references to
-  /// other servers. They are never followed; false: such an answer is none.
+  milliseconds timeout{3000}; ///< per login and URL
+  /// Active Directory includes referrals to other servers in a search from its
+  /// root. They are never followed. If this is false, such a response is an
+  /// error.
   bool ignore_references = false;
   bool start_tls = false; ///< for ldap://
-  std::string ca;         ///< PEM file; empty: whom Debian trusts
-  /// `GROUP:ROLE;GROUP:ROLE`: what members of a group (its DN) are.
+  std::string ca; ///< PEM file; if empty, Debian's trusted CAs
+  /// `GROUP:ROLE;GROUP:ROLE` maps group DNs to roles.
   std::string role_mapping;
 };
 

@@ -22,7 +22,7 @@ result<void> socket::connect(const std::string& host, std::uint16_t port) {
   int problem = ETIMEDOUT;
   auto untried = std::ssize(*found);
   for (const auto& address : *found) {
-    // One that says nothing leaves time for those behind it.
+    // Share the time, so that an unresponsive address leaves some for the rest.
     const auto share = left() / untried--;
     problem = try_address(address, port, system_clock().steady() + share);
     if (problem == 0)
@@ -112,7 +112,7 @@ int socket::wait_for(short events, steady_time until) const {
 }
 
 void socket::close() {
-  // First: it must not shut down what has the same number next.
+  // Reset this first, or it could shut down a reused descriptor number.
   on_stop_.reset();
   if (descriptor_ >= 0)
     ::close(descriptor_);

@@ -14,8 +14,8 @@
 
 namespace muster::ldap {
 
-/// A TCP connection that is over at one moment, whatever the other side does,
-/// and at once when somebody asks it to stop. One thread.
+/// A TCP connection that ends at a deadline whatever the peer does, and
+/// immediately on a stop request. Not thread-safe.
 class socket {
 public:
   socket(steady_time latest, std::stop_token stop)
@@ -24,32 +24,33 @@ public:
   socket& operator=(const socket&) = delete;
   ~socket() { close(); }
 
-  /// To the first of the host's addresses that takes it. Once.
+  /// Connects to the first of the host's addresses that accepts. Call it once.
   result<void> connect(const std::string& host, std::uint16_t port);
 
-  /// As recv(2) and send(2) of a blocking socket, but for `ETIMEDOUT` and
-  /// `ECANCELED`.
+  /// Like recv(2) and send(2) on a blocking socket, but they can also fail with
+  /// `ETIMEDOUT` and `ECANCELED`.
   ssize_t read(void* into, std::size_t size);
   ssize_t write(const void* from, std::size_t size);
 
   int descriptor() const noexcept { return descriptor_; }
-  /// Why it is over before the other side has ended it; 0: it is not.
+  /// Returns the errno value for a timeout or stop request, or 0 if neither
+  /// occurred.
   int expired() const;
-  /// Until it is over.
+  /// The time until the deadline.
   milliseconds left() const;
 
 private:
-  /// 0, or what went wrong as in errno.
+  /// Returns 0 or an errno value.
   int try_address(const std::string& address, std::uint16_t port,
                   steady_time until);
-  /// 0: it is ready for these events of poll(2).
+  /// Returns 0 when the socket is ready for these poll(2) events.
   int wait_for(short events, steady_time until) const;
   void close();
 
   const steady_time latest_;
   const std::stop_token stop_;
   int descriptor_ = -1;
-  /// Wakes whoever waits for the socket, libldap included.
+  /// Wakes anything that waits on the socket, including libldap.
   std::optional<std::stop_callback<std::function<void()>>> on_stop_;
 };
 

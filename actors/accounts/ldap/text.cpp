@@ -25,7 +25,7 @@ std::string escape_filter(std::string_view value) {
 }
 
 std::string lower_case(std::string_view text) {
-  // The process's own locale may know English letters only.
+  // The process's locale may support only ASCII.
   static const auto letters = newlocale(LC_CTYPE_MASK, "C.UTF-8", nullptr);
   if (letters == nullptr || !is_utf8(text))
     return std::string(text);

@@ -4,19 +4,20 @@
 #include <string>
 #include <string_view>
 
-/// Names as directories write them. Pure, any thread.
+/// Escapes and normalizes LDAP names. These pure functions can run on any
+/// thread.
 namespace muster::ldap {
 
-/// What somebody typed, as a value inside a filter (RFC 4515): it stays a value
-/// whatever it contains.
+/// Escapes user input for use as a filter value (RFC 4515), which prevents
+/// filter injection.
 std::string escape_filter(std::string_view value);
 
-/// Of all alphabets. What is no UTF-8 stays as it is.
+/// Handles all alphabets. Text that is not UTF-8 is returned unchanged.
 std::string lower_case(std::string_view text);
 
-/// One form for all ways to write a distinguished name (RFC 4514): blanks,
-/// escapes and letter case differ between directories and people. None: the
-/// text is no such name.
+/// Normalizes a distinguished name (RFC 4514), whose spaces, escapes and letter
+/// case vary between directories and people. Returns nullopt if the text is not
+/// a DN.
 std::optional<std::string> normal_dn(const std::string& text);
 
 } // namespace muster::ldap

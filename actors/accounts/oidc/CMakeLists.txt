@@ -1,3 +1,3 @@
-# Free of actors and of the network: who may wait asks the provider by it.
+# Has no actors and no network code. Callers run it on threads that may block.
 muster_check_closely()
 muster_library(muster_oidc PCH json DEPS muster_accounts)

@@ -19,13 +19,12 @@ std::unexpected<error> invalid_setting(std::string_view setting,
                                           + std::string(problem));
 }
 
-/// Without blanks around it.
 std::string_view trimmed(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
   return text.substr(0, text.find_last_not_of(blanks) + 1);
 }
 
-/// What stands between separators.
+/// Splits the text at the separator, trims the parts and drops empty ones.
 std::vector<std::string_view> parts_of(std::string_view text, char separator) {
   std::vector<std::string_view> out;
   while (!text.empty()) {
@@ -37,7 +36,7 @@ std::vector<std::string_view> parts_of(std::string_view text, char separator) {
   return out;
 }
 
-/// It stands in paths, cookies and names as it is.
+/// The name appears unescaped in paths, cookies and user names.
 bool is_name(std::string_view text) {
   constexpr std::size_t chars_max = 32;
   constexpr std::string_view allowed = "abcdefghijklmnopqrstuvwxyz"
@@ -64,7 +63,7 @@ result<void> read_issuer(configuration& into) {
 result<void> read_redirect(configuration& into) {
   const auto end = std::string(callback_path) + into.values.name;
   const auto parsed = parse_url(into.values.redirect_uri);
-  // The path also stands in a cookie, where ';' would end it.
+  // The path is also used in a cookie, where ';' would end it.
   if (!parsed || !parsed->query.empty() || !parsed->path.ends_with(end)
       || parsed->path.contains(';'))
     return invalid_setting("redirect-uri",
@@ -78,7 +77,7 @@ result<void> read_redirect(configuration& into) {
 result<void> read_roles(configuration& into) {
   const auto& v = into.values;
   for (const auto rule : parts_of(v.role_mapping, ';')) {
-    // Values may have colons.
+    // Values may contain colons.
     const auto colon = std::min(rule.rfind(':'), rule.size());
     const auto value = trimmed(rule.substr(0, colon));
     const auto role = trimmed(rule.substr(std::min(colon + 1, rule.size())));

@@ -10,32 +10,33 @@
 
 namespace muster::oidc {
 
-/// What somebody with a value among the provider's roles is.
+/// Maps a value of the provider's roles claim to a role.
 struct value_role {
   std::string value;
   std::string role;
 };
 
-/// Settings that were checked, and what they come to.
+/// Validated settings and the values derived from them.
 struct configuration {
   oidc_settings values;
   url issuer;
   url redirect;
   std::vector<value_role> roles;
 
-  /// Of somebody with these values; each once.
+  /// Returns the roles for a user with these values, without duplicates.
   std::vector<std::string>
   roles_of(const std::vector<std::string>& values_shown) const;
-  /// All that it gives, and takes from who has not got the value any more.
+  /// All roles that the mapping grants, and revokes when a user loses the
+  /// value.
   std::vector<std::string> managed_roles() const;
-  /// Where a log-in begins, as browsers reach it.
+  /// The URL at which browsers start a login.
   std::string login_url() const;
 };
 
-/// Who has this role may do everything.
+/// This role has all permissions.
 inline constexpr std::string_view admin_role = "ROLE_ADMIN";
 
-/// `invalid_argument`: names the setting at fault, and not its value.
+/// Fails with `invalid_argument`, naming the invalid setting but not its value.
 result<configuration> check(oidc_settings values);
 
 } // namespace muster::oidc

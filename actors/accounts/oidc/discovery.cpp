@@ -24,7 +24,7 @@ std::string_view metadata_text(const json::object& in, std::string_view name) {
   return text ? std::string_view(*text) : std::string_view{};
 }
 
-/// An endpoint that is as well protected as the issuer.
+/// Returns the endpoint only if it is at least as secure as the issuer.
 std::optional<url> endpoint_of(const json::object& in, std::string_view name,
                                const configuration& of) {
   auto parsed = parse_url(metadata_text(in, name));
@@ -35,8 +35,8 @@ std::optional<url> endpoint_of(const json::object& in, std::string_view name,
   return parsed->is_secure || may_be_plain ? parsed : std::nullopt;
 }
 
-/// Which of the two ways to show our secret it knows; without a list the
-/// header.
+/// Chooses how to send the client secret. If the provider lists no methods, it
+/// is sent in the header.
 std::optional<bool> takes_basic(const json::object& in) {
   const auto* methods = in.if_contains("token_endpoint_auth_methods_supported");
   if (!methods || !methods->is_array())
@@ -68,7 +68,7 @@ result<provider_metadata> read_metadata(std::string_view text,
   if (broken || !parsed.is_object())
     return invalid_metadata("not a JSON object");
   const auto& in = parsed.get_object();
-  // Else one provider could speak for another.
+  // Otherwise one provider could impersonate another.
   if (metadata_text(in, "issuer") != of.values.issuer)
     return invalid_metadata(
         "`issuer` does not exactly match core.auth.plugin.oidc.issuer-uri");

@@ -7,25 +7,25 @@
 #include "actors/accounts/oidc/url.hpp"
 #include "actors/core/base/result.hpp"
 
-/// What a provider says of itself (OpenID Connect Discovery 1.0).
+/// Provider metadata (OpenID Connect Discovery 1.0).
 namespace muster::oidc {
 
-/// Where it says so.
+/// The URL of the metadata document.
 url discovery_url(const configuration& of);
 
-/// What a log-in needs of it.
+/// The metadata that a login needs.
 struct provider_metadata {
   std::string authorization_endpoint; ///< a URL, for browsers
   url token_endpoint;
   url jwks; ///< its keys
-  /// Whether our secret goes into a header or into the form.
+  /// Whether the client secret is sent in a header instead of the form.
   bool takes_basic = true;
-  /// Its answers to browsers say whose they are (RFC 9207).
+  /// Whether authorization responses name their issuer (RFC 9207).
   bool names_issuer = false;
 };
 
-/// `unavailable` with the reason, for the operator: no such document, of
-/// another issuer, or one that leads away from TLS.
+/// Fails with `unavailable` and a reason for the operator if the document is
+/// invalid, belongs to another issuer, or would downgrade from TLS.
 result<provider_metadata> read_metadata(std::string_view json,
                                         const configuration& of);
 

@@ -26,7 +26,7 @@ std::unexpected<error> refuse(std::string_view why) {
   return fail(errc::unauthenticated, "the ID token " + std::string(why));
 }
 
-/// One of a token's parts; nothing if it is no object.
+/// Decodes one part of a token. Returns nullopt if it is not a JSON object.
 std::optional<json::object> read_part(std::string_view encoded) {
   const auto text = decode(base64::url, encoded);
   if (!text)
@@ -38,19 +38,19 @@ std::optional<json::object> read_part(std::string_view encoded) {
   return std::move(parsed.get_object());
 }
 
-/// Empty if it is no text, or not there.
+/// Returns "" if the claim is missing or not a string.
 std::string_view claim_text(const json::object& in, std::string_view name) {
   const auto* value = in.if_contains(name);
   const auto* text = value ? value->if_string() : nullptr;
   return text ? std::string_view(*text) : std::string_view{};
 }
 
-/// Nobody could tell such a name from another one in a log.
+/// Names with such characters would be ambiguous in a log.
 bool is_control(char c) {
   return static_cast<unsigned char>(c) < ' ' || c == '\x7F';
 }
 
-/// Providers may write fractions.
+/// Providers may use fractional seconds.
 std::optional<sys_seconds> time_of(const json::object& in,
                                    std::string_view name) {
   constexpr double year_10000 = 253'402'300'800;
@@ -63,7 +63,8 @@ std::optional<sys_seconds> time_of(const json::object& in,
   return sys_seconds{std::chrono::seconds{static_cast<std::int64_t>(seconds)}};
 }
 
-/// Whether it is for this server, and for others only if this one asked.
+/// The token must be for this client. Other audiences are allowed only if this
+/// client requested it.
 result<void> check_audience(const json::object& claims,
                             std::string_view client) {
   const auto* whom = claims.if_contains("aud");
@@ -99,7 +100,7 @@ result<void> check_times(const json::object& claims, const pending_log_in& what,
   return {};
 }
 
-/// The signature alone; what is signed is not looked at.
+/// Checks only the signature, not the claims.
 result<void> check_signature(std::string_view token, const key_set& keys) {
   const auto last = token.rfind('.');
   const auto head = read_part(token.substr(0, token.find('.')));

@@ -13,36 +13,36 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Who logged in, by what the provider signed (OpenID Connect Core 1.0,
+/// Validates ID tokens and identifies the user (OpenID Connect Core 1.0,
 /// section 3.1.3.7).
 namespace muster::oidc {
 
-/// Clocks of provider and node may differ by so much.
+/// The allowed difference between the clocks of the provider and the node.
 inline constexpr std::chrono::seconds clock_skew{60};
 
-/// The claims of a token that was made for this server and for this log-in.
-/// `not_found`: the key that it names is not among those; they may be old.
-/// `unauthenticated`: names what is wrong, and no value.
+/// Returns the claims of a token that was issued for this server and this
+/// login. `not_found` means that its key is not in `keys`, which may be stale.
+/// `unauthenticated` names the failed check, but no value.
 result<boost::json::object> check_id_token(std::string_view token,
                                            const key_set& keys,
                                            const configuration& of,
                                            const pending_log_in& what,
                                            wall_time now);
 
-/// The claim at a path whose steps are separated by dots; names may have dots
-/// themselves. Null: there is none.
+/// Finds a claim by a dot-separated path; names may contain dots themselves.
+/// Returns null if there is none.
 const boost::json::value* find_claim(const boost::json::object& in,
                                      std::string_view path);
 
-/// Who logged in, as the provider knows them.
+/// A logged-in user, as the provider knows them.
 struct identity {
-  /// How Muster keeps the user, apart from users of its own and of other
-  /// providers: `oauth_NAME_` and the claim.
+  /// The user's name in Muster: `oauth_NAME_` and the claim. The prefix
+  /// separates it from local users and those of other providers.
   std::string name;
-  std::vector<std::string> roles; ///< by the settings' mapping
+  std::vector<std::string> roles; ///< from the role mapping
 };
 
-/// `unauthenticated`: the claims do not tell who it is.
+/// Fails with `unauthenticated` if the claims do not identify a user.
 result<identity> identity_of(const boost::json::object& claims,
                              const configuration& of);
 

@@ -22,7 +22,7 @@ namespace {
 namespace json = boost::json;
 
 constexpr int rsa_bits_min = 2048;   // RFC 7518, section 3.3
-constexpr std::size_t ec_bytes = 32; ///< of a coordinate, of half a signature
+constexpr std::size_t ec_bytes = 32; ///< one coordinate; half a signature
 constexpr std::size_t keys_max = 100;
 
 constexpr std::array<std::pair<std::string_view, algorithm>, 4> names{
@@ -61,7 +61,7 @@ std::string_view text_of(const json::object& in, std::string_view name) {
   return text ? std::string_view(*text) : std::string_view{};
 }
 
-/// A part of a key; empty if it is not there.
+/// Decodes a field of a key. Returns "" if it is missing.
 std::string decoded_member(const json::object& key, std::string_view name) {
   return decode(base64::url, text_of(key, name)).value_or(std::string{});
 }
@@ -120,7 +120,7 @@ key_ptr ed25519_key(const json::object& in) {
           EVP_PKEY_free};
 }
 
-/// Nothing if it is none that signs ID tokens.
+/// Returns nullopt unless the key can sign ID tokens.
 std::optional<public_key> read_key(const json::object& in) {
   struct kind {
     std::string_view name;
@@ -144,8 +144,8 @@ std::optional<public_key> read_key(const json::object& in) {
                     std::move(key)};
 }
 
-/// Tokens have both numbers of such a signature one behind the other, OpenSSL
-/// wants them in DER. Empty: it is none.
+/// Converts an ECDSA signature from two concatenated numbers, as in tokens, to
+/// the DER that OpenSSL needs. Returns "" if it is malformed.
 std::string der_of(std::string_view signature) {
   using pair = std::unique_ptr<ECDSA_SIG, freed_by<ECDSA_SIG_free>>;
   if (signature.size() != 2 * ec_bytes)
@@ -155,7 +155,7 @@ std::string der_of(std::string_view signature) {
   auto s = number_of(signature.substr(ec_bytes));
   if (!both || !r || !s || ECDSA_SIG_set0(both.get(), r.get(), s.get()) != 1)
     return {};
-  // They belong to the pair now.
+  // The pair owns them now.
   static_cast<void>(r.release());
   static_cast<void>(s.release());
   const auto size = i2d_ECDSA_SIG(both.get(), nullptr);
@@ -219,7 +219,7 @@ const public_key* key_set::find(algorithm how,
       if (each.id == id)
         return &each;
     } else if (std::exchange(found, &each)) {
-      return nullptr; // it could be any of them
+      return nullptr; // ambiguous
     }
   }
   return found;

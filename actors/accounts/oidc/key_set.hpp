@@ -14,31 +14,31 @@
 /// The keys that a provider signs with (RFC 7517).
 namespace muster::oidc {
 
-/// How ID tokens may be signed. Each key has one way, so that a token cannot
-/// choose (RFC 8725, section 3.1).
+/// The supported signature algorithms. Each key has exactly one, so that a
+/// token cannot choose it (RFC 8725, section 3.1).
 enum class algorithm : std::uint8_t { rs256, es256, eddsa };
 
 std::optional<algorithm> algorithm_of(std::string_view name) noexcept;
 
-/// A public key. Immutable, any thread.
+/// A public key. It is immutable and can be used on any thread.
 struct public_key {
   std::string id; ///< `kid`; may be empty
   algorithm how = algorithm::rs256;
   std::shared_ptr<EVP_PKEY> key;
 
-  /// `signature`: as tokens have it, decoded.
+  /// `signature` is the token's signature after base64 decoding.
   bool has_signed(std::string_view text, std::string_view signature) const;
 };
 
-/// Immutable, any thread.
+/// A provider's public keys. It is immutable and can be used on any thread.
 class key_set {
 public:
-  /// Passes over keys for other purposes, of other kinds, and too short ones.
-  /// `unavailable`: that is no set of keys.
+  /// Skips keys for other uses, of other types, or that are too short. Fails
+  /// with `unavailable` if the text is not a key set.
   static result<key_set> read(std::string_view json);
 
-  /// The key of that name. Without a name: the only one of its kind. Null:
-  /// there is none.
+  /// Returns the key with that ID or, for an empty ID, the only key with that
+  /// algorithm. Returns null if there is none.
   const public_key* find(algorithm how, std::string_view id) const noexcept;
 
 private:

@@ -21,7 +21,7 @@ constexpr std::size_t key_bytes = 32;
 constexpr std::size_t iv_bytes = 12;
 constexpr std::size_t tag_bytes = 16;
 constexpr std::size_t time_bytes = 8;
-/// 32 random bytes in base64: also what a verifier has to have at least.
+/// The length of 32 random bytes in base64, and the minimum for a verifier.
 constexpr std::size_t drawn_chars = 43;
 constexpr std::size_t plain_bytes = time_bytes + 3 * drawn_chars;
 
@@ -45,7 +45,7 @@ struct free_context {
 };
 using cipher = std::unique_ptr<EVP_CIPHER_CTX, free_context>;
 
-/// AES-256-GCM one way or the other, ready for the text.
+/// Sets up AES-256-GCM for encryption or decryption.
 cipher start(bool encrypt, std::string_view key, std::string_view iv,
              std::string_view provider) {
   MUSTER_INVARIANT(key.size() == key_bytes, "keys have 32 bytes");
@@ -87,7 +87,7 @@ pending_log_in from_bytes(std::string_view text) {
           .verifier = part(2)};
 }
 
-/// Nothing if it was sealed otherwise.
+/// Returns nullopt if authentication fails.
 std::optional<std::string> decrypt(std::string_view sealed,
                                    std::string_view key,
                                    std::string_view provider) {

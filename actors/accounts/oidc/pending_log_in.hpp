@@ -10,35 +10,35 @@
 
 namespace muster::oidc {
 
-/// How long somebody may take to log in at the provider.
+/// How long a user has to log in at the provider.
 inline constexpr std::chrono::minutes log_in_time{10};
 
-/// A log-in between the two visits of the browser. Who has it can end the
-/// log-in, so that only the browser keeps it: see seal().
+/// The state of a login between the browser's two requests. Anyone who has it
+/// can complete the login, so only the browser keeps it; see seal().
 struct pending_log_in {
   std::chrono::sys_seconds begun;
-  std::string state;    ///< the provider gives it back through the browser
+  std::string state; ///< returned by the provider through the browser
   std::string nonce;    ///< the provider writes it into the ID token
-  std::string verifier; ///< proves to the provider who began (RFC 7636)
+  std::string verifier; ///< proves who started the login (RFC 7636)
 
-  /// With 32 random bytes for each of the texts.
+  /// Generates 32 random bytes for each string.
   static pending_log_in begin(wall_time now);
 
   bool operator==(const pending_log_in&) const = default;
 };
 
-/// As a text that only who has the key can read or make (AES-256-GCM).
-/// `key`: 32 bytes. `provider`: for whom the text counts.
+/// Encrypts and authenticates the state with AES-256-GCM. `key` has 32 bytes.
+/// The result is valid only for `provider`.
 std::string seal(const pending_log_in& what, std::string_view key,
                  std::string_view provider);
 
-/// `unauthenticated`: made with none of the keys, for another provider, or too
-/// long ago.
+/// Fails with `unauthenticated` if the text was not sealed with one of the
+/// keys, is for another provider, or has expired.
 result<pending_log_in> unseal(std::string_view text,
                               std::span<const std::string> keys,
                               std::string_view provider, wall_time now);
 
-/// In a time that does not tell where they differ.
+/// Compares in constant time.
 bool is_same(std::string_view a, std::string_view b) noexcept;
 
 } // namespace muster::oidc

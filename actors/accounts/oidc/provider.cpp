@@ -7,8 +7,7 @@ namespace muster::oidc {
 namespace {
 
 constexpr unsigned http_ok = 200;
-/// Whoever shows tokens with invented names of keys cannot make us ask more
-/// often.
+/// Limits the requests that tokens with made-up key IDs can cause.
 constexpr std::chrono::seconds between_unknown_keys{60};
 
 } // namespace

@@ -17,11 +17,11 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Log-in by a company's provider (OpenID Connect): authorization code flow.
+/// OpenID Connect login with the authorization code flow.
 namespace muster::oidc {
 
-/// Who asks the provider, and waits for its answer; whatever its status. Any
-/// thread.
+/// Sends a request to the provider and waits for the response, whatever its
+/// status. It can be called on any thread.
 using transport = std::function<result<http_answer>(const http_request&,
                                                     const std::stop_token&)>;
 
@@ -33,23 +33,23 @@ struct callback {
   std::string issuer; ///< `iss`
 };
 
-/// One provider, and what is known of it. Any thread; who asks while another
-/// one is waiting for the provider's keys waits, too.
+/// One provider with its cached metadata and keys. It can be used on any
+/// thread. While one caller fetches the provider's keys, others wait.
 class provider {
 public:
-  /// `time` has to outlive it.
+  /// `time` must outlive this object.
   provider(configuration from, transport by,
            const clock& time = system_clock());
 
   const configuration& settings() const noexcept { return from_; }
 
-  /// Where the browser goes to log in. Blocks. `unavailable`: the text says
-  /// why, and is for the operator.
+  /// Returns the URL at which the browser logs in. Blocks. The text of an
+  /// `unavailable` error is for the operator.
   result<std::string> begin(const pending_log_in& what,
                             const std::stop_token& stop = {});
 
-  /// Who logged in. Blocks. `unauthenticated`: nobody did, and why;
-  /// `unavailable`. Both texts are for the operator.
+  /// Completes a login and returns the user. Blocks. Fails with
+  /// `unauthenticated` or `unavailable`; both texts are for the operator.
   result<identity> finish(const pending_log_in& what, const callback& with,
                           const std::stop_token& stop = {});
 
@@ -58,13 +58,13 @@ private:
   using key_set_ptr = std::shared_ptr<const key_set>;
   template <class T>
   struct kept {
-    std::shared_ptr<const T> what; ///< null: not asked yet
+    std::shared_ptr<const T> what; ///< null until first fetched
     steady_time until;
   };
 
   result<metadata_ptr> metadata(const std::stop_token& stop);
-  /// `anew`: a token names a key that is not among them. The same ones if that
-  /// was asked for a moment ago.
+  /// `anew` requests a refresh because a token names an unknown key. It is
+  /// ignored if there was such a refresh recently.
   result<key_set_ptr> keys(const provider_metadata& at, bool anew,
                            const std::stop_token& stop);
   result<std::string> get(const url& from, const std::stop_token& stop) const;
@@ -80,7 +80,7 @@ private:
   std::mutex mutex_;
   kept<provider_metadata> metadata_;
   kept<key_set> keys_;
-  std::optional<steady_time> read_anew_; ///< the keys, for an unknown one
+  std::optional<steady_time> read_anew_; ///< last refresh for an unknown key
 };
 
 } // namespace muster::oidc

@@ -11,10 +11,9 @@
 #include "actors/accounts/oidc/url.hpp"
 #include "actors/core/base/result.hpp"
 
-/// What is sent to a provider, and what comes back.
+/// Requests to a provider, and its responses.
 namespace muster::oidc {
 
-/// A request over HTTP.
 struct http_request {
   url to;
   std::string method = "GET";
@@ -26,20 +25,20 @@ struct http_answer {
   std::string body;
 };
 
-/// Where the browser goes to log in: authorization code with PKCE (S256).
+/// Builds the browser's login URL for the code flow with PKCE (S256).
 std::string authorization_url(const configuration& of,
                               const provider_metadata& at,
                               const pending_log_in& what);
 
-/// Changes a code, which the browser brought back, into tokens.
+/// Builds the request that exchanges the authorization code for tokens.
 http_request token_request(const configuration& of, const provider_metadata& at,
                            const pending_log_in& what, std::string_view code);
 
-/// The ID token. `unauthenticated`: the provider says no, and to what;
-/// `unavailable`: that is no answer.
+/// Returns the ID token. Fails with `unauthenticated` and the reason if the
+/// provider rejected the request, or `unavailable` if the response is invalid.
 result<std::string> read_token_answer(const http_answer& from);
 
-/// A provider's word for what went wrong, fit for a log: `invalid_grant`.
+/// Sanitizes a provider's error code, such as `invalid_grant`, for the log.
 std::string shown_error(std::string_view code);
 
 } // namespace muster::oidc

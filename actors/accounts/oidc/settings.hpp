@@ -7,31 +7,30 @@
 
 namespace muster {
 
-/// The provider that knows the users, as the operator describes it: names and
-/// defaults are those of Nacos 3.2 where it has them. What is wrong with it,
-/// oidc::check() tells.
+/// The operator's OpenID Connect settings. Names and defaults follow Nacos 3.2
+/// where it has them. oidc::check() validates them.
 struct oidc_settings {
-  std::string issuer; ///< its URL; empty: there is no such log-in
-  /// In paths, and in the names of its users.
+  std::string issuer; ///< its URL; empty disables this login
+  /// Used in paths and in the names of the provider's users.
   std::string name = "oidc";
   std::string client_id;
   secret client_secret;
-  /// Where browsers come back to: the callback of this provider as they reach
-  /// it.
+  /// This provider's callback URL, as browsers reach it.
   std::string redirect_uri;
   std::string scope = "openid";
   std::string username_claim = "sub";
-  std::string roles_claim; ///< `realm_access.roles` is one within another
-  /// Who has this value among the roles is an administrator. Empty: nobody.
+  std::string roles_claim; ///< can be nested: `realm_access.roles`
+  /// Users with this value in the roles claim are administrators. If it is
+  /// empty, none are.
   std::string admin_role;
-  /// `VALUE:ROLE;VALUE:ROLE`: what other values are.
+  /// `VALUE:ROLE;VALUE:ROLE` maps other values to roles.
   std::string role_mapping;
-  /// False: only users who are there already log in.
+  /// If false, only existing users can log in.
   bool create_users = true;
-  /// How long the provider's keys and addresses are kept.
+  /// How long the provider's keys and metadata are cached.
   std::chrono::seconds keys_kept{3600};
-  std::string ca; ///< PEM file; empty: whom the system trusts
-  /// True: the provider may be on another host without TLS.
+  std::string ca; ///< PEM file; if empty, the system's CAs
+  /// Allows a provider on another host without TLS.
   bool plaintext = false;
 };
 

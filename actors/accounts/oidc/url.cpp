@@ -24,7 +24,8 @@ bool may_stand_in_url(char c) {
   return is_letter_or_digit(c) || others.find(c) != others.npos;
 }
 
-/// Takes `https://` or `http://` off; nothing if it is neither.
+/// Removes the scheme and returns whether it was `https://`. Returns nullopt if
+/// it is neither that nor `http://`.
 std::optional<bool> take_scheme(std::string_view& from) {
   for (const auto& [scheme, is_secure] :
        {std::pair<std::string_view, bool>{"https://", true},

@@ -7,7 +7,7 @@
 
 namespace muster::oidc {
 
-/// An address on the web, in parts.
+/// A parsed HTTP or HTTPS URL.
 struct url {
   bool is_secure = true; ///< https
   std::string host;      ///< see parse_host()
@@ -15,16 +15,16 @@ struct url {
   std::string path;  ///< begins with a slash
   std::string query; ///< without its question mark
 
-  /// Of this machine: nobody listens on the way to it.
+  /// Whether the host is this machine, so that traffic cannot be intercepted.
   bool is_loopback() const;
-  /// What a request names.
+  /// The HTTP request target.
   std::string target() const {
     return query.empty() ? path : path + '?' + query;
   }
 };
 
-/// Nothing unless it is `http://…` or `https://…` without user, fragment, and
-/// anything that would have to be encoded.
+/// Returns nullopt unless the text is `http://…` or `https://…` without user
+/// info, a fragment, or characters that need encoding.
 std::optional<url> parse_url(std::string_view text);
 
 } // namespace muster::oidc
