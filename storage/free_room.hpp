@@ -8,10 +8,11 @@
 
 namespace muster::storage {
 
-/// Free bytes that the audit log leaves to what clients store.
+/// The free disk space that the audit log leaves for clients' data.
 inline constexpr std::uint64_t audit_leaves = std::uint64_t{64} << 20;
 
-/// `resource_exhausted` if less than that is free where `directory` is.
+/// Fails with `resource_exhausted` if the file system of `directory` has less
+/// than `needed` bytes free.
 inline result<void> check_free_room(const std::filesystem::path& directory,
                                     std::uint64_t needed = audit_leaves) {
   std::error_code ec;

@@ -22,7 +22,7 @@ shared_limit& the_limit() {
   return limit;
 }
 
-/// Lets everybody have all descriptors but so many. Returns errno.
+/// Sets the soft limit to `count` below the hard limit. Returns 0 or errno.
 int leave_out(std::size_t count) {
   rlimit limit{};
   if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
@@ -46,7 +46,7 @@ result<void> descriptor_reserve::keep(std::size_t count) {
 descriptor_reserve::descriptor_reserve() {
   auto& shared = the_limit();
   const std::lock_guard lock{shared.mutex};
-  // Without it, whoever opens something finds out.
+  // If this fails, the following open call reports the error.
   if (shared.users++ == 0 && shared.kept > 0)
     leave_out(0);
 }

@@ -6,20 +6,20 @@
 
 namespace muster::storage {
 
-/// File descriptors that clients cannot take, however many connect.
+/// Reserves file descriptors that clients cannot take, however many connect.
 ///
-/// The system gives a process no descriptor beyond its soft limit, and lets it
-/// move that limit up to the hard one at any time. So the limit stands lower
-/// than it could, and is lifted for as long as storage opens a file. Of the
-/// process as a whole; any thread.
+/// A process gets no descriptor beyond its soft limit, but may raise that limit
+/// to the hard one at any time. The soft limit is therefore kept below the
+/// maximum, and raised only while storage opens a file. The reserve is
+/// process-wide and can be used on any thread.
 class descriptor_reserve {
 public:
-  /// From now on all but `count` of the descriptors that the system allows can
-  /// be had by everybody.
+  /// Reserves `count` of the descriptors that the system allows. The rest stay
+  /// available to all code.
   static result<void> keep(std::size_t count);
 
-  /// While one of these lives, the reserve can be had. For a single call that
-  /// opens something.
+  /// Makes the reserve available while this object lives. Use it around a
+  /// single call that opens something.
   descriptor_reserve();
   ~descriptor_reserve();
   descriptor_reserve(const descriptor_reserve&) = delete;

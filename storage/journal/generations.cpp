@@ -25,12 +25,12 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::string_view prefix = "instances-";
-/// Ends the name of a file that is not whole yet.
+/// The suffix of a file that is not complete yet.
 constexpr std::string_view unfinished = ".new";
 constexpr std::size_t mark_size = 8;
 constexpr std::size_t number_size = 4;
 constexpr std::size_t head_size = mark_size + 2 * number_size;
-/// Bytes that are read, and written, by one call.
+/// The number of bytes per read or write call.
 constexpr std::size_t chunk = std::size_t{256} << 10U;
 
 static_assert(std::endian::native == std::endian::little,
@@ -59,7 +59,7 @@ std::string to_bytes(std::uint64_t mark) {
   return out;
 }
 
-/// Takes a number off the front of `text`; false if none is there.
+/// Consumes a number at the start of `text`. Returns false if there is none.
 bool take_number(std::string_view& text, std::uint64_t& value, int base) {
   const auto* end = text.data() + text.size();
   const auto [rest, wrong] = std::from_chars(text.data(), end, value, base);
@@ -78,7 +78,7 @@ std::size_t take_records(std::string_view data, std::string_view mark,
   for (;;) {
     const auto found = data.find(mark, at);
     if (found == std::string_view::npos) {
-      // The next mark may have begun.
+      // The data may end with the start of the next mark.
       const auto tail = last ? 0 : std::min(mark.size() - 1, data.size() - at);
       return data.size() - tail;
     }
@@ -175,7 +175,7 @@ void generations::read(const std::function<void(std::string_view)>& each) {
     data.resize(had + (n > 0 ? static_cast<std::size_t>(n) : 0));
     if (n < 0 && errno == EINTR)
       continue;
-    // A part of the disk that cannot be read ends the file.
+    // Treat a read error as the end of the file.
     const bool last = n <= 0;
     data.erase(0, take_records(data, current_.mark, last, each));
     if (last)
@@ -254,7 +254,7 @@ void generations::close() {
 }
 
 void generations::remove_all_but(const std::string& kept) const {
-  const descriptor_reserve at_hand; // a directory is opened to be listed
+  const descriptor_reserve at_hand; // listing opens the directory
   std::error_code ec;
   std::vector<fs::path> old;
   for (fs::directory_iterator it{directory_, ec}, end; !ec && it != end;

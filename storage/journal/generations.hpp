@@ -10,21 +10,21 @@
 /// Records in a file that is never synced.
 namespace muster::storage {
 
-/// One file at a time in a directory of its own; `start_over` begins the next
-/// generation, which takes the place of the last one by a rename. Its name is
-/// `instances-<number>-<mark>`. Each record in it is
+/// Keeps one file at a time in a dedicated directory. `start_over` begins the
+/// next generation, which replaces the previous one by a rename. A file is
+/// named `instances-<number>-<mark>`, and each record in it is
 ///
 ///   mark(8) size(4) CRC-32C of size and bytes(4) bytes
 ///
-/// with little-endian numbers. A reader that meets damage goes on at the next
-/// mark. Marks are drawn at random for each file and stand in its name, so that
-/// no text of a client can pass for a record.
+/// with little-endian numbers. After corrupt data, a reader continues at the
+/// next mark. Each file has a random mark, stored in its name, so that a
+/// client's text cannot be mistaken for a record.
 ///
-/// Owned by one actor; one thread at a time. Only this process may use the
-/// directory: it lies in a data directory, whose lock is held.
+/// One actor owns the object and uses it on one thread at a time. Only this
+/// process may use the directory, which is inside the locked data directory.
 class generations final : public distro::record_file {
 public:
-  /// Makes the directory if need be. An error: it cannot be used.
+  /// Creates the directory if needed. Fails if it cannot be used.
   static result<std::unique_ptr<generations>>
   open(const std::filesystem::path& directory);
 
@@ -51,17 +51,18 @@ private:
   void remove_all_but(const std::string& kept) const;
 
   const std::filesystem::path directory_;
-  /// The newest whole one; number 0: there is none.
+  /// The newest complete generation. Its number is 0 if there is none.
   generation current_;
-  /// The one that is being written, `current_` or its successor.
+  /// The generation being written: `current_` or its successor.
   generation next_;
   int file_ = -1;
   std::string buffer_;
-  int failure_ = 0; ///< errno of the first call that failed since `start_over`
+  int failure_ = 0; ///< errno of the first failure since `start_over`
 };
 
-/// Takes whole records out of `data`, which may begin and end within one. With
-/// `last` nothing follows. -> how many bytes are done with.
+/// Extracts the complete records from `data`, which may start and end inside a
+/// record. `last` means that no more data follows. Returns the number of bytes
+/// consumed.
 std::size_t take_records(std::string_view data, std::string_view mark,
                          bool last,
                          const std::function<void(std::string_view)>& each);

@@ -14,7 +14,7 @@ namespace muster::storage {
 
 namespace {
 
-/// As many whole lines as fit into `room`; at least one.
+/// Returns as many whole lines as fit into `room`, but at least one.
 std::string_view lines_within(std::string_view lines, std::uint64_t room) {
   if (lines.size() <= room)
     return lines;
@@ -62,7 +62,7 @@ result<void> line_file::open() {
   return {};
 }
 
-/// Whether the name still leads to the open file.
+/// Whether the path still refers to the open file.
 bool line_file::is_in_place() const {
   struct stat here {};
   struct stat named {};
@@ -89,7 +89,7 @@ result<void> line_file::append(std::string_view piece) {
       continue;
     if (n <= 0) {
       auto why = failed("write");
-      // Half a line would spoil the next one.
+      // A partial line would corrupt the next one.
       if (::ftruncate(file_, static_cast<off_t>(before)) == 0)
         size_ = before;
       close();
@@ -116,7 +116,7 @@ result<void> line_file::write(std::string_view lines) {
     if (piece.size() > room && size_ != 0) {
       if (auto turned = turn(); !turned)
         return turned;
-      // A rename that failed must not make it grow without end.
+      // A failed rename must not let the file grow without limit.
       if (size_ != 0)
         return fail(errc::internal, "cannot move " + options_.path.string());
       continue;

@@ -16,10 +16,12 @@ struct line_file_options {
   std::uint32_t files_max = 10;
 };
 
-/// A text file that is never synced, and moves on when it is full: `path` is
-/// the newest, `path.1` the one before. Another program may move it away, too.
+/// A text file that is never synced and is rotated when it is full: `path` is
+/// the newest file and `path.1` the one before. Another program may also move
+/// it away.
 ///
-/// Owned by one thread. Made at the first write, with its directory.
+/// One thread owns the object. The file and its directory are created on the
+/// first write.
 class line_file final : public audit::line_sink {
 public:
   explicit line_file(line_file_options options)

@@ -18,7 +18,7 @@ namespace {
 constexpr unsigned connect_timeout_s = 10;
 constexpr unsigned answer_timeout_s = 300;
 
-/// The C library takes a zone that it does not know for UTC, without a word.
+/// The C library silently treats an unknown zone as UTC.
 void use_time_zone(const std::string& given) {
   const auto zone = posix_time_zone(given);
   std::error_code ignored;
@@ -32,7 +32,7 @@ void use_time_zone(const std::string& given) {
   ::setenv("TZ", zone.c_str(), 1); // NOLINT(concurrency-mt-unsafe): one thread
 }
 
-/// Of "2024-01-31 10:00:00.123" in the zone of this process.
+/// Converts "2024-01-31 10:00:00.123", in the process's time zone.
 std::string unix_ms_of(const std::string& local) {
   std::tm parts{};
   const char* rest = ::strptime(local.c_str(), "%Y-%m-%d %H:%M:%S", &parts);
@@ -95,7 +95,7 @@ public:
       throw state_error{
           {errc::unavailable,
            "MySQL: sslMode requires TLS, but the server has no TLS"}};
-    // The server waits with the next rows while a batch is imported.
+    // The server must wait to send more rows while a batch is being imported.
     run("SET net_write_timeout = 600, group_concat_max_len = 1048576");
     run("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
     run("START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY");

@@ -7,10 +7,10 @@
 
 namespace muster::storage::mysql {
 
-/// The database at the URL's first host as of this moment, read-only.
+/// Opens a read-only snapshot of the database at the URL's first host.
 ///
-/// Most servers know no names of time zones, so the URL's zone becomes that of
-/// this process: call it while no other thread runs.
+/// Most servers do not know time zone names, so this sets the process's time
+/// zone to the URL's. Call it while no other thread is running.
 result<std::unique_ptr<sql::session>> open_snapshot(const database_url& url);
 
 } // namespace muster::storage::mysql

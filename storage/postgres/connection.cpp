@@ -28,14 +28,14 @@ namespace {
 using namespace std::chrono_literals;
 using std::chrono::steady_clock;
 
-/// The last one frees the cursors that a frozen node has locked.
+/// The last setting releases the cursors that a frozen node has locked.
 constexpr const char* session_rules =
     "SET client_min_messages = error; SET statement_timeout = '60s';"
     "SET lock_timeout = '5s'; SET idle_in_transaction_session_timeout = '60s';";
-/// For a server that does not even say that the time is over.
+/// For a server that does not even report its statement timeout.
 constexpr auto answer_timeout = 65s;
 constexpr auto look_every = 100ms;
-/// Each may hold a content of many megabytes.
+/// Each row may hold many megabytes of content.
 constexpr std::size_t whole_rows_at_once = 32;
 constexpr std::size_t zone_file_bytes_max = std::size_t{64} << 10U;
 
@@ -109,7 +109,8 @@ std::string host_time_zone() {
   return zone.substr(at + folder.size());
 }
 
-/// Further lines of a message quote statements and rows, which hold secrets.
+/// Keeps only the first line, because the others quote statements and rows,
+/// which contain secrets.
 [[noreturn]] void failed(errc code, std::string_view message) {
   throw state_error{
       {code, "PostgreSQL: " + to_utf8(message.substr(0, message.find('\n')))}};
@@ -120,7 +121,7 @@ auto translated(const Call& call) {
   try {
     return call();
   } catch (const pqxx::sql_error& problem) {
-    // Data exceptions, a check constraint, too long for an index.
+    // A data exception, a check violation, or a value too long for an index.
     const auto& state = problem.sqlstate();
     const bool is_of_value =
         state.starts_with("22") || state == "23514" || state == "54000";
@@ -131,8 +132,8 @@ auto translated(const Call& call) {
   }
 }
 
-/// Nothing interrupts libpq while it connects, so a thread does that which
-/// shares nothing and can be left behind.
+/// libpq cannot be interrupted while it connects, so this uses a thread that
+/// shares no state and can be detached.
 std::unique_ptr<pqxx::connection> connect(const std::string& options,
                                           const std::stop_token& stop) {
   std::packaged_task attempt(
@@ -145,7 +146,8 @@ std::unique_ptr<pqxx::connection> connect(const std::string& options,
       failed(errc::cancelled, "the node is shutting down");
     }
   auto out = made.get();
-  // Deprecated because libpqxx 7 never reconnects; 6 does unless told.
+  // Deprecated because libpqxx 7 never reconnects, but version 6 does by
+  // default.
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
   out->inhibit_reactivation(true);
@@ -155,11 +157,11 @@ std::unique_ptr<pqxx::connection> connect(const std::string& options,
 
 } // namespace
 
-/// A call that waits for the server ends when the socket is shut down.
+/// A watchdog thread ends a blocked call by shutting down the socket.
 struct connection::link {
   link(const std::string& options, const std::stop_token& stop)
       : server(connect(options, stop)) {
-    // Our own descriptor: libpq may close its one at any time.
+    // Duplicate the descriptor, because libpq may close its own at any time.
     const int socket = ::fcntl(server->sock(), F_DUPFD_CLOEXEC, 0);
     if (socket < 0)
       failed(errc::unavailable, "too many open files");

@@ -11,11 +11,12 @@
 
 namespace muster::storage::postgres {
 
-/// One connection, which is never made anew behind a transaction's back.
+/// One PostgreSQL connection. It never reconnects on its own, which would lose
+/// a transaction.
 ///
-/// All calls block, for a bounded time and until `stop` at most, and throw
-/// `state_error`: `out_of_range` for a value that the database cannot hold;
-/// after any other code the connection is to be dropped. One thread.
+/// All calls block until a timeout or `stop` at the latest, and throw
+/// `state_error`. `out_of_range` means that the database cannot store a value;
+/// after any other code, discard the connection. Not thread-safe.
 class connection final : public sql::session {
 public:
   enum class purpose : std::uint8_t { read, write };
@@ -23,11 +24,11 @@ public:
   connection(const database_url& url, purpose to, const std::stop_token& stop);
   ~connection() override;
 
-  /// -> the rows of the last statement
+  /// Returns the rows of the last statement.
   std::vector<sql::row> run(const std::string& statements);
-  /// As a literal.
+  /// Returns the text as an SQL literal.
   std::string quote(const std::string& text);
-  /// `visit` may run statements, but not this function.
+  /// `visit` may run statements, but must not call this function.
   void stream(const std::string& query, std::size_t rows_at_once,
               const sql::row_visitor& visit);
 
@@ -42,7 +43,7 @@ private:
   std::unique_ptr<link> link_;
 };
 
-/// The database as of this moment, read-only.
+/// Opens a read-only snapshot of the database.
 result<std::unique_ptr<sql::session>> open_snapshot(const database_url& url);
 
 } // namespace muster::storage::postgres

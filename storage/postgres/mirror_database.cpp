@@ -12,7 +12,7 @@ namespace {
 
 using imports::record;
 
-/// Of the advisory lock of whoever is about to claim a schema.
+/// The key of the advisory lock that is held while a schema is claimed.
 constexpr const char* claim_key =
     "(hashtext(concat('muster_mirror ', current_schema())))";
 constexpr std::size_t keys_at_once = 2'000;
@@ -27,7 +27,7 @@ log_index cursor_in(const sql::row& from) {
       parse_number<std::uint64_t>(from.at("applied_index")).value_or(0)};
 }
 
-/// Once the history has expired, nothing would show that they were deleted.
+/// Deletes them now, because the history that shows their deletion will expire.
 void delete_leftovers(connection& in) {
   for (const std::string table : {"config_info", "config_info_gray",
                                   "config_info_beta", "config_info_tag"}) {
@@ -61,7 +61,7 @@ auto mirror_database::connected(const Work& work) -> result<decltype(work())> {
   return done;
 }
 
-/// None: it is nobody's mirror.
+/// Returns an empty list if the database is not a mirror.
 mirror_database::cursors
 mirror_database::read_cursors(const std::string& cluster) {
   tables_ = read_schema(*link_);
@@ -95,7 +95,7 @@ bool mirror_database::has_rows() {
 
 void mirror_database::claim(const std::string& cluster, const cursors& at) {
   complete_schema(*link_);
-  // Those who read by SQL look for the spelling that they are used to.
+  // Keep the existing spelling, which readers of the database expect.
   const auto spelling =
       link_->run("SELECT coalesce(max(tenant_id), 'public') AS name FROM "
                  "config_info WHERE tenant_id IN ('', 'public')");
@@ -140,7 +140,7 @@ mirror_database::take_over(const std::string& cluster,
     return true;
   });
   if (done.value_or(false))
-    disconnect(); // gives the lock back
+    disconnect(); // releases the lock
   return done;
 }
 
@@ -183,7 +183,7 @@ result<log_index> mirror_database::lock(const std::string& cluster,
 void mirror_database::sweep(const mirror::backlog& work,
                             const state_reader& state, row_writer& rows) {
   auto kinds = work.kinds_to_sweep();
-  std::ranges::reverse(kinds); // roles go before their users
+  std::ranges::reverse(kinds); // delete roles before their users
   for (const auto kind : kinds) {
     std::string keys;
     for (const auto& each : sql::to_cells(sql::to_record(kind, {}), 0))
@@ -198,7 +198,7 @@ void mirror_database::sweep(const mirror::backlog& work,
   }
 }
 
-/// Group by group, since SQL does not know the partition of a row.
+/// Works group by group, because SQL cannot compute a row's partition.
 void mirror_database::trim_history(partition_id partition,
                                    std::uint64_t before_ms) {
   const auto old = " FROM his_config_info WHERE gmt_modified < "
@@ -220,7 +220,7 @@ result<left_out> mirror_database::commit(const mirror::backlog& work,
                                          std::uint64_t kept_since_ms) {
   return connected([&] {
     row_writer rows(*link_, tables_, public_tenant_);
-    // Removals last: the history of a deletion names the id of the config.
+    // Remove last, because a deletion's history row needs the config's ID.
     work.visit_written(state, [&](const record& one) { rows.put(one); });
     work.visit_removed(state, [&](const record& one) { rows.remove(one); });
     work.visit_pruned(std::bind_front(&row_writer::prune, &rows));

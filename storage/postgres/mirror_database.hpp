@@ -12,37 +12,39 @@
 
 namespace muster::storage::postgres {
 
-/// A database as the mirror of one cluster. The table `muster_mirror` names the
-/// cluster, and has a cursor for each partition: the index up to which the rows
-/// show it. Rows and cursor change in one transaction.
+/// A database that mirrors one cluster. The table `muster_mirror` names the
+/// cluster and has a cursor for each partition: the log index that the rows
+/// reflect. Rows and cursor change in one transaction.
 ///
-/// Blocks, until `stop` at most; one thread. An error ends the transaction and
-/// the connection; the next call makes a new one. `permission_denied`: the
-/// database is somebody else's, and nothing was written.
+/// Calls block, until `stop` at the latest. Not thread-safe. An error ends the
+/// transaction and the connection, and the next call reconnects.
+/// `permission_denied` means that the database has another owner and nothing
+/// was written.
 class mirror_database {
 public:
-  /// By partition, from 0.
+  /// Indexed by partition.
   using cursors = std::vector<log_index>;
 
-  /// `partitions`: how many hold configs.
+  /// `partitions` is the number of partitions that hold configs.
   mirror_database(database_url url, std::uint64_t partitions,
                   std::stop_token stop);
 
-  /// Whether it has rows of Nacos and is nobody's mirror.
+  /// Whether the database has Nacos rows and is not a mirror yet.
   result<bool> can_be_taken_over();
 
-  /// Gives all rows to `take`, and becomes the mirror of `cluster` at the
-  /// cursors that `finish` gives; does nothing if it is that already. False:
-  /// another node is at it.
+  /// Passes all rows to `take`, and makes the database the mirror of `cluster`
+  /// at the cursors that `finish` returns. Does nothing if it already is.
+  /// Returns false if another node is doing this.
   result<bool> take_over(const std::string& cluster,
                          const imports::record_sink& take,
                          const std::function<result<cursors>()>& finish);
 
-  /// Where the mirror of `cluster` stands. An empty database becomes it.
+  /// Returns the cursors of the mirror of `cluster`. Claims an empty database.
   result<cursors> attach(const std::string& cluster);
 
-  /// After `attach`: begins a transaction that alone may write the partition.
-  /// `commit` or `disconnect` ends it. -> its cursor
+  /// Begins a transaction with exclusive write access to the partition, and
+  /// returns its cursor. Call it after `attach`. `commit` or `disconnect` ends
+  /// the transaction.
   result<log_index> lock(const std::string& cluster, partition_id partition);
   /// Writes the backlog from tables that are at `position`. History since
   /// `kept_since_ms` is never removed.

@@ -28,7 +28,8 @@ std::string untagging(const std::string& found) {
          + found + ");";
 }
 
-/// An error only for a value that does not fit; all others are thrown on.
+/// Returns an error only for a value that does not fit, and rethrows all
+/// others.
 template <class Work>
 auto if_it_fits(const Work& work) {
   auto done = sql::guarded(work);
@@ -79,8 +80,8 @@ std::string row_writer::where(const cells& all) {
   return " WHERE " + tests;
 }
 
-/// Not ON CONFLICT: the unique indexes differ between schemas, and know nothing
-/// of the spellings of public. The cursor's lock keeps other writers away.
+/// Avoids ON CONFLICT, because the unique indexes differ between schemas and
+/// ignore the spellings of public. The cursor's lock excludes other writers.
 std::string row_writer::writing(const record& one, const cells& all) {
   const auto table = sql::table_name(one.what_case());
   const auto& columns = columns_of(table);
@@ -121,13 +122,13 @@ std::string row_writer::tagging(const record& one, const std::string& found) {
          + " ORDER BY place;";
 }
 
-/// Empty if there can be no row with such a key.
+/// Returns "" if no row can have such a key.
 std::string row_writer::removal(const record& one, const cells& all) {
   const auto found = if_it_fits([&] { return where(all); });
   if (!found || one.has_history())
     return {};
   auto out = one.has_config() ? untagging(*found) : "";
-  // From the old tables the gray would come back with the next import.
+  // Otherwise the next import would restore the gray from the old tables.
   for (const auto& [table, name] :
        {std::pair{"config_info_beta", "'beta'::text"},
         {"config_info_tag", "'tag_' || tag_id"}})
@@ -139,7 +140,7 @@ std::string row_writer::removal(const record& one, const cells& all) {
 }
 
 void row_writer::put(const record& one) {
-  // In a table that cannot tell them apart it would pass for a formal version.
+  // Without this column, a gray's history would look like a formal version's.
   if (one.history().publish_type() == "gray"
       && !columns_of("his_config_info").contains("publish_type"))
     return;
@@ -177,7 +178,8 @@ void row_writer::add(change one) {
 }
 
 result<void> row_writer::attempt(const std::string& statements) {
-  // On its own: a text that the database's encoding lacks fails the whole call.
+  // A separate call, because text outside the database's encoding fails a whole
+  // call.
   to_.run("SAVEPOINT attempt");
   auto done = if_it_fits([&] { to_.run(statements + "RELEASE attempt"); });
   if (!done)

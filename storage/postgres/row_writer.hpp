@@ -12,16 +12,16 @@ namespace muster::storage::postgres {
 /// Records that the database could not hold.
 struct left_out {
   std::uint64_t count = 0;
-  std::string first; ///< its name, and why
+  std::string first; ///< the first one's name and the reason
 };
 
-/// Writes records within the caller's transaction, in the order of the calls
-/// and by `flush` at the latest. Rows are found by their natural keys. Throws
-/// as `connection`, but not for a record that does not fit: that one is left
-/// out, and its older row goes, lest it be taken for the current one.
+/// Writes records in the caller's transaction, in call order and no later than
+/// `flush`. Rows are identified by their natural keys. It throws like
+/// `connection`, except for a record that does not fit: that record is skipped,
+/// and its old row is deleted so that it is not mistaken for current data.
 class row_writer {
 public:
-  /// `public_tenant`: how new rows spell the public namespace.
+  /// `public_tenant` is the spelling of the public namespace in new rows.
   row_writer(connection& to, const schema& tables, std::string public_tenant);
 
   void put(const imports::record& one);

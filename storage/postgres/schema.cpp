@@ -13,7 +13,7 @@ struct table_plan {
   std::vector<std::string> indexes = {};
 };
 
-/// Texts have no bounds: Muster takes longer names than Nacos' columns do.
+/// Text columns are unlimited, because Muster allows longer names than Nacos.
 std::vector<table_plan> plans() {
   const std::string key = "data_id text NOT NULL, group_id text NOT NULL, "
                           "tenant_id text NOT NULL DEFAULT '', ";
@@ -73,7 +73,7 @@ void create(connection& in, const table_plan& plan) {
     in.run("CREATE INDEX ON " + plan.name + " (" + column + ")");
 }
 
-/// Rows that were loaded with their ids left the sequence where it was.
+/// Rows that were loaded with explicit IDs did not advance the sequence.
 void advance_sequence(connection& in, const table_plan& plan) {
   in.run("SELECT setval(name, used) FROM (SELECT pg_get_serial_sequence('"
          + plan.name + "', '" + plan.serial + "')::regclass AS name, max("

@@ -5,23 +5,24 @@
 
 #include "storage/postgres/connection.hpp"
 
-/// Nacos' tables in PostgreSQL. Versions and plug-ins of Nacos differ in their
-/// columns, and a table that is there is never altered. Throws as `connection`.
+/// Nacos' tables in PostgreSQL. Their columns differ between Nacos versions and
+/// plugins, and an existing table is never altered. The functions throw like
+/// `connection`.
 namespace muster::storage::postgres {
 
 struct column_type {
-  int width = 0; ///< in characters; 0: any number, or no text
+  int width = 0; ///< in characters; 0 if unlimited or not text
   bool is_timestamp = false;
 };
-/// By column.
+/// Keyed by column name.
 using column_types = std::map<std::string, column_type, std::less<>>;
-/// By table.
+/// Keyed by table name.
 using schema = std::map<std::string, column_types, std::less<>>;
 
-/// Those of Nacos' tables that there are, and `muster_mirror`.
+/// Reads the Nacos tables that exist, and `muster_mirror`.
 schema read_schema(connection& from);
 
-/// Makes the missing tables, and moves sequences behind the ids in use.
+/// Creates the missing tables, and advances sequences past the IDs in use.
 void complete_schema(connection& in);
 
 } // namespace muster::storage::postgres

@@ -25,9 +25,9 @@ namespace {
 
 constexpr std::string_view format_key = "f";
 constexpr std::string_view format_version = "1";
-constexpr std::uint64_t per_ms = 1'000; ///< ids
+constexpr std::uint64_t per_ms = 1'000; ///< IDs per millisecond
 constexpr std::uint64_t per_hour = per_ms * 3'600'000;
-/// So far back the clock may go before ids follow it.
+/// How far the clock can go back before IDs follow it.
 constexpr std::uint64_t patience = per_ms * 1'000;
 
 template <class Number>
@@ -47,7 +47,7 @@ std::string hour_key(std::uint64_t id) {
   return audit_key('h', static_cast<std::uint32_t>(id / per_hour));
 }
 
-/// The first id of that moment.
+/// Returns the first ID for that time.
 std::uint64_t id_at(wall_time when) {
   constexpr std::int64_t end_of_time = 253'402'300'799'999; // the year 9999
   const auto ms =
@@ -83,8 +83,8 @@ rocksdb::Options options_of(rocksdb::Env* environment) {
   options.create_if_missing = true;
   options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
   options.write_buffer_size = 4 * mib;
-  // Keys only grow: with one compression for all levels files are moved down
-  // and not written again.
+  // Keys only increase, so with the same compression on all levels, files are
+  // moved down instead of rewritten.
   options.compression = rocksdb::kLZ4Compression;
   options.max_open_files = 20;
   options.max_file_opening_threads = 1;
@@ -96,7 +96,7 @@ rocksdb::Options options_of(rocksdb::Env* environment) {
   options.stats_persist_period_sec = 0;
   options.wal_recovery_mode = rocksdb::WALRecoveryMode::kPointInTimeRecovery;
   options.listeners = {std::make_shared<compaction_room>()};
-  // It is opened anew instead.
+  // The database is reopened instead.
   options.max_bgerror_resume_count = 0;
   return options;
 }
@@ -174,8 +174,8 @@ result<void> audit_table::find_highest() {
   return checked(status, "read");
 }
 
-/// In the order of recording, which is nearly that of time. If the clock was
-/// set back for good, ids follow it, between those that are there.
+/// IDs follow the recording order, which is nearly time order. If the clock was
+/// set back a long way, they follow it and skip the IDs that exist.
 std::uint64_t audit_table::next_id(std::uint64_t time_ms) {
   const auto now = time_ms * per_ms;
   auto id = last_ > now + patience ? now : std::max(now, last_ + 1);
@@ -230,7 +230,7 @@ result<void> audit_table::forget_before(wall_time first) {
   const auto end = id_at(first) / per_hour * per_hour;
   const auto begin_key = record_key(0);
   const auto end_key = record_key(end);
-  // Whole files go at once, and the range hides what is left in others.
+  // Drop whole files first. The range deletion hides the rest.
   const rocksdb::Slice from{begin_key};
   const rocksdb::Slice until{end_key};
   auto* family = db_->DefaultColumnFamily();
@@ -257,7 +257,7 @@ audit_table::visit(wall_time first, wall_time last,
   if (auto opened = open(); !opened)
     return opened;
   const auto begin = record_key(id_at(first));
-  // All ids of the last millisecond.
+  // Include all IDs of the last millisecond.
   const auto end = record_key(id_at(last) + (per_ms - 1));
   const rocksdb::Slice from{begin};
   rocksdb::ReadOptions options;

@@ -15,15 +15,15 @@ class Status;
 
 namespace muster::storage {
 
-/// The audit log's records, in a database of their own: nothing else of a data
-/// directory depends on it, and versions that do not know it open the rest.
+/// Stores the audit records in a separate database. Nothing else in the data
+/// directory depends on it, so versions that do not know it can open the rest.
 ///
-///   f             -> number of the format
-///   h hour(4)     -> AuditCounts: what was recorded in that hour
+///   f             -> format version
+///   h hour(4)     -> AuditCounts for that hour
 ///   r id(8)       -> AuditRecord
 ///
-/// Numbers are big endian. The database is opened when it is first used, and
-/// anew after an error: a node runs without it. Owned by one thread.
+/// Numbers are big endian. The database is opened on first use and reopened
+/// after an error; a node can run without it. One thread owns the object.
 class audit_table final : public audit::table {
 public:
   explicit audit_table(std::filesystem::path directory);
@@ -46,14 +46,15 @@ private:
   result<void> find_highest();
   std::uint64_t next_id(std::uint64_t time_ms);
   bool has_hour_before(std::uint64_t id) const;
-  /// What RocksDB said. After an error it is closed: no iterator may be left.
+  /// Converts RocksDB's status. An error closes the database, so no iterator
+  /// may be open.
   result<void> checked(const rocksdb::Status& status, std::string_view what);
 
   const std::filesystem::path directory_;
   std::unique_ptr<rocksdb::Env> environment_;
   std::unique_ptr<rocksdb::DB> db_;
-  std::uint64_t last_ = 0;    ///< the id given last
-  std::uint64_t highest_ = 0; ///< of all
+  std::uint64_t last_ = 0; ///< the ID assigned last
+  std::uint64_t highest_ = 0; ///< the highest ID so far
 };
 
 } // namespace muster::storage

@@ -7,7 +7,7 @@ namespace muster::storage {
 
 namespace {
 
-/// A compaction is told of on the thread that then writes its files.
+/// RocksDB reports a compaction on the thread that then writes its files.
 thread_local bool does_not_fit = false;
 
 } // namespace

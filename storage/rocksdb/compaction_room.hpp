@@ -6,12 +6,12 @@
 
 namespace muster::storage {
 
-/// Free bytes that are left to the log and to flushes by all that can wait.
+/// The free space that deferrable work leaves for the log and for flushes.
 inline constexpr std::uint64_t spare_room = std::uint64_t{4} << 20;
 
-/// Has compactions fail at once if the disk has no room for what they may
-/// write. RocksDB begins them all the same, and repeats them each second: in
-/// between the disk would be full for everybody.
+/// Makes a compaction fail immediately if the disk has no room for its output.
+/// RocksDB would start it anyway and retry every second, filling the disk for
+/// all other writers each time.
 class compaction_room : public rocksdb::EventListener {
 public:
   void OnCompactionBegin(rocksdb::DB* db,
@@ -19,7 +19,7 @@ public:
   void OnCompactionCompleted(rocksdb::DB* db,
                              const rocksdb::CompactionJobInfo& job) override;
 
-  /// Whether the calling thread runs one that does not fit.
+  /// Whether the calling thread is running a compaction that does not fit.
   static bool is_missing() noexcept;
 };
 

@@ -9,24 +9,25 @@
 
 namespace muster::storage {
 
-/// Which of the node's databases stopped, why, and who wants to know. Any
-/// thread; calls nobody but the listener.
+/// Records which of the node's databases have stopped and why, and notifies a
+/// listener. It can be used on any thread and calls nothing but the listener.
 class stop_notes {
 public:
   enum class database : std::uint8_t { log, tables };
 
-  /// What a database that stopped needs to go on.
+  /// What a stopped database needs in order to continue.
   enum class cure : std::uint8_t { resume, opening };
 
-  /// The first reason counts, and only that is told.
+  /// Only the first reason is kept and reported.
   void stopped(database which, const error& why, cure needed = cure::resume);
-  /// It takes writes, or is about to show that it does.
+  /// Marks the database as accepting writes, or as about to confirm that it
+  /// does.
   void works(database which);
-  /// Whether it was stopped in a way that lasts until it is opened anew.
+  /// Whether the database stays stopped until it is reopened.
   bool needs_opening(database which) const;
 
   std::optional<error> of(database which) const;
-  /// Of any.
+  /// Returns the reason of any stopped database.
   std::optional<error> first() const;
 
   /// See `raft::store_health::when_stopped`.

@@ -6,7 +6,7 @@ namespace {
 
 constexpr const char* never = "1 = 0";
 
-/// That row `other` belongs to the config of row `t`.
+/// The SQL condition that row `other` belongs to the config of row `t`.
 std::string same_config(const std::string& other) {
   return other + ".data_id = t.data_id AND " + other
          + ".group_id = t.group_id AND COALESCE(NULLIF(" + other
@@ -14,8 +14,9 @@ std::string same_config(const std::string& other) {
            " = COALESCE(NULLIF(t.tenant_id, ''), 'public')";
 }
 
-/// That the history of row `t` ends with a deletion `h` for which `also` holds.
-/// `gray` is the expression for the row's gray name; empty for a formal config.
+/// The SQL condition that the history of row `t` ends with a deletion `h` for
+/// which `also` holds. `gray` is the expression for the row's gray name, or
+/// empty for a formal config.
 std::string deleted_in_history(session& from, const std::string& gray,
                                const std::string& also) {
   const auto columns = sample_row(from, "his_config_info");

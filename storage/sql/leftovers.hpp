@@ -12,7 +12,7 @@ namespace muster::storage::sql {
 ///
 /// Returns the SQL condition that row `t` of `table` is such an old row of
 /// something that was deleted. It holds only if the database shows the
-/// deletion, because losing a config is worse than reviving one. Throws as
+/// deletion, because losing a config is worse than reviving one. Throws like
 /// `session`.
 std::string is_leftover(session& from, const std::string& table);
 

@@ -18,7 +18,8 @@ namespace json = boost::json;
 using imports::record;
 using role = cell::role;
 
-/// Before the hash of a disabled user: no password fits, and nothing is lost.
+/// Prefixes a disabled user's hash, so that no password matches but the hash is
+/// kept.
 constexpr char locked = '!';
 
 std::string text(const row& from, std::string_view column,
@@ -32,7 +33,7 @@ std::uint64_t number(const row& from, std::string_view column) {
   return parse_number<std::uint64_t>(text(from, column)).value_or(0);
 }
 
-/// The members of a JSON object in a column; none if it holds something else.
+/// Returns the fields of a JSON object in a column, or none for other content.
 row members(const row& from, std::string_view column) {
   boost::system::error_code broken;
   const auto parsed = json::parse(text(from, column), broken);
@@ -52,7 +53,7 @@ void read_version(const row& from, record& whole, auto& into) {
   key.set_group(text(from, "group_id"));
   key.set_data_id(text(from, "data_id"));
   into.set_content(text(from, "content"));
-  // The column is wrong wherever somebody edited a content by SQL.
+  // The md5 column is stale if someone edited the content with SQL.
   into.set_md5(plain_md5_hex(into.content()));
   into.set_app_name(text(from, "app_name"));
   into.set_encrypted_data_key(text(from, "encrypted_data_key"));
@@ -110,7 +111,7 @@ void read_history(const row& from, record& out) {
 void read_user(const row& from, record& out) {
   out.set_name(text(from, "username"));
   const auto enabled = text(from, "enabled");
-  // Nacos' stand-ins for users of a directory share one preset password.
+  // Nacos' placeholder accounts for directory users share one preset password.
   const bool is_locked =
       enabled == "0" || enabled == "f" || out.name().starts_with("LDAP_");
   auto& hash = *out.mutable_user()->mutable_password_hash();

@@ -8,7 +8,7 @@
 #include "actors/core/model/import/records.hpp"
 #include "storage/sql/session.hpp"
 
-/// Rows of Nacos' tables as records, and back. Pure.
+/// Converts rows of Nacos' tables to records and back, without I/O.
 namespace muster::storage::sql {
 
 std::string table_name(imports::record_kind kind);
@@ -22,7 +22,7 @@ struct cell {
     key,
     tenant, ///< a key in which the public namespace has several spellings
     exact,
-    remark, ///< may be cut to fit
+    remark, ///< may be truncated to fit
     time,   ///< milliseconds, for a column of timestamps
   };
   std::string_view column;
@@ -32,7 +32,8 @@ struct cell {
   bool is_key() const { return is == role::key || is == role::tenant; }
 };
 
-/// All columns but the ids. `now_ms` stands in for a time that is not kept.
+/// Returns all columns except the IDs. `now_ms` replaces a time that Muster
+/// does not store.
 std::vector<cell> to_cells(const imports::record& from, std::uint64_t now_ms);
 
 } // namespace muster::storage::sql

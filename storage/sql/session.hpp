@@ -10,12 +10,13 @@
 
 namespace muster::storage::sql {
 
-/// Values as text, by column; NULL is an empty text.
+/// Values as text, by column name. NULL is an empty string.
 using row = std::map<std::string, std::string, std::less<>>;
 using row_visitor = std::function<void(const row&)>;
 
-/// A connection within a transaction, with its dialect. Blocks; one thread.
-/// Like `state_reader` it throws `state_error`, which `guarded` makes a value.
+/// A connection inside a transaction, with its SQL dialect. Calls block, and it
+/// is not thread-safe. Like `state_reader`, it throws `state_error`, which
+/// `guarded` converts to a result.
 class session {
 public:
   virtual ~session() = default;
@@ -23,9 +24,10 @@ public:
   virtual bool has_table(const std::string& name) = 0;
   /// Holds few rows in memory at a time.
   virtual void select(const std::string& query, const row_visitor& visit) = 0;
-  /// What to select to get a timestamp as milliseconds since the epoch.
+  /// Returns an expression that selects a timestamp as milliseconds since the
+  /// epoch.
   virtual std::string as_unix_ms(const std::string& column) const = 0;
-  /// The aggregate that joins values by commas.
+  /// Returns the aggregate expression that joins values with commas.
   virtual std::string joined(const std::string& column,
                              const std::string& order) const = 0;
 };
@@ -44,7 +46,7 @@ auto guarded(const Work& work) -> result<decltype(work())> {
   }
 }
 
-/// The reverse, for use below `guarded`.
+/// The reverse of `guarded`: throws the error. Use it inside `guarded`.
 template <class T>
 T must(result<T> done) {
   if (!done)

@@ -9,13 +9,14 @@ namespace {
 
 using imports::record;
 
-/// They take the place of the columns of the same names.
+/// These expressions override the columns with the same names.
 std::string times(const session& from) {
   return ", " + from.as_unix_ms("t.gmt_create") + " AS gmt_create, "
          + from.as_unix_ms("t.gmt_modified") + " AS gmt_modified";
 }
 
-/// That `table` has no row `o` of the config of row `t` for which `also` holds.
+/// The SQL condition that `table` has no row `o` for the config of row `t` for
+/// which `also` holds.
 std::string without_twin(const std::string& table, const std::string& also) {
   return " AND NOT EXISTS (SELECT 1 FROM " + table
          + " o WHERE o.data_id = t.data_id AND o.group_id = t.group_id"
@@ -81,7 +82,8 @@ result<void> read_all(session& from, const imports::record_sink& take) {
       columns += ", (SELECT " + from.joined("r.tag_name", "r.nid")
                  + " FROM config_tags_relation r WHERE r.id = t.id)"
                    " AS config_tags";
-    // Nacos 3 may hold a public config under both spellings: the newer counts.
+    // Nacos 3 may store a public config under both spellings. The newer one
+    // wins.
     const std::string newer = "(o.gmt_modified, o.id) > (t.gmt_modified, t.id)";
     read(record::kConfig, columns,
          not_deleted(from, "config_info") + without_twin("config_info", newer));

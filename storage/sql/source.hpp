@@ -5,12 +5,12 @@
 
 namespace muster::storage::sql {
 
-/// All that a database of Nacos holds, kind after kind: users before their
-/// roles, configs before their grays, history oldest first.
-/// `failed_precondition` if it is none of Nacos.
+/// Reads everything in a Nacos database, kind by kind: users before their
+/// roles, configs before their grays, and history oldest first. Fails with
+/// `failed_precondition` if it is not a Nacos database.
 result<void> read_all(session& from, const imports::record_sink& take);
 
-/// Of that, the grays which only the tables of Nacos before 2.5 have.
+/// Reads only the grays that exist solely in the tables of Nacos before 2.5.
 result<void> read_old_grays(session& from, const imports::record_sink& take);
 
 } // namespace muster::storage::sql

@@ -21,8 +21,8 @@ constexpr std::chrono::milliseconds look_max{1000};
 constexpr std::chrono::milliseconds retry_first = std::chrono::seconds(5);
 constexpr std::chrono::milliseconds retry_max = std::chrono::hours(1);
 
-/// A table file's property: the id that all its values begin with, or one of
-/// two words that are not as long as an id.
+/// A table file property: the key ID that all its values start with, or one of
+/// two markers whose length differs from an ID's.
 constexpr const char* sealed_with = "muster.sealed-with";
 constexpr std::string_view no_values = "no values";
 constexpr std::string_view several_keys = "several keys";
@@ -73,7 +73,8 @@ public:
 
   const char* Name() const override { return "muster_reseal"; }
 
-  /// Removes nothing: what does not open stays for its reader to find.
+  /// Never removes a value. One that cannot be decrypted stays, so that its
+  /// reader reports the error.
   bool Filter(int /*level*/, const rocksdb::Slice& key,
               const rocksdb::Slice& stored, std::string* anew,
               bool* changed) const override {
@@ -114,7 +115,7 @@ private:
   const sealed_family family_;
 };
 
-/// The way of one column family to files that have only values of one key.
+/// Drives one column family toward files that contain only values of one key.
 class file_sweep {
 public:
   file_sweep(sealed_family family, std::string id, std::atomic<bool>& canceled)
@@ -123,9 +124,8 @@ public:
 
   bool is_done() const { return leftovers_ && leftovers_->empty(); }
 
-  /// Nothing of another key may be in memory, or on its way there. One
-  /// compaction need not do: it leaves replaced rows that a reader still sees
-  /// as they are.
+  /// No value of another key may be in memory or in flight. One compaction may
+  /// not be enough, because it keeps replaced rows that a reader can still see.
   result<void> step(const database& in) {
     auto* family = is_log_ ? in.raft_log() : in.state();
     rocksdb::TablePropertiesCollection files;
@@ -156,11 +156,12 @@ private:
     return db.CompactRange(options, family, nullptr, nullptr);
   }
 
-  /// Replaced files stay until their last reader is done. Those that come after
-  /// the first look have nothing old.
+  /// Replaced files stay until their last reader is done. Files created after
+  /// the first check contain no old values.
   rocksdb::Status look_for_leftovers(rocksdb::DB& db) {
     std::vector<std::string> names;
-    // This has it look for what an earlier process left; else it does in hours.
+    // This makes RocksDB purge files left by an earlier process now, instead of
+    // hours later.
     auto status = db.DisableFileDeletions();
     if (status.ok())
       status = db.EnableFileDeletions(/*force=*/false);
@@ -258,7 +259,8 @@ result<void> resealer::sweep(sealed_family family, const std::string& id) {
   const auto unreadable = with_.keys.unreadable.load();
   file_sweep files(family, id, stopping_);
   for (auto wait = look_first; !files.is_done();) {
-    // Earlier writes and imports may bring an old key, exports hold old rows.
+    // Wait for earlier users: writes and imports may use an old key, and
+    // exports hold old rows.
     with_.keys.turn();
     do {
       if (!pause(wait))

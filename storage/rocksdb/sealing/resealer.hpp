@@ -23,22 +23,23 @@ class stop_notes;
 
 struct sealing_options {
   key_ring ring;
-  /// Hears the name of the key that alone is needed from now on, or why that is
-  /// not reached yet. Called on the resealer's thread; must not call `renew`.
+  /// Receives the name of the only key that is still needed, or the reason why
+  /// resealing is incomplete. It is called on the resealer's thread and must
+  /// not call `renew`.
   std::function<void(const result<std::string>&)> told;
 };
 
-/// Has table files say what their values are sealed with, and the resealer's
-/// compactions seal them anew. `keys` outlives the database.
+/// Makes table files record the key of their values, and makes the resealer's
+/// compactions re-encrypt them. `keys` must outlive the database.
 void prepare_resealing(rocksdb::ColumnFamilyOptions& options, seals& keys,
                        sealed_family family);
 
-/// Gets plain values and those of older keys off the disk, on a thread of its
-/// own. It goes by what the files say and keeps no position, so after a crash
-/// or an error it just looks again.
+/// Removes plain values and values under older keys from the disk, on a thread
+/// that it owns. It relies on the files' properties and stores no progress, so
+/// after a crash or an error it simply checks again.
 class resealer {
 public:
-  /// All of it outlives the resealer.
+  /// All of these must outlive the resealer.
   struct parts {
     const sealing_options& options;
     const data_dir& directory;
@@ -49,31 +50,33 @@ public:
   };
 
   explicit resealer(const parts& with);
-  /// Breaks its work off.
+  /// Cancels the work in progress.
   ~resealer();
   resealer(const resealer&) = delete;
   resealer& operator=(const resealer&) = delete;
 
-  /// As `seals::add`, by any thread. What has failed is tried again at once.
+  /// Like `seals::add`, but callable on any thread. Failed work is retried
+  /// immediately.
   result<void> renew(const key_ring& ring);
   const seals& keys() const { return with_.keys; }
 
 private:
   void run();
-  /// Until the family's files have only values of the key `id`, or the round
-  /// is over.
+  /// Runs until the family's files contain only values of the key `id`, or the
+  /// round ends.
   result<void> sweep(sealed_family family, const std::string& id);
   result<void>
   when_flushed(sealed_family family,
                const std::function<result<void>(const database&)>& work) const;
-  /// False if the round is over: keys were renewed, or the engine closes.
+  /// Returns false if the round has ended, because the keys were renewed or the
+  /// engine is closing.
   bool pause(std::chrono::milliseconds time);
 
   const parts with_;
   std::mutex mutex_;
   std::condition_variable wake_;
   bool renewed_ = false;
-  /// Compactions look at it, too.
+  /// Compactions also check this.
   std::atomic<bool> stopping_{false};
   std::thread thread_;
 };

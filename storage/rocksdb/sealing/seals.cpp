@@ -11,7 +11,7 @@ namespace {
 
 constexpr const char* note_name = "SEALS";
 
-/// The ring's key with this id, whatever it is called there.
+/// Finds the ring's key with this ID, whatever its name in the ring.
 result<sealing_key> key_of(const key_ring& ring, std::string_view salt,
                            std::string_view id, const std::string& name) {
   for (const auto& each : ring)
@@ -26,8 +26,9 @@ result<sealing_key> key_of(const key_ring& ring, std::string_view salt,
           + (is_named ? "a different key with that name" : "no such key"));
 }
 
-/// Lines: the salt; "plain" or "sealed"; name and id of each key; and a seal
-/// over all that, so that nobody without a key has plain values let in again.
+/// The lines are: the salt; "plain" or "sealed"; each key's name and ID; and a
+/// seal over all of that, so that plain values cannot be re-enabled without a
+/// key.
 std::string note_text(std::string_view salt, const keys_in_use& in_use) {
   auto out = encode(base64::url, salt);
   out += in_use.plain_too ? "\nplain\n" : "\nsealed\n";
@@ -116,7 +117,7 @@ result<void> seals::add(const data_dir& directory, const key_ring& ring) {
     if (key->id() != next.keys.front().id())
       next.keys.push_back(std::move(*key));
   }
-  // A start with the same keys needs no room on the disk.
+  // Starting with the same keys must not need free disk space.
   if (next.keys == before->keys)
     return {};
   return store(directory, std::move(next));

@@ -19,44 +19,47 @@ using sealing::key_ring;
 using sealing::named_key;
 using sealing::sealing_key;
 
-/// What the values in a directory's files may be sealed with.
+/// The keys that values in a directory's files may be sealed with.
 struct keys_in_use {
-  /// The first one seals what is written.
+  /// The first key seals new values.
   std::vector<sealing_key> keys;
   bool plain_too = false;
 
   bool is_settled() const { return keys.size() == 1 && !plain_too; }
 };
 
-/// The keys of one data directory. Its note SEALS says which are in use: a key
-/// is entered before it seals anything, and leaves after its last value, so a
-/// crash at any point leaves a note that covers all files.
+/// The keys of one data directory. Its SEALS note lists those in use. A key is
+/// added before it seals anything and removed after its last value, so after a
+/// crash at any point the note covers all files.
 ///
-/// `add` and `settle` by one thread at a time; all else by any.
+/// Only one thread at a time may call `add` and `settle`. The other functions
+/// can be called on any thread.
 class seals {
 public:
-  /// Null without `ring`. With one the directory is sealed from now on.
-  /// `failed_precondition`: a key that it needs is missing or another one;
-  /// `data_loss`: the note is gone or was changed.
+  /// Returns null without `ring`. With a ring, the directory is sealed from now
+  /// on. Fails with `failed_precondition` if a required key is missing or
+  /// different, and with `data_loss` if the note is missing or was modified.
   static result<std::unique_ptr<seals>> open(const data_dir& directory,
                                              const key_ring* ring);
 
-  /// Has the ring's first key seal from now on. After an error, as those of
-  /// `open` or of the disk, nothing has changed.
+  /// Makes the ring's first key seal new values. It fails like `open` or with a
+  /// disk error, and then changes nothing.
   result<void> add(const data_dir& directory, const key_ring& ring);
-  /// Notes that all files are sealed with the newest key alone.
+  /// Records that all files are sealed with only the newest key.
   result<void> settle(const data_dir& directory);
 
-  /// Who keeps it counts as a user.
+  /// Holding the result counts as being a user.
   std::shared_ptr<const keys_in_use> now() const;
-  /// Any key that was in use in this process, or null: reads outlast changes.
+  /// Finds any key that this process has used, because reads can outlast a key
+  /// change. Returns null if there is none.
   const sealing_key* find(std::string_view id) const;
 
-  /// Makes all present users earlier ones, as each change of keys does.
+  /// Marks all current users as earlier users, as every key change does.
   void turn();
   bool has_earlier_users() const;
 
-  /// Values that compactions have sealed anew, and that they could not open.
+  /// The number of values that compactions have resealed, and failed to
+  /// decrypt.
   std::atomic<std::uint64_t> resealed{0}, unreadable{0};
 
 private:
@@ -71,12 +74,12 @@ private:
   std::map<std::string, sealing_key, std::less<>> known_;
 };
 
-/// With a value's key, the place that it is bound to. Part of the disk format.
+/// A value is bound to this and its key. It is part of the disk format.
 enum class sealed_family : char { log = 'l', tables = 't' };
 
-/// Seals and opens the values of one piece of work on one thread; without
-/// `seals` it hands them through. Made before the read and kept until the write
-/// is done. A view that it gives lasts until its next call.
+/// Seals and opens the values of one operation on one thread. Without `seals`,
+/// it passes them through. Create it before the read and keep it until the
+/// write is done. A returned view is valid until the next call.
 class sealer {
 public:
   sealer(const seals* all, sealed_family family)
@@ -87,7 +90,8 @@ public:
   std::string_view seal(std::string_view key, std::string_view value) {
     return is_on() ? encrypt(key, value) : value;
   }
-  /// Nothing if it was changed, belongs elsewhere, or is plain and may not be.
+  /// Returns nullopt if the value was modified, belongs elsewhere, or is plain
+  /// when that is not allowed.
   std::optional<std::string_view> open(std::string_view key,
                                        std::string_view stored) {
     return is_on() ? decrypt(key, stored) : stored;
@@ -106,7 +110,7 @@ private:
   std::string value_;
 };
 
-/// What is said of a value that does not open.
+/// The error message for a value that cannot be decrypted.
 inline constexpr const char* broken_seal =
     "an encrypted value is corrupt or was tampered with";
 
