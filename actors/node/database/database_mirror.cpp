@@ -19,7 +19,7 @@ namespace {
 
 using prometheus::MetricFamily;
 
-/// Changes that come within one pause share a transaction.
+/// Changes within one pause share a transaction.
 constexpr milliseconds round_pause{100};
 constexpr milliseconds retry_pause_max{2'000};
 constexpr milliseconds repeat_warning_after{60'000};

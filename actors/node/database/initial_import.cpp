@@ -76,7 +76,7 @@ awaitable<result<positions>> read_barriers(api::node& node,
   co_return out;
 }
 
-/// `call` holds the arguments, which have to outlast a caller that stops.
+/// `call` holds the arguments, which must outlive a caller that stops waiting.
 // NOLINTBEGIN(performance-unnecessary-value-param)
 template <class T>
 awaitable<void> deliver(std::function<awaitable<T>()> call,
@@ -168,7 +168,8 @@ result<positions> initial_import::finish() {
 }
 
 result<void> initial_import::flush() {
-  // After a long pause: clients may have deleted what this would bring back.
+  // Another node may have finished while this one was stalled. Continuing could
+  // restore records that clients have deleted since.
   if (!marker(with_.done_marker).empty())
     return fail(errc::aborted, "another node has completed the import");
   const auto answer = on_pool(with_, &admin::import_batch, batch_);

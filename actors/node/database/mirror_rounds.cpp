@@ -9,12 +9,13 @@ namespace muster {
 
 namespace {
 
-/// An idle mirror, too, notices a database that went away or was set back.
+/// Lets an idle mirror also notice a database that is down or was rolled back.
 constexpr milliseconds attach_every{5'000};
 constexpr std::size_t log_bytes_at_once = 4U << 20U;
 constexpr std::size_t spans_max = 2'000;
 
-/// The tables at the moment of an export, which alone tells its position.
+/// Reads the tables through an export, because only an export reports its log
+/// position.
 class exported_tables final : public state_reader {
 public:
   exported_tables(raft::state_store::exporter& rows, std::stop_token stop)
@@ -33,7 +34,8 @@ public:
 
   void scan(table_id table, std::string_view from,
             const visitor& visit) const override {
-    // An export begins behind a key: take one just before. No key is empty.
+    // An export starts after the given key, so use one just before `from`. No
+    // key is empty.
     const std::string before(from.substr(0, from.size() - 1));
     storage::sql::must(
         rows_.read({table, before}, [&](table_id in, std::string_view key,
@@ -116,7 +118,8 @@ mirror_rounds::news mirror_rounds::read_log(std::size_t p, log_index to) const {
   return out;
 }
 
-/// Most writes of partition 0 are of services and of Consul's catalog.
+/// Most writes to partition 0 concern services and Consul's catalog, which are
+/// not mirrored.
 void mirror_rounds::pass_over_unmirrored() {
   const auto now = with_.time.steady();
   const log_index applied{with_.figures.partitions[0].applied.get()};
@@ -133,12 +136,13 @@ result<void> mirror_rounds::write(const std::string& cluster, std::size_t p) {
   if (!cursor)
     return std::unexpected(cursor.error());
   see_cursor(p, *cursor);
-  // Only now: it pins old rows, and is not to wait for a connection or a lock.
+  // Export only now: it pins old rows, so it must not wait for a connection or
+  // a lock.
   const auto began = with_.time.steady();
   const auto view = with_.tables.export_group(partition_id{p});
   if (!view)
     return std::unexpected(view.error());
-  // Another leader may have come further; then there is nothing to write.
+  // Another leader may be further ahead. Then there is nothing to write.
   const auto position = std::max((*view)->position().index, *cursor);
   const auto found = read_log(p, position);
   auto spans = begin_spans(found.traces, p);
@@ -177,7 +181,8 @@ result<void> mirror_rounds::run(const std::string& cluster) {
     for (std::size_t p = 0; p < partitions_.size(); ++p)
       see_cursor(p, (*cursors)[p]);
   }
-  // In turn, so that a partition that always fails holds up no other.
+  // Go round-robin, so that a partition that always fails cannot block the
+  // others.
   for (std::size_t left = partitions_.size(); left > 0; --left) {
     const auto p = turn_++ % partitions_.size();
     if (!is_behind(p) || (p == 0 && partitions_[0].current_at.load() >= now))

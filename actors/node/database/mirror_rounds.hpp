@@ -14,14 +14,15 @@
 
 namespace muster {
 
-/// Brings the database up to the partitions that this node leads. Two nodes may
-/// both believe that they lead: each writes only what is committed, and only
-/// beyond the cursor that it has locked.
+/// Updates the database from the partitions that this node leads. Two nodes may
+/// both believe that they lead. That is safe, because each writes only
+/// committed data, and only beyond the cursor that it has locked.
 ///
-/// `run` blocks and is for one thread; `lag` and `counts` are for any.
+/// `run` blocks and must be called by one thread. `lag` and `counts` can be
+/// called on any thread.
 class mirror_rounds {
 public:
-  /// References outlive it.
+  /// The referenced objects must outlive this one.
   struct parts {
     const runtime::node_figures& figures;
     const clock& time;
@@ -37,10 +38,10 @@ public:
 
   explicit mirror_rounds(parts with);
 
-  /// One transaction for each partition that has news, until one fails.
+  /// Runs one transaction for each partition with changes, until one fails.
   result<void> run(const std::string& cluster);
 
-  /// Since when the database has lacked something; 0 if it lacks nothing.
+  /// How long the database has been behind, or 0 if it is current.
   milliseconds lag() const;
   const figures& counts() const { return counts_; }
 
@@ -48,7 +49,7 @@ private:
   struct progress {
     /// As last seen in the database.
     log_index cursor;
-    /// From the cursor up to here the log has nothing for the database.
+    /// From the cursor up to this index, the log has nothing to mirror.
     runtime::figure covered;
     std::atomic<steady_time> current_at;
   };

@@ -12,8 +12,8 @@ namespace muster {
 
 namespace {
 
-/// Secrets of partition 0, where the first to draw one wins. The first is the
-/// cluster's name, and says by its beginning whether a take-over is due.
+/// Markers, stored as secrets in partition 0, where the first writer wins. The
+/// first holds the cluster's name, whose prefix says whether a takeover is due.
 constexpr const char* name_marker = "sql.cluster";
 constexpr const char* done_marker = "sql.taken-over";
 constexpr std::string_view takes_over = "heir-";
@@ -25,7 +25,8 @@ result<void> decide(const take_over_parts& with, const initial_import& rows) {
   const auto empty = rows.is_empty();
   if (!empty)
     return std::unexpected(empty.error());
-  // One that ran before may serve as a registry: it waits for no database.
+  // A node that has run before may be serving as a registry, so it must not
+  // wait for the database.
   const bool takes = *empty
                      && (with.is_first_start
                          || with.database.can_be_taken_over().value_or(false));
@@ -35,7 +36,8 @@ result<void> decide(const take_over_parts& with, const initial_import& rows) {
       name_marker,
       std::string(takes ? takes_over : has_own_data)
           + encode(base64::url, std::string(chance.begin(), chance.end())));
-  // Some member is too old for it. Its upgrade waits for this node to be ready.
+  // Some member is too old for this command, and its upgrade waits for this
+  // node to become ready.
   if (!done && done.error().code == errc::failed_precondition)
     with.node.keep_closed(false);
   return done;
@@ -66,7 +68,7 @@ result<std::string> settle_take_over(const take_over_parts& with) {
       return std::unexpected(done.error());
     return std::string();
   }
-  // The marker may have come here before the last rows of other partitions.
+  // The marker can arrive before the last rows of other partitions.
   if (is_heir)
     if (const auto at = rows.catch_up(); !at)
       return std::unexpected(at.error());

@@ -12,16 +12,18 @@ struct take_over_parts {
   runtime::node& node;
   common::io_pool& pool;
   storage::postgres::mirror_database& database;
-  bool is_first_start; ///< of this data directory
+  bool is_first_start; ///< for this data directory
   std::stop_token stop;
 };
 
-/// One step towards an open node: has the cluster decide once whether it begins
-/// with the database's rows, imports them if no other node does, and opens the
-/// node when all are in. All progress is in partition 0 and in the database, so
-/// any node can go on after any failure. Blocks, until `stop` at most.
+/// Performs one step toward opening the node. The cluster decides once whether
+/// it starts with the database's rows. This node imports them unless another
+/// one does, and opens when the import is complete. All progress is stored in
+/// partition 0 and in the database, so any node can continue after any failure.
+/// Blocks, until `stop` at the latest.
 ///
-/// -> the name by which the database knows the cluster; empty: call again
+/// Returns the cluster's name in the database, or "" if it must be called
+/// again.
 result<std::string> settle_take_over(const take_over_parts& with);
 
 } // namespace muster
