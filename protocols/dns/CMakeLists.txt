@@ -1,4 +1,4 @@
-# Sockets are in server/ only: all else compiles fast without their headers.
+# Only server/ uses sockets, so the rest compiles quickly without their headers.
 add_subdirectory(server)
 muster_check_closely()
 muster_library(muster_protocols_dns

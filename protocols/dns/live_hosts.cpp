@@ -16,7 +16,7 @@ namespace {
 using host = live_hosts::host;
 static_assert(std::is_trivially_copyable_v<host>);
 
-/// What tools that copy between registries mark their instances with.
+/// Registry sync tools mark their instances with these keys.
 bool is_copied(const naming::instance& one) {
   return one.metadata.contains("sourceClusterId")
          || one.metadata.contains("sync.instance.tag");

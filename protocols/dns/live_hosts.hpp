@@ -11,26 +11,26 @@
 
 namespace muster::dns {
 
-/// The instances of a service that names lead to: those that its own clients
-/// are given, and call. Sorted out and read once for each view, and kept with
-/// it. A value; any thread.
+/// The instances that a service's name resolves to: those that its own clients
+/// receive and call. They are selected and parsed once per view, and cached in
+/// it. This is a value type for any thread.
 class live_hosts {
 public:
   struct host {
-    ip_address address; ///< if `is_address`; else the instance has a name
+    ip_address address; ///< if `is_address`; otherwise it has a host name
     bool is_address = false;
-    bool is_copy = false; ///< a tool keeps it here for another registry
+    bool is_copy = false; ///< synced from another registry by a tool
     std::uint16_t port = 0;
-    std::uint32_t at = 0; ///< in the view's list
+    std::uint32_t at = 0; ///< index in the view's list
     double weight = 1;
   };
 
-  /// `view` is not null.
+  /// `view` must not be null.
   explicit live_hosts(naming::service_view_ptr view);
 
   std::size_t size() const noexcept;
   host operator[](std::size_t i) const noexcept;
-  /// As registered, with what operators laid over it.
+  /// The instance as registered, with the operators' overrides.
   const naming::instance& instance(const host& of) const {
     return *view_->hosts[of.at]->shown;
   }
@@ -41,11 +41,11 @@ private:
   render_cache::bytes packed_;
 };
 
-/// `0…size-1` in an order drawn anew.
+/// Returns `0…size-1` in random order.
 std::vector<std::uint32_t> shuffled(std::size_t size, chance& order);
 
-/// `0…size-1` in an order in which each next one was drawn among those left, as
-/// often as it weighs. `weights` are above 0.
+/// Returns `0…size-1` in weighted random order: each next index is chosen from
+/// the rest in proportion to its weight. All `weights` must be above 0.
 std::vector<std::uint32_t> drawn_by_weight(const std::vector<double>& weights,
                                            chance& order);
 

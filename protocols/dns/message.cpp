@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::size_t header_size = 12;
 constexpr std::uint8_t bad_version_high = 1; ///< BADVERS is 16, in two parts
-/// In the option for the client's subnet (RFC 7871, 6).
+/// Offsets in the client subnet option (RFC 7871, 6).
 constexpr std::size_t source_at = 2, scope_at = 3, address_at = 4;
 constexpr std::string_view family_v4{"\0\1", 2}, family_v6{"\0\2", 2};
 
@@ -28,7 +28,8 @@ void add_record(ldns_pkt& onto, ldns_pkt_section section, record one) {
   static_cast<void>(one.release());
 }
 
-/// Empty if there is none. ldns reads the options once, and keeps them.
+/// Returns "" if the option is absent. ldns parses the options once and caches
+/// them.
 std::string_view subnet_option(ldns_pkt& of) {
   const auto* sent = ldns_pkt_edns_get_option_list(&of);
   if (sent == nullptr)
@@ -43,8 +44,7 @@ std::string_view subnet_option(ldns_pkt& of) {
   return {};
 }
 
-/// The client's subnet as it was sent, with whom the answer is for: that
-/// subnet, or everybody.
+/// Echoes the client subnet, with a scope of either that subnet or all clients.
 void copy_subnet(ldns_pkt& from, ldns_pkt& to, bool is_for_asker) {
   std::string data(subnet_option(from));
   if (data.empty())
@@ -62,7 +62,7 @@ void copy_subnet(ldns_pkt& from, ldns_pkt& to, bool is_for_asker) {
   ldns_pkt_set_edns_option_list(&to, list);
 }
 
-/// Shows the beginning of a message's sections only, for as long as it lives.
+/// Hides the trailing records of a message's sections while it lives.
 class shortened {
 public:
   explicit shortened(ldns_pkt& of)
@@ -119,7 +119,7 @@ std::unique_ptr<request> request::read(std::string_view bytes) {
   out->recursion_desired_ = LDNS_RD_WIRE(wire) != 0;
   ldns_pkt* read = nullptr;
   if (ldns_wire2pkt(&read, wire, bytes.size()) != LDNS_STATUS_OK) {
-    // What else such a message holds is nobody's matter.
+    // The rest of such a message is ignored.
     out->fault_ = out->opcode_ == LDNS_PACKET_QUERY ? outcome::malformed
                                                     : outcome::not_implemented;
     return out;
@@ -155,7 +155,7 @@ std::size_t request::datagram_bytes() const noexcept {
 
 std::optional<ip_address> request::subnet() const {
   const auto option = has_edns() ? subnet_option(*packet_) : std::string_view{};
-  // No bits: the client does not want to be told apart.
+  // A prefix length of 0 means that the client does not want to be identified.
   if (option.empty() || option[source_at] == 0)
     return std::nullopt;
   ip_address out{.v6 = option.starts_with(family_v6)};
@@ -166,7 +166,7 @@ std::optional<ip_address> request::subnet() const {
   return out;
 }
 
-// -- answers ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
 struct answer_writer::buffer {
   buffer() : bytes(ldns_buffer_new(message_bytes_max)) {
@@ -177,7 +177,7 @@ struct answer_writer::buffer {
   buffer(const buffer&) = delete;
   buffer& operator=(const buffer&) = delete;
 
-  /// Writes it all anew; 0 if that failed.
+  /// Serializes the whole packet. Returns its size, or 0 on failure.
   std::size_t write(const ldns_pkt& what) const {
     ldns_buffer_clear(bytes);
     return ldns_pkt2buffer_wire(bytes, &what) == LDNS_STATUS_OK
@@ -198,7 +198,8 @@ answer_writer::~answer_writer() = default;
 
 namespace {
 
-/// How many answers there are, and how much beside each.
+/// The number of answers, and the answer that each additional record belongs
+/// to.
 struct contents {
   explicit contents(const reply& of) : answers(of.answers.size()) {
     beside_of.reserve(of.additional.size());
@@ -206,7 +207,8 @@ struct contents {
       beside_of.push_back(each.of);
     std::ranges::sort(beside_of, {}, [](std::size_t at) { return at + 1; });
   }
-  /// Of the first `count` answers and of all.
+  /// Counts the additional records of the first `count` answers and of the
+  /// whole reply.
   std::size_t additional(std::size_t count) const {
     return static_cast<std::size_t>(
         std::ranges::count_if(beside_of, [&](std::size_t at) {
@@ -217,7 +219,7 @@ struct contents {
   std::vector<std::size_t> beside_of;
 };
 
-/// What is of the whole reply comes first, then what is of the first answer.
+/// Orders additional records: those of the whole reply first, then by answer.
 void push_all(ldns_pkt& onto, reply& what) {
   for (auto& each : what.answers)
     add_record(onto, LDNS_SECTION_ANSWER, std::move(each));
@@ -279,7 +281,7 @@ std::string_view answer_writer::write(const request& to, reply what,
   }
   if (fit != 0 && try_with(fit, all.additional(fit)))
     return buffer_->text(size);
-  // One answer always, even without what belongs to it.
+  // Always try to send one answer, even without its additional records.
   if (all.answers != 0 && try_with(1, 0))
     return buffer_->text(size);
   ldns_pkt_set_tc(&packet, true);

@@ -12,32 +12,32 @@
 
 struct ldns_struct_pkt;
 
-/// Messages as they are sent. ldns reads and writes them.
+/// DNS messages in wire format. ldns parses and serializes them.
 namespace muster::dns {
 
 inline constexpr std::size_t message_bytes_max = 65'535;
-/// What every client takes in a datagram.
+/// The datagram size that every client accepts.
 inline constexpr std::size_t small_bytes = 512;
 
-/// A message that somebody sent.
+/// A received query.
 class request {
 public:
-  /// Null if it is no message at all, or an answer: whoever sent it is left
-  /// without one, so that two servers never answer each other for ever.
+  /// Returns null for a response or for bytes that are not a DNS message. Those
+  /// get no reply, so that two servers never answer each other forever.
   static std::unique_ptr<request> read(std::string_view bytes);
   ~request();
   request(const request&) = delete;
   request& operator=(const request&) = delete;
 
-  /// `done` if it has one question that can be answered; else what to say.
+  /// `done` if it has one answerable question; otherwise the response code.
   outcome fault() const noexcept { return fault_; }
   const name& asked() const noexcept { return asked_; }
   record_type type() const noexcept { return type_; }
   bool wants_recursion() const noexcept;
   bool has_edns() const noexcept;
-  /// Longest datagram that the client takes.
+  /// The largest datagram that the client accepts.
   std::size_t datagram_bytes() const noexcept;
-  /// The address of the network for which a resolver asks, if it names one.
+  /// The client subnet that a resolver sent, if any.
   std::optional<ip_address> subnet() const;
 
 private:
@@ -47,7 +47,7 @@ private:
   struct freed {
     void operator()(ldns_struct_pkt* what) const;
   };
-  /// Null: it could not be read; only the head is known.
+  /// Null if parsing failed. Only the header is known then.
   std::unique_ptr<ldns_struct_pkt, freed> packet_;
   std::uint16_t id_ = 0;
   std::uint8_t opcode_ = 0;
@@ -58,21 +58,21 @@ private:
   record_type type_{};
 };
 
-/// Writes answers into a buffer that is used again. One thread.
+/// Serializes responses into a reused buffer. Not thread-safe.
 class answer_writer {
 public:
-  /// `recursion`: other names are asked for, too.
+  /// `recursion` says whether other names are forwarded upstream.
   explicit answer_writer(bool recursion);
   ~answer_writer();
   answer_writer(const answer_writer&) = delete;
   answer_writer& operator=(const answer_writer&) = delete;
 
-  /// As many answers as there is room for in `bytes_max`, with what belongs to
-  /// them. `authoritative`: a zone says so. Valid until the next call; empty if
-  /// there is no memory.
+  /// Writes as many answers as fit into `bytes_max`, with their additional
+  /// records. `authoritative` is for answers from a zone. The result is valid
+  /// until the next call, and empty if memory runs out.
   std::string_view write(const request& to, reply what, bool authoritative,
                          std::size_t bytes_max);
-  /// An answer without records.
+  /// Writes a response without records.
   std::string_view write(const request& to, outcome code);
 
 private:

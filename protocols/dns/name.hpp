@@ -8,9 +8,9 @@
 
 namespace muster::dns {
 
-/// A domain name as it stands in messages: labels, each after its length, and a
-/// zero. Compared without regard to letter case, given back as it was spelled.
-/// A value, any thread.
+/// A domain name in wire format: length-prefixed labels and a zero byte. It
+/// compares without regard to letter case but keeps its spelling. This is a
+/// value type for any thread.
 class name {
 public:
   static constexpr std::size_t bytes_max = 255;
@@ -18,12 +18,12 @@ public:
 
   name() : wire_(1, '\0') {}
 
-  /// `wire` is one, whole and without compression, as ldns has it.
+  /// `wire` must be a complete, uncompressed name, as ldns provides it.
   static name of_wire(std::string_view wire);
-  /// From a text with dots, which may end with one. None if a label is empty or
-  /// too long, or all is. Dots are all that is special.
+  /// Parses dotted text with an optional final dot. Only dots are special.
+  /// Returns nullopt if a label is empty or too long, or the name is too long.
   static std::optional<name> parse(std::string_view text);
-  /// The labels of `text` before `domain`.
+  /// Returns the labels of `text` followed by `domain`.
   static std::optional<name> below(std::string_view text, const name& domain);
 
   std::string_view wire() const noexcept { return wire_; }
@@ -32,13 +32,13 @@ public:
   std::vector<std::string_view> labels() const;
   /// Whether it is `domain` or a name below it.
   bool is_in(const name& domain) const noexcept;
-  /// The end of this name that is as long as `domain`, in which it is: the
-  /// domain as the client spelled it.
+  /// Returns the suffix that matches `domain`, as the client spelled it. The
+  /// name must be in `domain`.
   name spelled(const name& domain) const;
   /// With dots between the labels and at the end.
   std::string text() const;
 
-  /// Without regard to letter case.
+  /// Ignores letter case.
   bool operator==(const name& other) const noexcept;
 
 private:
@@ -46,7 +46,7 @@ private:
   std::string wire_;
 };
 
-/// The labels as one text with dots between them.
+/// Joins the labels with dots.
 std::string join(std::span<const std::string_view> labels);
 
 } // namespace muster::dns

@@ -31,7 +31,7 @@ ldns_rdf* part32(std::uint32_t value,
   return checked(ldns_native2rdf_int32(type, value));
 }
 
-/// At most 255 bytes.
+/// `text` must have at most 255 bytes.
 ldns_rdf* part_text(std::string_view text) {
   std::array<char, 1 + string_bytes_max> bytes{};
   bytes[0] = static_cast<char>(text.size());

@@ -13,8 +13,8 @@ struct ldns_struct_rr;
 
 namespace muster::dns {
 
-/// Types of records that zones answer with, or are asked for; by their numbers
-/// in messages.
+/// The record types that zones serve or are queried for, with their wire
+/// values.
 enum class record_type : std::uint16_t {
   a = 1,
   ns = 2,
@@ -31,26 +31,26 @@ enum class record_type : std::uint16_t {
   any = 255,
 };
 
-/// What a domain says of itself in its SOA record. Seconds.
+/// The timers of an SOA record, in seconds.
 struct zone_times {
   std::uint32_t refresh = 3600;
   std::uint32_t retry = 600;
   std::uint32_t expire = 86400;
-  std::uint32_t minimum = 0; ///< how long "there is none" may be kept
+  std::uint32_t minimum = 0; ///< the TTL of negative responses
 };
 
-/// One resource record of class IN, as ldns has it. Moves only.
+/// One resource record of class IN, held by ldns. It is move-only.
 class record {
 public:
   using time_to_live = std::uint32_t; ///< seconds
 
-  /// A or AAAA, by the address.
+  /// Builds an A or AAAA record, depending on the address.
   static record address(const name& owner, time_to_live ttl,
                         const ip_address& is);
   static record srv(const name& owner, time_to_live ttl, std::uint16_t priority,
                     std::uint16_t weight, std::uint16_t port,
                     const name& target);
-  /// Each text is a string of the record, or several if it has more than 255
+  /// Each text becomes one string of the record, or several if it exceeds 255
   /// bytes.
   static record txt(const name& owner, time_to_live ttl,
                     std::span<const std::string> texts);
@@ -59,13 +59,13 @@ public:
                      const name& target);
   static record soa(const name& owner, const name& server, const name& mailbox,
                     std::uint32_t serial, const zone_times& times);
-  /// The answer to ANY that RFC 8482 has for servers that do not collect all.
+  /// The minimal response to ANY from RFC 8482.
   static record minimal_any(const name& owner, time_to_live ttl);
-  /// Takes over one that ldns made.
+  /// Takes ownership of a record from ldns.
   explicit record(ldns_struct_rr* made) : rr_(made) {}
 
   const ldns_struct_rr* get() const noexcept { return rr_.get(); }
-  /// The caller owns it.
+  /// Transfers ownership to the caller.
   ldns_struct_rr* release() noexcept { return rr_.release(); }
 
 private:

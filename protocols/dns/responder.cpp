@@ -8,9 +8,9 @@ namespace muster::dns {
 namespace {
 
 constexpr std::size_t header_bytes = 12;
-/// Type and class behind the name of the question.
+/// The type and class that follow the question's name.
 constexpr std::size_t question_bytes = 4;
-/// The shortest record: two bytes for the name, ten of head, an IPv4 address.
+/// The shortest record: a 2-byte name, a 10-byte header and an IPv4 address.
 constexpr std::size_t record_bytes_min = 16;
 
 std::size_t room(const request& of, transport by) {

@@ -14,40 +14,43 @@ namespace muster::dns {
 
 enum class transport : std::uint8_t { datagram, stream };
 
-/// The zones of a server, the first that covers a name counts.
+/// A server's zones. The first one that covers a name is used.
 using zone_list = std::vector<std::shared_ptr<const zone>>;
 
-/// A question that this server cannot answer alone.
+/// A query that needs an upstream server.
 struct open_question {
   std::unique_ptr<request> from;
   transport by = transport::datagram;
-  /// What is known already, with the names to resolve; none: all is asked of
-  /// others.
+  /// The partial reply, with the names to resolve. If it is unset, the whole
+  /// query is forwarded.
   std::optional<reply> begun = {};
 };
 
-/// What became of a message.
+/// The outcome of processing a message.
 struct response {
-  /// Nothing is sent, or not yet. Valid until the responder's next call.
+  /// Empty if nothing is sent, or not yet. Valid until the responder's next
+  /// call.
   std::string_view bytes = {};
   outcome code = outcome::done;
-  std::string_view product = "none"; ///< whose name was asked for
+  std::string_view product = "none"; ///< the owner of the queried name
   std::unique_ptr<open_question> open = {};
 };
 
-/// From a message to its answer. Waits for nothing. One thread.
+/// Turns a request into a response without blocking. Not thread-safe.
 class responder {
 public:
-  /// `recursion`: there are others to ask. `seed` sets the order of answers.
+  /// `recursion` says whether upstream servers exist. `seed` determines the
+  /// order of answers.
   responder(zone_list zones, bool recursion, std::uint64_t seed)
       : zones_(std::move(zones)), writer_(recursion), recursion_(recursion),
         order_(seed) {}
 
-  /// `now`: Unix time in seconds. `closed`: the node answers nobody.
+  /// `now` is Unix time in seconds. `closed` means that the node serves no
+  /// clients.
   response respond(std::string_view message, transport by, std::uint32_t now,
                    bool closed = false,
                    const std::optional<ip_address>& sender = {});
-  /// The end of an open question: the answers that others gave, if any.
+  /// Completes an open question with the upstream records, if there are any.
   std::string_view finish(open_question from, std::vector<record> found);
   std::string_view fail(const open_question& from) {
     return writer_.write(*from.from, outcome::failed);

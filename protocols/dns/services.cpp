@@ -18,7 +18,7 @@ std::string lower(std::string_view text) {
   return out;
 }
 
-/// A zero is in no name.
+/// No name contains a NUL byte.
 std::string folded(const key_view& key) {
   return lower(key.space) + '\0' + lower(key.group) + '\0' + lower(key.name);
 }
@@ -40,7 +40,7 @@ bool leads_to(const live_hosts& hosts, const ip_address& address) {
 naming::service_view_ptr services::view_of(const key_view& key) const {
   const auto slot = all_.find(key);
   auto view = slot ? slot->view() : nullptr;
-  // A slot without a kind is that of a service somebody waits for.
+  // A slot without a kind belongs to a service that is only being waited for.
   return view && view->kind_fixed ? view : nullptr;
 }
 
@@ -80,7 +80,7 @@ std::optional<service_key> services::spelled(const key_view& wanted) {
 services::spellings services::read_spellings() const {
   spellings out;
   const auto enter = [&](service_key key) {
-    // Of several spellings the same one counts on each node.
+    // Pick the same one of several spellings on every node.
     const auto [it, is_new] = out.try_emplace(folded(key.view()), key);
     if (!is_new && key < it->second)
       it->second = std::move(key);
@@ -116,7 +116,7 @@ services::at(const places& known, const ip_address& address) const {
   const auto it = known.find(address);
   if (it == known.end())
     return out;
-  for (const auto& key : it->second) // which may have changed since
+  for (const auto& key : it->second) // they may have changed since
     if (auto view = view_of(key.view());
         view && leads_to(live_hosts(view), address))
       out.push_back(std::move(view));

@@ -21,16 +21,17 @@ class service_directory;
 
 namespace muster::dns {
 
-/// A look-up table over all services that is made anew when something was not
-/// found in it: at most once a second, and so seldom that it takes no more than
-/// a twentieth of the time. Any thread; one makes it, others go on with the old
-/// one.
+/// A lookup table over all services that is rebuilt after a miss: at most once
+/// a second, and rarely enough to use at most a twentieth of the time. It can
+/// be used on any thread. While one thread rebuilds, the others use the old
+/// table.
 template <class Table>
 class renewed {
 public:
   std::shared_ptr<const Table> current() const { return table_.load(); }
 
-  /// The table after it was made anew; null if it is too early for that.
+  /// Rebuilds and returns the table. Returns null if it is too early, or if
+  /// another thread is rebuilding.
   template <class Make>
   std::shared_ptr<const Table> renew(const clock& time, Make make) {
     const std::unique_lock lock(making_, std::try_to_lock);
@@ -50,28 +51,28 @@ private:
   steady_time next_{};
 };
 
-/// Services as names in DNS lead to them, which know no letter case, and as
-/// addresses do. Any thread.
+/// Looks up services by case-insensitive DNS name and by address. It can be
+/// used on any thread.
 class services {
 public:
-  /// Both outlive it.
+  /// Both arguments must outlive this object.
   services(const api::service_directory& all, const clock& time)
       : all_(all), time_(time) {}
 
-  /// The exact spelling if there is one, else that in small letters, else any.
-  /// Null if nobody ever registered or made such a service.
+  /// Prefers the exact spelling, then the lowercase one, then any. Returns null
+  /// if no such service was ever registered or created.
   naming::service_view_ptr find(const key_view& wanted);
 
-  /// Whether there is a service in that group, or, if that is empty, in that
-  /// namespace. Resolvers ask for the names above another, and would take "no
-  /// such name" for all that is below.
+  /// Whether the group, or the namespace if `group` is empty, has a service.
+  /// Resolvers query a name's parents, and would apply NXDOMAIN to everything
+  /// below them.
   bool has_group(std::string_view space, std::string_view group);
   /// Whether the name of a service in that group ends in a dot and
   /// `ending.name`.
   bool has_name_ending(const key_view& ending);
 
-  /// Services with an instance there that names lead to, in the order of their
-  /// keys.
+  /// Returns the services with a resolvable instance at that address, in key
+  /// order.
   std::vector<naming::service_view_ptr> at(const ip_address& address);
 
 private:
@@ -79,8 +80,8 @@ private:
   using places = std::map<ip_address, std::vector<service_key>>;
 
   naming::service_view_ptr view_of(const key_view& key) const;
-  /// Of a service, a group (no service) or a namespace (no group); none if it
-  /// is not known.
+  /// Returns the stored spelling of a service, a group (empty service) or a
+  /// namespace (empty group), or nullopt if it is unknown.
   std::optional<service_key> spelled(const key_view& wanted);
   spellings read_spellings() const;
   places read_places() const;

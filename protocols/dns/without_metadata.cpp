@@ -36,7 +36,8 @@ public:
     auto out = inner_->answer(narrowed);
     if (!out)
       return out;
-    // ANY has them after its other answers, and Consul adds them to addresses.
+    // ANY returns TXT records after its other answers, and Consul adds them to
+    // addresses.
     std::erase_if(out->answers, is_text_record);
     std::erase_if(out->additional, [](const reply::beside& each) {
       return is_text_record(each.what);

@@ -11,10 +11,10 @@
 #include "protocols/dns/name.hpp"
 #include "protocols/dns/record.hpp"
 
-/// What the server asks, and what products answer.
+/// The interface between the server and the products' zones.
 namespace muster::dns {
 
-/// Numbers as in messages.
+/// Response codes, with their wire values.
 enum class outcome : std::uint8_t {
   done = 0,
   malformed = 1,
@@ -24,20 +24,21 @@ enum class outcome : std::uint8_t {
   refused = 5,
 };
 
-/// Where answers get their order from; each thread has its own.
+/// The random generator that orders answers. Each thread has its own.
 using chance = std::mt19937_64;
 
-/// A question as zones see it. Views live until it is answered.
+/// A question as zones see it. Its references are valid until it is answered.
 struct question {
   const name& asked;
   record_type type;
-  /// By UDP and with room for 512 bytes only: what clients without EDNS have.
+  /// True for UDP with a 512-byte limit, as for clients without EDNS.
   bool is_small = false;
-  /// More records for the question than this have no room.
+  /// The most answer records that can fit.
   std::size_t answers_max = 1;
   std::uint32_t now = 0; ///< Unix time in seconds, for serial numbers
   chance& order;
-  /// Who asks, or the network for which a resolver does (RFC 7871).
+  /// The client's address, or the client subnet that a resolver sent (RFC
+  /// 7871).
   std::optional<ip_address> from = {};
 
   bool wants(record_type one) const noexcept {
@@ -45,13 +46,13 @@ struct question {
   }
 };
 
-/// What a zone says. Without answers, `authority` has the zone's SOA if
-/// resolvers may keep that.
+/// A zone's reply. Without answers, `authority` has the zone's SOA if resolvers
+/// may cache the result.
 struct reply {
-  /// A record that helps with an answer, and goes if that has no room.
+  /// An additional record. It is dropped if its answer does not fit.
   struct beside {
     record what;
-    std::size_t of; ///< index in `answers`; beyond them: of the whole reply
+    std::size_t of; ///< index in `answers`; if beyond, for the whole reply
   };
   static constexpr std::size_t of_all = SIZE_MAX;
 
@@ -61,16 +62,17 @@ struct reply {
   std::vector<beside> additional = {};
   /// There are more answers than these.
   bool left_out = false;
-  /// Whether clients are told that answers are missing (TC), so that they ask
-  /// again by TCP.
+  /// Whether TC is set when answers are missing, so that clients retry over
+  /// TCP.
   bool tells = true;
-  /// It may depend on `question::from`: resolvers keep it for that network
-  /// only.
+  /// The reply may depend on `question::from`, so resolvers cache it only for
+  /// that network.
   bool is_for_asker = false;
-  /// Longest datagram, whatever the client takes.
+  /// The largest datagram, even if the client accepts more.
   std::size_t datagram_max = 65'535;
-  /// The last answer is an alias that leads out of all zones: what it stands
-  /// for is asked of other resolvers, if there are any, and given for so long.
+  /// Set if the last answer is an alias to a name outside all zones. Upstream
+  /// resolvers, if there are any, resolve it, and their records get
+  /// `follow_ttl`.
   std::optional<name> follow = {};
   record::time_to_live follow_ttl = 0;
 
@@ -83,18 +85,20 @@ struct reply {
   std::vector<external_target> external_targets = {};
 };
 
-/// Names that one product answers for. Any thread; must not wait.
+/// The names that one product serves. It is called on any thread and must not
+/// block.
 class zone {
 public:
   virtual ~zone() = default;
-  /// For metrics: "nacos".
+  /// The product's name in metrics, such as "nacos".
   virtual std::string_view product() const noexcept = 0;
-  /// Whether `asked` is of this zone; looks at the name only.
+  /// Whether `asked` belongs to this zone, judging by the name alone.
   virtual bool covers(const name& asked) const = 0;
-  /// None: it is not known here, and somebody else may know it (addresses that
-  /// are looked up backwards).
+  /// Returns nullopt if the name is unknown here but another source may know
+  /// it, as with reverse lookups.
   virtual std::optional<reply> answer(const question& what) const = 0;
-  /// "There is no such name": what is said if nobody else is to be asked.
+  /// Returns the NXDOMAIN reply that is used if there is no other source to
+  /// ask.
   virtual reply none(const question& what) const = 0;
 };
 

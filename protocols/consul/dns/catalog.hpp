@@ -10,25 +10,26 @@
 
 #include "protocols/dns/address.hpp"
 
-/// Where the names below `consul.` get their instances and nodes from.
+/// The source of instances and nodes for the names below `consul.`.
 namespace muster::consul {
 
-/// An instance that is not critical, as names lead to it. Views live as long as
-/// its list.
+/// An instance that is not critical, as DNS resolves it. The views live as long
+/// as its list.
 struct listed_instance {
-  std::optional<dns::ip_address> address; ///< none: it has a host's name
+  std::optional<dns::ip_address> address; ///< unset if it has a host name
   std::string_view host;                  ///< that name
-  /// Set if the address is that of its node: SRV records then lead there.
+  /// Set if the address is that of its node. SRV records then point to the
+  /// node.
   std::string_view node;
   std::uint16_t port = 0;
-  std::uint16_t weight = 1; ///< for the state it is in
-  bool warning = false;     ///< it passes no more, but is not critical yet
+  std::uint16_t weight = 1; ///< the weight for its current state
+  bool warning = false; ///< not passing, but not critical either
 };
 
 struct listed_node {
   std::string name;
-  std::string address; ///< an IP address or a host's name
-  /// Its metadata: `key=value`, or the value alone of keys that begin with
+  std::string address; ///< an IP address or a host name
+  /// Its metadata as `key=value`, or only the value for keys that start with
   /// `rfc1035-`.
   std::vector<std::string> texts = {};
 };
@@ -39,36 +40,38 @@ public:
   virtual ~instance_list() = default;
   virtual std::size_t size() const = 0;
   virtual listed_instance at(std::size_t i) const = 0;
-  /// Without regard to letter case.
+  /// Ignores letter case.
   virtual bool has_tag(std::size_t i, std::string_view tag) const = 0;
-  /// Its node, if that has metadata.
+  /// Returns the instance's node if that has metadata.
   virtual std::optional<listed_node> described_node(std::size_t /*i*/) const {
     return {};
   }
-  /// What a prepared query says: how long its answers may be kept, and whether
-  /// their order matters.
+  /// A prepared query's options: the TTL of its answers, and whether their
+  /// order matters.
   virtual std::optional<std::uint32_t> ttl() const { return {}; }
   virtual bool is_sorted() const { return false; }
-  /// The service that it has found.
+  /// The service that a prepared query found.
   virtual std::string_view service_name() const { return {}; }
 };
 
-/// One source of services and nodes. Any thread; must not wait. Names are those
-/// that Consul's clients use, compared without regard to letter case.
+/// One source of services and nodes. It is called on any thread and must not
+/// block. Names are those that Consul's clients use, and are case-insensitive.
 class catalog {
 public:
   virtual ~catalog() = default;
-  /// Null: there is no such service.
+  /// Returns null if there is no such service.
   virtual std::shared_ptr<const instance_list>
   service(std::string_view name) const = 0;
   virtual std::optional<listed_node> node(std::string_view name) const = 0;
   virtual std::optional<listed_node>
   node_at(const dns::ip_address& address) const = 0;
-  /// Services with an instance at that address, which is no node's.
+  /// Returns the services with an instance at an address that belongs to no
+  /// node.
   virtual std::vector<std::string>
   services_at(const dns::ip_address& address) const = 0;
 
-  /// What stands for a service in a mesh, and what a prepared query finds.
+  /// These return the mesh endpoints of a service, and the result of a prepared
+  /// query.
   virtual std::shared_ptr<const instance_list>
   in_mesh(std::string_view /*service*/) const {
     return {};

@@ -13,7 +13,7 @@ namespace {
 using common::same_letters;
 using label_span = std::span<const std::string_view>;
 
-/// Words that say what a name is about; nothing stands below some of them.
+/// The labels that give a name's kind. Some kinds have no names below them.
 constexpr std::array<std::pair<std::string_view, std::optional<name_kind>>, 7>
     kinds{{{"service", name_kind::service},
            {"node", name_kind::node},

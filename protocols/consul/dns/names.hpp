@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-/// What the labels before `consul.` ask for. Pure.
+/// Parses the labels before `consul.`, without I/O.
 namespace muster::consul {
 
 enum class name_kind : std::uint8_t {
@@ -19,13 +19,13 @@ enum class name_kind : std::uint8_t {
 
 struct meaning {
   name_kind kind;
-  /// Before the word that says what it is: `tag`s and service, or a node.
+  /// The labels before the kind label: the tags and service, or a node.
   std::span<const std::string_view> labels;
-  /// Of `_service._tag`: the first two labels, with their `_`.
+  /// True for `_service._tag`. `labels` then has those two, with their `_`.
   bool is_rfc2782 = false;
 };
 
-/// None: no such name, or of another datacenter.
+/// Returns nullopt for an invalid name or one in another datacenter.
 std::optional<meaning> read_name(std::span<const std::string_view> labels,
                                  std::string_view datacenter);
 

@@ -7,9 +7,9 @@
 
 namespace muster::consul {
 
-/// Services of the default namespace that were registered by other clients than
-/// Consul's. Each instance's address is a node: `10-0-0-7`. For a node without
-/// Consul's API, which keeps no merged catalog.
+/// Serves the default namespace's services that non-Consul clients registered.
+/// Each instance's address acts as a node, such as `10-0-0-7`. It is for a node
+/// without the Consul API, which keeps no merged catalog.
 std::shared_ptr<const catalog>
 make_registered_services(std::shared_ptr<dns::services> known);
 

@@ -49,7 +49,7 @@ public:
     return std::nullopt;
   }
 
-  /// Addresses lead back to the nodes of services.
+  /// Reverse lookups resolve to the nodes of services, not to members.
   std::optional<listed_node>
   node_at(const dns::ip_address& /*address*/) const override {
     return std::nullopt;

@@ -9,15 +9,15 @@
 
 namespace muster::consul {
 
-/// The members of the cluster as nodes: `muster-10-0-0-1`. Never those that
-/// stand for the services on the same host.
+/// The cluster's members as nodes, such as `muster-10-0-0-1`. They are distinct
+/// from the nodes of services on the same host.
 class member_nodes : public catalog {
 public:
-  /// The name servers: each address once, without unavailable members.
+  /// Returns the name servers: each address once, without unavailable members.
   virtual std::vector<listed_node> all() const = 0;
 };
 
-/// `members` may give null, and is asked on any thread.
+/// `members` is called on any thread and may return null.
 std::shared_ptr<const member_nodes>
 make_member_nodes(std::function<cluster::member_list_ptr()> members);
 

@@ -25,10 +25,10 @@ using dns::record_type;
 using dns::reply;
 using label_span = std::span<const std::string_view>;
 
-/// Answers by TCP, which has more room than anybody wants.
+/// Limits for TCP responses, which have more room than any client needs.
 constexpr std::size_t answers_most = 4'096, srv_answers_most = 1'024;
 constexpr std::size_t servers_most = 3;
-/// Aliases that lead to others in this domain.
+/// The longest chain of aliases within this domain.
 constexpr int aliases_most = 3;
 constexpr std::uint16_t priority = 1;
 
@@ -58,7 +58,7 @@ public:
   }
 
 private:
-  /// An instance among those that were found, and where its list is.
+  /// A found instance: its list and its index there.
   struct candidate {
     const instance_list* in;
     std::size_t at;
@@ -103,7 +103,7 @@ private:
                      int depth) const;
   reply servers_of(const question& what, const found_service& of,
                    const name& domain, int depth) const;
-  /// An alias, with what it stands for if that is in this domain.
+  /// Returns a CNAME, with the target's records if it is in this domain.
   reply alias(const question& what, std::uint32_t ttl, std::string_view host,
               int depth) const;
   /// The records of a host in this domain, and the name outside it that is left
@@ -150,7 +150,7 @@ reply consul_zone::in_domain(const question& what, int depth) const {
   return of_service(what, domain, *asked, depth);
 }
 
-/// The same for each name in the domain.
+/// The SOA and NS records are the same for every name in the domain.
 reply consul_zone::of_domain(const question& what, const name& domain) const {
   reply out;
   const bool asks_soa = what.type == record_type::soa;
@@ -179,7 +179,7 @@ reply consul_zone::of_address(const question& what, const name& domain,
     return head(domain).nothing(what, outcome::no_such_name);
   reply out;
   auto one = record::address(what.asked, settings_.node_ttl, *address);
-  // Consul says what it knows, though nobody asked for that.
+  // Like Consul, return an address of another type as an additional record.
   if (wants_address(what, *address))
     out.answers.push_back(std::move(one));
   else
@@ -265,8 +265,8 @@ consul_zone::find(const std::string& service, std::string_view tag,
   return out;
 }
 
-/// Consul takes all but the last label for one tag. Other clients name their
-/// services with dots: the shortest name that there is counts.
+/// Consul treats all labels but the last as one tag. Other clients use dots in
+/// service names, so the shortest name that exists wins.
 consul_zone::found_service consul_zone::find(const question& what,
                                              const meaning& asked) const {
   if (asked.kind != name_kind::service)
@@ -301,7 +301,7 @@ reply consul_zone::of_service(const question& what, const name& domain,
     break;
   case record_type::a:
   case record_type::aaaa:
-  case record_type::txt: // odd, but so it is
+  case record_type::txt: // odd, but Consul does this
   case record_type::any:
     out = addresses_of(what, found, depth);
     break;
@@ -440,7 +440,7 @@ std::optional<service_times> service_times::parse(std::string_view text) {
     text.remove_prefix(comma == std::string_view::npos ? text.size()
                                                        : comma + 1);
   }
-  // The most exact one first: whole names, then the longest beginnings.
+  // Most specific first: exact names, then the longest prefixes.
   std::ranges::stable_sort(out.rules_, [](const auto& a, const auto& b) {
     return std::tuple(a.first.ends_with('*'), b.first.size())
            < std::tuple(b.first.ends_with('*'), a.first.size());

@@ -12,14 +12,13 @@
 #include "protocols/consul/dns/catalog.hpp"
 #include "protocols/dns/zone.hpp"
 
-/// The names of Consul: `service.service.consul`, `host.node.consul` and more.
+/// Consul's DNS names, such as `service.service.consul` and `host.node.consul`.
 namespace muster::consul {
 
-/// How long answers of services may be kept: by name, by the beginning of one
-/// (`web*`), and of all (`*`).
+/// The TTLs of service answers: by name, by prefix (`web*`), and for all (`*`).
 class service_times {
 public:
-  /// `web=10,web*=5,*=1`. None: it says something else.
+  /// Parses `web=10,web*=5,*=1`. Returns nullopt for invalid text.
   static std::optional<service_times> parse(std::string_view text);
   std::uint32_t of(std::string_view service) const noexcept;
 
@@ -29,23 +28,25 @@ private:
 
 struct dns_settings {
   std::string domain = "consul";
-  std::string other_domain = {}; ///< with the same names; empty = none
+  std::string other_domain = {}; ///< optional; serves the same names
   std::string datacenter = "dc1";
   service_times services = {};
   std::uint32_t node_ttl = 0;
-  std::uint32_t negative_ttl = 0; ///< of "there is none"
+  std::uint32_t negative_ttl = 0; ///< for negative responses
   bool only_passing = false;
-  /// Records for clients that take 512 bytes only.
+  /// The most records for clients that accept only 512 bytes.
   std::size_t small_answers_max = 3;
-  std::size_t addresses_max = 0; ///< A and AAAA by any way; 0 = any number
-  bool tell_cut = false;         ///< mark answers that lack some
+  /// Limits A and AAAA records on any transport. 0 means unlimited.
+  std::size_t addresses_max = 0;
+  bool tell_cut = false; ///< set TC when records are omitted
 };
 
-/// Who serves the domain.
+/// Returns the domain's name servers.
 using server_list = std::function<std::vector<listed_node>()>;
 
-/// What several catalogs know of one service comes together; of a node, the
-/// first one counts. `invalid_argument` if a domain is no name.
+/// A service's instances from several catalogs are merged. For a node, the
+/// first catalog wins. Fails with `invalid_argument` if a domain name is
+/// invalid.
 result<std::shared_ptr<const dns::zone>>
 make_dns_zone(std::vector<std::shared_ptr<const catalog>> catalogs,
               server_list servers, const dns_settings& wanted);

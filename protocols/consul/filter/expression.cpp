@@ -15,20 +15,20 @@ namespace muster::consul::filter {
 
 namespace {
 
-/// One part of a selector: a field of a record, or a key of a map. Lists take
-/// no part of their own: what follows is asked of each element.
+/// One part of a selector: a record's field or a map's key. Lists have no step;
+/// the rest of the selector applies to each element.
 struct step {
   const member* field = nullptr;
   std::string key;
 };
 
-/// A match whose field is known.
+/// A match whose field has been resolved.
 struct question {
   std::vector<step> path;
   comparison how = comparison::equal;
   bool negated = false;
   std::string text;
-  std::int64_t number = 0; ///< `text`, converted, if the field is no text
+  std::int64_t number = 0; ///< `text` converted, for non-text fields
   std::unique_ptr<const RE2> pattern = {};
 };
 
@@ -77,8 +77,8 @@ bool allows(const type& of, comparison how) {
   return false;
 }
 
-/// The type behind one more name, which `next` then leads to; nullptr if there
-/// is none.
+/// Resolves one more name, sets `next` to reach it, and returns its type.
+/// Returns nullptr if there is no such name.
 const type* descend(const type* from, const std::string& name, step& next) {
   while (from->is == kind::list)
     from = from->element;
@@ -93,7 +93,7 @@ const type* descend(const type* from, const std::string& name, step& next) {
   return field->is;
 }
 
-/// Converts the value to the type of what it is compared with.
+/// Converts the value to the type of the field that it is compared with.
 result<void> convert(const match& from, const type& with, question& into) {
   std::string why;
   if (with.is == kind::number) {
@@ -115,7 +115,7 @@ result<void> convert(const match& from, const type& with, question& into) {
                  + ": strconv." + why);
 }
 
-/// What Consul says of a regular expression, where RE2 has other words.
+/// Returns Consul's wording for an RE2 error.
 std::string_view reason(const RE2& pattern) {
   switch (pattern.error_code()) {
   case RE2::ErrorBadEscape:
@@ -149,7 +149,7 @@ std::string_view reason(const RE2& pattern) {
   }
 }
 
-/// Takes the pattern's size off what the expression's other patterns left.
+/// Subtracts the pattern's size from the budget that all patterns share.
 result<std::unique_ptr<const RE2>> read_pattern(const std::string& text,
                                                 int& size_left) {
   RE2::Options options;
@@ -197,7 +197,7 @@ result<question> bind(match from, const type& root, int& pattern_size_left) {
   return bound;
 }
 
-// -- asking
+// -- evaluation
 
 bool equals(const question& asked, const type& of, const void* value) {
   return of.is == kind::text ? of.text(value) == asked.text
@@ -231,8 +231,8 @@ bool answer(const question& asked, const type& of, const void* value) {
   return false;
 }
 
-/// Of a key that a map does not have: it equals nothing, holds nothing and is
-/// empty. Consul lets it match every regular expression, and its negation.
+/// A missing map key equals nothing, contains nothing and is empty. As in
+/// Consul, both `matches` and `not matches` are true for it.
 bool answer_for_missing(const question& asked) {
   switch (asked.how) {
   case comparison::equal:
@@ -246,7 +246,7 @@ bool answer_for_missing(const question& asked) {
   return false;
 }
 
-/// Of a list, any element will do, also where the question is negated.
+/// A list matches if any element does, even if the comparison is negated.
 bool ask(const question& asked, std::size_t depth, const type& of,
          const void* value) {
   if (depth == asked.path.size())

@@ -12,32 +12,33 @@
 
 namespace muster::consul::filter {
 
-/// An expression whose fields were found and whose values were converted.
+/// A compiled expression, with its fields resolved and its values converted.
 class program;
 
-/// Refuses what names unknown fields, or compares them with what they are not.
+/// Rejects unknown fields and comparisons that do not fit a field's type.
 result<std::shared_ptr<const program>> compile(std::string_view text,
                                                const type& of);
-/// `value` has the type that `it` was compiled for.
+/// `value` must have the type that `it` was compiled for.
 bool holds(const program& it, const void* value);
 
-/// All regular expressions of an expression together, in instructions of RE2: a
-/// usual one has 20. The worst take 8 ns for each instruction and byte of text.
+/// The limit for all regular expressions of an expression together, in RE2
+/// instructions. A typical one has 20. The worst take 8 ns per instruction and
+/// byte of text.
 inline constexpr int pattern_size_max = 5000;
-/// What one of them may take.
+/// The memory limit for one regular expression.
 inline constexpr std::int64_t pattern_bytes_max = 262144;
 
-/// A question about values of type `T`, which `fields<T>` describes, or a map
-/// by texts of what can be described.
+/// A predicate on values of type `T`, which is a struct that `fields<T>`
+/// describes, or a map from strings to a describable type.
 ///
-/// Read once, then asked from any thread at once; a copy costs a counter.
-/// Without a text it is true of everything.
+/// It is parsed once and can then be evaluated on many threads at once. Copying
+/// only increments a reference count. An empty expression matches everything.
 template <class T>
 class expression {
 public:
   expression() = default;
 
-  /// Errors are `invalid_argument`, with Consul's words for them.
+  /// Errors are `invalid_argument`, with Consul's error texts.
   static result<expression> parse(std::string_view text) {
     if (text.empty())
       return expression();
@@ -51,7 +52,7 @@ public:
     return !program_ || holds(*program_, &value);
   }
 
-  /// Whether it is true of everything, so that a list can stay as it is.
+  /// Whether it matches everything, so that filtering can be skipped.
   bool takes_all() const noexcept { return !program_; }
 
 private:
@@ -61,7 +62,7 @@ private:
   std::shared_ptr<const program> program_;
 };
 
-/// What `?filter=` asks for. The whole text of the error is the answer's body.
+/// Parses a `?filter=` parameter. The error's text is the whole response body.
 template <class T>
 result<expression<T>> parse_query(std::string_view text) {
   auto parsed = expression<T>::parse(text);

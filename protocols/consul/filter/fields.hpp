@@ -9,9 +9,10 @@
 #include <string_view>
 #include <type_traits>
 
-/// Which fields of a struct an expression may name, and how they are read.
+/// Describes which fields of a struct an expression can name, and how to read
+/// them.
 ///
-/// A struct is described once, by specialising `fields` beside it:
+/// Describe a struct once, by specializing `fields` next to it:
 ///
 ///     template <>
 ///     struct muster::consul::filter::fields<check> : fields_of<check> {
@@ -21,15 +22,15 @@
 ///       };
 ///     };
 ///
-/// What a member may be follows from its C++ type: text, whole number, boolean,
-/// another described struct, or a list or map of these. A function may give its
-/// result by value. Nothing is copied to filter, and no tree is built. Who
-/// shows one struct in two ways describes a thin wrapper for each.
+/// A member's kind follows from its C++ type: string, integer, boolean, another
+/// described struct, or a list or map of these. A function may return by value.
+/// Filtering copies nothing and builds no tree. To expose one struct in two
+/// ways, describe a thin wrapper for each.
 ///
-/// Everything here is constant data: any thread.
+/// Everything here is constant data and can be used on any thread.
 namespace muster::consul::filter {
 
-/// Called with the address of a value that lives until the call is over.
+/// A callback that receives the address of a value, valid during the call.
 class visitor {
 public:
   template <class F>
@@ -54,25 +55,25 @@ struct member;
 struct type {
   kind is = kind::record;
   std::string_view (*text)(const void* value) = nullptr;
-  std::int64_t (*number)(const void* value) = nullptr; ///< also of booleans
-  bool (*empty)(const void* value) = nullptr;          ///< of lists and maps
-  const type* element = nullptr;                       ///< of lists and maps
-  /// Whether `visitor` says yes to any element of a list.
+  std::int64_t (*number)(const void* value) = nullptr; ///< also for booleans
+  bool (*empty)(const void* value) = nullptr; ///< for lists and maps
+  const type* element = nullptr; ///< for lists and maps
+  /// Whether `visitor` returns true for any element of a list.
   bool (*any)(const void* list, visitor) = nullptr;
-  /// Shows the element of that key to `visitor`, if there is one.
+  /// Calls `visitor` with the element for that key, if there is one.
   bool (*find)(const void* map, const std::string& key, visitor) = nullptr;
-  std::span<const member> members = {}; ///< of records
+  std::span<const member> members = {}; ///< for records
 };
 
 /// A field of a record.
 struct member {
   std::string_view name;
   const type* is;
-  /// Shows the field to the visitor and gives back what that says.
+  /// Calls the visitor with the field and returns its result.
   bool (*read)(const void* owner, visitor);
 };
 
-/// Specialised for each struct that can be filtered; has `all`.
+/// Specialize this, with a member `all`, for each struct that can be filtered.
 template <class Struct>
 struct fields;
 
@@ -150,10 +151,10 @@ constexpr type describe() {
   }
 }
 
-/// What a specialisation of `fields` inherits: `field<how to read it>("Name")`.
+/// The base of a `fields` specialization. It provides `field<reader>("Name")`.
 template <class Struct>
 struct fields_of {
-  /// `Read`: a pointer to a member, or to a function that takes the struct.
+  /// `Read` points to a member, or to a function that takes the struct.
   template <auto Read>
   static constexpr member field(std::string_view name) {
     using result = std::invoke_result_t<decltype(Read), const Struct&>;

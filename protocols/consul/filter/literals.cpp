@@ -17,11 +17,11 @@ namespace {
 constexpr std::string_view invalid_syntax = "invalid syntax";
 constexpr std::string_view out_of_range = "value out of range";
 
-/// Letters that may follow a backslash, and what they stand for.
+/// The letters that may follow a backslash, and the characters they represent.
 constexpr std::string_view escape_letters = "abfnrtv\\\"";
 constexpr std::string_view escaped = "\a\b\f\n\r\t\v\\\"";
 
-/// The base of `digits`; takes a prefix off that tells it by a letter.
+/// Returns the base of `digits`, and removes a prefix such as `0x`.
 int take_base(std::string_view& digits) {
   if (!digits.starts_with('0'))
     return 10;
@@ -36,8 +36,8 @@ int take_base(std::string_view& digits) {
   return 8;
 }
 
-/// The digits without the underscores between them; nothing if one stands
-/// elsewhere. After a prefix one may stand in front.
+/// Removes underscores between digits. Returns nullopt if one is anywhere else,
+/// except directly after a prefix.
 std::optional<std::string> join_digits(std::string_view digits, bool prefixed) {
   std::string joined;
   bool after_digit = prefixed;
@@ -53,7 +53,7 @@ std::optional<std::string> join_digits(std::string_view digits, bool prefixed) {
   return joined;
 }
 
-/// Reads `length` digits at the front of `text` and takes them off.
+/// Parses and consumes `length` digits at the start of `text`.
 std::optional<std::uint32_t> take_code(std::string_view& text,
                                        std::size_t length, int base) {
   std::uint32_t code = 0;
@@ -67,8 +67,8 @@ std::optional<std::uint32_t> take_code(std::string_view& text,
   return code;
 }
 
-/// Appends what the escape at the front of `text`, behind the backslash, stands
-/// for, and takes it off.
+/// Consumes the escape at the start of `text`, after the backslash, and appends
+/// its value.
 bool take_escape(std::string_view& text, std::string& out) {
   if (text.empty())
     return false;
@@ -102,7 +102,7 @@ bool take_escape(std::string_view& text, std::string& out) {
   return true;
 }
 
-/// What no line of text should hold as it is.
+/// Control characters must be escaped in a line of text.
 bool is_control(char32_t code) {
   return code < 0x20 || (code >= 0x7f && code < 0xa0);
 }

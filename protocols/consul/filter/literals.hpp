@@ -6,20 +6,20 @@
 #include <string>
 #include <string_view>
 
-/// Values as expressions and their error texts write them: with the prefixes,
-/// escapes and quotes of Go. Pure, any thread.
+/// Literals in expressions and error texts, with Go's prefixes, escapes and
+/// quotes. These pure functions can run on any thread.
 namespace muster::consul::filter {
 
-/// The number that `text` is: `-8`, `0x1f`, `0o17`, `1_000`; or why it is none,
-/// in the words that clients are shown.
+/// Parses an integer such as `-8`, `0x1f`, `0o17` or `1_000`. The error is the
+/// text that clients see.
 std::expected<std::int64_t, std::string_view>
 read_integer(std::string_view text);
 
 /// `true`, `false`, and their short forms: `1`, `t`, `T`, `TRUE`, `True`, …
 std::optional<bool> read_boolean(std::string_view text);
 
-/// What stands between double quotes, its escapes resolved; nothing if one of
-/// them is none, or if a line ends in it.
+/// Resolves the escapes in the content of a double-quoted string. Returns
+/// nullopt for an invalid escape or a line break.
 std::optional<std::string> unescape(std::string_view text);
 
 /// `text` in double quotes, on one line.

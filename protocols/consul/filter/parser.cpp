@@ -12,7 +12,7 @@ namespace muster::consul::filter {
 
 namespace {
 
-/// What may stand at a place: a word, or one character of a class.
+/// An expected token: a word, or one character of a class.
 struct terminal {
   std::string_view text;
   bool is_class = false;
@@ -47,8 +47,8 @@ bool is_name_rest(char c) {
   return is_letter(c) || is_digit(c) || c == '_';
 }
 
-/// `line:column (offset)`: characters and bytes, as Consul counts them. A line
-/// feed is already at column 0 of the next line.
+/// Formats `line:column (offset)`, counting characters and bytes as Consul
+/// does. A line feed is at column 0 of the next line.
 std::string place(std::string_view text, std::size_t offset) {
   std::size_t line = 1;
   std::size_t column = 0;
@@ -68,10 +68,10 @@ std::string place(std::string_view text, std::size_t offset) {
          + std::to_string(offset) + ')';
 }
 
-/// Reads from left to right and never reads a part twice with another meaning,
-/// so that its time grows with the text only. What takes something moves on;
-/// what fails leaves the place as it was and notes what it had wanted: the
-/// furthest place where something failed is the one to tell about.
+/// Parses from left to right and never reinterprets a part, so it runs in
+/// linear time. A rule that succeeds advances the position. One that fails
+/// restores it and records what it expected. Errors report the furthest
+/// failure.
 class parser {
 public:
   explicit parser(std::string_view text) : text_(text) {}
@@ -129,7 +129,7 @@ private:
     return false;
   }
 
-  /// As many as there are; whether there is one.
+  /// Consumes all matching characters. Returns whether there was at least one.
   bool some(terminal wanted, bool (*fits)(char)) {
     const auto begin = at_;
     while (take(wanted, fits)) {
@@ -139,8 +139,8 @@ private:
 
   bool blanks() { return some(blank, is_blank); }
 
-  /// Words with blanks in front of each, and behind the last if a value
-  /// follows.
+  /// Consumes words, each preceded by whitespace. If a value follows,
+  /// whitespace must also follow the last word.
   bool words(std::initializer_list<std::string_view> all, bool value_follows) {
     const auto begin = at_;
     for (const auto word : all)
@@ -155,7 +155,7 @@ private:
     return true;
   }
 
-  /// What is wrong whatever else could be read here.
+  /// Records an error that no other parse can avoid.
   void fault(std::size_t offset, std::string_view rule, std::string_view what) {
     if (faults_.size() == faults_max)
       return;
@@ -281,7 +281,7 @@ private:
     return junction{.match = tree_.matches.size() - 1, .parts = {}};
   }
 
-  /// An operator that a value follows.
+  /// Consumes an operator that takes a value.
   bool take_operator(match& into) {
     const auto begin = at_;
     for (const auto* const sign : {"==", "!="}) {
@@ -356,7 +356,7 @@ private:
     return found;
   }
 
-  // -- how they are joined
+  // -- logical operators
 
   part group() {
     const auto begin = at_;
@@ -399,8 +399,8 @@ private:
     return std::nullopt;
   }
 
-  /// Parts with a word between them. One that is no part ends them, in front of
-  /// the word.
+  /// Parses operands separated by `word`. If an operand fails to parse, the
+  /// series ends before the preceding word.
   part series(junction::kind is, std::string_view word,
               part (parser::*read)()) {
     auto first = (this->*read)();
@@ -463,7 +463,7 @@ private:
   std::size_t depth_ = 0;
   syntax_tree tree_;
   std::size_t furthest_ = 0;
-  std::vector<terminal> wanted_; ///< at the furthest place
+  std::vector<terminal> wanted_; ///< at the furthest position
   std::vector<std::string> faults_;
   std::string refusal_;
 };

@@ -8,53 +8,54 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Text of an expression -> its structure. Knows no fields. Pure, any thread.
+/// Parses an expression into a syntax tree, without resolving fields. These
+/// pure functions can run on any thread.
 ///
 ///     any    = all { "or" all }
 ///     all    = one { "and" one }
 ///     one    = "not" one | "(" any ")" | match
-///     match  = selector ( "==" | "!=" | ["not"] "contains" | ["not"] "matches"
-///     ) value
+///     match  = selector op value
 ///            | selector "is" ["not"] "empty"
 ///            | value ["not"] "in" selector
+///     op     = "==" | "!=" | ["not"] "contains" | ["not"] "matches"
 ///     value  = selector | number | string
 ///
-/// Words are told apart by the blanks around them, so that a field may be
+/// Keywords are recognized by the whitespace around them, so a field can be
 /// called `not` or `in`.
 namespace muster::consul::filter {
 
-/// Past these an expression is refused. It comes with a request's head, which
-/// is no longer by default.
+/// An expression beyond these limits is rejected. It arrives in a request's
+/// head, which by default cannot be longer.
 inline constexpr std::size_t text_bytes_max = 65536;
 inline constexpr std::size_t depth_max = 100; ///< parentheses and `not`
 inline constexpr std::size_t matches_max = 1000;
 
 enum class comparison : std::uint8_t { equal, in, empty, matches };
 
-/// One question about one field.
+/// One comparison on one field.
 struct match {
   std::vector<std::string> selector; ///< never empty
   comparison how = comparison::equal;
   bool negated = false;
-  std::string value; ///< without quotes; nothing for `is empty`
+  std::string value; ///< unquoted; empty for `is empty`
 };
 
-/// How the matches are joined.
+/// How the matches are combined.
 struct junction {
   enum class kind : std::uint8_t { match, any, all, none };
 
   kind is = kind::match;
-  std::size_t match = 0;       ///< which one
-  std::vector<junction> parts; ///< of `any` and `all`; one of `none`
+  std::size_t match = 0; ///< index in `syntax_tree::matches`
+  std::vector<junction> parts; ///< operands; `none` has exactly one
 };
 
 struct syntax_tree {
-  std::vector<match> matches; ///< as they stand in the text
+  std::vector<match> matches; ///< in text order
   junction root;
 };
 
-/// The error's message is what Consul says of the same text: place, and what
-/// could have stood there.
+/// The error message is Consul's for the same text: the position and the
+/// expected tokens.
 result<syntax_tree> parse(std::string_view text);
 
 } // namespace muster::consul::filter

@@ -15,25 +15,25 @@
 
 namespace muster::dns {
 
-/// By their numbers, as `dig` shows them.
+/// Indexed by response code, and spelled as `dig` shows them.
 inline constexpr std::array<std::string_view, 6> code_words{
     "NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"};
 inline constexpr std::array<std::string_view, 2> transport_words{"udp", "tcp"};
 
-/// What never gets an answer.
+/// Why a message got no response.
 enum class dropped : std::uint8_t {
-  no_request, ///< no message, or an answer
-  too_many,   ///< its sender asks more often than it may
-  not_sent,   ///< the kernel did not take the answer
+  no_request, ///< not a DNS message, or a response
+  too_many, ///< the sender exceeded its rate limit
+  not_sent, ///< the kernel did not accept the response
 };
 inline constexpr std::size_t drops = 3;
 
-/// Counts for a scrape: `muster_dns_answers_total{product,transport,code}` and
-/// `muster_dns_dropped_total{reason}`. Each thread of the server has its part
-/// and writes to that only; any thread reads.
+/// Exports `muster_dns_answers_total{product,transport,code}` and
+/// `muster_dns_dropped_total{reason}`. Each server thread writes only its own
+/// counters, and any thread can read them.
 class counts final : public prometheus::Collectable {
 public:
-  /// `products`: whose names may be asked for; others are "none".
+  /// `products` are the products that serve zones. Other names count as "none".
   counts(std::vector<std::string> products, std::size_t threads);
 
   void answered(std::size_t thread, std::string_view product, transport by,
@@ -56,7 +56,7 @@ private:
   }
 
   std::vector<std::string> products_; ///< the last one is "none"
-  std::deque<part> parts_;            ///< they do not move
+  std::deque<part> parts_; ///< a deque, so that they never move
 };
 
 } // namespace muster::dns

@@ -20,7 +20,7 @@ using tell_to_v4 = asio::detail::socket_option::boolean<IPPROTO_IP, IP_PKTINFO>;
 using tell_to_v6 =
     asio::detail::socket_option::boolean<IPPROTO_IPV6, IPV6_RECVPKTINFO>;
 
-/// A burst is to wait in the kernel, not to be lost.
+/// Large enough for the kernel to queue a burst instead of dropping it.
 constexpr int buffer_bytes = 1 << 20;
 
 error_code bind(datagram_socket& socket, const udp::endpoint& at, bool shared) {
@@ -39,7 +39,7 @@ error_code bind(datagram_socket& socket, const udp::endpoint& at, bool shared) {
   return socket.non_blocking(true, ec);
 }
 
-/// The answer leaves by whichever way leads to the client.
+/// Lets routing choose the response's outgoing interface.
 void forget_interface(msghdr& head) {
   for (auto* one = CMSG_FIRSTHDR(&head); one != nullptr;
        one = CMSG_NXTHDR(&head, one)) {
@@ -79,8 +79,9 @@ result<datagram_socket> open_datagrams(asio::io_context& io,
                                        const udp::endpoint& at, bool probe) {
   error_code ec;
   if (probe && at.port() != 0) {
-    // Sharing would let a second server have the port unnoticed. Not on `io`:
-    // its thread may keep a closed socket bound until it next wakes.
+    // Bind without sharing first, or a second server could use the port
+    // unnoticed. Do not use `io`: its thread may keep a closed socket bound
+    // until it next wakes.
     asio::io_context idle;
     datagram_socket alone(idle.get_executor());
     ec = bind(alone, at, false);

@@ -14,7 +14,7 @@ inline std::size_t read_length(const length_bytes& from) noexcept {
   return std::size_t{from[0]} << 8 | from[1];
 }
 
-/// At most `message_bytes_max` bytes.
+/// `message` must have at most `message_bytes_max` bytes.
 inline std::string with_length(std::string_view message) {
   std::string out;
   out.reserve(message.size() + 2);

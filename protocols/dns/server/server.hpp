@@ -14,27 +14,28 @@
 #include "protocols/dns/responder.hpp"
 #include "protocols/dns/server/upstream.hpp"
 
-/// A DNS server by UDP and TCP. Products bring zones.
+/// A DNS server for UDP and TCP. Products provide the zones.
 namespace muster::dns {
 
 struct server_settings {
   std::string address = "0.0.0.0";
   std::uint16_t port = 8600;
-  /// Messages a second from one address by UDP; more are dropped. 0 = any
-  /// number.
+  /// The UDP messages per second allowed from one address; more are dropped. 0
+  /// means unlimited.
   std::uint32_t requests_per_address = 0;
-  std::size_t connections_max = 1'000; ///< TCP, in all
+  std::size_t connections_max = 1'000; ///< TCP connections in total
   std::size_t connections_per_address = 100;
-  milliseconds idle{10'000}; ///< a connection without a message
+  milliseconds idle{10'000}; ///< idle timeout of a connection
   upstream::settings others = {};
-  std::uint64_t seed = 0; ///< of the order of answers
+  std::uint64_t seed = 0; ///< for the order of answers
 };
 
-/// On the threads of a pool, each with sockets of its own. Opened and stopped
-/// by one thread, before `node` and `pool` go.
+/// Runs on the threads of a pool, each with its own sockets. One thread opens
+/// it, and must stop it before `node` and `pool` are destroyed.
 class server {
 public:
-  /// Binds and serves. `failed_precondition` names the port that is taken.
+  /// Binds and starts serving. Fails with `failed_precondition`, naming the
+  /// port, if that is in use.
   static result<std::unique_ptr<server>> open(const api::node& node,
                                               common::io_pool& pool,
                                               zone_list zones,
@@ -45,8 +46,8 @@ public:
 
   std::uint16_t port() const noexcept;
   std::shared_ptr<prometheus::Collectable> metrics() const noexcept;
-  /// Takes nothing new and ends the connections, whose clients ask again.
-  /// Idempotent.
+  /// Stops accepting queries and closes the connections, whose clients then
+  /// retry. It is idempotent.
   void stop(milliseconds grace);
 
 private:

@@ -28,7 +28,7 @@ std::string without_query_id(std::string name) {
   return name;
 }
 
-/// Few, whatever clients ask for.
+/// The set of span names stays small, whatever clients query.
 std::string_view span_name(record_type type) {
   for (const auto& [known, text] : span_names)
     if (known == type)
@@ -44,7 +44,7 @@ trace::span begin_span(std::string_view message, transport by,
   auto out = trace::span::enter(none);
   if (!out)
     return out;
-  // Read a second time, so that questions without a span keep nothing for one.
+  // Parse the message again, so that untraced queries store nothing for a span.
   const auto sent = request::read(message);
   out.name(span_name(sent ? sent->type() : record_type{}))
       .set("muster.door", "dns")

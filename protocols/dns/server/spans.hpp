@@ -7,10 +7,11 @@
 
 namespace muster::dns {
 
-/// Of a message that came in. DNS carries no context, so each begins a trace.
+/// Starts a span for a received message. DNS carries no trace context, so each
+/// message starts a new trace.
 trace::span begin_span(std::string_view message, transport by,
                        const ip_address& sender);
-/// `answer` is as it is sent; empty: there is none.
+/// `answer` is the response as sent, or empty if there is none.
 void end_span(trace::span& traced, std::string_view answer);
 
 } // namespace muster::dns

@@ -27,7 +27,7 @@ using asio::ip::tcp;
 using asio::ip::udp;
 using boost::system::error_code;
 
-/// Records that an alias brings with it.
+/// The most records added for an alias.
 constexpr std::size_t followed_max = 5;
 /// Additional records are optional, so one response gets at most this many
 /// upstream queries, and none starts after this time.
@@ -38,14 +38,15 @@ auto use(error_code& ec) {
   return asio::redirect_error(asio::use_awaitable, ec);
 }
 
-/// A socket that is closed after a time, whatever is waited for.
+/// A socket that is closed after a timeout, which cancels any pending
+/// operation.
 template <class Socket>
 class bounded {
 public:
   bounded(const asio::any_io_executor& on, milliseconds at_most)
       : socket_(std::make_shared<Socket>(on)), timer_(on, at_most) {
-    // The timer may have fired already when this goes: its handler then still
-    // comes.
+    // The handler shares the socket, because it still runs if the timer fired
+    // before this object was destroyed.
     timer_.async_wait([socket = socket_](error_code stopped) {
       error_code ignored;
       if (!stopped)
@@ -114,8 +115,7 @@ awaitable<std::string> upstream::forward(std::string message, transport by) {
     co_return std::string{};
   const auto id = number_of(message);
   for (const auto& each : settings_.servers) {
-    // Drawn anew, like the port: who wants to forge an answer has to guess
-    // both.
+    // A fresh random ID and port force an attacker to guess both.
     message = numbered(std::move(message), settings_.draw());
     std::string got;
     if (by == transport::datagram)

@@ -16,21 +16,22 @@
 
 namespace muster::dns {
 
-/// Another server.
+/// An upstream DNS server.
 struct resolver {
   boost::asio::ip::address address;
   std::uint16_t port = 53;
 };
 
-/// Asks other servers what no zone of this one covers: one after the other,
-/// until one answers. Any thread.
+/// Forwards queries that no local zone covers, trying the servers in order
+/// until one answers. It can be used on any thread.
 class upstream {
 public:
   struct settings {
     std::vector<resolver> servers = {};
-    milliseconds timeout{2'000};  ///< of each
-    std::size_t open_max = 1'000; ///< questions on their way at a time
-    /// Numbers that nobody can guess; any thread. Set if there are servers.
+    milliseconds timeout{2'000}; ///< per server
+    std::size_t open_max = 1'000; ///< concurrent queries
+    /// Generates unpredictable query IDs, on any thread. Required if there are
+    /// servers.
     std::function<std::uint16_t()> draw = {};
   };
   explicit upstream(settings s)
@@ -38,15 +39,16 @@ public:
 
   bool is_there() const noexcept { return !settings_.servers.empty(); }
 
-  /// The answer to a client's message as another server gave it, with the
-  /// client's number; empty if there is none.
+  /// Returns the upstream response to a client's message, with the client's ID,
+  /// or "" if there is none.
   boost::asio::awaitable<std::string> forward(std::string message,
                                               transport by);
-  /// Records for a host, to be given for `ttl`; none if nobody knows.
+  /// Returns a host's records with their TTL set to `ttl`, or none if it is
+  /// unknown.
   boost::asio::awaitable<std::vector<record>>
   look_up(name host, record_type type, record::time_to_live ttl);
   /// Adds the IPv4 addresses of `external_targets` to the additional section,
-  /// as far as a few queries get. `to` must outlive the coroutine.
+  /// using a limited number of queries. `to` must outlive the coroutine.
   boost::asio::awaitable<void> resolve_targets(reply& to);
 
 private:

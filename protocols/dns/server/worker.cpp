@@ -24,7 +24,7 @@ namespace asio = boost::asio;
 using asio::awaitable;
 using boost::system::error_code;
 
-/// Datagrams in one go; requests of other ports come between.
+/// The most datagrams handled before yielding to other ports' requests.
 constexpr int slice = 64;
 constexpr common::rule_number rule = 0;
 
@@ -32,7 +32,7 @@ auto errors_to(error_code& ec) {
   return asio::redirect_error(asio::use_awaitable, ec);
 }
 
-/// A socket for both families shows IPv4 clients as IPv6 ones.
+/// A dual-stack socket reports IPv4 clients as mapped IPv6 addresses.
 ip_address address_of(const asio::ip::address& sender) {
   ip_address out{.v6 = sender.is_v6() && !sender.to_v6().is_v4_mapped()};
   const auto bytes =
@@ -78,7 +78,7 @@ awaitable<void> worker::serve_datagrams() {
     for (int i = 0; i < slice && more; ++i) {
       try {
         more = answer_one();
-      } catch (const std::exception&) { // no memory for this one
+      } catch (const std::exception&) { // out of memory for this datagram
         core_->counted->lost(thread_, dropped::not_sent);
       }
     }
@@ -156,7 +156,7 @@ awaitable<std::string> worker::ask_others(std::string message,
 
 // -- connections --------------------------------------------------------------
 
-/// A connection's place in the list, however its coroutine ends.
+/// Keeps a connection in the list until its coroutine ends, in any way.
 class worker::entered {
 public:
   entered(worker& home, session& what) : home_(home), what_(what) {
@@ -197,7 +197,7 @@ awaitable<std::string> worker::answer_stream(std::string message,
 
 awaitable<void> worker::serve(net::tcp_socket socket,
                               net::admission::place place) {
-  static_cast<void>(place); // given back at the end
+  static_cast<void>(place); // held until the coroutine ends
   const auto with = std::make_shared<session>(std::move(socket));
   const entered list(*this, *with);
   error_code ec;
@@ -215,7 +215,7 @@ awaitable<void> worker::serve(net::tcp_socket socket,
       break;
     const auto answer = co_await answer_stream(std::move(message), sender);
     if (answer.empty())
-      break; // it speaks something else
+      break; // the client does not speak DNS
     const auto framed = with_length(answer);
     close_after(with, core_->idle);
     co_await asio::async_write(with->socket, asio::buffer(framed),

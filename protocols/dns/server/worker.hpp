@@ -30,12 +30,13 @@ struct server_core {
   const api::node& node;
   upstream others;
   common::rate_limiter limiter;
-  common::rate per_address; ///< count 0: any number
+  common::rate per_address; ///< a count of 0 means unlimited
   milliseconds idle;
   std::shared_ptr<counts> counted;
 };
 
-/// One thread's part of the server. All but the constructor on that thread.
+/// One thread's part of the server. Everything except the constructor must run
+/// on that thread.
 class worker : public std::enable_shared_from_this<worker> {
 public:
   /// `seed`: see responder.
@@ -47,13 +48,13 @@ public:
 
   /// Answers datagrams until `close`.
   boost::asio::awaitable<void> serve_datagrams();
-  /// Answers what comes by a connection, one message after the other.
+  /// Answers the messages of one connection in order.
   boost::asio::awaitable<void> serve(net::tcp_socket socket,
                                      net::admission::place place);
   void close();
 
 private:
-  /// A connection that is closed if nothing comes.
+  /// A connection that is closed when it is idle.
   struct session {
     explicit session(net::tcp_socket s)
         : socket(std::move(s)), timer(socket.get_executor()) {}
@@ -64,14 +65,14 @@ private:
   static void close_after(const std::shared_ptr<session>& what,
                           milliseconds time);
 
-  /// False: there is none.
+  /// Returns false if no datagram is waiting.
   bool answer_one();
   response respond(std::string_view message, transport by,
                    const ip_address& sender);
   boost::asio::awaitable<void> complete(std::string message, envelope from,
                                         std::unique_ptr<open_question> open,
                                         trace::span traced);
-  /// What others say.
+  /// Completes a query with the help of the upstream servers.
   boost::asio::awaitable<std::string>
   ask_others(std::string message, std::unique_ptr<open_question> open);
   boost::asio::awaitable<std::string> answer_stream(std::string message,
