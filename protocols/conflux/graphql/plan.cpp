@@ -56,8 +56,8 @@ std::set<std::string> spell_each(const std::vector<literal>& arguments) {
   return out;
 }
 
-/// Walks an operation with its fragments put in: without variables to validate
-/// it, with them to find what it asks for. It goes no further after a fault.
+/// Walks an operation with its fragments expanded: without variables to
+/// validate it, and with them to plan it. It stops at the first error.
 class planner {
 public:
   explicit planner(const document& all) : all_(all) {}
@@ -112,7 +112,7 @@ public:
 
 private:
   using group = std::vector<const selection*>;
-  /// Fields by their key in the answer, in the order in which they come.
+  /// Fields grouped by response key, in order of appearance.
   struct collected {
     std::vector<group> groups;
     std::map<std::string_view, std::size_t> by_key;
@@ -198,7 +198,7 @@ private:
     } else if (const auto* real = given.if_double();
                real != nullptr && std::abs(*real) < 1e15
                && std::trunc(*real) == *real) {
-      out.is = kind::integer; // JSON does not tell 2.0 from 2
+      out.is = kind::integer; // JSON does not distinguish 2.0 from 2
       out.text = std::to_string(static_cast<std::int64_t>(*real));
     } else {
       out.is = given.is_double() ? kind::real : kind::integer;
@@ -208,7 +208,7 @@ private:
     return out;
   }
 
-  /// `place` has no name where any type will do.
+  /// `place` has no name if any type is allowed.
   json::value variable(const literal& use, type_view place, bool has_fallback) {
     const auto what = "variable " + quote("$" + use.text);
     if (!is_validating_) {
@@ -255,7 +255,7 @@ private:
     return out;
   }
 
-  /// Nothing if the value is not of that type.
+  /// Returns nullopt if the value does not have that type.
   std::optional<json::value> named(const literal& value, const definition& type,
                                    const std::string& what) {
     const auto is = [&](kind wanted, std::string_view name) {
@@ -307,7 +307,7 @@ private:
     return {};
   }
 
-  /// Of arguments, or of an input object.
+  /// Coerces a list of arguments, or the fields of an input object.
   json::object members(const std::vector<literal>& given,
                        const std::vector<declaration>& known,
                        const std::string& owner, position at) {
@@ -321,7 +321,7 @@ private:
         refuse(owner + " has " + quote(one.name) + " twice", one.at);
       if (failure_)
         return out;
-      // A variable that was not given is as if nothing stood there.
+      // A variable without a value counts as an omitted argument.
       if (is_validating_ || one.is != kind::variable
           || values_.contains(one.text))
         out[member_name(one.name)] =
@@ -441,7 +441,7 @@ private:
 
   const document& all_;
   std::map<std::string_view, const definition*> fragments_;
-  /// Of fragments that were reached; false: it is being followed.
+  /// The fragments reached so far. False means that it is still being followed.
   std::map<std::string_view, bool> is_followed_;
   std::map<std::string_view, const declaration*> declared_;
   name_set used_;
@@ -611,7 +611,7 @@ json::value answer_maker::complete_leaf(const field& asked,
     return is_text ? json::value(std::string_view(text)) : found;
   }
   bytes_ += found.get_string().size();
-  for (const auto& one : type.members) // of an enum
+  for (const auto& one : type.members) // only an enum has members here
     if (common::same_letters(one.name, found.get_string()))
       return json::string(one.name);
   return found;

@@ -12,22 +12,23 @@
 
 #include "protocols/conflux/graphql/schema.hpp"
 
-/// From a request to what has to be done, and from what came of that to the
-/// answer. Pure, any thread.
+/// Turns a request into an execution plan, and the results into a response.
+/// This code does no I/O and can run on any thread.
 namespace muster::conflux::graphql {
 
 inline constexpr std::size_t definitions_max = 100;
 inline constexpr std::size_t root_fields_max = 20;
-/// Fields and values, with fragments and variables put in where they are used.
+/// The most fields and values after expanding fragments and variables.
 inline constexpr std::size_t steps_max = 50'000;
-/// Of their texts; and of an answer, where each value counts `value_bytes`.
+/// The size limit for their text, and for a response, in which each value
+/// counts as `value_bytes`.
 inline constexpr std::size_t bytes_max = std::size_t{32} << 20;
 inline constexpr std::size_t value_bytes = 128;
 
 struct field {
   std::string key;
   const declaration* declared = nullptr;
-  json::object given; ///< its arguments, under their `member_name`
+  json::object given; ///< its arguments, keyed by `member_name`
   std::vector<field> below;
   position at;
 };
@@ -37,8 +38,8 @@ struct plan {
   std::vector<field> roots;
 };
 
-/// Validates the whole document, then takes the operation of that name, or the
-/// only one. Gives the first fault that it finds.
+/// Validates the whole document, then plans the named operation, or the only
+/// one. Returns the first error that it finds.
 std::expected<plan, fault> make_plan(std::string_view query,
                                      std::string_view operation_name,
                                      const json::object& variables);
@@ -46,19 +47,19 @@ std::expected<plan, fault> make_plan(std::string_view query,
 /// `{message, locations}`
 json::object error_of(const fault& what);
 
-/// Takes from what root fields gave what was asked for.
+/// Builds the response by selecting the requested fields from the root results.
 class answer_maker {
 public:
   void add(const field& root, const json::value& found);
   /// `code` goes into the error's extensions.
   void add_failure(const field& root, std::string_view code,
                    std::string_view message);
-  /// Nothing more fits.
+  /// Whether the response has reached its size limit.
   bool is_full() const noexcept { return bytes_ > bytes_max; }
   json::object finish();
 
 private:
-  /// Nothing: it is null, and may not be.
+  /// Returns nullopt if the value is null but its type is non-null.
   std::optional<json::value> complete(const field& asked,
                                       std::string_view wrappers,
                                       const json::value& found);
@@ -75,7 +76,7 @@ private:
   json::array errors_;
   json::array path_;
   std::size_t bytes_ = 0;
-  bool is_null_ = false; ///< a root field that cannot be null has failed
+  bool is_null_ = false; ///< a non-null root field has failed
 };
 
 } // namespace muster::conflux::graphql

@@ -137,7 +137,7 @@ awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
     } else {
       meta.deadline = c.node.time().steady() + field_patience;
       call by{c.node, door_of(c), meta, c.request.caller, std::string(key)};
-      // Each change needs a key of its own.
+      // Each mutation needs its own idempotency key.
       if (!key.empty() && count++ != 0)
         by.idempotency_key += "#" + std::to_string(count);
       const auto done = co_await does(by, std::move(root.given));
@@ -204,7 +204,7 @@ plan_of(const http::request& request) {
 
 awaitable<http::response> serve_graphql(common::context& c) {
   const bool is_post = c.request.verb == http::method::post;
-  // Pages of other origins can send the other types without being asked.
+  // Cross-origin pages can send the other types without a preflight request.
   if (is_post && !has_type(c.request, "application/json")
       && !has_type(c.request, "application/graphql"))
     co_return refuse_with(
@@ -231,7 +231,7 @@ awaitable<http::response> serve_schema(common::context& /*request*/) {
                         std::string(graphql::schema_text()));
 }
 
-/// POST is `reads`, too: the audit log hears of each change by itself.
+/// POST also counts as `reads`, because each mutation is audited separately.
 constexpr std::array rows{
     common::route{
         http::method::get, "/api/v1/graphql", reads, {}, &serve_graphql},

@@ -6,7 +6,7 @@
 
 namespace muster::conflux {
 
-/// `/api/v1/graphql`. `shared` is null where routes are only listed.
+/// Serves `/api/v1/graphql`. `shared` is null if the routes are only listed.
 common::product graphql_product(std::shared_ptr<const door> shared);
 
 } // namespace muster::conflux

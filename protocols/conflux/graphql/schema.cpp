@@ -220,7 +220,8 @@ enum __DirectiveLocation {
 }
 )sdl";
 
-/// What belongs to no type, written as if it did.
+/// Meta fields and directives belong to no type, but are declared as if they
+/// did.
 constexpr std::string_view implicit_types = R"sdl(
 type Fields { __typename: String! __schema: __Schema! __type(name: String!): __Type }
 type Directives { skip(if: Boolean!): Boolean include(if: Boolean!): Boolean }

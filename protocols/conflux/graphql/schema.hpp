@@ -7,25 +7,26 @@
 
 #include "protocols/conflux/graphql/syntax.hpp"
 
-/// Conflux' one schema. Immutable, any thread.
+/// Conflux' GraphQL schema. It is immutable and can be used on any thread.
 namespace muster::conflux::graphql {
 
 namespace json = boost::json;
 
 std::string_view schema_text();
 
-/// Null if there is none. Also those that every schema has.
+/// Also finds the built-in types. Returns null if there is no such type.
 const definition* find_type(std::string_view name);
-/// Also `__typename`, `__schema` and `__type`, where they may stand.
+/// Also finds `__typename`, `__schema` and `__type` where they are allowed.
 const declaration* find_field(const definition& of, std::string_view name);
 const declaration* find_directive(std::string_view name);
 
-/// What `__schema` gives. Types are there by their names only.
+/// The value of `__schema`. Types appear only by name.
 const json::value& described_schema();
-/// The whole of a `__Type`; null if there is none.
+/// The complete `__Type` value, or null if there is no such type.
 const json::value& described_type(std::string_view name);
 
-/// What a field or an argument is called in JSON: `versionId` is `version_id`.
+/// Converts a field or argument name to its JSON name: `versionId` becomes
+/// `version_id`.
 std::string member_name(std::string_view field);
 
 } // namespace muster::conflux::graphql

@@ -23,7 +23,7 @@ bool begins_name(char c) {
   return c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-/// Without the indentation that its lines share, and blank lines at its ends.
+/// Removes the common indentation, and blank lines at both ends.
 std::string block_value(std::string_view raw) {
   std::string out;
   auto shared = none;
@@ -54,7 +54,7 @@ struct token {
   position at;
 };
 
-/// After the first fault it is at its end, so that all who read it end, too.
+/// After the first error it reports the end of input, so that parsing stops.
 class lexer {
 public:
   explicit lexer(std::string_view text) : rest_(text) {
@@ -73,7 +73,7 @@ public:
     now_.is = token::kind::end;
   }
 
-  /// Gives the text of the token that was there.
+  /// Advances, and returns the text of the previous token.
   std::string take() {
     auto before = std::exchange(now_.text, {});
     skip_ignored();
@@ -89,7 +89,7 @@ public:
 private:
   char peek() const { return rest_.empty() ? '\0' : rest_.front(); }
 
-  /// One byte; any end of a line is '\n'.
+  /// Consumes one byte. Every line ending is returned as '\n'.
   char next() {
     if (rest_.empty())
       return '\0';
@@ -420,7 +420,7 @@ private:
     return out;
   }
 
-  /// Variables have a `sign` in front of them.
+  /// `sign` is the prefix of a variable's name.
   std::vector<declaration> declarations(std::string_view opening,
                                         std::string_view closing,
                                         std::string_view sign) {

@@ -8,16 +8,17 @@
 #include <string_view>
 #include <vector>
 
-/// GraphQL's language, as it was written. Pure, any thread.
+/// The syntax tree and parser for GraphQL. This code does no I/O and can run on
+/// any thread.
 /// Source: https://spec.graphql.org/October2021/#sec-Language
 namespace muster::conflux::graphql {
 
 inline constexpr std::size_t tokens_max = 20'000;
-/// Of selections, values and types.
+/// The nesting limit for selections, values and types.
 inline constexpr std::size_t depth_max = 32;
 
 struct position {
-  std::uint32_t line = 0; ///< 0: nowhere in the text
+  std::uint32_t line = 0; ///< 0 if there is no position
   std::uint32_t column = 0;
 };
 
@@ -33,15 +34,15 @@ struct literal {
     integer,
     real,
     text,
-    word, ///< of an enum
+    word, ///< an enum value
     variable,
     list,
     object,
   };
   kind is = kind::null;
-  std::string text = {}; ///< numbers as they are spelled
+  std::string text = {}; ///< numbers keep their spelling
   std::vector<literal> items = {};
-  std::string name = {}; ///< of an argument, or a member of an object
+  std::string name = {}; ///< for an argument or an object's field
   position at = {};
 };
 
@@ -62,16 +63,16 @@ struct directive {
 struct selection {
   enum class kind : std::uint8_t { field, spread, inline_fragment };
   kind is = kind::field;
-  /// Of the field, the fragment, or the type that it is on, if it names one.
+  /// The name of the field or fragment, or an inline fragment's type condition.
   std::string name;
-  std::string key; ///< of a field in the answer
+  std::string key; ///< a field's response key
   std::vector<literal> arguments;
   std::vector<directive> directives;
   std::vector<selection> below;
   position at;
 };
 
-/// A variable; or a field, an argument or an enum's value of a schema.
+/// A variable, or a schema's field, argument or enum value.
 struct declaration {
   std::string name;
   std::string description;
@@ -94,9 +95,9 @@ struct definition {
 };
 using document = std::vector<definition>;
 
-/// Operations and fragments.
+/// Parses operations and fragments.
 std::expected<document, fault> parse_request(std::string_view text);
-/// Types of objects, inputs, enums and scalars.
+/// Parses object, input, enum and scalar types.
 std::expected<document, fault> parse_schema(std::string_view text);
 
 } // namespace muster::conflux::graphql

@@ -22,7 +22,7 @@ constexpr std::size_t schema_bytes_max = std::size_t{256} << 10U;
 struct known_format {
   std::string_view name;
   std::string_view media_type;
-  std::string_view also; ///< other endings and subtypes, between blanks
+  std::string_view also; ///< other extensions and subtypes, space-delimited
 };
 
 constexpr known_format formats[] = {

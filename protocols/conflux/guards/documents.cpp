@@ -60,7 +60,7 @@ std::optional<json::value> yaml_number(std::string_view text) {
   return std::nullopt;
 }
 
-/// By the core schema of YAML 1.2: `yes` and `on` are texts.
+/// Follows the core schema of YAML 1.2, in which `yes` and `on` are strings.
 json::value yaml_scalar(const common::yaml_reader& in) {
   const auto text = in.scalar();
   const auto& scalar = in.event().data.scalar;
@@ -80,11 +80,11 @@ json::value yaml_scalar(const common::yaml_reader& in) {
   return json::string(text);
 }
 
-/// Builds values from events. A few lines of aliases can stand for gigabytes
-/// and for any depth, so every copy is paid for.
+/// Builds values from events. A few lines of aliases can expand to gigabytes
+/// and to any depth, so every copy counts against a budget.
 class yaml_builder {
 public:
-  /// What is wrong with the reader's event; empty if nothing is.
+  /// Handles the reader's event. Returns an error message, or "" on success.
   std::string take(const common::yaml_reader& in) {
     const auto& data = in.event().data;
     switch (in.event().type) {
@@ -209,7 +209,7 @@ private:
   std::size_t copied_bytes_ = 0;
 };
 
-/// False: it is too deep.
+/// Returns false if the nesting is too deep.
 bool convert(const toml::node& from, json::value& to, std::size_t depth) {
   if (depth > nesting_max)
     return false;
@@ -230,7 +230,7 @@ bool convert(const toml::node& from, json::value& to, std::size_t depth) {
   } else if (const auto* flag = from.as_boolean()) {
     to = flag->get();
   } else if (const auto* real = from.as_floating_point()) {
-    // As a number it would be within all bounds.
+    // As a number, NaN would pass every range check.
     to =
         std::isnan(real->get()) ? json::value("nan") : json::value(real->get());
   } else {
@@ -241,10 +241,10 @@ bool convert(const toml::node& from, json::value& to, std::size_t depth) {
   return true;
 }
 
-/// INI has no standard; this takes what the usual programs agree on.
+/// INI has no standard. This accepts what common parsers agree on.
 class ini_builder {
 public:
-  /// What is wrong with the line; empty if nothing is.
+  /// Handles one line. Returns an error message, or "" on success.
   std::string_view take(std::string_view line) {
     const auto said = trim(line);
     if (said.empty() || said[0] == ';' || said[0] == '#' || said[0] == '!')
@@ -297,7 +297,8 @@ private:
   }
 
   json::object* section_ = &all;
-  json::string* value_ = nullptr; ///< which a further line would go on with
+  /// the value that a continuation line extends
+  json::string* value_ = nullptr;
   std::size_t indent_ = 0;
 };
 
@@ -315,7 +316,7 @@ result<std::vector<json::value>> yaml_as_values(std::string_view text) {
   while (in.next() != YAML_NO_EVENT)
     if (auto cause = builder.take(in); !cause.empty())
       return syntax_error(in.line(), std::move(cause));
-  // A `---` at the end begins no document that anybody meant.
+  // A trailing `---` starts an empty document, which nobody intends.
   while (builder.documents.size() > 1 && builder.documents.back().is_null())
     builder.documents.pop_back();
   if (builder.documents.empty())

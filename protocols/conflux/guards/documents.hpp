@@ -7,22 +7,23 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Contents as the values that a JSON Schema is about. Pure, any thread. Texts
-/// are UTF-8 without a byte-order mark; errors are `invalid_argument`.
+/// Converts contents to JSON values for schema validation. These pure functions
+/// can run on any thread. Texts must be UTF-8 without a byte order mark. Errors
+/// are `invalid_argument`.
 namespace muster::conflux {
 
 namespace json = boost::json;
 
-/// These take only what `check_syntax` has passed.
+/// These functions require text that has passed `check_syntax`.
 json::value json_as_value(std::string_view text);
 /// One value for each document, with aliases and merge keys expanded.
 result<std::vector<json::value>> yaml_as_values(std::string_view text);
-/// Dates and times become texts.
+/// Dates and times become strings.
 result<json::value> toml_as_value(std::string_view text);
-/// An object of texts; dots in keys mean nothing.
+/// Returns an object of strings. Dots in keys have no special meaning.
 json::value properties_as_value(std::string_view text);
 
-/// An object of texts and of sections, which are objects of texts.
+/// Returns an object of strings and sections, which are objects of strings.
 result<json::value> ini_as_value(std::string_view text);
 
 } // namespace muster::conflux

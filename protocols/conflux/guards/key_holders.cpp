@@ -22,7 +22,8 @@ namespace json = boost::json;
 
 constexpr std::size_t read_bytes_max = std::size_t{64} << 10U;
 constexpr std::size_t wrapped_bytes_max = 2'048;
-/// One file may also serve encryption at rest: the keys derived differ.
+/// The same file can also serve encryption at rest, because the derived keys
+/// differ.
 constexpr std::string_view purpose = "conflux data keys";
 
 result<sealing::key_ring> read_keys(const std::string& path) {
@@ -48,8 +49,8 @@ std::string first_error_of(const common::json_value& answer) {
   return ": " + to_utf8(errors->items()[0].text().substr(0, bytes_max));
 }
 
-/// The text at `data.<wanted>` of the answer. `invalid_argument`: the engine
-/// does not take this key or value.
+/// Returns the string at `data.<wanted>` in the response. `invalid_argument`
+/// means that the engine rejected the key or value.
 result<std::string> ask(const transit_engine& engine, const std::string& path,
                         const json::object& body, std::string_view wanted,
                         milliseconds at_most) {
@@ -146,7 +147,7 @@ result<std::string> transit_engine::unwrap(std::string_view name,
                                            milliseconds at_most) const {
   const auto text = ask(*this, "/decrypt/" + std::string(name),
                         {{"ciphertext", wrapped}}, "plaintext", at_most);
-  // Whoever reads a version is not at fault.
+  // The reader of a version is not at fault, so this is never a client error.
   if (!text)
     return fail(errc::unavailable, text.error().message);
   auto key = decode(base64::plain, text->substr(0, text->find('=')));

@@ -11,24 +11,24 @@
 #include "actors/sealing/keys.hpp"
 #include "protocols/http_client/trust_store.hpp"
 
-/// Who has the keys that wrap data keys. All of this blocks.
+/// The holders of the keys that wrap data keys. All calls block.
 namespace muster::conflux {
 
 inline constexpr std::size_t data_key_bytes = 32;
 
-/// A file like that of encryption at rest. It is read for each use, so a new
-/// key needs no restart. One thread at a time.
+/// A key file in the format used for encryption at rest. It is read on each
+/// use, so a new key needs no restart. Only one thread may use it at a time.
 class key_file {
 public:
   static result<key_file> open(std::string path);
 
-  /// That of the first line.
+  /// The name of the key in the first line.
   std::string newest();
   result<std::string> wrap(std::string_view name, std::string_view data_key);
   result<std::string> unwrap(std::string_view name, std::string_view wrapped);
 
 private:
-  /// While the file is being edited or is away, the keys of before hold.
+  /// While the file is missing or invalid, the previous keys stay in use.
   const sealing::key_ring& keys();
 
   std::string path_;
@@ -36,7 +36,8 @@ private:
   bool is_broken_ = false;
 };
 
-/// Vault's transit engine. `name` is one segment of a path. Any thread.
+/// A client for Vault's transit engine. `name` must be one path segment. It can
+/// be used on any thread.
 struct transit_engine {
   oidc::url where;
   std::string token;

@@ -17,11 +17,11 @@ namespace guard_api {
 constexpr milliseconds work_for{2'000};
 constexpr milliseconds ask_timeout{5'000};
 
-/// Where a call has left off.
+/// The position at which the next call continues.
 struct mark {
   std::uint64_t config = 0;
-  std::uint64_t version = 0; ///< of that config; it and the newer ones are done
-  std::string from;          ///< of the list of configs
+  std::uint64_t version = 0; ///< in that config; it and newer ones are done
+  std::string from; ///< cursor in the list of configs
 
   std::string text() const {
     return encode(base64::url, std::to_string(config) + ' '
@@ -75,8 +75,8 @@ result<order> order_of(const json::object& all) {
                all.contains("limit") ? page.limit() : 1'000, std::move(*at)};
 }
 
-/// One call's part of the way through all versions. A version that fails is
-/// named and passed, so that it keeps no other from its new key.
+/// One call's share of the pass over all versions. A version that fails is
+/// reported and skipped, so that the others still get their new key.
 class rewrapping {
 public:
   rewrapping(const call& by, order what)
@@ -146,7 +146,7 @@ private:
                || kek.ends_with(':' + what_.from_kek));
   }
 
-  /// Whether all its versions have had their turn.
+  /// Returns whether all of the config's versions have been processed.
   awaitable<result<bool>> visit(const pb::Config& config) {
     if (std::exchange(what_.at.config, config.id()) != config.id())
       what_.at.version = 0;
@@ -173,7 +173,7 @@ private:
     co_return true;
   }
 
-  /// Whether it has another key now.
+  /// Returns whether the version's key was changed.
   awaitable<result<bool>> renew(std::uint64_t config,
                                 const pb::Version& version) {
     auto fresh =
@@ -219,7 +219,7 @@ awaitable<result<answer>> rewrap_all(const call& by, json::object all) {
   if (!what)
     co_return std::unexpected(what.error());
   const auto below = what->below;
-  // Also for a suspended tenant: an old key must be able to go.
+  // This also works for a suspended tenant, so that an old key can be retired.
   if (const auto let = admit(by, act::admin, below, nullptr); !let)
     co_return std::unexpected(let.error());
   rewrapping work(by, std::move(*what));

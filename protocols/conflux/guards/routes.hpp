@@ -6,7 +6,8 @@
 
 namespace muster::conflux {
 
-/// `POST /_config/rewrap`. `shared` is null where routes are only listed.
+/// Serves `POST /_config/rewrap`. `shared` is null if the routes are only
+/// listed.
 common::product rewrap_product(std::shared_ptr<const door> shared);
 
 } // namespace muster::conflux

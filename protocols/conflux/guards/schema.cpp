@@ -10,7 +10,7 @@
 
 #include <boost/json/serialize.hpp>
 
-// Else it ends the process at a bad schema.
+// Without this, valijson ends the process on an invalid schema.
 #define VALIJSON_USE_EXCEPTIONS 1
 #include <valijson/adapters/boost_json_adapter.hpp>
 #include <valijson/schema.hpp>
@@ -33,7 +33,7 @@ constexpr std::size_t bytes_per_step = 16;
 constexpr std::size_t schema_depth_max = 400;
 constexpr std::size_t faults_max = 5;
 
-/// Thrown within this file only.
+/// Never thrown out of this file.
 struct refusal {
   const char* cause;
 };
@@ -44,8 +44,8 @@ struct fault {
 };
 using faults = std::vector<fault>;
 
-/// Writes 1.0 as 1, which JSON Schema means to be the same, and looks for what
-/// the library misreads. Gives the length of the longest text.
+/// Rewrites 1.0 as 1, which JSON Schema treats as equal, and rejects what the
+/// library would misread. Returns the length of the longest string.
 std::size_t prepare_schema(json::value& value) {
   const auto length = [](std::string_view text) {
     if (text.contains('\0'))
@@ -71,7 +71,7 @@ std::size_t prepare_schema(json::value& value) {
   return longest;
 }
 
-/// The same for equal values, and for no others.
+/// Two values have the same fingerprint exactly if they are equal.
 std::string fingerprint(const adapter& value) {
   std::string out;
   if (value.isObject()) {
@@ -103,13 +103,13 @@ bool is_multiple(const adapter& value, double of) {
   constexpr double exact_max = 9e15;
   if (value.isInteger() && of < exact_max && std::trunc(of) == of)
     return value.getInteger() % static_cast<std::int64_t>(of) == 0;
-  // 0.3 is one of 0.1, though not in binary.
+  // 0.3 is a multiple of 0.1, although not in binary floating point.
   const auto times = value.getNumber() / of;
   return std::abs(times - std::round(times))
          <= 4 * std::numeric_limits<double>::epsilon() * std::abs(times);
 }
 
-/// The library follows each fault with one for every level above it.
+/// The library follows each error with another for every enclosing level.
 bool is_echo(std::string_view said) {
   constexpr std::string_view echoes[] = {
       "Failed to validate item #",
@@ -122,7 +122,7 @@ bool is_echo(std::string_view said) {
       echoes, [said](auto echo) { return said.starts_with(echo); });
 }
 
-/// Its steps are `<root>`, `[name]`, and the places that we handed back.
+/// The context's steps are `<root>`, `[name]`, and the paths that we returned.
 std::string json_path(const std::vector<std::string>& context) {
   std::string out;
   for (const std::string_view step : context)
@@ -209,7 +209,7 @@ private:
   }
 
   bool matches(const RE2& pattern, const std::string& text) {
-    // At its worst RE2 runs all of its program for each byte.
+    // In the worst case, RE2 runs its whole program for each byte.
     const auto program = static_cast<std::size_t>(pattern.ProgramSize());
     spend(2 + text.size() * program / bytes_per_step);
     return RE2::PartialMatch(text, pattern);
@@ -269,7 +269,7 @@ private:
   std::size_t depth_ = 0;
 };
 
-/// The library's way from one piece to the next.
+/// The constraint through which the library moves from one piece to the next.
 class next_piece final : public valijson::constraints::PolyConstraint {
 public:
   next_piece(judge& by, std::size_t number) : by_(&by), number_(number) {}

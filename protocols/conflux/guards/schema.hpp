@@ -8,10 +8,10 @@
 
 namespace muster::conflux {
 
-/// Whether all of `documents` fit the JSON Schema. Pure, any thread, and done
-/// in a bounded number of steps. `invalid_argument` names the first faults with
-/// their places, or what is wrong with the schema. The numbers of both are
-/// rewritten in one form.
+/// Validates all `documents` against the JSON Schema. It does no I/O, can run
+/// on any thread, and takes a limited number of steps. `invalid_argument` names
+/// the first violations with their locations, or the error in the schema.
+/// Numbers in both arguments are normalized in place.
 result<void> fit_schema(boost::json::value& schema,
                         std::span<boost::json::value> documents);
 

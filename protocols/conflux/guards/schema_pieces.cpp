@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t pieces_max = 5'000;
 constexpr std::size_t patterns_max = 200;
-// Of all patterns: compiling takes its time, too.
+// Limits for all patterns together, because compiling also takes time.
 constexpr std::size_t pattern_bytes_max = 16'384;
 constexpr int instructions_max = 200'000;
 constexpr std::int64_t pattern_memory_max = std::int64_t{1} << 20U;
@@ -48,7 +48,7 @@ const std::map<std::string, RE2, std::less<>>& format_patterns() {
   return all;
 }
 
-/// Thrown within this file only.
+/// Never thrown out of this file.
 struct unsupported {
   std::string cause;
 };
@@ -112,7 +112,7 @@ public:
     return std::move(pieces_);
   }
 
-  std::string place = "#"; ///< of what is being read
+  std::string place = "#"; ///< the location being read
 
 private:
   struct source {
@@ -164,7 +164,7 @@ private:
         throw unsupported{"this keyword is not supported; custom keywords must "
                           "begin with x-"};
     }
-    // Draft 4 says by a flag that the bound itself is out.
+    // Draft 4 uses a flag to make the bound exclusive.
     auto& out = pieces_[now_].for_library;
     for (const auto& [flag, bound] : {std::pair{"exclusiveMinimum", "minimum"},
                                       std::pair{"exclusiveMaximum", "maximum"}})
@@ -301,7 +301,7 @@ private:
     pattern_bytes_ += pattern.size();
     require(pattern_bytes_ <= pattern_bytes_max,
             "the patterns exceed 16 KiB in total");
-    // JavaScript writes a code point otherwise.
+    // JavaScript and RE2 escape code points differently.
     static const RE2 code_point(R"(\\u([[:xdigit:]]{4}))");
     RE2::GlobalReplace(&pattern, code_point, R"(\\x{\1})");
     RE2::Options options(RE2::Quiet);

@@ -14,13 +14,14 @@
 
 #include "actors/core/base/result.hpp"
 
-/// A JSON Schema in the form that is safe to give to valijson: cut into pieces
-/// of one level, so that every step from one to the next can be counted. Pure.
+/// Converts a JSON Schema to a form that is safe for valijson: it is cut into
+/// single-level pieces, so that every step between them can be counted. This
+/// code does no I/O.
 namespace muster::conflux {
 
 namespace json = boost::json;
 
-/// `{"piece": 7}` stands where a schema had another one in it.
+/// `{"piece": 7}` replaces a nested schema.
 inline constexpr std::string_view piece_keyword = "piece";
 
 struct schema_piece {
@@ -29,25 +30,27 @@ struct schema_piece {
   json::object for_library;
   bool is_false = false;
 
-  // What the library would do with std::regex, in unbounded time, or wrongly.
+  // Keywords that the library would check with std::regex, in unbounded time,
+  // or incorrectly.
   regex pattern;
   std::string format;
   std::vector<std::pair<regex, std::size_t>> pattern_properties;
-  std::optional<std::size_t> other_properties; ///< beside those only
+  /// only with `pattern_properties`
+  std::optional<std::size_t> other_properties;
   std::optional<std::size_t> property_names;
   std::optional<std::size_t> reference;
   double multiple_of = 0;
   bool has_unique_items = false;
 };
 
-/// The first is the whole. `invalid_argument` names the place of what is wrong
-/// or would not be checked.
+/// The first piece is the root. `invalid_argument` gives the location of
+/// anything that is invalid or would not be checked.
 result<std::deque<schema_piece>> cut_schema(const json::value& schema);
 
-/// For a format that `cut_schema` took.
+/// `format` must be one that `cut_schema` accepted.
 bool has_format(std::string_view format, const std::string& text);
 
-/// The beginning of a name, for a message.
+/// Truncates a name for use in a message.
 std::string shortened(std::string_view name);
 
 } // namespace muster::conflux

@@ -36,7 +36,7 @@ std::string_view name_in(std::string_view kek) {
   return kek.substr(kek.find(':') + 1);
 }
 
-/// It becomes a segment of the KMS' URL.
+/// The name becomes a path segment of the KMS URL.
 bool is_key_name(std::string_view name) {
   return !name.empty() && name.size() <= key_name_bytes_max
          && name.find_first_not_of('.') != name.npos
@@ -49,7 +49,7 @@ sealing::sealing_key cipher_of(std::string data_key) {
   return {{{}, std::move(data_key)}, "conflux versions"};
 }
 
-/// No part has a slash.
+/// No part can contain a slash.
 std::string place_of(const pb::Name& of) {
   return of.tenant() + '/' + of.app() + '/' + of.env() + '/' + of.name();
 }
@@ -63,7 +63,7 @@ std::string hash_of(std::string_view text) {
   return out;
 }
 
-/// Vault's texts begin with the key's version, as `vault:v2:`.
+/// Vault's ciphertexts start with the key's version, as in `vault:v2:`.
 bool is_same_key(const pb::Envelope& a, const pb::Envelope& b) {
   const auto version = [](std::string_view wrapped) {
     return wrapped.substr(0, wrapped.rfind(':'));
@@ -75,8 +75,9 @@ bool is_same_key(const pb::Envelope& a, const pb::Envelope& b) {
 
 } // namespace
 
-/// Wraps and unwraps data keys on threads of its own. Any thread; answers come
-/// on any thread, also at once.
+/// Wraps and unwraps data keys on threads that it owns. It can be called on any
+/// thread. Callbacks can run on any thread, including immediately on the
+/// caller's.
 class sealer {
 public:
   template <class T>
@@ -103,7 +104,7 @@ public:
       return {};
     }
     const auto kek = kek_named(from.default_kek);
-    // No thread has been given the file yet.
+    // No other thread uses the file yet.
     const auto known = kek && file_ && kek->starts_with(of_file)
                            ? file_->wrap(name_in(*kek), {})
                            : kek;
@@ -114,7 +115,8 @@ public:
     return {};
   }
 
-  /// With its holder in front; `file:` alone is the file's first key.
+  /// Returns the key's name with its source prefix. `file:` alone means the
+  /// file's first key.
   result<std::string> kek_named(std::string_view said) const {
     if (!file_ && !kms_)
       return fail(errc::invalid_argument,
@@ -147,8 +149,8 @@ public:
       done(std::unexpected(started.error()));
   }
 
-  /// All who ask for one key meanwhile share one call: after a release that is
-  /// every watcher.
+  /// Concurrent requests for one key share one call, because every watcher asks
+  /// for it after a release.
   void unwrap(const pb::Envelope& stored, answer_to<std::string> done) {
     const auto id = id_of(stored);
     std::unique_lock alone(mutex_);
@@ -182,7 +184,7 @@ public:
   }
 
 private:
-  /// One for each holder, so that a slow KMS holds up no key of the file.
+  /// One per key source, so that a slow KMS does not delay the file's keys.
   struct lane {
     std::optional<asio::thread_pool> threads;
     std::atomic<std::size_t> jobs{0};
@@ -231,7 +233,7 @@ private:
             + ", which is not set on this node");
   }
 
-  /// The job is told how much of its time the queue has left it.
+  /// The job receives the time that is left after waiting in the queue.
   result<void> start(const std::string& kek,
                      std::function<void(milliseconds)> job) {
     if (auto there = has_holder(kek); !there)

@@ -10,30 +10,34 @@
 namespace muster::conflux {
 
 struct key_sources {
-  std::string key_file; ///< empty: none
-  std::string kms_url;  ///< of Vault's transit engine; empty: none
+  std::string key_file; ///< optional
+  std::string kms_url; ///< Vault's transit engine; optional
   std::string kms_token;
   std::string kms_ca;
   std::string default_kek;
 };
 
-/// Never null; without sources it refuses to seal.
+/// The result is never null. Without key sources, it rejects every attempt to
+/// seal.
 result<std::shared_ptr<sealer>> make_sealer(const key_sources& from);
 
-/// Under a data key of its own. `kek` empty: the default one.
+/// Encrypts a version with its own data key. An empty `kek` selects the
+/// default.
 awaitable<result<pb::Version>> seal(sealer& with, pb::Name of,
                                     pb::Version clear, std::string kek);
-/// Gives content and hash; a version without an envelope as it is.
+/// Restores the content and hash. A version without an envelope is returned as
+/// is.
 awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
                                       pb::Version stored);
 
-/// The same data key under `kek`, or, if that is empty, under the newest
-/// successor of its own: the first key of the file, or the latest version of
-/// the KMS' key. Nothing if it is there already.
+/// Wraps the same data key with `kek`. If that is empty, it uses the newest
+/// successor of the current key: the file's first key, or the latest version of
+/// the KMS key. Returns nullopt if that key is already in use.
 awaitable<result<std::optional<pb::Envelope>>>
 rewrap(sealer& with, pb::Envelope stored, std::string kek);
 
-/// Fails what waits for a key, and ends the threads. Before the io threads end.
+/// Fails the requests that wait for a key, and joins the threads. Call it
+/// before the I/O threads stop.
 void stop_sealer(sealer& which);
 
 } // namespace muster::conflux

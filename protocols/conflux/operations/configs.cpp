@@ -17,7 +17,7 @@ namespace {
 
 using settings = pb::Change::Configure;
 
-/// All that makes a config.
+/// Everything needed to create a config.
 struct whole_config {
   pb::Name name;
   given::content first;
@@ -52,7 +52,8 @@ void apply(const settings& wanted, pb::Config& to) {
     *to.mutable_approval() = wanted.approval();
 }
 
-/// Leaves what would change `config`. False: nothing.
+/// Keeps only the settings that would change `config`. Returns false if none is
+/// left.
 bool keep_news(settings& wanted, const pb::Config& config) {
   const auto same = [](const auto& a, const auto& b) {
     return a.SerializeAsString() == b.SerializeAsString();
@@ -66,7 +67,7 @@ bool keep_news(settings& wanted, const pb::Config& config) {
   return wanted.has_schema() || wanted.has_retention() || wanted.has_approval();
 }
 
-/// Approval would be worth nothing if whoever it binds could turn it off.
+/// Approval would be useless if the users that it restricts could turn it off.
 result<void> check_rights(const call& by, const settings& news,
                           const pb::Config& config) {
   if (!news.has_approval() || !config.approval().is_required())
@@ -85,7 +86,7 @@ awaitable<result<bool>> examine_schema(const std::string& schema) {
   co_return co_await common::aside(std::move(job));
 }
 
-/// The config of that name if there is one, for a caller who may write it.
+/// Checks write permission, and finds the config of that name if it exists.
 awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
   pb::Read what;
   *what.mutable_name() = it.name;
@@ -126,11 +127,12 @@ awaitable<result<answer>> make(const call& by, whole_config it,
   co_return answer{201, std::move(out)};
 }
 
-/// Whether the default release is what `wanted` would make.
+/// Whether the default release already equals `wanted`.
 awaitable<result<bool>> is_released(const call& by, const pb::Config& config,
                                     const given::content& wanted) {
   const auto* rule = model::releases::default_rule(config.rules());
-  // The answer would tell of the content.
+  // Without read permission, the result would leak information about the
+  // content.
   if (rule == nullptr || !may(by.caller, act::read, config.name()))
     co_return false;
   pb::Read what;
@@ -162,8 +164,8 @@ answer put_answer(const pb::Config& config, bool has_changed) {
   return {200, std::move(out)};
 }
 
-/// Both changes are checked before the first is made. That is the one of the
-/// settings, so that approval which is turned on holds for the content.
+/// Validates both changes before making the first. The settings go first, so
+/// that newly enabled approval applies to the content.
 awaitable<result<answer>> replace(const call& by, whole_config it,
                                   const pb::Found& found, pb::Change what) {
   auto config = found.configs(0);
@@ -207,7 +209,8 @@ awaitable<result<answer>> replace(const call& by, whole_config it,
                                  : put_answer(done->config(), true);
 }
 
-/// Leaves those that the caller may see. The cursor must not name another one.
+/// Keeps the configs that the caller may list. The cursor must not reveal any
+/// other.
 bool sift_configs(const access::caller& who, pb::Found& page) {
   auto& all = *page.mutable_configs();
   all.erase(std::remove_if(all.begin(), all.end(),
@@ -368,7 +371,8 @@ awaitable<result<answer>> delete_config(const call& by, json::object asked) {
   } else {
     if (found.error().code != errc::not_found || by.idempotency_key.empty())
       co_return why(found);
-    // No config has the id 0: this only asks whether the key has deleted it.
+    // No config has ID 0, so this only checks whether a request with this
+    // idempotency key has already deleted it.
     what.set_remove(0);
     const auto again = co_await change(by.node, by.meta, std::move(what));
     if (!again)

@@ -28,7 +28,7 @@ constexpr std::size_t name_bytes_max = 255;
 constexpr std::int64_t any_number = std::numeric_limits<std::int64_t>::max();
 constexpr std::string_view label_front = "label.";
 
-/// With `+`, GCC 12 sees short texts overflow where they do not.
+/// With `+`, GCC 12 reports false overflow warnings for short strings.
 [[gnu::noinline]] std::string
 joined(std::initializer_list<std::string_view> parts) {
   std::string out;
@@ -37,12 +37,12 @@ joined(std::initializer_list<std::string_view> parts) {
   return out;
 }
 
-/// A client's word in a message.
+/// Quotes a client's text for a message.
 std::string quoted(std::string_view word) {
   return joined({"\"", to_utf8(word.substr(0, 64)), "\""});
 }
 
-/// `list` has words between blanks.
+/// `list` is space-delimited.
 bool is_among(std::string_view word, std::string_view list) {
   while (!list.empty()) {
     const auto one = list.substr(0, list.find(' '));
@@ -59,7 +59,7 @@ std::string lower(std::string_view word) {
   return out;
 }
 
-/// Null also for JSON's null.
+/// Also returns null for a JSON null.
 const json::value* member(const json::object& of, std::string_view name) {
   const auto* found = of.if_contains(name);
   return found != nullptr && !found->is_null() ? found : nullptr;
@@ -80,7 +80,7 @@ std::optional<std::int64_t> whole_number(const json::value& from) {
   return problem ? std::nullopt : std::optional(out);
 }
 
-/// Keeps the first thing that is wrong, and goes on with empty values.
+/// Keeps the first error and continues with empty values.
 class reader {
 public:
   void refuse(std::string why) {
@@ -124,7 +124,7 @@ public:
     return std::nullopt;
   }
 
-  /// 0 if it is absent.
+  /// Returns 0 if the field is absent.
   std::uint64_t id(const json::object& of, std::string_view name) {
     return static_cast<std::uint64_t>(
         number(of, name, 1, any_number).value_or(0));
@@ -139,7 +139,7 @@ public:
     return is_among(word, "true 1 yes");
   }
 
-  /// `known` empty: any members.
+  /// An empty `known` allows any fields.
   const json::object& object(const json::value* from, std::string_view name,
                              std::string_view known = {}) {
     if (from == nullptr)
@@ -162,7 +162,7 @@ public:
     return no_items_;
   }
 
-  /// The members of `from` whose names begin with `front`.
+  /// Adds the fields of `from` whose names start with `front`.
   void add_labels(const json::object& from, std::string_view front,
                   google::protobuf::RepeatedPtrField<pb::Label>& to) {
     for (const auto& one : from) {
@@ -289,7 +289,7 @@ pb::Rule read_rule(reader& in, const json::value& from) {
   return out;
 }
 
-/// What all changes of rules have.
+/// Reads the fields that all rule changes share.
 pb::Change::Act read_act(reader& in, const json::object& all) {
   pb::Change::Act out;
   out.mutable_plan()->set_comment(

@@ -10,8 +10,8 @@
 
 #include "protocols/conflux/door.hpp"
 
-/// What can be done with configs. REST, GraphQL and gRPC only translate: the
-/// rights, the checks of contents and the answers are decided here.
+/// The operations on configs. REST, GraphQL and gRPC only translate requests;
+/// permissions, content checks and responses are decided here.
 namespace muster::conflux {
 
 namespace json = boost::json;
@@ -19,35 +19,40 @@ namespace json = boost::json;
 struct fetched {
   pb::Config config;
   pb::Rule rule;
-  pb::Version version; ///< in the clear, with its hash
+  pb::Version version; ///< decrypted, with its hash
 };
 
-/// What a client with these labels gets. `not_found` also if it may not.
+/// Returns what a client with these labels gets. A caller without permission
+/// also gets `not_found`.
 awaitable<result<fetched>> fetch(const call& by, pb::Name name,
                                  std::vector<pb::Label> labels,
                                  freshness how = freshness::here);
 
 struct answer {
-  unsigned status = 200; ///< of HTTP: 201 made, 202 proposed
+  unsigned status = 200; ///< HTTP status: 201 created, 202 proposed
   json::value body;
 };
 
-/// `asked` has what REST takes from path, query and body, under those names. A
-/// config is named by `id`, or by `tenant`, `app`, `env` and `name`.
+/// `asked` has the fields that REST takes from the path, query and body, under
+/// the same names. A config is named by `id`, or by `tenant`, `app`, `env` and
+/// `name`.
 using operation = awaitable<result<answer>>(const call& by, json::object asked);
 
-// What each is given -> its answer, in the shapes of views.hpp.
+// Each operation below is described as "input -> response", in the shapes of
+// views.hpp and with these abbreviations:
 //
-// content:  `content`, `content_encoding` ("base64"), `format`, `description`,
-//           `encryption: {enabled, kek_id}`, `validate_only` (-> `{valid}`)
-// settings: `schema`, `retention_policy`, `approval_settings`; null removes
-// page:     `cursor`, `limit` -> `count`, `pagination: {next_cursor}`
-// released: -> `{success, message, config_id, version_id, revision, releases}`,
-//           or 202 `{message, proposal_id, approval_status, version_id}`. With
-//           `if_revision` only if the rules are still of that `revision`.
+// - content: `content`, `content_encoding` ("base64"), `format`, `description`,
+//   `encryption: {enabled, kek_id}`, `validate_only` (-> `{valid}`).
+// - settings: `schema`, `retention_policy`, `approval_settings`. Null removes a
+//   setting.
+// - page: `cursor`, `limit` -> `count`, `pagination: {next_cursor}`.
+// - released: -> `{success, message, config_id, version_id, revision,
+//   releases}`, or 202 `{message, proposal_id, approval_status, version_id}`.
+//   With `if_revision`, the change applies only if the rules still have that
+//   `revision`.
 
-/// Name (its first parts also as `namespace`), content, settings -> config,
-/// with `version_id`.
+/// name (its first parts can also be in `namespace`), content, settings ->
+/// config, with `version_id`
 operation create_config;
 /// `tenant`, `app`, `env` (each may be left out), page -> `configs`
 operation list_configs;
@@ -55,8 +60,9 @@ operation list_configs;
 operation get_config, update_config;
 /// -> `{success, message}`
 operation delete_config;
-/// `create_config`, or for one that is there its settings and `publish`, unless
-/// the default release has that content already. Adds `changed`.
+/// Works like `create_config`. For an existing config, it applies the settings
+/// and calls `publish`, unless the default release already has that content.
+/// The response also has `changed`.
 operation put_config;
 
 /// content -> `{success, message, config_id, version_id, data: {config_id,

@@ -14,7 +14,7 @@ namespace {
 
 using status = pb::Proposal::Status;
 
-/// What the three ways to change rules differ in.
+/// The differences between the three ways to change rules.
 struct way {
   std::string_view kind;
   std::string_view words;
@@ -73,7 +73,7 @@ awaitable<result<answer>> change_rules(const call& by, const way& how,
 /// Which proposals a list shows.
 struct wanted_proposals {
   std::string tenant;
-  std::string status; ///< empty: any
+  std::string status; ///< empty matches any
   std::uint64_t config = 0;
 };
 
@@ -144,7 +144,7 @@ awaitable<result<answer>> decide(const call& by, json::object asked,
   if (!it)
     co_return why(it);
   auto what = change_by(by, pb::Proposal::Status_Name(to), asked);
-  // Only without accounts does somebody say who they are.
+  // Callers can name themselves only while authentication is disabled.
   if (what.actor().empty() && to != pb::Proposal::CANCELED)
     what.set_actor(*approver);
   what.mutable_decide()->set_proposal(it->id());

@@ -12,11 +12,12 @@ namespace muster::conflux::steps {
 
 namespace {
 
-/// Longer ones would hold up the other connections of the thread.
+/// Checking longer content inline would delay the thread's other connections.
 constexpr std::size_t checked_here_bytes_max = std::size_t{16} << 10;
 constexpr std::size_t empty_pages_max = 200;
 
-/// A user's token acts as its user, who could else approve their own proposal.
+/// A user's token acts as that user, who could otherwise approve their own
+/// proposal.
 std::string actor_of(const access::caller& caller) {
   const auto* who = caller.who.get();
   while (who != nullptr && who->within && !who->within->name.empty())
@@ -24,7 +25,7 @@ std::string actor_of(const access::caller& caller) {
   return who != nullptr ? who->name : std::string();
 }
 
-/// A config cannot be renamed, and a request must not seem to have done so.
+/// A config cannot be renamed, so a request must not appear to rename it.
 result<void> check_same_name(const json::object& asked, const pb::Name& is) {
   const auto named = given::name_parts(asked);
   if (!named)
@@ -67,7 +68,7 @@ result<void> check_size(std::size_t size, const door& shared,
                   + " is " + std::to_string(most));
 }
 
-/// -> its hash
+/// Validates the content and returns its hash.
 result<std::string> examine(const pb::Version& version,
                             std::string_view schema) {
   const auto good = check_content(version.format(), version.content(), schema);
@@ -76,7 +77,7 @@ result<std::string> examine(const pb::Version& version,
   return given::sha256_hex(version.content());
 }
 
-/// The key of the latest version; empty if that is not sealed.
+/// Returns the key of the latest version, or "" if that is not encrypted.
 awaitable<result<std::string>> latest_kek(const call& by,
                                           const pb::Config& config) {
   pb::Read what;
@@ -163,7 +164,8 @@ pb::Change change_by(const call& by, std::string_view kind,
   pb::Change out;
   out.set_actor(actor_of(by.caller));
   if (const auto& key = by.idempotency_key; !key.empty()) {
-    // The key itself is not stored, so the hash does not betray a sealed text.
+    // The hash includes the key, which is not stored, so it reveals nothing
+    // about encrypted content.
     out.set_idempotency_key(given::sha256_hex(key));
     out.set_request_hash(given::sha256_hex(key + " " + std::string(kind) + " "
                                            + given::fingerprint(asked)));
@@ -179,7 +181,7 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
     co_return fail(errc::invalid_argument, "\"content\" is missing");
   if (version.format().empty())
     version.set_format(config.format());
-  // With accounts nobody says who they are.
+  // With authentication enabled, callers cannot name the creator.
   if (!actor_of(by.caller).empty())
     version.clear_creator();
   version.set_size(version.content().size());
@@ -198,8 +200,8 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
     co_return why(hash);
   version.set_hash(std::move(*hash));
 
-  // Who forgets to say so must not put a secret down in the clear.
-  // What is only checked is sealed, too: that tries the key.
+  // Default to the config's setting, so that an omitted flag never stores a
+  // secret in plain text. Validation also encrypts, to test the key.
   if (!what.is_sealed.value_or(config.is_encrypted()))
     co_return std::move(version);
   if (what.kek.empty() && !what.is_sealed) {

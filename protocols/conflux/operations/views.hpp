@@ -9,7 +9,8 @@
 
 #include "muster/conflux.pb.h"
 
-/// Records as clients see them. Pure. What is not set is null.
+/// Converts records to the JSON that clients see, without I/O. Unset fields are
+/// null.
 namespace muster::conflux {
 
 namespace json = boost::json;
@@ -39,13 +40,13 @@ json::object view_of(const pb::Config& config);
 /// `{id, config_id, format, content_hash, size, creator, description,
 /// is_encrypted, kek_id, created_at}`
 json::object view_of(const pb::Version& version, std::uint64_t config);
-/// Adds `content` and `content_encoding`: "text", or "base64" for bytes that
-/// are no UTF-8.
+/// Adds `content` and `content_encoding`, which is "text", or "base64" for
+/// bytes that are not UTF-8.
 void add_content(json::object& to, std::string_view content);
 
 /// `{id: "prop-7", status, config_id, namespace, name, proposer, created_at,
 /// base_revision, proposed_changes, history: [{event, actor, comment,
-/// timestamp}]}`. The changes have `comment`, and by their `type`
+/// timestamp}]}`. The changes have `comment` and, depending on their `type`:
 /// - "releases": `releases`
 /// - "publish": `version_id`, `canary_labels`, `make_default_after_mins`
 /// - "rollback": `version_id`, `mode`
