@@ -37,7 +37,7 @@ constexpr std::string_view properties_suffix = ".properties";
 
 using path = std::vector<std::string>;
 
-/// At any of those letters.
+/// Splits at any of the characters in `at`.
 path split(std::string_view text, std::string_view at) {
   path parts;
   for (std::size_t from = 0; from <= text.size();) {
@@ -48,7 +48,7 @@ path split(std::string_view text, std::string_view at) {
   return parts;
 }
 
-/// An owner is any text; who unpacks the archive gets one folder of it.
+/// An owner can be any text, but must unpack to exactly one folder.
 std::string folder_of(std::string owner) {
   for (auto& c : owner)
     if (static_cast<unsigned char>(c) < ' '
@@ -107,7 +107,7 @@ result<common::json_document> parse(std::string_view text) {
   return document;
 }
 
-/// Of an application, a definition or a cluster, as the name tells.
+/// Reads an application, a definition or a cluster, depending on the file name.
 result<Piece> read_metadata(const path& name, std::string_view content) {
   constexpr std::size_t bytes_max = std::size_t{64} << 10U;
   if (content.size() > bytes_max)
@@ -164,13 +164,13 @@ result<Piece> read_namespace(const path& name, std::string_view content) {
       content);
 }
 
-/// What packing a folder by hand adds.
+/// Files that get added when a folder is archived manually.
 bool is_litter(const path& name) {
   return name.front() == "__MACOSX" || name.back().starts_with('.')
          || name.back() == "Thumbs.db";
 }
 
-/// `take` gives a file's piece, or `not_found` with the reason to leave it.
+/// `take` returns a file's piece, or `not_found` with the reason to skip it.
 template <class Take>
 result<archive> read_files(std::string_view zip, Take take) {
   auto files = common::read_zip(zip);

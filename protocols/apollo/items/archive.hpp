@@ -8,12 +8,14 @@
 #include "actors/core/base/result.hpp"
 #include "muster/apollo_items.pb.h"
 
-/// The files of Apollo's export. Pure; not for an io thread.
+/// Reads and writes the files of Apollo's export. These pure functions are too
+/// slow for an I/O thread.
 namespace muster::apollo::itemwork {
 
 using pb::apollo::items::Piece;
 
-/// Also of a namespace that is a file: a JSON array of its items.
+/// Returns a JSON array of the items, even for a namespace that represents a
+/// file.
 std::string items_file(const pb::apollo::items::Filled& filled);
 result<Piece> read_items_file(const pb::apollo::Place& place,
                               std::string_view text);
@@ -21,22 +23,22 @@ result<Piece> read_items_file(const pb::apollo::Place& place,
 /// `a.properties`, `b.yaml`
 std::string file_name_of(const std::string& namespace_name);
 
-/// The files of an application that is among the pieces lie in a folder of its
-/// owner.
+/// If an application is among the pieces, its files go into a folder named
+/// after its owner.
 result<std::string> write_archive(std::span<const Piece> pieces);
 
 struct archive {
-  /// What others need comes first.
+  /// In dependency order.
   std::vector<Piece> pieces;
-  /// Files that are not for these environments, or no part of an export; each
-  /// with the reason.
+  /// Skipped files, each with the reason: they are for other environments or
+  /// not part of an export.
   std::vector<std::string> left;
 };
 
-/// One of everything.
+/// Reads a full export.
 result<archive> read_archive(std::string_view zip,
                              std::span<const std::string> envs);
-/// One of that cluster, and of nothing else.
+/// Reads an export of that cluster only.
 result<archive> read_archive(std::string_view zip,
                              const pb::apollo::Place& cluster);
 

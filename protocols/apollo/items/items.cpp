@@ -65,7 +65,7 @@ void take_page(call& in, std::uint32_t usual_size, Read::Page& to) {
   to.set_size(window.size);
 }
 
-/// Goes on with `next` if the content among `items` is well-formed.
+/// Continues with `next` if the content among `items` is well-formed.
 step if_well_formed(call& in, item_list items, step next) {
   const auto format = format_of(in.place.name());
   if (std::ranges::none_of(
@@ -92,7 +92,7 @@ step get_item(call& in) {
 
 step list_items(call& in) {
   auto what = read_of(in);
-  // Here Apollo names both faults at once, each with its operation.
+  // Here Apollo reports both errors at once, each with its operation.
   std::string faults;
   if (in.number("size", 1) <= 0)
     faults = "findItemsByNamespace.size: size should be positive number";
@@ -315,7 +315,7 @@ step sync_items(call& in) {
   return if_well_formed(in, what.sync().items(), propose<domain>(what));
 }
 
-/// Rows of their own would hide the items that have these words as keys.
+/// Separate routes would shadow the items that have these words as keys.
 step act_on_items(call& in) {
   const auto action = in.path("action");
   if (action == "diff")
@@ -331,7 +331,7 @@ step act_on_items(call& in) {
               "items/validation and items/revocation");
 }
 
-/// Inside a commit Apollo writes times another way.
+/// Inside a commit, Apollo uses another time format.
 json::object view_in_commit(const ap::Item& item) {
   const auto time = [](std::uint64_t unix_ms) {
     return utc_text(unix_ms).substr(0, 19).replace(10, 1, " ");

@@ -15,7 +15,7 @@ using ap::items::Change;
 using ap::items::Found;
 using ap::items::Read;
 
-/// As `ask`; what the tables refuse is the answer.
+/// Like `ask`, but a rejected query becomes the error response.
 template <class Then>
 step look(const Read& what, Then then) {
   return ask<domain>(
@@ -37,7 +37,7 @@ awaitable<step> run_aside(call& in, std::function<result<Value>()> job,
   co_return then(in, *made);
 }
 
-/// Runs `job` off the io thread. It may look at the request, which outlives it.
+/// Runs `job` on the worker pool. It may read the request, which outlives it.
 template <class Value>
 step work_aside(std::function<result<Value>()> job,
                 std::function<step(call&, Value&)> then) {

@@ -43,7 +43,7 @@ result<void> check_repeats(const item_list& items, const item_list& stored) {
   std::set<std::string_view> unused;
   for (const auto& one : stored)
     unused.insert(one.key());
-  // By key in lower case: whether all its spellings so far are stored.
+  // For each lowercase key, whether all its spellings so far are stored.
   std::map<std::string, bool> seen;
   std::set<std::string> repeated;
   for (const auto& one : items) {

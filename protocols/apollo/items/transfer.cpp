@@ -24,7 +24,7 @@ using namespace itemwork;
 using ap::items::Import;
 using Walk = Read::Walk;
 
-/// An upload may have its parameters in the form, too.
+/// An upload can also carry its parameters in the form.
 std::vector<std::string> envs_asked(call& in) {
   const auto words = words_in(in.request.params().get("envs"));
   in.require(!words.empty(), "envs is required");
@@ -37,7 +37,7 @@ std::vector<std::string> envs_asked(call& in) {
   return envs;
 }
 
-/// `name` is made of names, which need no escape.
+/// `name` is built from validated names, which need no escaping.
 step download(std::string name, const char* type,
               std::function<result<std::string>()> make) {
   return work_aside<std::string>(
@@ -67,7 +67,7 @@ step export_items(call& in) {
 
 struct exporting {
   Read next;
-  std::string name; ///< of the archive, up to its time
+  std::string name; ///< the archive's name, before the timestamp
   std::vector<Piece> pieces;
   std::size_t bytes = 0;
 };
@@ -124,16 +124,17 @@ step export_cluster(call& in) {
   return export_on(job);
 }
 
-/// All steps are tried before the first is taken.
+/// All steps are validated before the first is applied.
 struct importing {
   ap::Author by;
   std::vector<Import> steps;
   std::size_t tried = 0, taken = 0;
-  std::size_t files = 0; ///< of the steps taken
+  std::size_t files = 0; ///< in the applied steps
   std::vector<std::string> left;
 };
 
-/// Steps of about a MiB, since all else in the partition waits for each.
+/// Splits the import into steps of about 1 MiB, because each blocks the
+/// partition.
 result<importing> steps_of(result<archive> read, const Import& rules) {
   if (!read)
     return std::unexpected(std::move(read.error()));
@@ -264,7 +265,7 @@ step import_items(call& in) {
         out.pieces.push_back(std::move(*piece));
         return out;
       });
-  // The right to modify a namespace is none to make it.
+  // Permission to modify a namespace does not allow creating it.
   Read exists;
   *exists.mutable_place() = in.place;
   exists.mutable_lock();
@@ -277,7 +278,7 @@ struct searching {
   json::array hits;
   std::map<std::string, std::uint64_t> hits_in_env;
   std::size_t bytes = 0, pages = 0;
-  std::string cut; ///< why it does not show all
+  std::string cut; ///< why the results are incomplete
 };
 
 void take_hits(searching& job, const Found& found) {
@@ -332,7 +333,7 @@ step search_items(call& in) {
   in.require(
       !walk.in_key().empty() || !walk.in_value().empty(),
       "Please enter at least one search criterion in either key or value.");
-  // Comparing costs the product of both lengths.
+  // Matching time grows with the product of both lengths.
   in.require(std::max(walk.in_key().size(), walk.in_value().size()) <= 256,
              "key and value must be at most 256 bytes each");
   return search_on(job);

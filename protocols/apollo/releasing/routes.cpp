@@ -55,7 +55,7 @@ rp::Change change_of(call& in, std::string_view named_author = {}) {
   return out;
 }
 
-/// Of the body of a request that releases something.
+/// Parses the body of a release request.
 std::pair<rp::Change, rp::Note> release_of(call& in) {
   in.need(right::release);
   const auto& body = in.body();
@@ -121,7 +121,7 @@ step list_active(call& in) {
   });
 }
 
-/// Goes on with those releases if all are there, and the visitor may read them.
+/// Continues with those releases if all exist and the caller may read them.
 template <class Then>
 step with_releases(const call& in, const std::vector<std::uint64_t>& ids,
                    Then then) {
@@ -175,7 +175,7 @@ json::array changes_between(const ap::Release& from, const ap::Release& to) {
   return out;
 }
 
-/// The id 0 stands for nothing.
+/// The ID 0 means no release.
 step compare(call& in) {
   std::vector<std::uint64_t> ids;
   const auto take = [&](const char* name) {
@@ -287,7 +287,7 @@ step make_branch(call& in) {
   auto what = change_of(in);
   what.mutable_make_branch();
   return propose<domain>(what, [](call&, const rp::Changed& done) {
-    // Apollo does not look at the definition for this answer.
+    // Apollo does not use the definition for this response.
     auto out = view_of(done.branch(), {});
     out.erase("format");
     return ok(out);
@@ -327,7 +327,7 @@ step show_rules(call& in) {
   });
 }
 
-/// Blanks around an address or a label would keep it from ever matching.
+/// Whitespace around an address or a label would keep it from ever matching.
 void add_trimmed(google::protobuf::RepeatedPtrField<std::string>& to,
                  const std::vector<std::string>& texts) {
   for (const auto& text : texts)
@@ -343,7 +343,7 @@ step set_rules(call& in) {
   auto what = change_of(in);
   auto& rules = *what.mutable_set_rules();
   const auto* list = in.body().find("ruleItems");
-  // A misspelt name must not take all rules away.
+  // A misspelled field name must not remove all rules.
   in.require(list != nullptr && list->is(json_kind::array),
              "ruleItems must be a list; an empty list removes all rules");
   if (list != nullptr)

@@ -188,7 +188,7 @@ step find_by_self(call& in) {
                        from, std::min<std::size_t>(size, own.size() - from)));
 }
 
-/// Apollo's portal makes a link to the namespace of these members.
+/// Apollo's portal builds a link to the namespace from these fields.
 json::object hit_view(const ap::Place& place, const std::string& key) {
   const auto joined = [&](const char* by) {
     return place.env() + by + place.cluster() + by + place.name();

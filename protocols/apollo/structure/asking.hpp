@@ -8,13 +8,13 @@
 #include "protocols/apollo/open_api/operation.hpp"
 #include "protocols/common/text/words.hpp"
 
-/// How the operations of this folder turn to the tables.
+/// Query and change helpers for the operations in this folder.
 namespace muster::apollo::structure {
 
 namespace st = ap::structure;
 using domain = model::apollo_structure_domain;
 
-/// About the place of the path.
+/// Builds a query about the place that the request path names.
 inline st::Read question(const call& in, st::Read::Kind kind) {
   st::Read out;
   out.set_kind(kind);
@@ -28,7 +28,7 @@ inline void set_window(st::Read& what, call::window shown) {
   what.set_size(shown.size);
 }
 
-/// As `ask`; what the tables refuse is the answer.
+/// Like `ask`, but a rejected query becomes the error response.
 template <class Then>
 step look(const st::Read& what, Then then) {
   return ask<domain>(
@@ -42,20 +42,21 @@ step look(const st::Read& what, Then then) {
       });
 }
 
-/// `named` is the operator of the body.
+/// `named` is the operator given in the body.
 inline st::Change change_by(call& in, std::string_view named = {}) {
   st::Change out;
   *out.mutable_by() = in.author(named);
   return out;
 }
 
-/// For the refusals that Apollo words in another way than `call::author`.
+/// For the cases in which Apollo's error text differs from that of
+/// `call::author`.
 inline bool can_name_author(const call& in, std::string_view named) {
   return in.who.is != visitor::kind::consumer || !named.empty()
          || !common::blank(in.query("operator"));
 }
 
-/// A member of an object, without blanks around it.
+/// Returns an object's field with surrounding whitespace removed.
 inline std::string word(call& in, const json_value& of, std::string_view name) {
   return std::string(common::trim(in.text(of, name)));
 }
@@ -67,7 +68,8 @@ inline void require_same_app(call& in) {
                  + ", AppId in payload = " + named);
 }
 
-/// Answers with that namespace or branch; the caller asks for the right.
+/// Responds with that namespace or branch. The caller must check the
+/// permission.
 step show_namespace(call& in, const ap::Place& place);
 
 } // namespace muster::apollo::structure

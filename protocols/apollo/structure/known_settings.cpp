@@ -65,7 +65,7 @@ bool is_organizations(std::string_view text) {
             });
 }
 
-/// Empty if the value fits.
+/// Returns a description of the expected value, or "" if `value` is valid.
 std::string wish_of(const known_setting& one, std::string_view value) {
   const auto unless = [](bool fits, const std::string& wish) {
     return fits ? std::string() : wish;

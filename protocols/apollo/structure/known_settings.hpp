@@ -7,8 +7,9 @@
 
 namespace muster::apollo::structure {
 
-/// The value as it is stored. A name without an effect is refused with the
-/// list of those that have one: to keep it would look as if it worked.
+/// Returns the value to store. A setting that Muster does not use is rejected
+/// with the list of supported ones, because storing it would suggest that it
+/// works.
 result<std::string> checked_setting(bool is_portals, std::string_view name,
                                     std::string_view value);
 

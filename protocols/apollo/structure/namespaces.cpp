@@ -23,7 +23,7 @@ json::object definition_view(const ap::Definition& row) {
                    {"appId", row.app()},
                    {"format", row.format()},
                    {"isPublic", row.is_public()},
-                   // Apollo stores no such thing, and answers so for all.
+                   // Apollo does not store this, and always returns true.
                    {"appendNamespacePrefix", true},
                    {"comment", row.comment()}};
   add_stamps(out, row.stamps());
@@ -51,8 +51,7 @@ json::object item_view(const line& one) {
 
 json::object namespace_view(const st::Shown& shown, bool is_extended) {
   auto out = view_of(shown.row(), shown.definition());
-  if (!shown.has_definition()) // it was one, and so the portal lets it be
-                               // deleted
+  if (!shown.has_definition()) // it was public; this lets the portal delete it
     out["isPublic"] = true;
   json::array items;
   std::uint64_t modified = 0;
@@ -65,8 +64,8 @@ json::object namespace_view(const st::Shown& shown, bool is_extended) {
   }
   out["items"] = std::move(items);
   if (is_extended) {
-    // What is hidden is left out altogether. The id stands here, too, so that
-    // a namespace without items can be named in text mode.
+    // Hidden configs are omitted entirely. The ID is repeated here, so that
+    // text mode can name a namespace without items.
     json::object more{{"isConfigHidden", false},
                       {"itemModifiedCnt", modified},
                       {"namespaceId", shown.row().id()}};
@@ -84,7 +83,7 @@ st::Read question_with_details(call& in, st::Read::Kind kind) {
   return what;
 }
 
-/// Those that the visitor may read.
+/// Lists the namespaces that the caller may read.
 step list_namespaces(const st::Read& what) {
   return look(what, [is_extended = what.with_changes()](
                         call& by, const st::Found& found) {
@@ -237,7 +236,7 @@ bool is_format(std::string_view text) {
          || model::apollo::format_of("." + std::string(text)) == text;
 }
 
-/// Apollo lets `.txt` pass.
+/// Apollo allows `.txt`.
 bool has_suffix(std::string_view name) {
   const auto format = model::apollo::format_of(name);
   return format == "properties" ? lower(name).ends_with(".properties")
@@ -279,7 +278,8 @@ step create_definition(call& in) {
   });
 }
 
-/// The application's; without one in the path, all public ones.
+/// Lists the application's definitions, or all public ones if the path names no
+/// application.
 step find_definitions(call& in) {
   if (!in.place.app().empty())
     in.need(right::read);

@@ -26,7 +26,7 @@ step list_organizations(call& in) {
         const auto text =
             model::apollo::text_in(portal.settings(), "organizations", "[]");
         const auto listed = common::parse_json(text);
-        if (!listed) // as it came from another Apollo
+        if (!listed) // possible if it was migrated from Apollo
           return fail(
               errc::invalid_argument,
               "the setting organizations is not valid JSON; set it again");
@@ -101,7 +101,8 @@ step find_settings(call& in) {
               });
 }
 
-/// Those that are down, too. One that never opened this door has no page.
+/// Includes members that are down. A member that never served this API has no
+/// `homepageUrl`.
 json::array members_as(const char* service, const call& in,
                        const clients::found& found, const std::string& below) {
   const std::string front = in.request.is_tls ? "https://" : "http://";
@@ -159,7 +160,7 @@ const char* health_of(api::member_state state) {
   }
 }
 
-/// By what the members know of each other; nobody is called.
+/// Uses the known member states and calls no other node.
 step health(call& in) {
   in.need(right::super_admin);
   const auto id = in.required("instanceId");
@@ -180,7 +181,7 @@ constexpr auto people = audience::people;
 constexpr std::array server_rows{
     row<list_envs>(get, APOLLO_V1 "/envs"),
     row<list_organizations>(get, APOLLO_V1 "/organizations"),
-    // As the Java library builds it.
+    // Apollo's Java library builds the path with a double slash.
     row<list_organizations>(get, APOLLO_V1 "//organizations"),
     row<put_setting, people>(post, APOLLO_PORTAL_DB),
     row<put_setting, people>(post, APOLLO_CONFIG_DB),
