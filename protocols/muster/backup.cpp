@@ -24,7 +24,7 @@ using answer = awaitable<result<std::string>>;
 
 constexpr unsigned jobs_max = 16;
 constexpr milliseconds expire_every{10'000};
-/// SDKs give a write up after 3 s.
+/// SDKs time out a write after 3 s.
 constexpr std::uint64_t hold_ms_max = 2'000;
 
 result<std::uint64_t> number_in(const context& c, const char* name) {
@@ -52,7 +52,8 @@ result<std::vector<partition_id>> partitions_in(const context& c) {
   return out;
 }
 
-/// How far each is committed, as a majority confirms from now on.
+/// Returns each partition's commit index, confirmed by a majority after this
+/// call.
 awaitable<result<std::vector<log_index>>>
 barriers(context& c, const std::vector<partition_id>& partitions) {
   std::vector<api::replica_actor> replicas;
@@ -220,8 +221,8 @@ awaitable<response> as_bytes(context& c) {
   return serve(c, What, "application/octet-stream");
 }
 
-/// Below `console/` no permission counts, only being an administrator: with the
-/// key that an archive has, its reader could sign an administrator's token.
+/// Resources below `console/` are for administrators only. An archive contains
+/// the key with which its reader could sign an administrator's token.
 constexpr common::route row(method verb, std::string_view path,
                             common::handler call) {
   const auto what =

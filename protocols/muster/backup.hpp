@@ -11,21 +11,23 @@
 #include "protocols/common/requests/route.hpp"
 #include "protocols/muster/backup_pins.hpp"
 
-/// A node's share in a back-up. `musterctl backup` leads through the steps
+/// A node's part of a backup. `musterctl backup` coordinates the steps
 /// (README.md).
 namespace muster::admin {
 
-/// The thread that has the pins, since reading tables blocks.
+/// Owns the pins and a thread for them, because reading tables blocks.
 class backup_worker {
 public:
   using job = std::function<result<std::string>(backup_pins&)>;
 
-  /// Both outlive it.
+  /// Both arguments must outlive the worker.
   backup_worker(raft::state_store& tables, const clock& time);
 
-  /// From any io thread. `resource_exhausted` if too many jobs wait.
+  /// Can be called on any I/O thread. Fails with `resource_exhausted` if too
+  /// many jobs are waiting.
   boost::asio::awaitable<result<std::string>> run(job what);
-  /// Finishes the jobs that wait. To be called while the io threads still run.
+  /// Finishes the waiting jobs. Call it while the I/O threads are still
+  /// running.
   void stop();
   ~backup_worker() { stop(); }
 
@@ -34,24 +36,26 @@ private:
 
   backup_pins pins_;
   std::atomic<unsigned> waiting_{0};
-  bool stops_ = false; ///< the thread's own
+  bool stops_ = false; ///< used only on the worker's thread
   boost::asio::thread_pool thread_{1};
   boost::asio::steady_timer timer_{thread_};
 };
 
-/// What the routes need of the node beyond `api::node`. Any thread.
+/// The routes' dependencies other than `api::node`. They are used on any
+/// thread.
 struct backup_parts : common::product_parts {
   backup_parts(raft::state_store& tables, const clock& time)
       : worker(tables, time) {}
 
-  /// Asked after accounts have let a request in: an archive also has the
-  /// secrets of doors that accounts do not guard.
+  /// An additional check after account authorization, because an archive also
+  /// contains the secrets of APIs that accounts do not protect.
   std::function<result<void>(const http::request&)> admit;
-  /// Writes to the partitions that the node leads wait so long; 0 lets them go.
+  /// Holds writes to the partitions that this node leads for that long. 0
+  /// resumes them.
   std::function<void(milliseconds)> hold_writes;
   /// Whether the node has tables of that partition, and trusts them.
   std::function<bool(partition_id)> has_tables;
-  /// Of the data directory, which decides what rows look like.
+  /// The data directory's format, which determines the layout of rows.
   std::uint32_t data_format = 0;
   mutable backup_worker worker;
 };

@@ -12,11 +12,11 @@
 
 namespace muster::admin {
 
-/// Tables that are kept as they were at one moment, for the back-ups that are
-/// under way. The database cannot free what they show, so there are few of
-/// them, and those of a back-up that is no longer heard of expire.
+/// Snapshots of the tables for the backups in progress. The database cannot
+/// free pinned data, so their number is limited, and the pins of an idle backup
+/// expire.
 ///
-/// One thread, which may block. Goes before the store.
+/// One thread uses it and may block. It must be destroyed before the store.
 class backup_pins {
 public:
   static constexpr std::size_t backups_max = 4;
@@ -25,18 +25,19 @@ public:
   backup_pins(raft::state_store& tables, const clock& time)
       : tables_(tables), time_(time) {}
 
-  /// Takes the place of what that back-up had pinned. Gives the positions of
-  /// the tables, in the order of `partitions`. An error changes nothing.
+  /// Replaces that backup's pins. Returns the tables' positions in the order of
+  /// `partitions`. An error changes nothing.
   result<std::vector<raft::log_position>>
   pin(std::uint64_t backup, std::span<const partition_id> partitions);
 
-  /// These two start the back-up's time anew. `not_found`: it has no such pin.
+  /// These two restart the backup's idle timeout. They fail with `not_found` if
+  /// it has no such pin.
   result<void> renew(std::uint64_t backup);
-  /// As `raft::snapshot_source::part`.
+  /// Works like `raft::snapshot_source::part`.
   result<std::string> part(std::uint64_t backup, partition_id partition,
                            std::uint64_t number);
 
-  /// Whether it had pins.
+  /// Returns whether the backup had pins.
   bool release(std::uint64_t backup) { return backups_.erase(backup) != 0; }
   void expire();
 

@@ -21,12 +21,12 @@ using common::context;
 using common::json_out;
 
 constexpr milliseconds loop_silence_max{5'000};
-/// An election is no reason to send clients away.
+/// A normal election should not make the node unready.
 constexpr milliseconds leaderless_max{5'000};
 
 struct health_parts final : common::product_parts {
   health_sources from;
-  /// By event loop: since when it owes an answer; zero if it owes none.
+  /// For each event loop, when its unanswered ping was posted, or zero.
   std::vector<std::shared_ptr<std::atomic<steady_time>>> asked_at;
 };
 
@@ -34,10 +34,10 @@ const health_parts& parts_of(const context& c) {
   return *static_cast<const health_parts*>(c.parts);
 }
 
-// Each of these says what is wrong, or nothing.
+// Each of the following functions describes a problem, or returns "".
 
-/// A probe leaves a question with every loop, and later ones see whether it was
-/// answered: none waits, and nothing piles up at a loop that hangs.
+/// A probe posts a ping to every loop, and later probes check whether it ran.
+/// No probe waits, and pings do not pile up on a hung loop.
 std::string loop_trouble(const context& c) {
   const auto& parts = parts_of(c);
   const auto now = c.node.time().steady();

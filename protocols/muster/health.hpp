@@ -8,22 +8,22 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/route.hpp"
 
-/// What probes and load balancers ask. Nobody needs an account, and no actor is
-/// asked.
+/// Endpoints for probes and load balancers. They need no account and call no
+/// actor.
 namespace muster::admin {
 
 struct health_sources {
-  common::io_pool* pool = nullptr; ///< outlives the listener
-  /// How many partitions that are held here have had no leader for so long. Any
-  /// thread.
+  common::io_pool* pool = nullptr; ///< must outlive the listener
+  /// Counts the local partitions that have had no leader for that long. It is
+  /// called on any thread.
   std::function<std::size_t(milliseconds)> leaderless_for = {};
-  /// Why the node's own state makes it not ready; empty if it does not. Any
-  /// thread.
+  /// Returns why the node's own state makes it not ready, or "". It is called
+  /// on any thread.
   std::function<std::string()> not_ready_reason = {};
 };
 
-/// Adds `/health` and what is below it, and Batata's `/v3/console/health`,
-/// which is also below `console_path`.
+/// Adds `/health` and its subpaths, and Batata's `/v3/console/health`, which is
+/// also served below `console_path`.
 void add_health(std::vector<common::product>& to, health_sources from,
                 std::string console_path);
 

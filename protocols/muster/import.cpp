@@ -101,7 +101,7 @@ awaitable<response> import_posted(context& c) {
   co_return http::reply(200, "application/x-protobuf", to_bytes(*answer));
 }
 
-/// No permission can be granted on what begins with `console/`.
+/// No permission can be granted on resources that start with `console/`.
 constexpr common::route routes[] = {
     {.verb = http::method::post,
      .pattern = "/v1/import",

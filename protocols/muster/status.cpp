@@ -21,7 +21,7 @@ using boost::asio::awaitable;
 using common::context;
 using common::json_out;
 
-/// A cluster in trouble is shown all the same, without what cannot be counted.
+/// An unhealthy cluster still gets a status, without the counts that time out.
 constexpr milliseconds count_wait{500};
 
 struct status_parts final : common::product_parts {
@@ -151,7 +151,7 @@ awaitable<http::response> show_status(context& c) {
   co_return http::reply(200, "application/json;charset=UTF-8", std::move(json));
 }
 
-/// What metrics tell, for who may read those.
+/// The status summarizes metrics, so it needs the permission to read those.
 constexpr common::route rows[] = {{http::method::get,
                                    "/v1/cluster/status",
                                    {common::scope::admin, common::action::read,
@@ -204,7 +204,7 @@ status_teller(const api::node& node, common::io_pool& pool,
   return [&node, &pool, from = std::move(metrics)](
              const std::string& /*question*/,
              const std::function<void(result<std::string>)>& say) {
-    // Some metrics are read from files, which no actor may wait for.
+    // Some metrics are read from files, and actors must not block on that.
     boost::asio::post(pool.io(0), [&node, from, say] {
       say(status_api::own_figures(node, *from));
     });

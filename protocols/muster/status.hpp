@@ -10,17 +10,20 @@
 #include "protocols/common/metrics.hpp"
 #include "protocols/common/requests/route.hpp"
 
-/// The cluster at a glance: a few figures of each member, and what it holds.
+/// The cluster's status: a few metrics per member, and counts of the stored
+/// data.
 namespace muster::admin {
 
-/// `balancer` gives the way to the other members, anew each time.
+/// `balancer` is called for each request, and provides access to the other
+/// members.
 common::product status_product(std::function<api::balancer_actor()> balancer);
 
-/// Serves this node's exposure report, which `report` gives as JSON.
+/// Serves this node's exposure report, which `report` returns as JSON.
 common::product exposure_product(std::function<std::string()> report);
 
 inline constexpr std::string_view status_topic = "status";
-/// Tells other members this node's figures. Node and pool outlive it.
+/// Reports this node's metrics to other members. `node` and `pool` must outlive
+/// the handler.
 api::question_handler
 status_teller(const api::node& node, common::io_pool& pool,
               std::shared_ptr<const common::metrics_registry> metrics);

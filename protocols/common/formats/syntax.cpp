@@ -41,7 +41,7 @@ std::string too_deep() {
   return "more than " + std::to_string(nesting_max) + " levels of nesting";
 }
 
-/// The beginning of a text, for a message.
+/// Quotes the start of a text for a message.
 std::string excerpt(std::string_view text) {
   constexpr std::size_t bytes_max = 40;
   text = text.substr(0, std::min(bytes_max, text.find_first_of("\r\n")));
@@ -68,10 +68,10 @@ verdict check_json(std::string_view text) {
   return std::nullopt;
 }
 
-/// What YAML asks of a document beyond its grammar.
+/// Checks YAML's rules beyond its grammar.
 class yaml_rules {
 public:
-  /// What is wrong with the reader's event; empty if nothing is.
+  /// Checks the reader's event. Returns an error message, or "" if it is valid.
   std::string judge(const yaml_reader& in) {
     const auto& data = in.event().data;
     switch (in.event().type) {
@@ -112,7 +112,7 @@ private:
     return reinterpret_cast<const char*>(anchor);
   }
 
-  /// Whether the node is a key.
+  /// Returns whether the node is a key.
   bool enter_node(const yaml_char_t* anchor) {
     if (anchor != nullptr)
       anchors_.insert(name_of(anchor));
@@ -130,7 +130,7 @@ private:
   std::set<std::string> anchors_;
 };
 
-/// LibYAML compares each directive with all before it.
+/// LibYAML compares each directive with all earlier ones, in quadratic time.
 verdict bound_directives(std::string_view text) {
   constexpr std::size_t count_max = 1'000;
   constexpr std::string_view word = "%TAG";
@@ -161,11 +161,11 @@ verdict check_yaml(std::string_view text) {
   return syntax_fault{parser.problem_mark.line + 1, std::move(cause)};
 }
 
-/// Ends a parse at what would take much time, memory or stack.
+/// Stops a parse that would use too much time, memory or stack.
 struct xml_bounds {
   static constexpr std::size_t entities_max = 1'000;
-  /// Expat compares each declared attribute with those before it, and visits
-  /// all that an element has declared at each of its start tags.
+  /// Expat compares each declared attribute with the earlier ones, and visits
+  /// all of an element's declared attributes at each of its start tags.
   static constexpr std::size_t attributes_max = 10'000;
   static constexpr std::size_t attribute_visits_max = 50'000'000;
 
@@ -242,9 +242,9 @@ verdict check_xml(std::string_view text) {
   return syntax_fault{XML_GetCurrentLineNumber(parser), bounds.cause};
 }
 
-/// toml++ recurses over the parts of dotted keys, and does not bound them. The
-/// keys above one value stand in at most `nesting_max` lines, so the lines with
-/// most dots tell how deep it can get.
+/// toml++ recurses over the parts of dotted keys without a limit. The keys
+/// above one value span at most `nesting_max` lines, so the lines with the most
+/// dots give an upper limit for the depth.
 verdict bound_dotted_keys(std::string_view text) {
   constexpr std::size_t dots_max = 10'000;
   std::multiset<std::size_t> most;

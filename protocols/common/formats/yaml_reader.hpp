@@ -7,7 +7,8 @@
 
 namespace muster::common {
 
-/// LibYAML's events of a text, which outlives this. Aliases are not expanded.
+/// Reads LibYAML's events from a text, which must outlive the reader. Aliases
+/// are not expanded.
 class yaml_reader {
 public:
   explicit yaml_reader(std::string_view text) {
@@ -24,7 +25,7 @@ public:
     yaml_parser_delete(&parser_);
   }
 
-  /// `YAML_NO_EVENT` behind the end, and from a fault on.
+  /// Returns `YAML_NO_EVENT` after the end and after an error.
   yaml_event_type_t next() {
     yaml_event_delete(&event_);
     yaml_parser_parse(&parser_, &event_);
@@ -33,9 +34,9 @@ public:
 
   const yaml_event_t& event() const noexcept { return event_; }
   const yaml_parser_t& parser() const noexcept { return parser_; }
-  /// Of the event, from 1.
+  /// The current event's line, starting at 1.
   std::size_t line() const noexcept { return event_.start_mark.line + 1; }
-  /// Of a scalar, until `next`.
+  /// The current scalar's text, valid until `next`.
   std::string_view scalar() const noexcept {
     return {reinterpret_cast<const char*>(event_.data.scalar.value),
             event_.data.scalar.length};

@@ -69,8 +69,8 @@ std::optional<std::string> decoded(std::string text, const char* code_page) {
   return out;
 }
 
-/// Windows does not say which code page it wrote. Common Chinese characters are
-/// two bytes from 0xA1 on in GBK; CP437 has few letters there.
+/// Windows does not record its code page. In GBK, common Chinese characters are
+/// two bytes of 0xA1 or above, where CP437 has few letters.
 const char* code_page_of(const std::vector<std::string>& names) {
   std::ptrdiff_t chinese = 0;
   for (const auto& name : names) {
@@ -102,7 +102,8 @@ result<std::vector<std::string>> names_in(zip_t* archive, std::size_t count) {
         return bad(to_utf8(name) + ": the name is not UTF-8, GBK or CP437");
       name = std::move(*read);
     }
-    // Only now: the second byte of a character of GBK may be a backslash.
+    // Do this after decoding, because a GBK character's second byte may be a
+    // backslash.
     std::ranges::replace(name, '\\', '/');
     if (name.starts_with("./"))
       name.erase(0, 2);
@@ -117,7 +118,7 @@ bool is_link(zip_t* archive, std::size_t index) {
   return made_on == ZIP_OPSYS_UNIX && S_ISLNK(mode >> 16U);
 }
 
-/// Stops soon behind `bytes_max`.
+/// Stops shortly after `bytes_max`.
 result<std::string> content_of(zip_t* archive, std::size_t index,
                                std::size_t bytes_max) {
   if (is_link(archive, index))
@@ -138,7 +139,7 @@ result<std::string> content_of(zip_t* archive, std::size_t index,
   return out;
 }
 
-/// Entries that share their bytes would have them unpacked again and again.
+/// Overlapping entries would unpack the same bytes many times.
 bool overlaps(zip_t* archive, std::size_t count, std::size_t bytes) {
   for (std::size_t i = 0; i < count; ++i) {
     zip_stat_t about;
@@ -150,7 +151,7 @@ bool overlaps(zip_t* archive, std::size_t count, std::size_t bytes) {
 }
 
 bool add_entry(zip_t* archive, const zip_entry& file) {
-  // Setting up the compressor costs more than it saves of less.
+  // For smaller files, setting up the compressor costs more than it saves.
   constexpr std::size_t deflated_from = 256;
   constexpr zip_uint32_t level = 6;
   constexpr zip_uint32_t mode = S_IFREG | 0644U;
@@ -222,7 +223,7 @@ result<std::vector<zip_entry>> read_zip(std::string_view bytes,
 }
 
 result<std::string> write_zip(std::span<const zip_entry> files) {
-  // libzip writes nothing then; readers want the record that ends an archive.
+  // libzip would write nothing, but readers need the end-of-archive record.
   if (files.empty())
     return std::string{"PK\5\6"}.append(18, '\0');
   const auto target = source_of({});

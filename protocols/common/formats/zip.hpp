@@ -8,8 +8,8 @@
 
 #include "actors/core/base/result.hpp"
 
-/// ZIP archives in memory: no name in one is ever a path of this machine.
-/// Any thread but an io thread, for they take their time.
+/// ZIP archives in memory. Entry names are never used as paths on this machine.
+/// These functions are slow, so call them on any thread except an I/O thread.
 namespace muster::common {
 
 struct zip_entry {
@@ -19,13 +19,14 @@ struct zip_entry {
 
 struct zip_limits {
   std::size_t entries_max = 250'000;
-  /// Of all contents; counted as they are unpacked, whatever headers say.
+  /// The total size, counted while unpacking regardless of what the headers
+  /// claim.
   std::size_t bytes_max = 128U << 20U;
 };
 
-/// The files, in their order, without the entries of folders. Names that are no
-/// UTF-8 are read as GBK or CP437. `invalid_argument` with the cause for what
-/// is damaged, encrypted, a link, there twice or beyond a limit.
+/// Returns the files in order, without folder entries. Names that are not UTF-8
+/// are read as GBK or CP437. Fails with `invalid_argument` and the cause for a
+/// corrupt, encrypted or duplicate entry, a link, or an exceeded limit.
 result<std::vector<zip_entry>> read_zip(std::string_view bytes,
                                         const zip_limits& limits = {});
 

@@ -10,7 +10,7 @@ namespace muster::common {
 
 namespace {
 
-/// zlib's way to say: the largest window, in gzip's frame.
+/// Selects the largest window and the gzip format.
 constexpr int gzip_window = 16 + MAX_WBITS;
 
 void feed(z_stream& into, std::string_view bytes) {
@@ -18,7 +18,7 @@ void feed(z_stream& into, std::string_view bytes) {
   into.avail_in = static_cast<uInt>(bytes.size());
 }
 
-/// Setting one up takes longer than packing a small answer.
+/// Reused, because setup takes longer than compressing a small response.
 struct packer {
   z_stream stream{};
   packer() {

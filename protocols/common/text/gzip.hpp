@@ -8,10 +8,11 @@
 
 namespace muster::common {
 
-/// Quickly rather than well. Any thread.
+/// Compresses for speed rather than size. It can run on any thread.
 std::string gzip(std::string_view bytes);
 
-/// `data_loss` if that is no whole gzip, or holds more than `bytes_max`.
+/// Fails with `data_loss` if the data is not complete gzip or expands beyond
+/// `bytes_max`.
 result<std::string> gunzip(std::string_view bytes, std::size_t bytes_max);
 
 } // namespace muster::common

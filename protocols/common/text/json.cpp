@@ -21,7 +21,7 @@ using piece = boost::json::string_view;
 
 constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 
-/// Heap memory up to a bound; beyond it the parse ends with bad_alloc.
+/// Allocates from the heap up to a limit, and throws bad_alloc beyond it.
 class bounded_memory final : public std::pmr::memory_resource {
 public:
   explicit bounded_memory(std::size_t max) : left_(max) {}
@@ -52,13 +52,13 @@ struct json_document::memory {
 
   bounded_memory heap;
   std::pmr::monotonic_buffer_resource blocks;
-  std::string mended; ///< the text, where it had to be repaired
+  std::string mended; ///< a repaired copy of the text, if needed
 };
 
 namespace {
 
-/// Takes the parser's events and makes values of them, innermost first: what is
-/// not yet inside of something waits on a stack.
+/// Builds values from the parser's events, innermost first. Values wait on a
+/// stack until their container ends.
 class builder {
 public:
   static constexpr std::size_t max_object_size = std::size_t(-1);
@@ -134,7 +134,8 @@ private:
                           std::string_view{s.data(), s.size()});
     return true;
   }
-  /// The last part of a text; the only one if nothing in it is escaped.
+  /// Handles the last part of a string, which is the only one if it has no
+  /// escapes.
   bool add_text(piece s) {
     std::string_view whole{s.data(), s.size()};
     if (!parts_.empty() || !is_sent(whole)) {
@@ -159,7 +160,7 @@ private:
 
   const std::string_view text_;
   std::pmr::memory_resource& blocks_;
-  std::pmr::vector<json_value> waiting_; ///< names of members as well
+  std::pmr::vector<json_value> waiting_; ///< also holds member names
   std::pmr::string parts_;
 };
 
@@ -213,7 +214,7 @@ result<json_document> parse_json(std::string_view text,
       text.remove_prefix(byte_order_mark.size());
     boost::json::parse_options options;
     options.max_depth = limits.depth_max;
-    options.allow_invalid_utf8 = true; // it was looked at above
+    options.allow_invalid_utf8 = true; // it was checked above
     boost::json::basic_parser<builder> parser(options, text, memory.heap,
                                               memory.blocks);
     error_code ec;
@@ -225,7 +226,7 @@ result<json_document> parse_json(std::string_view text,
     out.root_ = parser.handler().take();
     return out;
   } catch (const std::exception&) {
-    // bad_alloc of the bound, length_error of a container.
+    // bad_alloc from the memory limit, or length_error from a container.
     return fail(errc::invalid_argument, "JSON contains too many values");
   }
 }

@@ -8,15 +8,15 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Reading JSON that strangers sent.
+/// Parses untrusted JSON.
 namespace muster::common {
 
 struct json_limits {
   std::size_t text_bytes_max = 16 << 20;
   std::size_t depth_max = 64;
-  /// Memory that the values and their parsing may take, bytes.
+  /// The memory limit for the values and for parsing them.
   std::size_t memory_bytes_max = 64 << 20;
-  /// Whether something may stand behind the value; it is not looked at.
+  /// Whether trailing text after the value is allowed. It is then ignored.
   bool ignore_rest = false;
 };
 
@@ -24,13 +24,13 @@ enum class json_kind : std::uint8_t { null, flag, number, text, array, object };
 
 struct json_member;
 
-/// A value as it was written: numbers keep their spelling, which is all that is
-/// left of 1.0 or 12345678901234567890123 once somebody wants them as text.
-/// Immutable; points into its document.
+/// A JSON value as it was written. Numbers keep their spelling, so that 1.0 and
+/// 12345678901234567890123 are unchanged when they are read as text. It is
+/// immutable and points into its document.
 class json_value {
 public:
   json_value() = default; ///< null
-  /// Of a flag, number or text.
+  /// Creates a boolean, number or string.
   json_value(json_kind kind, std::string_view text) noexcept
       : kind_(kind), size_(text.size()), text_(text.data()) {}
   explicit json_value(std::span<const json_value> items) noexcept
@@ -44,12 +44,12 @@ public:
   /// An array or object.
   bool is_structure() const noexcept { return kind_ >= json_kind::array; }
 
-  /// What a text says; `true`, `false` or a number as it is spelled. Empty for
-  /// the other kinds.
+  /// A string's content, or the spelling of a boolean or number. Empty for
+  /// other kinds.
   std::string_view text() const noexcept;
-  /// Of an array; else none.
+  /// An array's items. Empty for other kinds.
   std::span<const json_value> items() const noexcept;
-  /// Of an object, in their order, doubles included; else none.
+  /// An object's members in order, including duplicates. Empty for other kinds.
   std::span<const json_member> members() const noexcept;
   /// The last member of that name; null if there is none.
   const json_value* find(std::string_view name) const noexcept;
@@ -69,7 +69,7 @@ struct json_member {
   json_value value;
 };
 
-/// Owns what the values of one text need beside that text.
+/// Owns the memory that the values need in addition to the parsed text.
 class json_document {
 public:
   json_document() noexcept;
@@ -88,10 +88,10 @@ private:
   json_value root_;
 };
 
-/// Parses one JSON value. `text` must outlive the document: values are views of
-/// it where they can be. Bytes that are no UTF-8 become U+FFFD, a byte-order
-/// mark in front is skipped. `invalid_argument` for bad JSON, halves of UTF-16
-/// pairs, and anything beyond a limit. Never throws.
+/// Parses one JSON value. `text` must outlive the document, because values
+/// point into it where possible. Invalid UTF-8 becomes U+FFFD, and a leading
+/// byte order mark is skipped. Fails with `invalid_argument` for invalid JSON,
+/// unpaired UTF-16 surrogates, or an exceeded limit. It never throws.
 result<json_document> parse_json(std::string_view text,
                                  const json_limits& limits = {});
 

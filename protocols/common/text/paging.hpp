@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cstddef>
 
-/// Listings that are shown a page at a time.
+/// Pagination of lists.
 namespace muster::common {
 
 /// Number and size of a page, both at least 1.

@@ -6,7 +6,7 @@
 
 namespace muster::common {
 
-/// `2025-09-01T10:00:00.000+00:00`: as Java writes moments.
+/// Formats a time as Java does: `2025-09-01T10:00:00.000+00:00`.
 std::string iso_time(wall_time when);
 
 } // namespace muster::common

@@ -2,18 +2,18 @@
 
 #include <string_view>
 
-/// Texts as people type them into requests. Pure, any thread.
+/// Helpers for text in requests. These pure functions can run on any thread.
 namespace muster::common {
 
-/// Without blanks (all bytes <= ' ') at both ends.
+/// Removes whitespace (all bytes <= ' ') from both ends.
 std::string_view trim(std::string_view text) noexcept;
-/// Empty or nothing but blanks.
+/// Whether the text is empty or only whitespace.
 bool blank(std::string_view text) noexcept;
-/// Of ASCII; all else stays as it is.
+/// Converts ASCII letters only.
 constexpr char to_lower(char c) noexcept {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
 }
-/// Equal but for the letter case, of ASCII.
+/// Compares without regard to ASCII letter case.
 bool same_letters(std::string_view a, std::string_view b) noexcept;
 
 } // namespace muster::common
