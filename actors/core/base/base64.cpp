@@ -15,7 +15,7 @@ char letter(base64 form, std::uint32_t value) {
   return form == base64::plain ? "+/"[value - 62] : "-_"[value - 62];
 }
 
-/// 64 if it is none.
+/// Returns 64 for a character outside the alphabet.
 std::uint32_t value(base64 form, char c) {
   if (c >= 'A' && c <= 'Z')
     return static_cast<std::uint32_t>(c - 'A');

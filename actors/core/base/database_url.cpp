@@ -9,7 +9,7 @@ namespace muster {
 
 namespace {
 
-/// Takes what stands before `separator` off the front, and the separator.
+/// Returns the text before `separator`, and consumes it and the separator.
 std::string_view take_until(std::string_view& text,
                             std::string_view separator) {
   const auto head = text.substr(0, text.find(separator));
@@ -50,7 +50,7 @@ std::string tls_mode_of(const std::string& word) {
 
 using url_parameters = std::map<std::string_view, std::string>;
 
-/// The mode that the switches older than `sslMode` ask for; empty if none does.
+/// Returns the mode that the parameters older than `sslMode` select, or "".
 std::string tls_mode_of_switches(url_parameters given, bool is_mysql) {
   const auto is_on = [&given](std::string_view name) {
     return given.contains(name) && given[name] != "false";

@@ -11,7 +11,8 @@
 
 namespace muster {
 
-/// Where a SQL database is and how to get in. An empty text was not given.
+/// The address and credentials of an SQL database. An empty field was not
+/// given.
 struct database_url {
   enum class product : std::uint8_t { postgres, mysql };
 
@@ -22,16 +23,18 @@ struct database_url {
   std::string user;
   secret password;
   std::string time_zone;
-  std::string tls_mode; ///< in the words of libpq's `sslmode`
+  std::string tls_mode; ///< as libpq's `sslmode` spells it
   std::string tls_ca, tls_certificate, tls_key;
 };
 
-/// Reads `[jdbc:]postgres[ql]|mysql|mariadb://[user[:password]@]hosts/name[?…]`
-/// and ignores unknown parameters. An error quotes nothing of the text. Pure.
+/// Parses
+/// `[jdbc:]postgres[ql]|mysql|mariadb://[user[:password]@]hosts/name[?…]` and
+/// ignores unknown parameters. Errors never quote the text. It does no I/O.
 result<database_url> parse_database_url(std::string_view text);
 
-/// A zone as PostgreSQL and the C library read it. To them "GMT+8" is west of
-/// Greenwich, to Java and to people east. Names stay as they are.
+/// Converts a zone to the POSIX form that PostgreSQL and the C library use. For
+/// them "GMT+8" is west of Greenwich, but for Java and for users it is east.
+/// Zone names are unchanged.
 std::string posix_time_zone(std::string_view zone);
 
 } // namespace muster

@@ -6,8 +6,9 @@
 
 namespace muster {
 
-/// Insertions, deletions, replacements and swaps of neighbors that turn one
-/// text into the other; `limit + 1` if there are more than `limit`.
+/// Counts the insertions, deletions, replacements and swaps of neighbors that
+/// turn one text into the other. Returns `limit + 1` if there are more than
+/// `limit`.
 inline std::size_t edit_distance(std::string_view one, std::string_view other,
                                  std::size_t limit) {
   const auto [shorter, longer] = std::minmax({one.size(), other.size()});

@@ -4,8 +4,9 @@
 #include <string>
 #include <string_view>
 
-/// Lines that end with LF, CR LF or CR alone. A reader that misses the last
-/// takes a whole file for its first comment. Pure, any thread.
+/// Helpers for lines that end with LF, CR LF or a lone CR. A reader that
+/// ignores a lone CR would treat a whole file as its first comment. These pure
+/// functions can run on any thread.
 namespace muster {
 
 /// Removes the first line from `text`, and returns it without its line end.
@@ -19,7 +20,7 @@ inline std::string_view take_text_line(std::string_view& text) {
   return line;
 }
 
-/// Replaces each CR that no LF follows by LF, for parsers that know no other.
+/// Replaces each lone CR with LF, for parsers that do not support it.
 inline void replace_lone_cr(std::string& text) {
   for (auto at = text.find('\r'); at != std::string::npos;
        at = text.find('\r', at + 1))

@@ -5,11 +5,10 @@
 
 namespace muster {
 
-/// MD5 as 32 hex digits, for the core, which has no libraries: only for stored
-/// texts that are repaired when they are read, and for ids made of names.
-/// What comes in is digested by
-/// OpenSSL (protocols/common/text/digest.hpp). Not for secrets.
-/// Source: RFC 1321.
+/// Returns the MD5 (RFC 1321) as 32 hex digits, for the core, which links no
+/// libraries. Use it only for stored texts that are repaired on reading, and
+/// for IDs derived from names; never for secrets. Incoming data is hashed with
+/// OpenSSL (protocols/common/text/digest.hpp).
 std::string plain_md5_hex(std::string_view bytes);
 
 } // namespace muster

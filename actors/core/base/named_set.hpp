@@ -14,23 +14,24 @@
 
 namespace muster {
 
-/// Things that are found by their member `name`, in the order of their names.
-/// If they have a function `changed_at`, the greatest of any front is known.
+/// A set of objects that is ordered and searched by their member `name`. If
+/// they have a function `changed_at`, it also tracks the maximum for any name
+/// prefix.
 ///
-/// Never changes: `with` makes another one, which shares all but some hundred
-/// pointers beside what changed. So of 100,000 things one is changed in
-/// microseconds, and readers take no lock. Any thread.
+/// The set is immutable: `with` returns a new one that shares everything except
+/// the changes and a few hundred pointers. Changing one of 100,000 objects
+/// therefore takes microseconds, and readers on any thread need no lock.
 template <class T>
 class named_set {
 public:
   using pointer = std::shared_ptr<const T>;
-  /// What is there from now on, by name; null: nothing.
+  /// The new objects by name. Null removes the name.
   using changes = std::map<std::string, pointer, std::less<>>;
 
   bool empty() const noexcept { return chunks_.empty(); }
   std::size_t size() const noexcept { return size_; }
 
-  /// Null: nothing has that name.
+  /// Returns null if there is no such name.
   pointer find(std::string_view name) const {
     const auto behind = std::ranges::upper_bound(chunks_, name, {}, first_name);
     if (behind == chunks_.begin())
@@ -40,7 +41,7 @@ public:
     return at != here.end() && (*at)->name == name ? *at : nullptr;
   }
 
-  /// Calls `visit(const T&)` from that name on, for as long as it returns true.
+  /// Calls `visit(const T&)` from that name on, while it returns true.
   template <class Visit>
   void visit(std::string_view from, Visit&& visit) const {
     auto chunk = chunk_of(from);
@@ -55,8 +56,8 @@ public:
         return;
   }
 
-  /// The greatest `changed_at` of those whose names begin with `front`; 0: none
-  /// does. Looks at one number for some hundred of them.
+  /// Returns the greatest `changed_at` among the names that start with `front`,
+  /// or 0 if there are none. It reads one number per few hundred objects.
   std::uint64_t newest_below(std::string_view front) const {
     const auto front_of = [&](const pointer& one) {
       return name_of(one).substr(0, front.size());
@@ -118,7 +119,7 @@ private:
     return of->front()->name;
   }
 
-  /// Where that name is or would be.
+  /// Returns the chunk that has, or would have, that name.
   typename std::vector<chunk_pointer>::const_iterator
   chunk_of(std::string_view name) const {
     const auto behind = std::ranges::upper_bound(chunks_, name, {}, first_name);
@@ -151,7 +152,7 @@ private:
     return out;
   }
 
-  /// In equal parts, if it is too much for one.
+  /// Appends the objects, split into equal chunks if they do not fit into one.
   void add(chunk_type all) {
     size_ += all.size();
     const auto parts = (all.size() + chunk_max - 1) / chunk_max;
@@ -171,7 +172,7 @@ private:
   }
 
   std::vector<chunk_pointer> chunks_;
-  std::vector<std::uint64_t> newest_; ///< of each chunk, if they are dated
+  std::vector<std::uint64_t> newest_; ///< per chunk, if `is_dated`
   std::size_t size_ = 0;
 };
 

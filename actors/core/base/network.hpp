@@ -5,10 +5,10 @@
 
 namespace muster {
 
-/// What belongs to one party, to count by: an IPv4 address, or the 64 bits of
-/// an IPv6 address that a provider hands out, as it has all the others behind
-/// them. Any other text stands for itself. At most 8 bytes for an address, and
-/// no text to show.
+/// Returns a key that identifies one client for rate limits: an IPv4 address,
+/// or the first 64 bits of an IPv6 address, because providers assign a whole
+/// /64. Any other text is returned as is. For an address, the key is binary and
+/// has at most 8 bytes.
 std::string network_of(std::string_view address);
 
 } // namespace muster

@@ -6,9 +6,10 @@
 
 namespace muster {
 
-/// Notices that a polling loop has not run for long, because the process was
-/// paused or the loop waited for a stalled majority. Clients could not renew
-/// anything meanwhile, so the owner restarts its timers. Pure; not thread-safe.
+/// Detects that a polling loop has not run for a long time, because the process
+/// was paused or the loop waited for a stalled majority. Clients could not
+/// renew anything meanwhile, so the owner restarts its timers. It does no I/O
+/// and is not thread-safe.
 class outage_detector {
 public:
   /// In an outage this long clients give up, and send their next renewal only

@@ -5,8 +5,8 @@
 
 namespace muster {
 
-/// Encodes all but letters, digits and "-_.~" (RFC 3986): for any part of a URL
-/// or form.
+/// Encodes everything except letters, digits and "-_.~" (RFC 3986). The result
+/// is safe in any part of a URL or form.
 std::string percent_encode(std::string_view text);
 
 } // namespace muster

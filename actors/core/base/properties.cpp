@@ -19,7 +19,7 @@ void skip_blanks(std::string_view& text) {
     text.remove_prefix(1);
 }
 
-/// Four hex digits at the front, taken off; nullopt if there are not four.
+/// Consumes four hex digits. Returns nullopt if there are fewer.
 std::optional<std::uint32_t> take_hex4(std::string_view& text) {
   std::uint32_t code = 0;
   if (text.size() < 4)
@@ -39,7 +39,8 @@ bool is_low_surrogate(std::uint32_t c) {
   return c >= 0xDC00 && c < 0xE000;
 }
 
-/// After "\u". Java writes a character above U+FFFF as two escapes.
+/// Parses the text after "\u". Java writes a character above U+FFFF as two
+/// escapes.
 bool take_unicode(std::string_view& text, std::string& out) {
   const auto first = take_hex4(text);
   if (!first || is_low_surrogate(*first))
@@ -58,7 +59,7 @@ bool take_unicode(std::string_view& text, std::string& out) {
   return true;
 }
 
-/// After a backslash. False for a malformed \u.
+/// Parses the text after a backslash. Returns false for a malformed \u.
 bool take_escape(std::string_view& text, std::string& out) {
   if (text.empty())
     return true;
@@ -105,7 +106,7 @@ class line_reader {
 public:
   explicit line_reader(std::string_view text) : rest_(text) {}
 
-  /// False at the end. Leading blanks are taken off.
+  /// Reads the next line without leading whitespace. Returns false at the end.
   bool next(std::string& line) {
     line.clear();
     bool more = false;

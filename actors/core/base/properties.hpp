@@ -5,17 +5,17 @@
 #include <string>
 #include <string_view>
 
-/// Java's `.properties`. Pure, any thread.
+/// A parser for Java's `.properties` format. It can run on any thread.
 namespace muster {
 
 struct property {
   std::string key;
   std::string value;
-  int line = 0; ///< where it begins, from 1
+  int line = 0; ///< its first line, starting at 1
 };
 
-/// Hands over one property after the other. Returns the line of a malformed
-/// Unicode escape, which is the only fault that this format knows.
+/// Passes each property to `take`. Returns the line of a malformed Unicode
+/// escape, which is the only possible error in this format.
 std::optional<int> read_properties(std::string_view text,
                                    const std::function<void(property)>& take);
 

@@ -5,13 +5,13 @@
 
 namespace muster {
 
-/// W3C trace context (https://www.w3.org/TR/trace-context/), as every request
-/// carries it along. All zero: there is none.
+/// The W3C trace context (https://www.w3.org/TR/trace-context/) that every
+/// request carries. It is all zero if there is none.
 struct trace_context {
   static constexpr std::uint8_t sampled = 1;
 
   std::array<std::uint8_t, 16> trace{};
-  /// The span below which further work stands.
+  /// The parent span for further work.
   std::array<std::uint8_t, 8> parent{};
   std::uint8_t flags = 0;
 

@@ -5,7 +5,7 @@
 
 namespace muster {
 
-/// `2026-01-31T10:00:00.000`, in UTC; what names the zone is up to the caller.
+/// Formats `2026-01-31T10:00:00.000` in UTC. The caller adds the zone suffix.
 std::string utc_text(std::uint64_t unix_ms);
 
 } // namespace muster

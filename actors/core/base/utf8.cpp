@@ -20,8 +20,8 @@ bool continues(std::string_view text, std::size_t i) noexcept {
   return i < text.size() && (byte_at(text, i) & 0xC0) == 0x80;
 }
 
-/// Whether the second byte fits the first of three or four: other values would
-/// be longer than needed, or lie above U+10FFFF. Surrogates pass.
+/// Whether the second byte of a three- or four-byte sequence is valid. Other
+/// values would be overlong or above U+10FFFF. Surrogates are accepted.
 bool second_fits(std::string_view text) noexcept {
   const auto second = byte_at(text, 1);
   switch (byte_at(text, 0)) {
@@ -36,7 +36,7 @@ bool second_fits(std::string_view text) noexcept {
   }
 }
 
-/// Length of the well-formed sequence at the front, 0 if there is none.
+/// The length of the well-formed sequence at the start, or 0 if there is none.
 std::size_t sequence_length(std::string_view text) noexcept {
   const auto first = byte_at(text, 0);
   if (first < 0x80)
@@ -52,9 +52,9 @@ std::size_t sequence_length(std::string_view text) noexcept {
   return continues(text, 3) ? 4 : 0;
 }
 
-/// How many bytes at the front, which begin no well-formed sequence, Java
-/// replaces together: as far as they might have become one. A surrogate counts
-/// as a whole.
+/// The number of invalid leading bytes that Java replaces together: the longest
+/// prefix that could have begun a valid sequence. A surrogate counts as one
+/// unit.
 std::size_t malformed_length(std::string_view text) noexcept {
   const auto first = byte_at(text, 0);
   if (first < 0xE0 || first > 0xF4 || !continues(text, 1) || !second_fits(text))
@@ -62,7 +62,7 @@ std::size_t malformed_length(std::string_view text) noexcept {
   return continues(text, 2) ? 3 : 2;
 }
 
-/// Bytes at the front below 0x80, in steps of 16: there may be up to 15 more.
+/// Counts leading bytes below 0x80 in steps of 16, so up to 15 more may follow.
 std::size_t ascii_steps(std::string_view text) noexcept {
   std::size_t done = 0;
   std::uint64_t words[2];
@@ -74,8 +74,8 @@ std::size_t ascii_steps(std::string_view text) noexcept {
   return done;
 }
 
-/// Bytes at the front that are letters of three bytes without a rule for the
-/// second one: Chinese, Japanese and most others.
+/// Counts the leading bytes that form three-byte characters with no restriction
+/// on the second byte: Chinese, Japanese and most others.
 std::size_t plain_triples(std::string_view text) noexcept {
   std::size_t done = 0;
   for (; text.size() - done >= 4; done += 3) {
@@ -101,8 +101,8 @@ bool is_ascii(std::string_view text) noexcept {
 std::size_t utf8_prefix(std::string_view text) noexcept {
   auto rest = text;
   while (!rest.empty()) {
-    // Texts in other scripts have few ASCII letters in a row: look for a run
-    // only where one begins.
+    // Text in other scripts has few ASCII runs, so look for a run only where
+    // one starts.
     if (byte_at(rest, 0) < 0x80)
       rest.remove_prefix(ascii_steps(rest));
     while (!rest.empty() && byte_at(rest, 0) < 0x80)

@@ -10,12 +10,12 @@ namespace muster::cluster {
 
 namespace {
 
-/// Each hello has them.
+/// Every hello carries these entries.
 constexpr int uses_kept = 64;
 
-/// Whether this directory was there when the other use was heard of.
+/// Whether the directory's history includes that use.
 bool has_seen(const pb::DirectoryAge& directory, const pb::DirectoryUse& use) {
-  // What one process said just before may arrive after what it says now.
+  // A process's earlier message may arrive after its current one.
   if (directory.now().process() == use.process())
     return directory.now().age() + 1 >= use.age();
   const auto& before = directory.before();
@@ -23,7 +23,7 @@ bool has_seen(const pb::DirectoryAge& directory, const pb::DirectoryUse& use) {
       std::ranges::find(before, use.process(), &pb::DirectoryUse::process);
   if (found != before.end())
     return found->age() >= use.age();
-  // It may have forgotten that.
+  // The directory may have dropped that entry from its history.
   return before.size() == uses_kept && before[0].age() > use.age();
 }
 
@@ -42,7 +42,7 @@ void grow_older(pb::DirectoryAge& directory, std::uint64_t process) {
 
 result<void> check_age(const pb::KnownDirectories& known,
                        const pb::PeerHello& theirs) {
-  // Nodes of the first version do not count.
+  // Nodes of the first version report no age.
   if (!theirs.has_age())
     return {};
   const auto last = std::ranges::find(known.members(), theirs.from(),

@@ -5,29 +5,31 @@
 #include "actors/core/base/result.hpp"
 #include "muster/peer.pb.h"
 
-/// Finds members that come with an older copy of their data directory: they
-/// have forgotten what they voted for and acknowledged since. A directory has
-/// an age, a number that rises with each start and now and then while it is in
-/// use, and knows how old it was when the last processes left it. Whoever does
-/// not know of an age that was heard of before has a copy. Pure.
+/// Detects members that start with an older copy of their data directory, and
+/// so have lost their later votes and acknowledgements. A directory has an age:
+/// a number that increases with each start and periodically while it is in use.
+/// It also records its age at the end of each recent process. A directory that
+/// does not know an age that a peer has seen is a copy. These functions do no
+/// I/O.
 ///
-/// What this cannot see: a copy made after the number rose last and put back
-/// before it rises again (a few minutes, see `cluster_options`), a copy that
-/// was started more than 64 times since (it might have forgotten), and a copy
-/// that comes to nobody who has heard of its original's later age, for one
-/// because they have older copies, too.
+/// Three cases are not detected: a copy that is made and restored between two
+/// increases (a few minutes, see `cluster_options`); a copy that was started
+/// more than 64 times since, because it might have forgotten the age; and a
+/// copy that meets no member that has seen the original's later age, for
+/// example because they have older copies too.
 namespace muster::cluster {
 
-/// This process uses the directory now, or still does.
+/// Records that this process has started to use the directory, or still uses
+/// it.
 void grow_older(pb::DirectoryAge& directory, std::uint64_t process);
 
-/// `failed_precondition` if the node that says so has an older copy; the text
-/// is for both sides.
+/// Fails with `failed_precondition` if the sender has an older copy. The
+/// message is meant for both nodes.
 result<void> check_age(const pb::KnownDirectories& known,
                        const pb::PeerHello& theirs);
 
-/// Takes note of an age that check_age() let through, and of the sender's
-/// command set. Returns whether there was anything new.
+/// Records an age that check_age() accepted, and the sender's command set.
+/// Returns whether anything changed.
 bool note_age(pb::KnownDirectories& known, const pb::PeerHello& theirs);
 
 } // namespace muster::cluster

@@ -85,7 +85,7 @@ std::string conflicts(const pb::JoinStatus& own, const probe_list& probes) {
   return out;
 }
 
-/// Nothing if no node that responded knows a cluster.
+/// Returns nullopt if no node that responded knows a cluster.
 std::optional<discovery_step> join_existing(const pb::JoinStatus& own,
                                             const probe_list& probes,
                                             std::size_t attempt) {
@@ -120,7 +120,7 @@ std::optional<discovery_step> join_existing(const pb::JoinStatus& own,
                         .source = members[attempt % members.size()]};
 }
 
-/// Nothing if no node that responded is founding a cluster.
+/// Returns nullopt if no node that responded is founding a cluster.
 std::optional<discovery_step> adopt_founders(const pb::JoinStatus& own,
                                              const probe_list& probes) {
   const auto decider = std::ranges::find_if(probes, [](const auto& each) {

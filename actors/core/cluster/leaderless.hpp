@@ -6,30 +6,31 @@
 
 #include "actors/core/base/clock.hpp"
 
-/// Partitions without a leader, told to operators.
+/// Reports partitions without a leader to operators.
 namespace muster::cluster {
 
-/// "0, 3-8, 12" of sorted numbers.
+/// Formats sorted numbers as "0, 3-8, 12".
 std::string ranges_of(const std::vector<std::size_t>& numbers);
 
-/// Says once that partitions have had no leader for longer than an election
-/// takes, and once that they have one again. Owned by one actor.
+/// Reports once when partitions have had no leader for longer than an election
+/// takes, and once when they have one again. One actor owns it.
 class leader_watch {
 public:
   struct report {
     std::string lost; ///< a sentence, or empty
-    std::string back; ///< the same
+    std::string back; ///< likewise
   };
 
   explicit leader_watch(milliseconds patience) : patience_(patience) {}
 
-  /// By partition: since when there has been no leader.
+  /// `since` gives, for each partition, the time since which it has had no
+  /// leader.
   report look(const std::vector<std::optional<steady_time>>& since,
               steady_time now);
 
 private:
   milliseconds patience_;
-  /// By partition: since when those have had none that were told.
+  /// For each reported partition, the time since which it has had no leader.
   std::vector<std::optional<steady_time>> told_;
 };
 

@@ -7,8 +7,8 @@
 
 namespace muster::cluster {
 
-/// The node at `host:port` (IPv6 in brackets), its other ports as far from its
-/// main port as those of `like`. `invalid_argument` if that is no address.
+/// Returns the member at `host:port` (IPv6 in brackets), with the same port
+/// offsets as `like`. Fails with `invalid_argument` for an invalid address.
 result<member> member_like(std::string_view address, const member& like);
 
 } // namespace muster::cluster

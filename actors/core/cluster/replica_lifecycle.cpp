@@ -9,10 +9,10 @@ namespace muster::cluster {
 
 namespace {
 
-/// It is on every node and has nobody who stands in.
+/// Partition 0 is on every node and has no stand-in.
 constexpr partition_id meta{0};
 
-/// After what did not work.
+/// The retry delay after a failure.
 constexpr milliseconds again_after{500};
 
 std::string group_name(partition_id p) {
@@ -57,7 +57,7 @@ void replica_lifecycle::ask(group& g, replica_order o) {
   out_.orders.push_back(o);
 }
 
-/// Once for each reason.
+/// Logs each reason only once.
 void replica_lifecycle::complain(group& g, const std::string& text,
                                  const error& why) {
   if (std::exchange(g.trouble, why.message) != why.message)
@@ -71,7 +71,7 @@ void replica_lifecycle::needs_are(replica_needs needs, steady_time now) {
   go_on_all(now);
 }
 
-/// What other nodes answer for this one can still be used after.
+/// Partitions that other nodes serve for this one stay usable.
 void replica_lifecycle::stores_stopped() {
   stores_work_ = false;
   stores_stopped_once_ = true;
@@ -106,15 +106,15 @@ replica_lifecycle::output replica_lifecycle::take_output() {
   return std::exchange(out_, {});
 }
 
-// -- what comes next ----------------------------------------------------------
+// -- next steps ---------------------------------------------------------------
 
 void replica_lifecycle::go_on_all(steady_time now) {
   for (std::size_t p = 0; p < groups_.size(); ++p)
     go_on(partition_id{p}, now);
 }
 
-/// Looks at one partition and orders what can be done now. Whoever changes
-/// anything calls this after.
+/// Issues the orders that are possible now for one partition. Call it after
+/// every state change.
 void replica_lifecycle::go_on(partition_id p, steady_time now) {
   auto& g = groups_[p.value];
   g.look_at.reset();
@@ -154,8 +154,8 @@ void replica_lifecycle::go_on(partition_id p, steady_time now) {
   }
 }
 
-/// Not while its predecessor's last word is on its way: that one may have
-/// promised to stand still.
+/// Waits for the previous replica's pending response, because that replica may
+/// have promised to stop.
 void replica_lifecycle::start(partition_id p, group& g, steady_time now) {
   if (!may_run(p) || g.asked == what::ask_to_leave
       || g.asked == what::ask_to_learn)
@@ -170,7 +170,7 @@ void replica_lifecycle::start(partition_id p, group& g, steady_time now) {
   tell(what::start_replica, p);
 }
 
-/// A replica that is to be rebuilt goes once nobody reads it any more.
+/// A replica that must be rebuilt leaves once it is no longer read.
 void replica_lifecycle::go_on_held(partition_id p, group& g) {
   if (g.removal && g.runs)
     ask(g, {what::ask_to_leave, p, *g.removal});
@@ -182,8 +182,8 @@ void replica_lifecycle::go_on_held(partition_id p, group& g) {
     ask(g, {what::show_tables, p});
 }
 
-/// Readers leave first, then who still waits for the replica gets an answer,
-/// then it ends, then its log goes.
+/// Readers move away first. Then callers that still wait for the replica get a
+/// response, the replica ends, and its log is deleted.
 void replica_lifecycle::go_on_leaving(partition_id p, group& g,
                                       steady_time now) {
   const bool disowned = g.rebuild != rebuilding::no;
@@ -199,7 +199,7 @@ void replica_lifecycle::go_on_leaving(partition_id p, group& g,
   if (g.farewells == 0) {
     ++g.farewells;
     tell(what::answer_at_once, p);
-    // The node answers nobody without its own partition 0.
+    // Without its own partition 0 the node serves no one, so keep this short.
     g.go_on_at = now + (p == meta ? backoff::first : settings_.answer_wait);
     earlier(g.look_at, g.go_on_at);
   } else if (g.farewells == 1) {
@@ -208,8 +208,8 @@ void replica_lifecycle::go_on_leaving(partition_id p, group& g,
   }
 }
 
-/// The tables are gone before a log may begin: after a crash there would be
-/// tables that it knows nothing of.
+/// Delete the tables before a log starts. Otherwise a crash could leave tables
+/// that the log knows nothing about.
 void replica_lifecycle::go_on_gone(partition_id p, group& g, steady_time now) {
   if (g.has_tables) {
     if (stores_work_ && has_worker(p))
@@ -225,7 +225,7 @@ void replica_lifecycle::go_on_gone(partition_id p, group& g, steady_time now) {
     g.rebuild = rebuilding::no;
 }
 
-// -- what others say ----------------------------------------------------------
+// -- events -------------------------------------------------------------------
 
 void replica_lifecycle::caught_up(partition_id p, steady_time now) {
   auto* g = find(p);
@@ -235,7 +235,7 @@ void replica_lifecycle::caught_up(partition_id p, steady_time now) {
   g->caught_up = true;
   const bool has_stand_in = p != meta && settings_.in_cluster;
   if (has_stand_in) {
-    // That one knows when they may be shown.
+    // The stand-in decides when the local tables can be used.
     g->offered = true;
     g->hidden = false;
     tell(what::offer_tables, p);
@@ -254,7 +254,7 @@ void replica_lifecycle::rebuilt(partition_id p, group& g) {
 }
 
 void replica_lifecycle::stands_in(partition_id p) {
-  // Own tables are of no use before their replica is back.
+  // The local tables are unusable until their replica is back.
   if (auto* g = find(p); g && (g->hidden || stores_work_))
     g->usable = true;
 }
@@ -289,7 +289,7 @@ void replica_lifecycle::removed(partition_id p,
     g->removal = std::max(g->removal, std::optional{permit});
     break;
   case stage::gone:
-    // What is older than the floor was said of an earlier membership.
+    // A permit older than the floor belongs to an earlier membership.
     if (g->floor <= permit)
       g->rebuild = rebuilding::no;
     break;
@@ -333,7 +333,7 @@ void replica_lifecycle::ended(partition_id p, const std::string& reason,
   if (g->at == stage::held) {
     const auto wait = g->delay.died(now);
     g->start_at = now + wait;
-    // What ends with the stores is no news.
+    // A replica is expected to end when the stores stop.
     if (stores_work_)
       remark(weight::fault, "the replica of " + group_name(p) + " stopped ("
                                 + reason + "); restarting it in "
@@ -342,7 +342,7 @@ void replica_lifecycle::ended(partition_id p, const std::string& reason,
   go_on(p, now);
 }
 
-// -- answers ------------------------------------------------------------------
+// -- responses to orders ------------------------------------------------------
 
 void replica_lifecycle::loaded(partition_id p, const raft::stored_group& found,
                                steady_time now) {
@@ -385,8 +385,8 @@ void replica_lifecycle::hidden(partition_id p, group& g) {
   g.usable = p != meta;
 }
 
-/// If the group removed this node meanwhile, there is nothing to learn any
-/// more.
+/// If the group has removed this node meanwhile, there is nothing left to
+/// rebuild.
 void replica_lifecycle::forgotten(group& g, steady_time now) {
   g.at = stage::gone;
   g.bound = g.has_tables = true;
@@ -443,7 +443,7 @@ void replica_lifecycle::failed(const replica_order& order, const error& why,
   g->go_on_at = now + again_after;
   switch (order.todo) {
   case what::ask_to_leave:
-    // Said again, if it still holds.
+    // The removal is reported again if it still applies.
     g->removal.reset();
     remark(weight::news,
            "the replica of " + group_name(p)

@@ -10,50 +10,51 @@
 #include "actors/core/raft/message.hpp"
 #include "actors/core/raft/ports.hpp"
 
-/// Which replicas a node runs: when they start, wait and start anew, how they
-/// are rebuilt from other nodes, how they go, and whose tables readers get.
+/// Decides which replicas a node runs: when they start, wait and restart, how
+/// they are rebuilt from other nodes or removed, and whose tables readers use.
 namespace muster::cluster {
 
-/// What replicas lean on, as it runs on the node now.
+/// The current state of the components that replicas depend on.
 struct replica_needs {
   bool log_writer = false;
-  /// A partition's is its number modulo their count.
+  /// A partition uses the worker at its number modulo the worker count.
   std::vector<bool> state_workers;
-  /// True on a node that stands alone, which needs none.
+  /// True on a standalone node, which needs none.
   bool peer_sender = false;
-  /// Whether the groups begin with this node as a voter; none: not known yet.
+  /// Whether this node is an initial voter of the groups. Unset until that is
+  /// known.
   std::optional<bool> is_first_voter;
 };
 
-/// What is to be done for one partition.
+/// An action to perform for one partition.
 struct replica_order {
   enum class what : std::uint8_t {
-    // Answered once, by `loaded`, `made_way` or `done`, or else by `failed`.
-    load_log,      ///< what the log store has of the group
-    hide_tables,   ///< readers and writers of this node go to other nodes
-    show_tables,   ///< of partition 0, which were hidden, and are others now
-    ask_to_leave,  ///< the replica, whether `floor` lets it go
-    ask_to_learn,  ///< the replica, whether others can do without it now
-    forget_log,    ///< all but `floor`
-    forget_tables, ///< durably
-    begin_log,     ///< anew, after the tables went
-    // Answered by `ended`, whenever that is.
+    // These get one response: `loaded`, `made_way` or `done`, or else `failed`.
+    load_log, ///< read the group's state from the log store
+    hide_tables, ///< send this node's readers and writers to other nodes
+    show_tables, ///< use partition 0's hidden tables, now replaced, again
+    ask_to_leave, ///< ask the replica whether `floor` lets it leave
+    ask_to_learn, ///< ask the replica whether the others can do without it
+    forget_log, ///< delete the log, except for `floor`
+    forget_tables, ///< delete the tables durably
+    begin_log, ///< start a new log after the tables were deleted
+    // The response is `ended`, whenever the replica ends.
     start_replica,
-    // Not answered.
+    // These get no response.
     end_replica,
-    answer_at_once, ///< the replica: readers see more than its own tables
-    offer_tables,   ///< to who stands in for the replica: it has caught up
+    answer_at_once, ///< tell the replica that readers no longer use its tables
+    offer_tables, ///< tell the replica's stand-in that it has caught up
   };
   what todo = what::load_log;
   partition_id partition;
   raft::log_position floor{};
-  /// What is here is not what the other members have.
+  /// The local data differs from that of the other members.
   bool disowned = false;
 
   bool operator==(const replica_order&) const = default;
 };
 
-/// For the node's log.
+/// A message for the node's log.
 struct replica_remark {
   enum class weight : std::uint8_t { news, warning, fault };
   weight how = weight::news;
@@ -62,76 +63,78 @@ struct replica_remark {
 
 /// The life cycles of all replicas of one node.
 ///
-/// Inputs are member functions; what follows from them is in `take_output`, to
-/// be carried out in order. Owned by the supervisor; one thread. Each partition
-/// has at most one order that waits for its answer, and `look` has to be called
-/// at `next_look`, so that nothing waits for ever but for other nodes: a group
-/// without a replica here is begun only if members speak to it. Nothing of this
-/// survives the process: the log store knows which groups were given up.
+/// Inputs are member functions, and `take_output` returns the resulting orders,
+/// which must be executed in sequence. The supervisor owns the object and uses
+/// it on one thread. Each partition has at most one order that awaits a
+/// response. `look` must be called at `next_look`, so that nothing waits
+/// forever except for other nodes: a group without a local replica is started
+/// only when its members contact it. No state survives the process; the log
+/// store records which groups were given up.
 class replica_lifecycle {
 public:
   struct settings {
-    /// Without partition 0.
+    /// Not counting partition 0.
     std::uint64_t partitions = 0;
-    /// Else each partition has a replica here, always.
+    /// If false, every partition always has a local replica.
     bool in_cluster = false;
-    /// How long a replica that goes may still answer.
+    /// How long a departing replica may keep responding.
     milliseconds answer_wait{5'000};
   };
   struct output {
     std::vector<replica_order> orders;
     std::vector<replica_remark> remarks;
-    /// If that changed: whether readers and writers here have all partitions.
+    /// Set when it changes: whether all partitions are usable on this node.
     std::optional<bool> all_usable;
   };
 
-  /// After so long without a word of its members a group that was to be learned
-  /// anew counts as one that has removed this node.
+  /// If a group that was to be rebuilt does not contact this node for this
+  /// long, the node counts as removed from it.
   static constexpr milliseconds called_within{60'000};
 
   explicit replica_lifecycle(const settings& s);
 
-  // -- of the node --
+  // -- node events --
   void needs_are(replica_needs needs, steady_time now);
-  /// No write from now on; the log writer ends, and replicas with it.
+  /// No more writes are possible. The log writer ends, and the replicas with
+  /// it.
   void stores_stopped();
   void stores_back(steady_time now);
   void look(steady_time now);
 
-  // -- of a partition; one that does not exist is ignored --
+  // -- partition events; unknown partitions are ignored --
   /// The replica has caught up.
   void caught_up(partition_id p, steady_time now);
-  /// Who stands in for the replica can do what readers and writers want.
+  /// The replica's stand-in can now serve readers and writers.
   void stands_in(partition_id p);
-  /// Members speak to a group that has no replica here.
+  /// Members have sent messages to a group that has no local replica.
   void called(partition_id p, const std::vector<raft::message>& said,
               steady_time now);
-  /// A leader says that the group has removed this node, and how far it had
-  /// committed then (raft::fsm::removal_permit). That may have been long ago.
+  /// A leader reports that the group has removed this node, and its commit
+  /// position at that time (raft::fsm::removal_permit). The report may be old.
   void removed(partition_id p, const raft::log_position& permit,
                steady_time now);
-  /// What the replica holds is not what the others hold.
+  /// The replica's data differs from that of the other members.
   void differs(partition_id p, const std::string& reason, steady_time now);
   void ended(partition_id p, const std::string& reason, steady_time now);
 
-  // -- answers --
+  // -- responses to orders --
   void loaded(partition_id p, const raft::stored_group& found, steady_time now);
-  /// The replica stands still from then on.
+  /// The replica accepts no more input from now on.
   void made_way(partition_id p, const raft::log_position& floor,
                 steady_time now);
   void done(const replica_order& order, steady_time now);
   void failed(const replica_order& order, const error& why, steady_time now);
 
   output take_output();
-  /// None: only inputs change anything.
+  /// Returns nullopt if only inputs can change the state.
   std::optional<steady_time> next_look() const;
 
-  /// From when a replica is not read any more until its successor has learned
-  /// what the others have.
+  /// True from when a replica is no longer read until its successor has caught
+  /// up with the others.
   bool is_rebuilding(partition_id p) const;
-  /// Whether the disk knows what this node voted for in the group.
+  /// Whether this node's votes in the group are recorded on disk.
   bool is_bound(partition_id p) const { return groups_[p.value].bound; }
-  /// Whether who stands in is to have the own tables shown.
+  /// Whether the stand-in should switch to the local tables.
   bool is_offered(partition_id p) const { return groups_[p.value].offered; }
 
 private:
@@ -139,32 +142,33 @@ private:
   using weight = replica_remark::weight;
 
   enum class stage : std::uint8_t {
-    unknown, ///< the log store is asked
-    /// Never had a replica, as far as the disk knows. A first voter begins; any
-    /// other node may have forgotten what it said as a member, and waits for a
-    /// removal permit, which binds it to that.
+    unknown, ///< the log store is being queried
+    /// The disk has no record of a replica. An initial voter starts one. Any
+    /// other node may have lost its votes and acknowledgements as a member, so
+    /// it waits for a removal permit, which binds it to them.
     fresh,
-    binding, ///< to a removal permit
-    held,    ///< has a log, and a replica whenever that can run
-    leaving, ///< the replica stands still; its log goes
-    gone,    ///< until members speak to it
-    coming,  ///< they did: tables go, if any are left, and a log begins
+    binding, ///< storing a removal permit
+    held, ///< has a log, and runs a replica whenever it can
+    leaving, ///< the replica is frozen, and its log is being deleted
+    gone, ///< absent until members contact it
+    coming, ///< contacted: deletes leftover tables and starts a log
   };
   enum class rebuilding : std::uint8_t {
     no,
-    wanted, ///< others cannot do without it yet, or readers still get it
-    begun,  ///< it goes, or its successor learns
+    wanted, ///< the others still need the replica, or readers still use it
+    begun, ///< the replica is leaving, or its successor is catching up
   };
   struct group {
     stage at = stage::unknown;
     rebuilding rebuild = rebuilding::no;
-    /// Whose answer is awaited.
+    /// The order that awaits a response.
     std::optional<what> asked;
     bool runs = false;
-    /// To a replica that goes: to answer at once, then to end.
+    /// Orders sent to a departing replica: first `answer_at_once`, then
+    /// `end_replica`.
     std::uint8_t farewells = 0;
-    /// Whether readers and writers get other nodes' tables. Of partition 0,
-    /// which has nobody who stands in: nobody gets anything.
+    /// Whether readers and writers use other nodes' tables. Partition 0 has no
+    /// stand-in, so it is unavailable while hidden.
     bool hidden = false;
     bool offered = false;
     bool caught_up = false;
@@ -173,16 +177,16 @@ private:
     bool has_tables = true;
     backoff delay;
     steady_time start_at{};
-    /// Nothing else is tried before.
+    /// No other order is tried before this time.
     steady_time go_on_at{};
-    /// While it is gone, but was to be learned anew.
+    /// The deadline for being contacted while it is gone but due to be rebuilt.
     steady_time called_until{};
     std::optional<steady_time> look_at;
-    /// Behind its end the log holds nothing that this node has acknowledged.
+    /// This node has acknowledged no log entry beyond this position.
     raft::log_position floor;
-    /// A removal that the replica has not judged yet.
+    /// A removal that the replica has not evaluated yet.
     std::optional<raft::log_position> removal;
-    std::string trouble; ///< as was told last
+    std::string trouble; ///< the error that was reported last
   };
 
   group* find(partition_id p);
@@ -210,7 +214,7 @@ private:
   settings settings_;
   replica_needs needs_;
   bool stores_work_ = true;
-  /// Replicas that begin once more count as soon as they have caught up.
+  /// Restarted replicas become usable as soon as they have caught up.
   bool stores_stopped_once_ = false;
   bool told_usable_ = false;
   std::vector<group> groups_;

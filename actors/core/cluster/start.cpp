@@ -32,11 +32,11 @@ host_port address_in(const pb::MemberRecord& m) {
           static_cast<std::uint16_t>(m.address().http_port())};
 }
 
-/// The main address on one of these hosts whose hash the id is.
+/// Finds the main address on one of these hosts whose hash is `id`.
 std::optional<host_port> address_behind(node_id id,
                                         const std::vector<std::string>& hosts) {
-  // Of `host:` with each number behind it: that of the number without its last
-  // digit, and that digit.
+  // The hashes of `host:` followed by each port number. Each is computed from
+  // the hash of the number without its last digit.
   std::vector<std::uint64_t> hashes(
       std::size_t{std::numeric_limits<std::uint16_t>::max()} + 1);
   for (const auto& host : hosts) {
@@ -51,8 +51,8 @@ std::optional<host_port> address_behind(node_id id,
   return std::nullopt;
 }
 
-/// Members by the hashes of their addresses: so all agree on them who have the
-/// same list.
+/// Member IDs are address hashes, so all nodes with the same list agree on
+/// them.
 result<start_plan> with_list(const start_wish& wish, const own_place& here) {
   const auto self = here.find(wish.list);
   if (!self)
@@ -68,7 +68,7 @@ result<start_plan> with_list(const start_wish& wish, const own_place& here) {
   return out;
 }
 
-/// Whatever the list says.
+/// Starts as the recorded member, regardless of the configured list.
 result<start_plan> as_member(const pb::MembershipRecord& members,
                              const pb::MemberRecord& own,
                              const start_wish& wish, const own_place& here) {
@@ -84,7 +84,7 @@ result<start_plan> as_member(const pb::MembershipRecord& members,
                     "setting, or use an empty data directory. To shrink the "
                     "cluster, run 'musterctl member remove HOST:PORT'");
   const auto found = here.find({self});
-  // No name server answers: it may be this node.
+  // Name resolution is unavailable, so the address may still be this node's.
   if (!found && found.error().code == errc::unavailable)
     return std::unexpected(found.error());
   if (!found)
@@ -126,7 +126,8 @@ result<start_plan> with_empty_directory(const start_wish& wish,
   return start_plan{};
 }
 
-/// The directory was begun by a member that never learned who the others are.
+/// The directory was created by a member that never learned of the other
+/// members.
 result<start_plan> as_nameless_member(const host_port& was,
                                       const start_wish& wish,
                                       const own_place& here) {
@@ -147,7 +148,7 @@ result<start_plan> as_nameless_member(const host_port& was,
   return plan;
 }
 
-/// The data are of a node that stood alone.
+/// The data belongs to a standalone node.
 result<start_plan> with_own_data(node_id node, const start_wish& wish,
                                  const own_place& here) {
   if (wish.how == start_wish::mode::alone || wish.list.empty()) {
@@ -161,7 +162,7 @@ result<start_plan> with_own_data(node_id node, const start_wish& wish,
   if (!self)
     return std::unexpected(self.error());
   const auto own = text_of(*self);
-  // Two that are empty could outvote the one that has the data.
+  // Two empty nodes could outvote the one that has the data.
   if (wish.list.size() > 1)
     return refuse(
         "the data directory belongs to a standalone node, so it cannot form a "

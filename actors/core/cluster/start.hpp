@@ -10,45 +10,45 @@
 #include "actors/core/base/result.hpp"
 #include "muster/record.pb.h"
 
-/// How a node starts: what its data directory knows, against what its settings
-/// say. A member that stood alone on its cluster's data, or founded another
-/// cluster with it, would undo what the others acknowledge meanwhile. Pure.
+/// Decides how a node starts, by comparing its data directory with its
+/// settings. A member that ran standalone on its cluster's data, or founded
+/// another cluster with it, would undo the writes that the others acknowledge
+/// meanwhile. This code does no I/O.
 namespace muster::cluster {
 
-/// A member's main address as it was, and as it is now.
+/// A member's old and new main address.
 struct address_change {
   host_port from, to;
   bool operator==(const address_change&) const = default;
 };
 
-/// Where somebody is now who was at `at`.
+/// Returns the current address of the member that was at `at`.
 host_port moved_to(host_port at, const std::vector<address_change>& moved);
 
 /// What can be read in a data directory before it is opened.
 struct directory_knowledge {
-  /// Whose it is; none: nothing is in it yet.
+  /// The directory's owner. Unset if the directory is empty.
   std::optional<node_id> node{};
-  /// The members of its cluster: as the cluster's record names them, or those
-  /// it was begun with, if it has not seen the record yet (which has no id
-  /// then).
+  /// Its cluster's members: those in the cluster's record or, if it has not
+  /// seen that record yet, the initial ones. The record then has no ID.
   std::optional<pb::MembershipRecord> members{};
 };
 
-/// What the settings say.
+/// What the settings request.
 struct start_wish {
   enum class mode : std::uint8_t { unsaid, alone, cluster };
   mode how = mode::unsaid;
-  std::vector<host_port> list{}; ///< of members; empty: none
+  std::vector<host_port> list{}; ///< the member list; may be empty
   std::vector<address_change> moved{};
 };
 
-/// What tells this node's address from others.
+/// Distinguishes this node's address from others.
 struct own_place {
-  /// For people.
+  /// For messages.
   std::string name{};
-  /// Names and addresses of this host, as a list might have them.
+  /// This host's names and addresses, as they might appear in a member list.
   std::vector<std::string> hosts{};
-  /// The one of these that is this node's; an error if it is none, or more.
+  /// Returns this node's address from a list. Fails unless exactly one matches.
   std::function<result<host_port>(const std::vector<host_port>&)> find{};
 };
 
@@ -59,22 +59,22 @@ struct placed_member {
 };
 
 struct start_plan {
-  /// None: the node stands alone.
+  /// Unset for a standalone node.
   std::optional<placed_member> self{};
   std::vector<placed_member> others{};
-  /// As wished: who else has moved.
+  /// The requested address changes of other members.
   std::vector<address_change> moved{};
-  /// For the log, if there is something to say.
+  /// An optional message for the log.
   std::string remark{};
 };
 
-/// `failed_precondition` if the node is not to start so; the text says why and
-/// what to do.
+/// Fails with `failed_precondition` if the node must not start this way. The
+/// message says why and what to do.
 ///
-/// What it cannot see: a directory that the released format's first version
-/// began as a member's, and that was stopped before it knew its cluster
-/// (seconds), has no note. Its node id is the hash of a main address, which is
-/// recognised for addresses of this host and of the list, on any port.
+/// Limitation: a member's directory has no note if the first released version
+/// created it and was stopped within seconds, before it knew its cluster. Its
+/// node ID is the hash of a main address, which is recognized only for
+/// addresses of this host and of the list, on any port.
 result<start_plan> plan_start(const directory_knowledge& directory,
                               const start_wish& wish, const own_place& here);
 

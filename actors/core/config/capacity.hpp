@@ -4,8 +4,8 @@
 
 namespace muster {
 
-/// How many configs there may be, and how large, where a namespace or group has
-/// no limits of its own. Defaults are Nacos'.
+/// The default limits on the number and size of configs, for namespaces and
+/// groups without their own. The values are Nacos' defaults.
 struct capacity_rules {
   /// Publishes are refused only if both are true.
   bool is_managed = true;
@@ -14,7 +14,7 @@ struct capacity_rules {
   std::uint32_t group_quota = 200;
   std::uint32_t namespace_quota = 200;
   std::uint32_t bytes_max = 102'400;
-  /// Of the parts of an aggregated config.
+  /// Limits for the parts of an aggregated config.
   std::uint32_t parts_max = 10'000;
   std::uint32_t part_bytes_max = 1'024;
 };

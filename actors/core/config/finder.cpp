@@ -24,10 +24,10 @@ using findings = pb::ConfigFindings;
 constexpr std::size_t selections_max = 16;
 constexpr std::size_t histories_max = 64;
 
-/// Where a config stands in lists: the time when it was made, and its id.
+/// A config's position in lists: its creation time and its ID.
 using place = std::pair<std::uint64_t, std::uint64_t>;
 
-/// What is searched by, but for the content.
+/// The searchable fields, except for the content.
 struct entry {
   place at;
   std::string data_id, group, app_name, type, tags;
@@ -123,12 +123,12 @@ private:
   std::vector<pattern> tags_;
 };
 
-/// What one search finds, kept up to date.
+/// The results of one search, kept up to date.
 struct selection {
   std::string filter;
   matcher wanted;
   std::vector<place> found = {};
-  /// From here on nothing was looked at yet.
+  /// The first position that has not been examined yet.
   std::optional<place> next = place{};
 
   void set(const place& at, bool belongs) {
@@ -143,7 +143,7 @@ struct selection {
   }
 };
 
-/// Tells the total, and calls `add` with each position of the page.
+/// Sets the total, and calls `add` with each position of the page.
 template <class Add>
 void fill_page(const question& what, std::size_t total, findings& answer,
                const Add& add) {
@@ -177,7 +177,7 @@ public:
 
   void put(std::string_view key, const pb::ConfigRecord& record) {
     auto now = entry_of(key, record);
-    // An import may change the time when it was made.
+    // An import may change the creation time.
     if (const auto was = entries_.find(key);
         was != entries_.end() && was->second.at != now.at)
       erase(key);
@@ -264,7 +264,7 @@ private:
   text_map<entry> entries_;
   bool is_ordered_ = false;
   std::vector<const entry*> order_;
-  /// The last used first.
+  /// Most recently used first.
   std::list<selection> selections_;
 };
 
@@ -289,7 +289,7 @@ struct history_index {
   }
 };
 
-/// Tells `Observer` of all that is written.
+/// Reports every write to `Observer`.
 template <class Observer>
 class observed_writer final : public state_writer {
 public:
@@ -326,7 +326,7 @@ public:
     return spaces_.empty() && histories_.empty();
   }
 
-  /// No value: the row went.
+  /// An unset value means that the row was erased.
   void note(table_id table, std::string_view key,
             std::optional<std::string_view> value) {
     if (table == table_id::config) {
@@ -352,7 +352,8 @@ public:
     const auto& space = what.filter().space();
     const auto known = spaces_.try_emplace(space, space).first;
     known->second.search(state, what, into);
-    // Anybody can name namespaces without end.
+    // Do not keep empty indexes, because callers can name any number of
+    // namespaces.
     if (known->second.is_empty())
       spaces_.erase(known);
   }
@@ -373,7 +374,7 @@ public:
                 [&](std::size_t i) { into.add_ids(rows.nids[i]); });
     else
       into.set_is_unfinished(true);
-    // A short one is read again as quickly, and is not to push a long one out.
+    // A short history is cheap to read again, and must not evict a long one.
     if (is_new && rows.scan.is_done())
       histories_.erase(known);
     else if (histories_.size() > histories_max)

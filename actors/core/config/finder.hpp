@@ -7,23 +7,24 @@
 
 namespace muster::config {
 
-/// Answers searches and pages of history of one partition without a pass over
-/// its tables for each. It keeps in memory, from the first question on, the
-/// names in a namespace, what its last 16 searches found, and the nids of 64
-/// long histories. Tables are read a portion for each question, so that writes
-/// get their turn.
+/// Serves one partition's config searches and history pages without scanning
+/// its tables each time. From the first query on, it caches the names in a
+/// namespace, the results of its last 16 searches, and the nids of 64 long
+/// histories. Each query reads only a portion of the tables, so that writes are
+/// not starved.
 ///
-/// All commands have to be applied through it; if the tables change otherwise,
-/// it has to go. One thread. Throws `state_error`.
+/// All commands must be applied through it, and it must be discarded if the
+/// tables change in another way. It is not thread-safe and throws
+/// `state_error`.
 class finder {
 public:
   finder();
   ~finder();
 
-  /// As `model::apply`.
+  /// Works like `model::apply`.
   model::applied apply(const pb::Command& command, partition_id partition,
                        log_index index, state_writer& state);
-  /// As `model::answer`.
+  /// Works like `model::answer`.
   bool answer(const state_reader& state, const pb::Query& query,
               pb::Answer& into);
 

@@ -11,8 +11,7 @@ inline std::string_view without_spaces(std::string_view text) noexcept {
   return text.substr(first, text.find_last_not_of(' ') - first + 1);
 }
 
-/// Whether `holds` is true of one of the texts between separators, empty ones
-/// included.
+/// Whether `holds` is true for any element of the list, including empty ones.
 template <class Predicate>
 bool any_element(std::string_view list, std::string_view separator,
                  const Predicate& holds) {

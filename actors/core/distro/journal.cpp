@@ -20,7 +20,7 @@ using naming::service_view_ptr;
 
 namespace {
 
-/// Of what clients told a node that stands alone, which has no use for origins.
+/// The origin for a standalone node's instances, which have no use for one.
 constexpr naming::origin no_origin{1, {node_id{1}, 1}, false};
 
 const naming::origin& origin_of(const hosted_instance& host) {
@@ -33,7 +33,7 @@ bool is_same(const hosted_instance& a, const hosted_instance& b) {
          && health_of(a) == health_of(b) && origin_of(a) == origin_of(b);
 }
 
-/// Clients with an instance that came, went or changed.
+/// Returns the clients with an instance that was added, removed or changed.
 std::unordered_set<std::string_view>
 changed_clients(const std::vector<hosted_ptr>& before,
                 const std::vector<hosted_ptr>& now) {
@@ -58,7 +58,7 @@ changed_clients(const std::vector<hosted_ptr>& before,
   return out;
 }
 
-/// Not the one that is the same on every node: that takes its time.
+/// Avoids the hash that is stable across nodes, because that one is slow.
 struct quick_hash {
   std::size_t operator()(const publication_name& n) const noexcept {
     return key_hash{}(n.service) ^ std::hash<std::string_view>{}(n.client_id);
@@ -107,7 +107,8 @@ std::vector<publication_ptr> difference(const service_view* before,
     if (const auto found = all.find(host->client_id); found != all.end()) {
       auto& p = *found->second;
       p.from = origin_of(*host);
-      // What was registered as unhealthy looks the same when beats are missing.
+      // An instance registered as unhealthy looks the same when heartbeats are
+      // missing.
       if (const auto health = health_of(*host);
           health != naming::beat_health::as_registered)
         p.health = health;

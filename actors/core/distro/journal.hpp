@@ -12,64 +12,65 @@
 #include "actors/core/model/keys.hpp"
 #include "actors/core/naming/publication.hpp"
 
-/// What ephemeral clients have published, kept over a restart of the process,
-/// so that a node shows it from its first answer on.
+/// Keeps ephemeral clients' publications across a process restart, so that a
+/// node serves them from its first response on.
 namespace muster::distro {
 
-/// Records on disk that are never synced: they outlive the process, and a power
-/// loss takes the last half minute or more. Implemented in storage/journal. One
-/// thread at a time.
+/// Records on disk that are never synced. They survive a process crash, but a
+/// power failure loses the last half minute or more. storage/journal implements
+/// it. Only one thread may use it at a time.
 class record_file {
 public:
   virtual ~record_file() = default;
 
-  /// All whole records, oldest first; what is damaged is left out.
+  /// Reads all complete records, oldest first, and skips corrupt ones.
   virtual void read(const std::function<void(std::string_view)>& each) = 0;
 
-  /// Written with the next `flush`, or before. Never more than `record_max`.
+  /// The record is written no later than the next `flush`. It must not exceed
+  /// `record_max`.
   virtual void add(std::string_view record) = 0;
 
-  /// What is added from here on takes the place of all that is there, at the
-  /// next `flush`, as a whole.
+  /// The records added from now on replace all existing ones atomically at the
+  /// next `flush`.
   virtual void start_over() = 0;
 
-  /// An error: all records are gone, and their space is free; then only
-  /// `start_over` helps.
+  /// After an error, all records are lost and their space is freed. Only
+  /// `start_over` recovers from that.
   virtual result<void> flush() = 0;
 
   static constexpr std::size_t record_max = std::size_t{32} << 20U;
 };
 
-/// What an earlier process knew at its end.
+/// The state of an earlier process when it ended.
 struct remembered {
   std::vector<naming::publication_ptr> publications;
-  /// When it lived last, in milliseconds since 1970; 0: nothing is known of
-  /// one.
+  /// When it was last alive, in milliseconds since 1970, or 0 if unknown.
   std::uint64_t until = 0;
 };
 
-/// Reads what `journal` wrote. Records that do not parse are left out.
+/// Reads what `journal` wrote, and skips records that do not parse.
 remembered read_journal(record_file& file);
 
-/// What readers of a node that stands alone saw of these publications, service
-/// by service. Without versions: this process has published none of it.
+/// Returns the service views that a standalone node's readers saw for these
+/// publications. They have no versions, because this process did not publish
+/// them.
 std::vector<naming::service_view_ptr>
 views_of(const std::vector<naming::publication_ptr>& all);
 
-/// What changed from one view of a service to a later one: publications as they
-/// are now, and removals. Null: no instances.
+/// Returns the changes between two views of a service, as current publications
+/// and removals. A null view has no instances.
 std::vector<naming::publication_ptr>
 difference(const naming::service_view* before, const naming::service_view* now);
 
-/// Writes down what services show. It remembers the views as of the last record
-/// (their content is shared with the services), so that a beat, or a
-/// registration anew, that changes nothing writes nothing. Owned by one actor;
-/// not thread-safe.
+/// Records the instances of services. It keeps the views as of the last record,
+/// sharing their content with the services, so that a heartbeat or
+/// re-registration that changes nothing writes nothing. One actor owns it; it
+/// is not thread-safe.
 class journal {
 public:
   struct limits {
-    /// With so many instances written for each that is there, and `spare` more,
-    /// the file is written anew.
+    /// The file is rewritten once it has this many instance records per live
+    /// instance, plus `spare`.
     std::size_t written_per_instance = 3;
     std::size_t spare = 10'000;
   };
@@ -77,20 +78,20 @@ public:
   explicit journal(record_file& file, const limits& l)
       : file_(file), limits_(l) {}
 
-  /// The file has what this view shows.
+  /// Notes that the file already contains this view.
   void found(naming::service_view_ptr view);
 
-  /// The service shows this now; null: it is gone.
+  /// Records the service's new view. Null means that the service is gone.
   void update(const service_key& key, naming::service_view_ptr view);
 
-  /// Hands the changes to the system, with a sign of life. After an error the
-  /// next one writes everything anew.
+  /// Passes the changes and a liveness timestamp to the operating system. After
+  /// an error, the next flush rewrites everything.
   result<void> flush(wall_time now);
 
-  /// Everything will be written anew by the next `flush`.
+  /// Makes the next `flush` rewrite everything.
   void start_over() { fresh_ = true; }
 
-  /// Of ephemeral clients.
+  /// The number of ephemeral instances.
   std::size_t instances() const noexcept { return instances_; }
 
 private:
@@ -106,7 +107,7 @@ private:
       known_;
   std::vector<naming::publication_ptr> changes_;
   std::size_t instances_ = 0;
-  std::size_t written_ = 0; ///< instances, and removals, since the file began
+  std::size_t written_ = 0; ///< instances and removals in the current file
   bool fresh_ = false;
 };
 

@@ -1,6 +1,6 @@
-// A log may have gone another way: its node was started alone on its data, or
-// on a copy of them. That must never win against what a majority committed
-// (paper 5.4.3: every leader has all committed entries).
+// Handles diverged logs. A log can diverge when its node was started standalone
+// on its data, or on a copy of it. Such a log must never win against what a
+// majority has committed (paper 5.4.3: every leader has all committed entries).
 #include <algorithm>
 
 #include "actors/core/raft/fsm.hpp"
@@ -10,8 +10,9 @@ namespace muster::raft {
 
 namespace {
 
-/// So many election waits a majority has to go on without this member before it
-/// takes itself for astray. A leader that has none gives up after two.
+/// How many election timeouts a majority must continue without this member
+/// before the member considers itself diverged. A leader without a majority
+/// steps down after two.
 constexpr int sure_after_waits = 4;
 
 bool leads(const message& m) {
@@ -23,9 +24,9 @@ bool leads(const message& m) {
 
 // -- what is committed here ---------------------------------------------------
 
-/// Whoever may win has every committed entry, so this costs no election. What
-/// the candidate does not tell, or not that far back, cannot be judged. If
-/// nobody else votes here, there is nobody else to win.
+/// Every legitimate winner has all committed entries, so this check never costs
+/// an election. Terms that the candidate does not report, or not that far back,
+/// cannot be judged. If this node is the only voter, no other node can win.
 bool fsm::lacks_committed(const vote_request& v) const {
   if (commit_ > log_index{} && is_alone())
     return true;
@@ -38,7 +39,7 @@ bool fsm::lacks_committed(const vote_request& v) const {
 }
 
 bool fsm::contradicts(const log_position& theirs) const {
-  // Terms do not fall along a log.
+  // Terms never decrease along a log.
   if (theirs.index > commit_)
     return theirs.term < log_.term_at(commit_);
   const auto own = log_.term_at(theirs.index);
@@ -53,9 +54,10 @@ bool fsm::contradicts(const append_request& a) const {
             });
 }
 
-/// A server that is started alone makes itself the only voter of all groups,
-/// and forgets the terms of before: nothing else tells its snapshot from one of
-/// ours, unless it knew what is committed here.
+/// A server that is started standalone makes itself the only voter of all
+/// groups and forgets the earlier terms. Nothing else distinguishes its
+/// snapshot from one of ours, unless it has shown that it knows our committed
+/// entries.
 bool fsm::is_doubtful(const snapshot_meta& meta, node_id from) {
   const bool is_odd = !agrees(from) && commit_ > log_index{}
                       && meta.last.index > commit_
@@ -72,9 +74,10 @@ bool fsm::is_doubtful(const snapshot_meta& meta, node_id from) {
 
 // -- leaders that are not followed --------------------------------------------
 
-/// The only voter of a group in which others vote as well, as far as known
-/// here, may be astray. Followed before it has what is committed here, it would
-/// keep the others from electing a leader, and be given their clients' writes.
+/// A leader that claims to be the only voter, while we know of other voters,
+/// may have diverged. If we followed it before it has our committed entries, it
+/// would keep the others from electing a leader and receive their clients'
+/// writes.
 void fsm::doubt(node_id leader, const heartbeat& h) {
   doubted_.reset();
   if (!h.sole || trusts_sole_voter_ || agrees(leader) || h.commit >= commit_
@@ -88,28 +91,29 @@ bool fsm::is_doubted(node_id leader) const {
   return doubted_ == std::pair{leader, state_.term};
 }
 
-/// Nobody else votes here, and that is committed. Below the floor that may have
-/// been so long ago.
+/// Whether this node is the only voter in the committed configuration. Below
+/// the floor, that configuration may be long outdated.
 bool fsm::is_alone() const {
   return is_sole_voter() && members_at(commit_) == members()
          && log_.last() >= floor_;
 }
 
-/// What this leader said contradicts what is committed here, and that is not to
-/// be put up with yet.
+/// Whether this leader has contradicted our committed entries, and it is too
+/// early to accept that.
 bool fsm::is_contrary(node_id leader, term_id term) const {
   return stranger_ && stranger_->contradicts && stranger_->who == leader
          && stranger_->term == term
          && (!doubts_since_ || now_ - *doubts_since_ < settings_.doubts_for);
 }
 
-/// Whether a leader speaks that this member does not follow, nor disturb:
-/// * it contradicted what is committed here. If a majority sees it so, that
-///   elects another one; if not, it is this member that is wrong;
-/// * it leads in an older term than that of what was committed here before the
-///   start. A leader of old soon finds nobody who follows it. If it does not, a
-///   majority never knew of that term;
-/// * nobody else votes here, so nobody else can lead.
+/// Whether the message is from a leader that this member neither follows nor
+/// disrupts, for one of these reasons:
+/// - It contradicted our committed entries. If a majority sees the same, it
+///   elects another leader; otherwise this member is the one that is wrong.
+/// - Its term is older than that of the entries committed here before the
+///   start. A stale leader soon loses its followers. If it does not, a majority
+///   never knew of that term.
+/// - This node is the only voter, so no other node can lead.
 bool fsm::is_strange(const message& m) const {
   if (!leads(m))
     return false;
@@ -130,8 +134,8 @@ void fsm::watch(const message& m) {
   stranger_->heard = now_;
   if (const auto* h = std::get_if<heartbeat>(&m.body))
     stranger_->sole = h->sole && members_at(commit_).voters.size() > 1;
-  // No majority goes on there: the others may need this member to find a
-  // leader.
+  // That leader has no majority, so the others may need this member to elect
+  // one.
   if (stranger_->sole) {
     stranger_->since = now_;
     return;
@@ -144,14 +148,14 @@ void fsm::watch(const message& m) {
   }
   if (now_ - stranger_->since >= sure_after_waits * wait)
     set_astray(true);
-  // In its own term: it is not to be disturbed.
+  // Reply in the leader's own term, so as not to disrupt it.
   if (astray_ && std::holds_alternative<heartbeat>(m.body)) {
     send(m.from, heartbeat_reply{0, true, false});
     out_.messages.back().term = m.term;
   }
 }
 
-/// This leader contradicts what is committed here.
+/// Stops following a leader that contradicts our committed entries.
 void fsm::leave_strange(node_id leader) {
   const bool goes_on =
       stranger_ && now_ - stranger_->heard < settings_.election_after;
@@ -168,7 +172,7 @@ void fsm::leave(node_id leader) {
   }
 }
 
-/// A leader has what is committed here, or this member leads.
+/// Called when a leader has our committed entries, or this member leads.
 void fsm::agree() {
   in_touch_ = true;
   agreed_leader_ = leader();
@@ -188,7 +192,7 @@ void fsm::set_astray(bool now) {
     become_follower(state_.term, {});
 }
 
-// -- beginning anew -----------------------------------------------------------
+// -- rebuilding ---------------------------------------------------------------
 
 void fsm::hear_spare(const message& m) {
   const auto* h = std::get_if<heartbeat>(&m.body);
@@ -196,11 +200,11 @@ void fsm::hear_spare(const message& m) {
     spare_ = spare_word{{m.term, h->spare}, h->holders, now_};
 }
 
-/// Null if others can do without what is here.
+/// Returns null if the others can do without this replica's data.
 const char* fsm::why_needed() const {
   if (!spare_ || now_ - spare_->heard >= settings_.election_after)
     return "no leader has confirmed that others have all committed entries";
-  // A sole voter is no majority of those that are known here.
+  // A sole voter is not a majority of the voters known here.
   if (2 * spare_->holders <= members_at(commit_).voters.size())
     return "too few other replicas have all committed entries";
   return nullptr;

@@ -7,29 +7,29 @@
 
 namespace muster::raft {
 
-/// Whether a node's stores take writes, and how to get them going again.
+/// Reports whether a node's stores accept writes, and recovers them.
 ///
-/// A store stops at the first write or flush that fails: the disk is full,
-/// there are no descriptors, the device fails. From then on it refuses writes,
-/// while the tables go on to answer reads with all that was applied. Any
-/// thread.
+/// A store stops at the first failed write or flush, for example on a full
+/// disk, a lack of descriptors or a device error. It then rejects writes, while
+/// the tables keep serving reads of everything that was applied. It can be used
+/// on any thread.
 class store_health {
 public:
   virtual ~store_health() = default;
 
-  /// Why a store takes no writes; nothing while all do.
+  /// Why a store rejects writes, or nullopt while all accept them.
   virtual std::optional<error> failure() const = 0;
 
   using listener = std::function<void(const error&)>;
-  /// `told` is called when a store stops, by the thread that found out and
-  /// before whoever wrote gets the error. It must not call the stores. Null:
-  /// nobody is told; once this returns, no call is under way.
+  /// `told` is called when a store stops, on the thread that detected it and
+  /// before the writer gets the error. It must not call the stores. Null
+  /// removes the listener; once this returns, no call is in progress.
   virtual void when_stopped(listener told) = 0;
 
-  /// One attempt to have all stores take writes again; blocks. Nothing that was
-  /// acknowledged is missing afterwards. `data_loss` (what is on disk is
-  /// damaged) and `failed_precondition`: only a new start of the process can
-  /// help. Any other error: the reason is still there, to be tried again.
+  /// Makes one blocking attempt to get all stores to accept writes again,
+  /// without losing acknowledged data. After `data_loss` (the data on disk is
+  /// corrupt) or `failed_precondition`, only a process restart can help. Any
+  /// other error means that the cause persists and the caller should retry.
   virtual result<void> recover() = 0;
 };
 
