@@ -8,9 +8,9 @@ namespace muster::runtime {
 
 struct node_context;
 
-/// Reads the tables of accounts and keeps `node.account_book` as they are from
-/// then on. What a predecessor left there stays until they are read. The caller
-/// monitors it and starts it anew.
+/// Spawns the actor that reads the account tables and keeps `node.account_book`
+/// up to date. A predecessor's snapshot stays in place until the tables have
+/// been read. The caller monitors the actor and restarts it.
 api::account_keeper_actor spawn_account_keeper(caf::actor_system& system,
                                                node_context& node);
 

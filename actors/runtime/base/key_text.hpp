@@ -4,8 +4,8 @@
 
 #include "actors/core/model/keys.hpp"
 
-/// Keys in lines of the log, as `namespace/group/name`; made only if the line
-/// is.
+/// Formats keys for the log as `namespace/group/name`, only if the line is
+/// logged.
 
 template <>
 struct fmt::formatter<muster::service_key> {

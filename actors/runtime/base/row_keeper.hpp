@@ -21,23 +21,22 @@
 
 namespace muster::runtime {
 
-/// Message to oneself: show what was told, or else read everything; unless that
-/// began anew meanwhile.
+/// A message to self: publish the pending rows if `shows` is set, or else
+/// reload everything. It is ignored if a newer attempt has started.
 struct keeper_turn {
   std::uint64_t attempt = 0;
   bool shows = false;
 };
 
-/// Keeps in memory what partition 0 has in the tables of a domain: the core of
-/// an actor, which hands its messages on to it.
+/// Keeps an in-memory copy of one domain's tables in partition 0. An actor owns
+/// it and forwards its messages to it.
 ///
-/// First all rows are read, a page at a time. Events bring the rows that
-/// commands write, and come here before the answer of whoever read or wrote
-/// them: the tables' worker tells first. So pages and events, in the order they
-/// come, add up to the tables of one moment. A command's rows are shown
-/// together.
+/// It first reads all rows, one page at a time. Events carry the rows that
+/// commands write. The state worker sends them before its response to any read
+/// or write, so pages and events, applied in arrival order, give a consistent
+/// snapshot. A command's rows are published together.
 ///
-/// `Kept` says what is kept:
+/// `Kept` defines what is kept:
 ///
 ///     struct kept_notes {
 ///       using domain = model::note_domain;
@@ -45,7 +44,7 @@ struct keeper_turn {
 ///       static constexpr const char* what = "notes";
 ///       static pb::RowsRead& question(pb::Query&);
 ///       static const pb::Rows& rows(const pb::Answer&);
-///       /// `changed` null: it was read anew.
+///       /// `changed` is null after a full reload.
 ///       void show(node_context&, const book&, const pb::Rows* changed);
 ///     };
 template <class Kept, class Self>
@@ -67,11 +66,12 @@ public:
   void on_down(const caf::down_msg& m);
   void on_turn(const keeper_turn& m);
 
-  /// Proposes it; answered once the rows that it wrote are shown.
+  /// Proposes the command, and responds once the rows that it wrote are
+  /// published.
   caf::result<model::outcome>
   change(const api::request_meta& meta,
          const std::shared_ptr<const pb::Command>& command);
-  /// Answered once all is shown that was acknowledged before, anywhere.
+  /// Responds once every write acknowledged so far, on any node, is published.
   caf::result<api::done> catch_up();
 
 private:
@@ -84,7 +84,7 @@ private:
   void take_page(const pb::Rows& rows);
   bool take(const pb::Rows& rows);
   void publish(const pb::Rows* changed);
-  /// Calls `tell` once all is shown that was told of until now.
+  /// Calls `tell` once all rows received so far are published.
   void when_shown(std::function<void()> tell);
 
   Self self_;
@@ -92,20 +92,22 @@ private:
   Kept kept_;
   /// The node does not serve before it knows its accounts.
   backoff delay_{milliseconds{500}};
-  /// Who reads the tables: if it ends, it may have told of less than it did.
+  /// The state worker. If it ends, it may have written rows that it never
+  /// reported.
   caf::actor_addr worker_;
-  /// Of reading everything; answers to earlier ones do not count.
+  /// Numbers the full reloads. Responses to earlier ones are ignored.
   std::uint64_t attempt_ = 0;
   typename Kept::book book_;
   phase phase_ = phase::waiting;
-  /// Rows that are not in the book yet: of whole commands, and of the next.
+  /// Rows that are not in the snapshot yet: those of complete commands, and
+  /// those of the command being received.
   pb::Rows told_;
   std::vector<model::row_changed> coming_;
-  std::vector<std::function<void()>> waiting_; ///< for the next book
+  std::vector<std::function<void()>> waiting_; ///< for the next snapshot
 };
 
-/// The tables are complete only after the log was applied to them: the read
-/// barrier of partition 0 says when.
+/// The tables are complete only once the log has been applied, which partition
+/// 0's read barrier confirms.
 template <class Kept, class Self>
 void row_keeper<Kept, Self>::begin() {
   ++attempt_;
@@ -208,13 +210,13 @@ void row_keeper<Kept, Self>::on_event(const model::event& e) {
   if (!row || e.partition != meta_partition || phase_ == phase::waiting)
     return;
   if (!row->record) {
-    begin(); // a snapshot came, or nobody knows what changed
+    begin(); // a snapshot arrived, or the changes are unknown
     return;
   }
   coming_.push_back(*row);
   if (row->has_more)
     return;
-  // Behind what stands in the mailbox: one book for all of that.
+  // Queue behind the mailbox's messages, so that one snapshot covers them all.
   if (phase_ == phase::following && told_.rows().empty())
     self_->send(self_, keeper_turn{attempt_, true});
   for (auto& each : coming_) {

@@ -36,7 +36,7 @@ namespace muster::runtime {
 namespace {
 
 constexpr milliseconds join_round_pause{300};
-/// After `quick_join_rounds` without news.
+/// Used after `quick_join_rounds` rounds without a change.
 constexpr milliseconds slow_join_round_pause{2'000};
 constexpr unsigned quick_join_rounds = 30;
 constexpr milliseconds join_names_pause{10};

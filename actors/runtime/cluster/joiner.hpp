@@ -12,7 +12,7 @@
 /// nodes.
 namespace muster::runtime {
 
-/// References outlive the actor.
+/// The referenced objects must outlive the actor.
 struct joiner_parts {
   node_context& context;
   node_handles& handles;

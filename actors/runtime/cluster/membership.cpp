@@ -22,10 +22,11 @@ namespace muster::runtime {
 
 namespace {
 
-/// To oneself: look at the own state; at what partition 0 has of the cluster.
+/// Messages to self: check this node's state; read the cluster's record from
+/// partition 0.
 struct look_at_self {};
 struct read_cluster {};
-/// To oneself: the data directory is older now.
+/// A message to self: increase the data directory's age.
 struct grow_older {};
 
 } // namespace
@@ -44,10 +45,11 @@ using membership_impl = membership_actor::extend<caf::reacts_to<look_at_self>,
                                                  caf::reacts_to<read_cluster>,
                                                  caf::reacts_to<grow_older>>;
 
-/// How soon others learn that this node serves, or goes.
+/// How soon other nodes learn that this one is serving or stopping.
 constexpr milliseconds membership_interval{200};
 constexpr milliseconds read_every{1'000};
-/// Operators wait for the first record: nobody can be added before.
+/// No member can be added before the first record, so operators are waiting for
+/// it.
 constexpr milliseconds read_first_every{200};
 constexpr milliseconds read_timeout{1'000};
 constexpr milliseconds enter_timeout{15'000};
@@ -133,7 +135,7 @@ public:
   void missed(const peer_missed& m) {
     core_->missed(m.from, now());
     tell();
-    // Who has another node's address might be a member under another name.
+    // A different node at that address might be a member under another name.
     if (!m.replaced)
       beginning_->missed(m.from);
     let_groups_begin();
@@ -143,7 +145,7 @@ public:
     tell();
     adopt_founders();
     note_joined();
-    // If it could not be written down before.
+    // Retry in case the founders could not be stored earlier.
     let_groups_begin();
     self_->delayed_send(self_, membership_interval, look_at_self{});
   }
@@ -183,7 +185,7 @@ private:
   pb::MembershipRecord excluded_by_;
   /// The IDs of other clusters that the log has reported.
   std::set<std::string> other_clusters_;
-  /// Where members said that they are, which the record does not know yet.
+  /// Addresses that members have reported but that are not in the record yet.
   std::map<node_id, cluster::member> located_;
   std::optional<cluster::beginning> beginning_;
   std::optional<membership_parts> parts_;
@@ -240,8 +242,8 @@ void membership_state::log_state(const cluster::member& m) const {
   }
 }
 
-/// Partition 0 says who the members are, and which data directories they
-/// entered with.
+/// Partition 0 records the members and the data directories that they joined
+/// with.
 void membership_state::read_record() {
   self_->delayed_send(
       self_, parts_->context.cluster.load() ? read_every : read_first_every,
@@ -263,8 +265,8 @@ void membership_state::read_record() {
           [](const caf::error&) {});
 }
 
-/// Kept beside the list of members: it moves with every write, and a new list
-/// is news for many.
+/// This is kept apart from the member list, because it changes with every
+/// write, and a new list notifies many subscribers.
 void membership_state::note_applied(node_id by, log_index applied) {
   auto& context = parts_->context;
   auto all = std::make_shared<std::map<node_id, log_index>>();
@@ -308,13 +310,13 @@ void membership_state::note_joined() {
     parts_->context.has_joined = true;
 }
 
-/// The groups of this node may begin, with whom is known now.
+/// Lets this node's groups start with the members known now.
 void membership_state::let_groups_begin() {
   const auto& members = beginning_->members();
   if (!members || parts_->context.first_members.load()
       || !write_founders(*members))
     return;
-  // With --join, the joiner has made sure that no earlier cluster is in sight.
+  // With --join, the joiner has already checked that no earlier cluster exists.
   if (!parts_->context.cluster.load() && !parts_->options.join.is_enabled)
     spdlog::warn("{}", beginning_->explain_founding(
                            configured_members(parts_->options)));
@@ -323,9 +325,9 @@ void membership_state::let_groups_begin() {
   parts_->groups_may_begin();
 }
 
-/// From the first vote on the directory is a member's: a start without the
-/// list, or with another one, has to know that before the cluster's record is
-/// there.
+/// From the first vote on, the directory belongs to a member. A start without
+/// the list, or with another one, must know that even before the cluster's
+/// record exists.
 bool membership_state::write_founders(const raft::configuration& members) {
   const auto& options = parts_->options;
   if (parts_->context.cluster.load() || !options.remember_founders)
@@ -345,7 +347,7 @@ bool membership_state::write_founders(const raft::configuration& members) {
   return done.has_value();
 }
 
-/// The members are those of the record, each where it is reached.
+/// Uses the record's members, each at the address where it is reachable.
 void membership_state::follow(const pb::MembershipRecord& record) {
   const auto& options = parts_->options;
   auto all =
@@ -367,7 +369,7 @@ void membership_state::follow(const pb::MembershipRecord& record) {
 }
 
 /// The command set that applies to a member until it reports its own, so that
-/// an absent member does not block writes. 0: not known.
+/// an absent member does not block writes. Returns 0 if it is unknown.
 std::uint32_t
 membership_state::presumed_command_set(const pb::MemberRecord& member) const {
   const auto list = parts_->context.members.load();
@@ -402,8 +404,8 @@ void membership_state::check_versions() {
     context.members_ready();
 }
 
-/// A member that has moved can enter its new address into the record only once
-/// it is reached there.
+/// A member that has moved can record its new address only once it is reachable
+/// there.
 void membership_state::locate(const pb::PeerHello& hello) {
   const node_id from{hello.from()};
   const auto record = parts_->context.cluster.load();
@@ -435,8 +437,8 @@ void membership_state::greeted(const pb::PeerHello& hello) {
   const auto known = context.directories.load();
   auto now = known ? std::make_shared<pb::KnownDirectories>(*known)
                    : std::make_shared<pb::KnownDirectories>();
-  // It may have been overtaken since the peer receiver or the peer sender
-  // looked.
+  // A newer hello may have arrived since the peer receiver or sender checked
+  // this one.
   if (!cluster::check_age(*now, hello) || !cluster::note_age(*now, hello))
     return;
   if (const auto& remember = parts_->options.remember_directories; remember)
@@ -457,7 +459,8 @@ void membership_state::age() {
                   now.error().message);
 }
 
-/// First durable, then believed: else a restart could forget whom it refused.
+/// Persist the record before using it, or a restart could forget whom it
+/// rejected.
 void membership_state::learn(const pb::MembershipRecord& record) {
   const auto known = parts_->context.cluster.load();
   if (known && known->id() != record.id()
@@ -492,7 +495,8 @@ void membership_state::learn(const pb::MembershipRecord& record) {
   follow(record);
 }
 
-/// A node that is to join waits for that; one that was removed serves no more.
+/// A node that has yet to join waits for that. One that was removed stops
+/// serving.
 void membership_state::stay_out(const pb::MembershipRecord& record) {
   beginning_->kept_out();
   // Members that are behind send older records.
@@ -532,7 +536,7 @@ void membership_state::stay_out(const pb::MembershipRecord& record) {
     spdlog::log(level, "{} (cluster ID {})", reason, record.id());
 }
 
-/// Who founds the cluster may be the first; others enter if they were added.
+/// A founder may enter first. Other nodes enter only if they were added.
 bool membership_state::may_enter(const pb::MembershipRecord* record) const {
   const auto& options = parts_->options;
   if (record == nullptr) {
@@ -565,7 +569,7 @@ void membership_state::enter() {
   self_->request(meta, enter_timeout, api::propose{{}, std::move(command)})
       .then(
           [this](const model::outcome& o) {
-            // What is refused once stays so: it is not asked for again.
+            // A rejection is permanent, so the request is not repeated.
             entering_ = o.code != errc::ok;
             if (entering_)
               spdlog::critical("the cluster refused to let this node join: {}",

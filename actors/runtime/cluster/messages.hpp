@@ -13,41 +13,42 @@ namespace muster::pb {
 class PeerHello;
 }
 
-/// What is said to who keeps the members, and to who places the groups.
+/// The messages of the membership and placement actors.
 namespace muster::runtime {
 
-/// To the placement, from the peer receiver: another node's pb::PlacementCall.
-/// -> pb::PlacementReport
+/// From the peer receiver to the placement actor: another node's
+/// pb::PlacementCall. The response is a pb::PlacementReport.
 struct placement_here {
   std::string call;
 };
-/// To the membership: another node's record of the members.
+/// To the membership actor: another node's membership record.
 struct record_heard {
   std::shared_ptr<const pb::MembershipRecord> record;
 };
-/// To the membership: a node answered; a node did not.
+/// To the membership actor: a node responded (`peer_heard`) or did not
+/// (`peer_missed`).
 struct peer_heard {
   node_id from;
   cluster::member_facts facts;
-  /// It knows of a cluster.
+  /// The node knows of a cluster.
   bool clustered = false;
 };
 struct peer_missed {
   node_id from;
-  /// Another node is there instead.
+  /// A different node responded at its address.
   bool replaced = false;
 };
-/// To the membership: what a member said that was let in.
+/// To the membership actor: the hello of an admitted member.
 struct member_greeted {
   std::shared_ptr<const pb::PeerHello> hello;
 };
-/// Who lives (membership.hpp).
+/// Tracks which members are alive (membership.hpp).
 using membership_actor =
     caf::typed_actor<caf::reacts_to<peer_heard>, caf::reacts_to<peer_missed>,
                      caf::reacts_to<member_greeted>,
                      caf::reacts_to<record_heard>>;
 
-/// Where the groups are (placement.hpp).
+/// Decides where the groups are placed (placement.hpp).
 using placement_actor = api::placement_actor::extend<
     caf::replies_to<placement_here>::with<std::string>>;
 

@@ -16,22 +16,22 @@
 #include "muster/peer.pb.h"
 #include "muster/record.pb.h"
 
-/// How a node takes part in a cluster.
+/// The options of a cluster member.
 namespace muster::runtime {
 
-/// Of the placement of groups (placement.hpp).
+/// The settings for placing groups (placement.hpp).
 struct placement_settings {
   cluster::placement_rules rules{};
-  /// How often the node that leads partition 0 looks.
+  /// How often the leader of partition 0 checks the placement.
   milliseconds look_every{1'000};
-  /// After so long without a sign of life another member takes over the votes
-  /// of one, if there is another; 0 = never.
+  /// How long a member can be unresponsive before another one, if there is any,
+  /// takes over its votes. 0 means never.
   milliseconds replace_after{1'800'000};
 };
 
 /// How a node finds its cluster without a member list (joiner.hpp).
 struct join_options {
-  /// False: the node only admits others.
+  /// If false, the node only admits others.
   bool is_enabled = false;
   /// The node started without a cluster and without founders.
   bool is_undecided = false;
@@ -51,40 +51,41 @@ struct join_options {
 
 /// What makes a node a member of a cluster.
 struct cluster_options {
-  /// Where its peer receiver listens; the port is `self.cluster_port`.
+  /// The peer receiver's listen address. The port is `self.cluster_port`.
   std::string address;
   /// This node and the others, as the configuration names them.
   cluster::member self;
   std::vector<cluster::member> peers;
   replica_times times;
-  /// Drawn when the data directory was made.
+  /// A random ID, generated when the data directory was created.
   std::string incarnation;
-  /// Members that are not where the cluster's record says.
+  /// Members whose address differs from the one in the cluster's record.
   std::vector<cluster::address_change> moved;
-  /// False: a node that knows no cluster waits until it hears of one.
+  /// If false, a node that knows no cluster waits until it learns of one.
   bool may_found = true;
   /// What this node remembered of the cluster when it last ran.
   std::optional<pb::MembershipRecord> remembered;
-  /// Makes it durable. Blocks, as those below; called by the membership actor's
-  /// own thread.
+  /// Persists the record. This and the functions below block, and run on the
+  /// membership actor's own thread.
   std::function<result<void>(const pb::MembershipRecord&)> remember;
-  /// The same for whom a cluster is founded with, before its record is there.
+  /// Persists the founders, before the cluster's record exists.
   std::function<result<void>(const pb::MembershipRecord&)> remember_founders;
-  /// The same for the data directories that others came with.
+  /// Persists what is known about the other members' data directories.
   std::function<result<void>(const pb::KnownDirectories&)> remember_directories;
-  /// What it remembered of them; null: nothing.
+  /// The stored knowledge about those directories. May be null.
   std::shared_ptr<const pb::KnownDirectories> directories;
-  /// Of the own data directory (core/cluster/directory_age.hpp); null: not
-  /// counted.
+  /// The age of this node's data directory (core/cluster/directory_age.hpp).
+  /// Null if it is not tracked.
   std::shared_ptr<const pb::DirectoryAge> directory_age;
-  /// Makes the next one durable. Called so often while the node runs.
+  /// Persists the next age. It is called every `grow_older_every` while the
+  /// node runs.
   std::function<result<pb::DirectoryAge>()> grow_older;
   milliseconds grow_older_every{600'000};
-  /// How often peers are asked whether they live, and how often in a row they
-  /// may be silent before they count as down.
+  /// How often peers are probed, and how many probes in a row must fail before
+  /// a peer counts as down.
   milliseconds probe_every{2'000};
   std::uint32_t failures_max = 3;
-  /// With it, nodes talk by TLS only; null: without.
+  /// If set, nodes communicate only over TLS. If null, they do not use TLS.
   tls_credentials_ptr tls;
   snapshot_settings snapshots;
   placement_settings placement;

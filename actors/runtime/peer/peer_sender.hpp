@@ -17,16 +17,17 @@ namespace muster::pb {
 class PeerAnswer;
 }
 
-/// What the node's only way to other nodes is asked for.
+/// The messages of the peer sender, through which all traffic to other nodes
+/// goes.
 namespace muster::runtime {
 
-/// To the peer sender: for members on other nodes. May be lost.
+/// Raft messages for members on other nodes. They may be lost.
 struct raft_out {
   partition_id partition;
   std::vector<raft::message> messages;
 };
-/// To the peer sender, from the peer receiver: answers of another node, and an
-/// answer for one (pb::PeerAnswer).
+/// From the peer receiver: responses from another node, and a response to send
+/// to one (pb::PeerAnswer).
 struct calls_answered {
   node_id by;
   std::vector<std::shared_ptr<const pb::PeerAnswer>> answers;
@@ -35,8 +36,8 @@ struct answer_call {
   node_id to;
   std::shared_ptr<const pb::PeerAnswer> answer;
 };
-/// To the peer sender: have the replica on that node do so. Without an answer
-/// the outcome is `unknown`.
+/// Forwards a request to the replica on that node. Without a response, the
+/// outcome is `unknown`.
 struct propose_at {
   node_id to;
   partition_id partition;
@@ -47,39 +48,38 @@ struct read_at {
   partition_id partition;
   bool by_several = false; ///< as in `read_here`
 };
-/// To the peer sender: have that node's placement do so (pb::PlacementCall).
-/// -> its answer
+/// Forwards a pb::PlacementCall to that node's placement actor, and returns its
+/// response.
 struct placement_at {
   node_id to;
   std::string call;
 };
-/// To the peer sender: the members in `node_context::members`, or this node's
-/// own state, have changed.
+/// The members in `node_context::members`, or this node's own state, have
+/// changed.
 struct members_changed {};
-/// To the peer sender, from the peer receiver: that node can be reached, it
-/// reached us.
+/// From the peer receiver: that node has contacted us, so it is reachable.
 struct peer_greeted {
   node_id from;
 };
-/// To the peer sender: a pb::DistroMessage for another node's distro. May be
-/// lost; if there is no way, distro is told so.
+/// A pb::DistroMessage for another node's distro actor. It may be lost. If the
+/// node is unreachable, the local distro actor is notified.
 struct distro_out {
   node_id to;
   std::shared_ptr<const std::string> body;
 };
-/// To the peer sender: ask a member that of its clients (pb::ClientsCall). ->
-/// pb::ClientsReport, serialized
+/// Asks a member about its clients (pb::ClientsCall). The response is a
+/// serialized pb::ClientsReport.
 struct clients_at {
   node_id to;
   std::string call;
 };
-/// To the peer sender: have that node's partition server do so.
+/// Forwards a read to that node's partition server.
 struct read_partition_at {
   node_id to;
   partition_id partition;
   std::string read;
 };
-/// The node's only way to other nodes (peer.hpp).
+/// The only actor that sends to other nodes (peer.hpp).
 using peer_sender_actor =
     caf::typed_actor<caf::reacts_to<raft_out>, caf::reacts_to<distro_out>,
                      caf::reacts_to<sum_out>, caf::reacts_to<calls_answered>,

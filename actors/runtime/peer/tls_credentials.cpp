@@ -34,7 +34,8 @@ bool bears_role(const X509& certificate) {
   return false;
 }
 
-/// Called for each certificate of the other side's chain, its own (0) last.
+/// Called for each certificate in the peer's chain, with the leaf (depth 0)
+/// last.
 int check_role(int fine, X509_STORE_CTX* chain) {
   if (fine != 1 || X509_STORE_CTX_get_error_depth(chain) != 0)
     return fine;
@@ -52,7 +53,7 @@ std::unexpected<error> wrong_certificate(const std::string& what) {
   return tls::wrong(names.certificate, what);
 }
 
-/// As another node will, when this one is the given side of a connection.
+/// Verifies our chain as a peer would when this node is the given side.
 result<void> check_chain(SSL_CTX* with, const tls_files& files,
                          const char* side) {
   const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> chain{
@@ -94,7 +95,7 @@ result<void> check_own(SSL_CTX* with, const tls_files& files,
 
 using ssl_ptr = std::unique_ptr<SSL, decltype(&SSL_free)>;
 
-/// One side's next step. False: the two will never agree.
+/// Advances one side's handshake. Returns false if it has failed.
 bool goes_on(SSL* side) {
   ERR_clear_error();
   const auto done = SSL_do_handshake(side);
@@ -103,7 +104,7 @@ bool goes_on(SSL* side) {
          || what == SSL_ERROR_WANT_WRITE;
 }
 
-/// Whatever a connection would refuse is refused here.
+/// Runs a test handshake, to reject everything that a real connection would.
 result<void> check_handshake(SSL_CTX* with, const tls_files& files,
                              const std::string& host) {
   const ssl_ptr one{SSL_new(with), SSL_free};
@@ -151,7 +152,7 @@ tls_credentials::context_ptr tls_credentials::make_context() {
       || SSL_CTX_set_num_tickets(made.get(), 0) != 1)
     return nullptr;
   SSL_CTX_set_security_level(made.get(), cluster::tls_security_level);
-  // Each connection proves anew who it is.
+  // Every connection must authenticate again.
   SSL_CTX_set_session_cache_mode(made.get(), SSL_SESS_CACHE_OFF);
   SSL_CTX_set_verify(made.get(),
                      SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,

@@ -12,23 +12,24 @@
 
 namespace muster::runtime {
 
-/// Where a node's certificates are; PEM.
+/// The paths of a node's PEM files.
 struct tls_files {
-  std::string ca;          ///< of all nodes; one or more certificates
-  std::string certificate; ///< this node's, and what leads from it to the CA
-  std::string key;         ///< of that certificate; without a pass phrase
+  std::string ca; ///< one or more CA certificates for all nodes
+  std::string certificate; ///< this node's certificate and its chain
+  std::string key; ///< that certificate's key, without a passphrase
 };
 
-/// What a node proves with that it is one, and whom it believes: TLS 1.3, both
-/// sides with a certificate of the CA that bears cluster::node_role. Any
-/// thread; connections hold what they need of it.
+/// A node's identity and trust for peer connections: TLS 1.3, in which both
+/// sides present a certificate from the CA that has cluster::node_role. It can
+/// be used on any thread, and connections keep the parts that they need alive.
 class tls_credentials {
 public:
-  /// Reads the files once. `failed_precondition`, with the setting at fault, if
-  /// a file does not do, or other nodes would not believe this one: its
-  /// certificate is not for `host`, by which they know it, not of the CA, not
-  /// valid now, or not a node's. Without a `host` any name will do. What is
-  /// accepted has shaken hands with itself.
+  /// Reads the files once. Fails with `failed_precondition`, naming the
+  /// setting, if a file is unusable or other nodes would reject the
+  /// certificate: it does not match `host` (the name by which they know this
+  /// node), is not from the CA, is not valid now, or is not a node certificate.
+  /// An empty `host` accepts any name. Accepted credentials have passed a test
+  /// handshake with themselves.
   static result<std::shared_ptr<tls_credentials>> load(const tls_files& files,
                                                        const std::string& host);
 
@@ -47,7 +48,7 @@ public:
   std::shared_ptr<const tls_credentials> for_any_host() const;
   bool verifies_host() const { return verifies_host_; }
 
-  /// Connections begun from now on use what `fresh` has; others go on.
+  /// New connections use the context of `fresh`. Existing ones are unaffected.
   void renew(const tls_credentials& fresh) { context_ = fresh.context(); }
 
   std::shared_ptr<SSL_CTX> context() const { return context_.load(); }

@@ -24,7 +24,7 @@ namespace muster::runtime {
 
 namespace {
 
-/// To oneself: see what is due; go on adding up.
+/// Messages to self: check what is due; continue computing a checksum.
 struct look_at_groups {};
 struct add_more {};
 
@@ -99,7 +99,7 @@ private:
   struct partition {
     compare::comparisons known;
     compare::schedule schedule;
-    /// The replica is asked something, or a comparison is on its way.
+    /// A request to the replica, or a comparison, is in progress.
     bool is_asked = false;
   };
 
@@ -122,7 +122,7 @@ private:
     return parts_->handles.figures.partitions[p.value];
   }
   bool leads(partition_id p) const { return figures_of(p).leads.get() != 0; }
-  /// Its tables go, whatever they are.
+  /// Its tables are about to be discarded, whatever they contain.
   bool is_rebuilding(partition_id p) const {
     return figures_of(p).rebuilding.get() != 0;
   }
@@ -131,7 +131,7 @@ private:
   comparer_impl::pointer self_;
   std::optional<comparer_parts> parts_;
   std::vector<partition> groups_;
-  /// The first one is under way; at most one more of each group waits.
+  /// The first job is running. At most one more per group is waiting.
   std::deque<job> jobs_;
   bool is_adding_ = false;
 };
@@ -142,7 +142,7 @@ void comparer_state::start(comparer_parts parts) {
   self_->delayed_send(self_, parts_->settings.look_every, look_at_groups{});
 }
 
-// -- when ---------------------------------------------------------------------
+// -- scheduling ---------------------------------------------------------------
 
 void comparer_state::look() {
   self_->delayed_send(self_, parts_->settings.look_every, look_at_groups{});
@@ -186,7 +186,8 @@ void comparer_state::consider(partition_id p,
     propose(p, members);
 }
 
-/// By way of this member only, and not under a name: see the command.
+/// Proposes only through this member and without a sequence; see
+/// pb::CompareTables.
 void comparer_state::propose(partition_id p,
                              const raft::configuration& members) {
   auto command = std::make_shared<pb::Command>();
@@ -219,8 +220,8 @@ comparer_state::running(const std::vector<node_id>& members) const {
   return out;
 }
 
-/// Members that run; none if one of them does not take part, or is of another
-/// version, which may apply some command in another way.
+/// Returns the running members, or nullopt if one of them does not compare
+/// tables or runs another version, which may apply some command differently.
 std::optional<std::vector<compare::running_member>>
 comparer_state::comparable(const std::vector<node_id>& members) const {
   auto there = running(members);
@@ -235,18 +236,18 @@ comparer_state::comparable(const std::vector<node_id>& members) const {
   return there;
 }
 
-// -- adding up ----------------------------------------------------------------
+// -- checksums ----------------------------------------------------------------
 
 void comparer_state::take(const compare_tables& m) {
   if (is_rebuilding(m.partition))
-    return; // counted as silent
+    return; // the others count this member as silent
   auto asked = decoded(*m.asked);
   const auto all = all_of(asked);
   if (std::ranges::find(all, parts_->self) == all.end())
-    return; // became a member since: nobody waits for its answer
+    return; // joined after the request; no one waits for its checksum
   groups_[m.partition.value].schedule.begun(m.tables->position().index, now(),
                                             running(all));
-  // Only the newest one waits: what is open holds on to old rows.
+  // Keep only the newest waiting job, because an open snapshot pins old rows.
   if (!jobs_.empty())
     jobs_.erase(std::remove_if(
                     jobs_.begin() + 1, jobs_.end(),
@@ -311,7 +312,7 @@ void comparer_state::heard(const sum_heard& m) {
   review(partition_id{m.sum->group()});
 }
 
-// -- what came out ------------------------------------------------------------
+// -- results ------------------------------------------------------------------
 
 void comparer_state::review(partition_id p) {
   for (const auto& each : groups_[p.value].known.take_news(now())) {
@@ -321,7 +322,7 @@ void comparer_state::review(partition_id p) {
   }
 }
 
-/// The leader speaks for all, and who is wrong for itself.
+/// The leader logs every differing member, and each of those also logs itself.
 void comparer_state::report(partition_id p,
                             const compare::comparisons::news& n) {
   auto& g = groups_[p.value];
@@ -346,7 +347,7 @@ void comparer_state::rebuild(partition_id p) {
                    rebuild_group{p, "its data differs from the majority's"});
 }
 
-/// What was compared is of tables that go.
+/// Discards the comparisons of tables that are about to be replaced.
 void comparer_state::forget(partition_id p) {
   groups_[p.value].known.forget();
   std::erase_if(jobs_, [p](const job& j) { return j.partition == p; });

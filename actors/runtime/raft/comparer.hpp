@@ -16,14 +16,14 @@ class CompareTables;
 class TablesSum;
 } // namespace muster::pb
 
-/// Finds members whose tables are not what those of the others are.
+/// Finds members whose tables differ from those of the others.
 ///
-/// The comparer on the node that leads a group proposes a comparison
-/// (pb::CompareTables) now and then (compare::schedule). Every member's state
-/// worker comes to that entry with the same rows, or should, and hands the
-/// tables as of there to its node's comparer. That one adds them up and tells
-/// all other members. Who finds that a majority has something else has its
-/// replica rebuilt from the others (`rebuild_group`).
+/// The comparer on a group's leader periodically proposes a comparison
+/// (pb::CompareTables, see compare::schedule). Every member's state worker
+/// should reach that entry with the same rows, and passes a snapshot of the
+/// tables at that point to its node's comparer. The comparer computes a
+/// checksum and sends it to all other members. A member that differs from the
+/// majority has its replica rebuilt from the others (`rebuild_group`).
 namespace muster::runtime {
 
 struct node_context;
@@ -32,25 +32,24 @@ struct node_handles;
 struct comparison_settings {
   compare::schedule_rules rules{};
   milliseconds look_every{1'000};
-  /// For the others, once the own tables are added up. Long, since each node
-  /// goes through its groups in an order of its own.
+  /// How long to wait for the others after computing our own checksum. It is
+  /// long, because each node processes its groups in its own order.
   milliseconds answer_wait{300'000};
 };
 
-/// To the comparer, from a state worker: a group's tables as the request to
-/// compare them found them.
+/// From a state worker to the comparer: a group's tables as of the comparison
+/// entry.
 struct compare_tables {
   partition_id partition;
   std::shared_ptr<const pb::CompareTables> asked;
   std::shared_ptr<raft::state_store::exporter> tables;
 };
-/// To the comparer, from the peer receiver: what another member's tables add up
-/// to.
+/// From the peer receiver to the comparer: another member's checksum.
 struct sum_heard {
   node_id from;
   std::shared_ptr<const pb::TablesSum> sum;
 };
-/// To the peer sender: the same for that node. May be lost.
+/// To the peer sender: our checksum for that node. It may be lost.
 struct sum_out {
   node_id to;
   std::shared_ptr<const pb::TablesSum> sum;
@@ -59,7 +58,7 @@ struct sum_out {
 using comparer_actor =
     caf::typed_actor<caf::reacts_to<compare_tables>, caf::reacts_to<sum_heard>>;
 
-/// References outlive it.
+/// The referenced objects must outlive the actor.
 struct comparer_parts {
   node_context& context;
   node_handles& handles;
@@ -67,7 +66,8 @@ struct comparer_parts {
   comparison_settings settings;
 };
 
-/// Detached: it reads whole tables, with a pause as long as each part took.
+/// The actor has its own thread, because it reads whole tables. It pauses after
+/// each part for as long as the part took.
 comparer_actor spawn_comparer(caf::actor_system& system, comparer_parts parts);
 
 } // namespace muster::runtime

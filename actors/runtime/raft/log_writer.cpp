@@ -15,8 +15,9 @@ namespace muster::runtime {
 
 namespace {
 
-/// To oneself: write what was collected. It stands behind everything that was
-/// in the mailbox when the first append came, so one sync serves all of that.
+/// A message to self: write the collected batches. It is queued behind
+/// everything that was in the mailbox at the first append, so one sync covers
+/// all of that.
 struct flush_log {};
 
 } // namespace
@@ -44,7 +45,7 @@ struct log_writer_state {
 
 using log_writer_ptr = log_writer_impl::stateful_pointer<log_writer_state>;
 
-/// One for each sampled command, though all share one sync.
+/// Starts one span per sampled command, although all share one sync.
 std::vector<trace::span> spans_of(const std::vector<raft::append_batch>& all) {
   std::vector<trace::span> out;
   if (!trace::is_on())
@@ -81,8 +82,9 @@ void flush(log_writer_ptr self, raft::log_store& logs, node_figures& figures) {
                                                 log_written{n.write});
 }
 
-/// After the appends that came before. A store that refuses what does not fit
-/// to its log goes on; any other error is like one of an append.
+/// Runs after the earlier appends. If the store rejects the change as not
+/// fitting its log, the writer continues. Any other error is handled like a
+/// failed append.
 template <class F>
 caf::result<api::done> change(log_writer_ptr self, F&& f, raft::log_store& logs,
                               node_figures& figures) {

@@ -10,35 +10,36 @@
 #include "actors/core/raft/ports.hpp"
 #include "actors/runtime/base/figures.hpp"
 
-/// What makes the logs durable.
+/// The actor that makes the Raft logs durable.
 namespace muster::runtime {
 
-/// To the log writer: make this durable, then tell the sender.
+/// To the log writer: persist this batch, then notify the sender.
 struct append_log {
   raft::append_batch batch;
   std::uint64_t write = 0;
 };
-/// To a replica: its write of that number, and all before it, are durable.
+/// To a replica: its write with that number, and all earlier ones, are durable.
 struct log_written {
   std::uint64_t write = 0;
 };
-/// To the log writer: -> stored_group of that group.
+/// To the log writer. The response is that group's stored_group.
 struct load_group {
   partition_id partition;
 };
-/// To the log writer (raft::log_store::give_up and begin_anew). -> done
+/// To the log writer; see raft::log_store::give_up and begin_anew. The response
+/// is `done`.
 struct give_up_log {
   partition_id partition;
   raft::log_position removal_permit;
-  /// The log is not that of the others (raft::log_store::discard).
+  /// The log differs from that of the other members (raft::log_store::discard).
   bool disowned = false;
 };
 struct begin_log_anew {
   partition_id partition;
 };
-/// The only writer of the logs; detached. Batches whatever stands in its
-/// mailbox into one synced write. A failed write ends it for good: the store
-/// refuses further appends, and the replicas stop with it.
+/// The only writer of the logs. It has its own thread, and batches everything
+/// in its mailbox into one synced write. A failed write ends it permanently:
+/// the store rejects further appends, and the replicas stop with it.
 using log_writer_actor =
     caf::typed_actor<caf::reacts_to<append_log>,
                      caf::replies_to<load_group>::with<raft::stored_group>,

@@ -27,74 +27,78 @@ namespace muster::runtime {
 
 /// To a replica: time passed.
 struct raft_tick {};
-/// To a replica: from members on other nodes.
+/// To a replica: messages from members on other nodes.
 struct raft_in {
   std::vector<raft::message> messages;
 };
-/// To a replica, from the peer sender: as `propose` and `read_barrier`, but
-/// only if it leads; else `unavailable`, and nothing was done.
+/// From the peer sender to a replica: like `propose` and `read_barrier`, but
+/// only on the leader. Other replicas respond with `unavailable` and do
+/// nothing.
 struct propose_here {
   std::shared_ptr<const pb::Command> command;
 };
 struct read_here {
-  /// Only if others vote as well: a server started alone on a cluster's data
-  /// leads, but does not know what the others have committed.
+  /// Respond only if there are other voters. A server started standalone on a
+  /// cluster's data leads, but does not know what the others have committed.
   bool by_several = false;
 };
-/// To a replica: -> group_status
+/// To a replica. The response is a group_status.
 struct get_group {};
 struct group_status {
   term_id term;
-  /// As far as known here; 0 = nobody.
+  /// The leader as known here, or 0 if there is none.
   node_id leader;
-  /// None on who does not lead.
+  /// Set only on the leader.
   std::optional<cluster::placed_group> led;
 };
-/// To a replica that leads: -> done, once the change is on its way.
-/// `failed_precondition` if the members are not `from` any more.
+/// To a leader. It responds with `done` once the change has started, or with
+/// `failed_precondition` if the members are no longer `from`.
 struct change_group {
   raft::configuration from;
   raft::configuration to;
 };
-/// To a replica that leads: -> done, once that one was asked to take over.
+/// To a leader. It responds with `done` once that node was asked to take over.
 struct hand_over {
   node_id to;
 };
-/// To a replica that leads: what lets that node, which is no member, give its
-/// replica up (raft::fsm::removal_permit). -> log_position
+/// To a leader: requests the log_position that lets a former member give up its
+/// replica (raft::fsm::removal_permit).
 struct get_removal_permit {
   node_id who;
 };
-/// To the supervisor, and from it to the replica: a removal permit of this
-/// node. -> done, from the replica, which takes no inputs any more;
-/// `failed_precondition` if it may be counted on (raft::fsm::may_give_up).
+/// To the supervisor, and from there to the replica: a removal permit for this
+/// node. The replica responds with `done` and accepts no more input, or with
+/// `failed_precondition` if the group may still count on it
+/// (raft::fsm::may_give_up).
 struct give_up_group {
   partition_id partition;
   raft::log_position removal_permit;
 };
-/// To a replica that is to be rebuilt, again and again: -> its floor, and it
-/// takes no inputs any more; an error says why not yet
-/// (raft::fsm::may_begin_anew).
+/// Sent repeatedly to a replica that must be rebuilt. It responds with its
+/// floor and accepts no more input, or with an error that says why it cannot
+/// yet (raft::fsm::may_begin_anew).
 struct make_way {};
-/// To a replica that was given up: readers go elsewhere, so what it owes need
-/// not be shown by its own tables.
+/// To a replica that was given up: readers now go elsewhere, so its pending
+/// responses need not wait for its own tables.
 struct answer_at_once {};
-/// To a replica: how far the log may be cut, if the tables are durable up to
-/// `applied` and so many entries before that are to stay for members that are
-/// behind. -> snapshot_meta; index 0: not at all
+/// To a replica: asks how far the log can be truncated if the tables are
+/// durable up to `applied`, and `kept` earlier entries must stay for lagging
+/// members. The response is a snapshot_meta, with index 0 if nothing can be
+/// truncated.
 struct plan_cut {
   raft::log_position applied;
   std::uint64_t kept = 0;
 };
-/// To a replica: the log was cut so.
+/// To a replica: the log was truncated up to this index.
 struct log_cut {
   log_index upto;
 };
-/// To a replica: proposals wait for so long from now on; 0 lets them go.
+/// To a replica: hold proposals for this long from now. 0 releases them.
 struct hold_proposals {
   milliseconds at_most{};
 };
-/// To whoever started a replica: it leads, and has applied what it found.
+/// To the replica's starter: it leads, and has applied the entries that it
+/// found.
 struct replica_ready {
   partition_id partition;
 };
@@ -116,48 +120,49 @@ using member_actor = api::replica_actor::extend<
     caf::replies_to<make_way>::with<raft::log_position>,
     caf::reacts_to<answer_at_once>>;
 
-/// Of all replicas of a cluster.
+/// Timing settings for all replicas of a cluster.
 struct replica_times {
-  /// What an idle group costs, and so a node with many of them, goes with it;
-  /// five of them have to get lost before a member wants to lead.
+  /// Determines the cost of an idle group, and so of a node with many groups.
+  /// Five heartbeats must be lost before a member starts an election.
   milliseconds heartbeat_every{200};
   milliseconds election_after{1000};
   /// How long a request waits here for a leader.
   milliseconds leader_wait{4000};
-  /// And for the leader's answer.
+  /// How long it waits for the leader's response.
   milliseconds answer_wait{5000};
   /// How long a snapshot may take to get to another member.
   milliseconds snapshot_wait{1'900'000};
 };
 
-/// What a replica works with. References outlive it.
+/// A replica's dependencies. The referenced objects must outlive it.
 struct replica_parts {
   partition_id partition;
   node_id self;
-  /// Who the group begins with.
+  /// The group's initial members.
   raft::configuration members;
   log_writer_actor writer;
   state_worker_actor worker;
-  /// Null on a node that stands alone.
+  /// Null on a standalone node.
   peer_sender_actor peer_sender;
   /// The cluster has other members.
   bool has_peers = false;
-  /// Who they are now.
+  /// Returns the current members.
   std::function<cluster::member_list_ptr()> cluster;
-  /// `node_context::was_removed`; null if the node never is.
+  /// Points to `node_context::was_removed`. Null if the node cannot be removed.
   const std::atomic<bool>* was_removed = nullptr;
-  /// Whoever sends snapshots now; not asked on a node that stands alone.
+  /// Returns the current snapshot sender. It is not called on a standalone
+  /// node.
   std::function<snapshot_sender_actor()> sender;
-  /// What is answered once this replica is given up may not be newer than what
-  /// readers get then.
+  /// After this replica is given up, its responses must not be newer than what
+  /// readers see.
   cluster::partition_view& view;
   const clock& time;
   partition_figures& figures;
   replica_times times;
-  /// Proposals in progress at most, and their bytes.
+  /// The limits on the number and size of proposals in progress.
   std::size_t proposals_max = 16384;
   std::size_t proposal_bytes_max = 256U << 20;
-  /// Told once with `replica_ready`.
+  /// Receives `replica_ready` once.
   caf::actor starter;
 };
 

@@ -56,12 +56,12 @@ public:
 
   void start(state_worker_parts parts) {
     parts_.emplace(std::move(parts));
-    // What a predecessor applied but did not publish is not in the index.
+    // The index lacks what a predecessor applied but did not publish.
     parts_->index.clear();
   }
 
   void enqueue(const apply_committed& m);
-  /// False if the worker has to stop.
+  /// Returns false if the worker has to stop.
   bool apply_all();
   result<raft::log_position> applied(partition_id partition);
   caf::result<raft::log_position> settle(partition_id partition);
@@ -70,11 +70,12 @@ public:
   caf::result<log_index> hide(const stop_serving& m);
   caf::result<api::done> drop(const drop_group& m);
 
-  /// Whether readers of this node get what the tables say.
+  /// Whether this node's readers are served from these tables.
   bool shows(partition_id partition) const {
     return !parts_->view || parts_->view(partition)->is_here();
   }
-  /// Leaves a read that came too late, or too early, to who answers now.
+  /// Forwards a read that came too late or too early to the actor that serves
+  /// the partition now.
   template <class Answer, class M>
   caf::result<Answer> read_elsewhere(partition_id partition, const M& m);
   /// Runs a read; a store that fails ends the worker, not the process.
@@ -108,7 +109,8 @@ private:
     reply to;
     model::outcome outcome;
   };
-  /// Applied, but not committed yet: nobody may know.
+  /// Applied but not yet committed to the store, so nothing may be revealed
+  /// yet.
   struct pending {
     std::unique_ptr<raft::state_store::batch> batch;
     std::vector<model::event> events;
@@ -138,11 +140,11 @@ private:
   std::vector<queued_work> queued_;
   std::unordered_map<partition_id, raft::log_position> applied_;
   std::unordered_map<partition_id, config::finder> finders_;
-  /// Until their next replica begins, nothing is written to these.
+  /// Nothing is written to these partitions until their next replica starts.
   std::unordered_set<partition_id> dropped_;
 };
 
-/// Nothing was done: the entry's place was taken by another leader's.
+/// The command had no effect, because another leader's entry replaced it.
 error overtaken() {
   return {errc::unavailable, "the partition's leader changed and the write was "
                              "not applied; try again"};
@@ -172,11 +174,11 @@ void state_worker_state::enqueue(const apply_committed& m) {
       {m.work, caf::actor_cast<caf::actor>(self_->current_sender())});
 }
 
-/// Works of many groups have come together by now: one commit for all.
+/// Applies the queued work of all groups in one commit.
 bool state_worker_state::apply_all() {
   const auto works = std::exchange(queued_, {});
   if (works.empty())
-    return true; // a snapshot did not wait for its turn
+    return true; // a snapshot install has already drained the queue
   const auto run = [&]() -> result<void> {
     pending all;
     all.batch = parts_->tables.begin();
@@ -208,8 +210,9 @@ result<void> state_worker_state::apply(pending& to, apply_work& work) {
     return std::unexpected(from.error());
   const auto first =
       work.entries.empty() ? work.upto.next() : work.entries.front().index;
-  // What the replica no longer had in memory stands in the log. Who waits for
-  // something there proposed it long ago, while this node led.
+  // Entries that the replica no longer had in memory are read from the log. A
+  // caller that waits for one of them proposed it long ago, while this node
+  // led.
   std::erase_if(work.waiting, [first](waiting_proposal& w) {
     if (w.at.index >= first)
       return false;
@@ -238,7 +241,7 @@ result<void> state_worker_state::catch_up(pending& to, partition_id partition,
                   "committed entries are missing from the Raft log");
     if (auto done = apply_entries(to, partition, *entries, nobody); !done)
       return done;
-    // A long log is not held in memory as a whole.
+    // Commit in portions, so that a long log is never held in memory at once.
     if (auto done = finish(to); !done)
       return done;
   }
@@ -290,8 +293,8 @@ state_worker_state::apply_entries(pending& to, partition_id partition,
   return {};
 }
 
-/// Others compare theirs as of this entry, however they batch: all before it is
-/// committed, and nothing behind it.
+/// All members compare their tables as of this entry, however they batch. So
+/// commit everything before it, and nothing after it.
 result<void> state_worker_state::compare(pending& to, partition_id partition,
                                          raft::log_position at,
                                          const pb::CompareTables& asked) {
@@ -332,7 +335,7 @@ void state_worker_state::tell_advance(partition_id partition) {
     parts_->advanced(partition, applied_[partition].index);
 }
 
-// -- who shows a group --------------------------------------------------------
+// -- serving a group ----------------------------------------------------------
 
 void state_worker_state::forget_configs(partition_id partition) {
   parts_->index.drop([&](const config_key& k) {
@@ -355,13 +358,13 @@ caf::result<log_index> state_worker_state::show(const start_serving& m) {
 }
 
 caf::result<log_index> state_worker_state::hide(const stop_serving& m) {
-  // What was committed before is told here.
+  // Publish the entries that were committed earlier from here.
   if (!apply_all())
     return api::to_caf({errc::unavailable, "the storage worker is stopping"});
   const auto at = applied(m.partition);
   if (!at)
     return api::to_caf(at.error());
-  // Whoever looks there looks at nobody else first.
+  // Readers check the config index first, so it must not keep stale entries.
   forget_configs(m.partition);
   if (m.disowned)
     parts_->view(m.partition)->disown();
@@ -371,12 +374,12 @@ caf::result<log_index> state_worker_state::hide(const stop_serving& m) {
 }
 
 caf::result<api::done> state_worker_state::drop(const drop_group& m) {
-  // Partition 0 is shown before it is here.
+  // Partition 0 counts as served even before it is present.
   if (m.partition != meta_partition && shows(m.partition))
     return api::to_caf(
         {errc::failed_precondition, "the replica is still serving reads"});
-  // What waits for its turn came from the replica that has gone. Who waits for
-  // that hears that the outcome is not known.
+  // Queued work came from the replica that is gone. Its callers learn that the
+  // outcome is unknown.
   dropped_.insert(m.partition);
   std::erase_if(queued_, [&](const queued_work& w) {
     return w.work->partition == m.partition;
@@ -410,7 +413,7 @@ state_worker_state::settle(partition_id partition) {
   const auto imported = parts_->tables.imported(partition);
   if (!imported)
     return api::to_caf(imported.error());
-  // Nothing is done if the log begins there, or behind it.
+  // This does nothing if the log already starts there or later.
   if (imported->last.index != log_index{})
     if (const auto cut = parts_->logs.compact(partition, *imported); !cut)
       return api::to_caf(cut.error());
@@ -420,9 +423,9 @@ state_worker_state::settle(partition_id partition) {
   return *at;
 }
 
-/// First the tables, then the log: a crash in between leaves a log that is
-/// older than the tables, which `settle` finds out. The other way round the
-/// entries would be missing.
+/// Replaces the tables first and then the log. A crash in between leaves a log
+/// that is older than the tables, which `settle` detects. In the opposite
+/// order, entries would be missing.
 result<void> state_worker_state::replace(const install_tables& m) {
   if (dropped_.contains(m.partition))
     return fail(errc::failed_precondition, "the replica's data was deleted");
@@ -432,7 +435,7 @@ result<void> state_worker_state::replace(const install_tables& m) {
   if (at->index >= m.meta.last.index)
     return fail(errc::failed_precondition,
                 "the replica's data is newer than the snapshot");
-  // Nobody else puts anything there until this is done.
+  // Nothing else fills these until the replacement is done.
   applied_.erase(m.partition);
   finders_.erase(m.partition);
   forget_configs(m.partition);
@@ -443,7 +446,7 @@ result<void> state_worker_state::replace(const install_tables& m) {
 
 caf::result<raft::log_position>
 state_worker_state::install(const install_tables& m) {
-  // What was committed before comes first.
+  // Apply the entries that were committed earlier first.
   if (!apply_all())
     return api::to_caf({errc::unavailable, "the storage worker is stopping"});
   try {
@@ -482,7 +485,7 @@ state_worker_state::load(const api::load_config& m, partition_id partition) {
   return guarded([&] { return api::config_loaded{known(m.key, partition)}; });
 }
 
-/// The same for readers here and on other nodes.
+/// Serves both local readers and those on other nodes.
 result<std::shared_ptr<pb::Answer>>
 state_worker_state::answer(partition_id partition, const pb::Query& what) {
   const auto at = applied(partition);
@@ -501,13 +504,14 @@ state_worker_state::answer(partition_id partition, const pb::Query& what) {
     stop(e.reason);
     return std::unexpected(e.reason);
   }
-  // Whoever is told may not be shown anything older later.
+  // A reader that gets this index must never be shown older data later.
   out->set_read_at(at->index.value);
   return out;
 }
 
 caf::result<api::answer> state_worker_state::query(const api::query& m) {
-  // Partition 0 is read before it is shown: what needs it to start asks.
+  // Partition 0 is read before it is served, by the components that need it to
+  // start.
   if (m.partition != meta_partition && !shows(m.partition))
     return read_elsewhere<api::answer>(m.partition, m);
   auto found = answer(m.partition, m.what);

@@ -19,12 +19,12 @@
 #include "actors/runtime/raft/comparer.hpp"
 #include "actors/runtime/raft/snapshots.hpp"
 
-/// What applies commands to the tables, and reads these.
+/// The actor that applies commands to the tables and reads them.
 namespace muster::runtime {
 
-/// Someone who waits for an entry to be applied, with the command as it was
-/// proposed (so that it need not be parsed again). If an entry of another term
-/// is applied there, the command did not happen and never will.
+/// A caller that waits for an entry to be applied, with the proposed command,
+/// so that it need not be parsed again. If an entry of another term is applied
+/// at that index, the command did not take effect and never will.
 struct waiting_proposal {
   raft::log_position at;
   std::shared_ptr<const pb::Command> command;
@@ -45,12 +45,12 @@ using apply_work_ptr = std::shared_ptr<apply_work>;
 struct apply_committed {
   apply_work_ptr work;
 };
-/// To a replica: the tables have everything up to here.
+/// To a replica: the tables contain everything up to this position.
 struct applied_upto {
   raft::log_position position;
 };
-/// To a state worker: -> log_entries, from `from` on, about so many bytes;
-/// empty if that is compacted away or not there.
+/// To a state worker. The response is about `bytes_max` bytes of log_entries
+/// from `from` on, and is empty if those were compacted or do not exist.
 struct read_log {
   partition_id partition;
   log_index from;
@@ -59,35 +59,38 @@ struct read_log {
 struct log_entries {
   std::vector<raft::entry> rows;
 };
-/// To a state worker: from now on readers and watchers of this node get what
-/// these tables say. -> log_index up to which they were applied before.
-/// `unavailable` if readers saw newer ones.
+/// To a state worker: serve this node's readers and watchers from these tables.
+/// The response is the log_index up to which they were already applied, or
+/// `unavailable` if readers have seen newer data.
 struct start_serving {
   partition_id partition;
 };
-/// To a state worker: no longer. -> log_index up to which watchers were told
+/// To a state worker: stop serving from these tables. The response is the
+/// log_index up to which watchers were notified.
 struct stop_serving {
   partition_id partition;
-  /// They are not what the others have: what readers saw here does not count.
+  /// The tables differ from the other members', so what readers saw here is
+  /// void.
   bool disowned = false;
 };
-/// To a state worker: the tables of a group that is not shown go, durably. ->
-/// done
+/// To a state worker: durably delete the tables of a group that is not being
+/// served. The response is `done`.
 struct drop_group {
   partition_id partition;
 };
-/// To a state worker: -> applied_position of a group.
+/// To a state worker. The response is the group's applied position.
 struct get_applied {
   partition_id partition;
 };
-/// To the partition server: a read of another node; to a state worker: one that
-/// need not wait, of tables that are shown. -> pb::Answer, serialized
+/// To the partition server: a read from another node. To a state worker: a read
+/// that need not wait, of tables that are being served. The response is a
+/// serialized pb::Answer.
 struct read_partition {
   partition_id partition;
   std::shared_ptr<const pb::Query> what;
 };
-/// Applies and reads tables; detached. The single writer of the snapshots of
-/// its partitions' configs.
+/// Applies commands and reads tables on its own thread. It is the only writer
+/// of the config snapshots of its partitions.
 using state_worker_actor = api::state_actor::extend<
     caf::reacts_to<apply_committed>,
     caf::replies_to<get_applied>::with<raft::log_position>,
@@ -99,28 +102,30 @@ using state_worker_actor = api::state_actor::extend<
     caf::replies_to<stop_serving>::with<log_index>,
     caf::replies_to<drop_group>::with<api::done>>;
 
-/// What a state worker works with. References outlive it.
+/// A state worker's dependencies. The referenced objects must outlive it.
 struct state_worker_parts {
   raft::log_store& logs;
   raft::state_store& tables;
   api::config_index& index;
   /// Number of config partitions, 1…P.
   std::uint64_t partitions = 0;
-  /// Brings an event to its owner's mailbox; called on the worker's thread,
-  /// before the writer's answer goes out.
+  /// Delivers an event to its owner's mailbox. It is called on the worker's
+  /// thread, before the writer's response is sent.
   std::function<void(const model::event&)> route;
-  /// Whether readers and watchers of this node get what the tables say; if not,
-  /// nothing is published or routed. Null: always.
+  /// Says whether this node's readers and watchers are served from the tables.
+  /// If they are not, nothing is published or routed. If this is null, they
+  /// always are.
   std::function<cluster::partition_view*(partition_id)> view{};
-  /// Who is read instead.
+  /// Returns the actor that serves reads instead.
   std::function<api::state_actor(partition_id)> elsewhere{};
-  /// From there on everything is routed.
+  /// Reports that all events from that index on are routed.
   std::function<void(partition_id, log_index)> shown{};
-  /// Everything up to there was.
+  /// Reports that all events up to that index have been routed.
   std::function<void(partition_id, log_index)> advanced{};
-  /// Gets a group's tables as a request to compare them found them.
+  /// Receives a group's tables as of a comparison entry.
   std::function<void(compare_tables)> compare{};
-  /// Has a thread of its own: its stores block. False in simulations.
+  /// Whether the actor has its own thread, because its stores block. False in
+  /// simulations.
   bool detached = true;
 };
 
