@@ -1,4 +1,4 @@
-// Shows the page that the address names, and another one when that changes.
+// Shows the page that the URL names, and switches pages when it changes.
 import { messageOf } from "./lib/api.js";
 import { fill, h } from "./lib/dom.js";
 import { refresh } from "./lib/live.js";
@@ -59,7 +59,7 @@ async function showPage() {
     fill(page.body, h("p", { class: "notice bad", role: "alert" }, messageOf(error)));
     fill(main, page.element);
   }
-  // Screen readers go on at the new heading.
+  // Move screen readers to the new heading.
   if (!isFirst && !page.signal.aborted && !main.contains(document.activeElement)) page.focus();
 }
 
@@ -72,7 +72,9 @@ addEventListener("beforeunload", (event) => current?.hasDraft() && event.prevent
 
 let shownFor = "";
 
-/** Other rights alone leave the page as it is: `gate` sees to them. */
+/**
+ * A change of permissions alone does not reload the page; `gate` handles it.
+ */
 function followSession() {
   const who = JSON.stringify([session.asksWho, session.user, session.hasAdmin, session.consul]);
   if (who === shownFor) return;
@@ -81,7 +83,7 @@ function followSession() {
   showPage().then(refresh);
 }
 
-// A node that does not answer yet tells its session once the stream is open.
+// If the node does not respond yet, the session arrives once the stream opens.
 await Promise.all([useWords(), loadSession().catch(refresh)]);
 sessionEvents.addEventListener("change", followSession);
 if (session.address) followSession();

@@ -1,5 +1,5 @@
-// Whatever changes something is a dialog: what is needed, what will happen, and
-// the command lines that do the same.
+// Every change is made in a dialog that shows the inputs, the effect, and the
+// equivalent commands.
 import { call, messageOf } from "./api.js";
 import { commandBox } from "./commands.js";
 import { button, fill, h, toast } from "./dom.js";
@@ -14,23 +14,25 @@ import { t } from "./words.js";
 /**
  * @typedef {object} Action
  * @property {string} title
- * @property {string} confirm the button that does it
+ * @property {string} confirm the confirm button's label
  * @property {boolean} [isDangerous]
  * @property {boolean} [isWide]
- * @property {Child} [about] what will happen; fields in it count as entered, too
+ * @property {Child} [about] describes the effect; fields in it are submitted
+ *   too
  * @property {import("./form.js").Field[]} [fields]
- * @property {(entered: Entered) => import("./api.js").Call} request may throw what is wrong
+ * @property {(entered: Entered) => import("./api.js").Call} request may throw a
+ *   validation error
  * @property {(entered: Entered) => import("./commands.js").Command | undefined} [musterctl]
  * @property {(request: import("./api.js").Call, entered: Entered) => Promise<any>} [perform]
  *   instead of `call`
- * @property {string} success told afterwards
+ * @property {string} success the message shown afterwards
  * @property {(data: any, entered: Entered) => unknown} [onDone]
  */
 
 let dialogs = 0;
 
 /**
- * A modal dialog, which goes when it is closed or the page is left.
+ * Opens a modal dialog, which is removed when it is closed or the page is left.
  * @param {string} title
  * @param {Child[]} content
  */
@@ -43,7 +45,7 @@ export function dialog(title, ...content) {
 }
 
 /**
- * One that only shows something.
+ * Opens a dialog that only shows information.
  * @param {string} title
  * @param {Child[]} content
  */
@@ -72,7 +74,7 @@ export function openAction(action) {
       commands.show(action.request(valuesOf(form)), action.musterctl?.(valuesOf(form)));
       commands.element.hidden = false;
     } catch {
-      // What is wrong is said when the form is sent, not while it is typed.
+      // Errors are shown on submit, not while the user types.
       commands.element.hidden = true;
     }
   };
@@ -86,7 +88,8 @@ export function openAction(action) {
     try {
       const request = action.request(entered);
       const data = await (action.perform?.(request, entered) ?? call(request));
-      // Consul and some of Nacos' routes say so with status 200.
+      // Consul and some Nacos routes report a failure this way, with status
+      // 200.
       if (data === false)
         throw new Error(t("The change was not applied. Someone else may have changed this first."));
       box.close();
@@ -105,7 +108,7 @@ export function openAction(action) {
 }
 
 /**
- * A button that opens an action, for those who may do it.
+ * A button that opens an action. Only users with the permission see it.
  * @param {string} label
  * @param {import("./rights.js").Need} need
  * @param {() => Action} make

@@ -1,13 +1,13 @@
-// The page says as JSON which request of the public APIs it wants made, and the
-// server makes it in the name of who is logged in. So the command line that is
-// shown for an action is the very request.
+// The page describes a public API request as JSON, and the server executes it
+// as the logged-in user. The command shown for an action is therefore exactly
+// the same request.
 import { t } from "./words.js";
 
 /** @typedef {Record<string, string | number | boolean | null | undefined>} Values */
 
 /**
  * @typedef {object} Call
- * @property {"GET" | "POST" | "PUT" | "DELETE"} [method] GET, if it is left out
+ * @property {"GET" | "POST" | "PUT" | "DELETE"} [method] GET by default
  * @property {string} path `/nacos/v3/…`, `/muster/v1/…`, Consul's `/v1/…` or Apollo's
  *   `/openapi/v1/…`; percent-encoded
  * @property {Values} [query] null and undefined are left out
@@ -15,15 +15,15 @@ import { t } from "./words.js";
  * @property {Values} [headers] `casMd5` and `betaIps`; the server refuses others
  * @property {string} [body] instead of a form
  * @property {{name: string, base64: string}} [upload] the field `file` of a multipart form
- * @property {string[]} [secrets] fields of the form that no command line shows
- * @property {string} [saveAs] the file that command lines write the answer to
+ * @property {string[]} [secrets] form fields that commands never show
+ * @property {string} [saveAs] the file that commands write the response to
  */
 
 export class Refusal extends Error {
   /**
-   * @param {number} status 0: there was no answer
+   * @param {number} status 0 if there was no response
    * @param {string} message
-   * @param {any} [data] what came with it
+   * @param {any} [data] the response's data
    */
   constructor(status, message, data) {
     super(message);
@@ -59,7 +59,7 @@ export const onTheWire = (call) => ({
 });
 
 /**
- * What an answer says, without Nacos' envelope. Throws a `Refusal`.
+ * Returns a response's data without Nacos' envelope. Throws a `Refusal`.
  * @param {number} status
  * @param {string} body
  * @returns {any}
@@ -67,10 +67,10 @@ export const onTheWire = (call) => ({
 export function unwrap(status, body) {
   let said = /** @type {any} */ (body);
   try {
-    // The flags of Consul's keys have 64 bits, which a number would round.
+    // Consul's key flags have 64 bits, which a JavaScript number would round.
     said = JSON.parse(body.replace(/"Flags":(\d{16,})/g, '"Flags":"$1"'));
   } catch {
-    // Consul refuses in plain text.
+    // Consul's errors are plain text.
   }
   const isWrapped = typeof said?.code === "number" && "data" in said;
   if (status < 400 && !isWrapped) return said;
@@ -82,7 +82,7 @@ export function unwrap(status, body) {
 }
 
 /**
- * One of the page's own requests.
+ * Sends a request to the console's own API.
  * @param {string} method
  * @param {string} name
  * @param {unknown} [json]
@@ -101,7 +101,7 @@ export async function send(method, name, json, signal) {
 export const read = async (answer) => unwrap(answer.status, await answer.text());
 
 /**
- * Makes the request, and gives its data. Throws a `Refusal`.
+ * Sends the request and returns its data. Throws a `Refusal`.
  * @param {Call} wanted
  * @param {AbortSignal} [signal]
  */
@@ -109,7 +109,8 @@ export const call = async (wanted, signal) =>
   read(await send("POST", "call", onTheWire(wanted), signal));
 
 /**
- * The same for files: the answer as it came, and how far each direction is meanwhile.
+ * The same for files: returns the raw response, and reports upload and download
+ * progress.
  * @param {Call} wanted
  * @param {(direction: "up" | "down", done: number, total: number) => void} onProgress
  * @returns {Promise<{status: number, content: Blob}>}

@@ -1,4 +1,4 @@
-// The command lines that do what a request does, for bash and zsh.
+// Builds the bash and zsh commands that are equivalent to a request.
 import { given, targetOf } from "./api.js";
 import { button, fill, h, toast } from "./dom.js";
 import { session } from "./session.js";
@@ -6,13 +6,20 @@ import { t } from "./words.js";
 
 /** @typedef {import("./api.js").Call} Call */
 /**
- * A word for the shell. `{shell}` is written as it is: a variable, a pipe. False is left out.
+ * A shell word. `{shell}` is written unquoted, for a variable or a pipe. False
+ * is omitted.
  * @typedef {string | {shell: string} | false} Word
  */
 
-/** Longer texts are named as a file: Linux takes no argument over 128 KiB. */
+/**
+ * Longer texts are passed as a file, because Linux limits an argument to 128
+ * KiB.
+ */
 const inlineMax = 20000;
-/** Would be lost in copying, act in a terminal, or turn the line around. */
+/**
+ * Characters that would be lost in copying, control a terminal, or reverse the
+ * text direction.
+ */
 const unseen = /[\0-\x1f\x7f-\x9f\u200b-\u200f\u2028-\u202e\u2066-\u2069\ufeff]/g;
 
 /** @param {string} sign */
@@ -39,7 +46,7 @@ const isConsuls = (call) => call.path.startsWith("/v1/");
 const isApollos = (call) => call.path.startsWith("/openapi/");
 
 /**
- * The node as this browser reaches it.
+ * The node's origin as this browser reaches it.
  * @param {Call} call
  */
 function originOf(call) {
@@ -64,7 +71,7 @@ function headersOf(call) {
 }
 
 /**
- * In curl's forms, which `musterctl api` takes too.
+ * Uses curl's field syntax, which `musterctl api` also accepts.
  * @param {Call} call
  * @param {string} flag
  * @returns {Word[]}
@@ -108,13 +115,13 @@ function apiWords(call) {
 }
 
 /**
- * musterctl's own command for a request, and what it reads from standard input.
+ * The dedicated musterctl command for a request, and its standard input.
  * @typedef {{words: Word[], input?: Exclude<Word, false>}} Command
  */
 
 /**
  * @param {Call} call
- * @param {Command} [command] without one it is `musterctl api`
+ * @param {Command} [command] by default `musterctl api`
  */
 export function musterctlLine(call, command) {
   const { words, input } = command ?? { words: apiWords(call) };
@@ -128,13 +135,13 @@ export function musterctlLine(call, command) {
 /** @param {HTMLElement} source */
 export async function copy(source) {
   getSelection()?.selectAllChildren(source);
-  // Only pages that came by TLS or from loopback have a clipboard.
+  // The clipboard API exists only on pages served over TLS or from loopback.
   if (navigator.clipboard) await navigator.clipboard.writeText(source.textContent ?? "");
   else document.execCommand("copy");
   toast(t("Copied."));
 }
 
-/** Both lines, each with a button that copies it. */
+/** Shows both commands, each with a copy button. */
 export function commandBox() {
   /** @param {string} tool */
   const one = (tool) => {
@@ -159,7 +166,7 @@ export function commandBox() {
      * @param {Command} [command]
      */
     show(call, command) {
-      // musterctl does not speak to Apollo's port.
+      // `musterctl api` does not support the Apollo port.
       musterctl.row.hidden = isApollos(call);
       fill(musterctl.code, musterctlLine(call, command));
       fill(curl.code, curlLine(call));

@@ -1,11 +1,14 @@
-// Where Consul's ACLs are on, its data need a token of their own beside the log-in.
+// With Consul ACLs enabled, Consul data needs a token in addition to the login.
 import { messageOf } from "./api.js";
 import { button, fill, h } from "./dom.js";
 import { field, valuesOf } from "./form.js";
 import { changeCookie, session } from "./session.js";
 import { t } from "./words.js";
 
-/** Takes a token, or forgets it; the frame shows the page anew then. Null without ACLs. */
+/**
+ * Returns a bar for entering or clearing the token, after which the frame
+ * reloads the page. Returns null without ACLs.
+ */
 export function consulTokenBar() {
   if (!session.consul?.hasAcl) return null;
   if (session.consul.token) {

@@ -1,5 +1,5 @@
-// Elements are made here, and texts only ever become text nodes. The content
-// security policy refuses every way of turning a string into markup.
+// Creates DOM elements. Strings only ever become text nodes, and the content
+// security policy blocks every way of turning a string into markup.
 
 /** @typedef {Node | string | number | null | undefined | false} Leaf */
 /** @typedef {Leaf | Leaf[] | (Leaf | Leaf[])[]} Child */
@@ -49,7 +49,7 @@ export function svg(tag, attributes = {}, ...children) {
 }
 
 /**
- * Replaces what is in an element.
+ * Replaces an element's children.
  * @template {Element} Parent
  * @param {Parent} element
  * @param {Child[]} children
@@ -60,7 +60,8 @@ export function fill(element, ...children) {
 }
 
 /**
- * What a user wrote: its direction leaves the text around it alone.
+ * Shows user text, isolated so that its direction does not affect its
+ * surroundings.
  * @param {string | number | null | undefined} value
  */
 export const text = (value) => h("bdi", {}, value);
@@ -104,7 +105,7 @@ const toasts = h("div", { class: "toasts", role: "status" });
 document.body.append(toasts);
 
 /**
- * Tells, also a screen reader, that something was done.
+ * Shows a success message, which screen readers also announce.
  * @param {string} message
  */
 export function toast(message) {
@@ -113,7 +114,7 @@ export function toast(message) {
 }
 
 /**
- * Runs `work` once calls have paused for so long.
+ * Runs `work` once no call has come for `milliseconds`.
  * @param {number} milliseconds
  * @param {() => void} work
  */

@@ -12,8 +12,8 @@ export function download(name, content) {
 }
 
 /**
- * A spreadsheet would compute what begins like a formula, also behind blanks, and also
- * behind a semicolon or tab where those are its separators.
+ * Escapes text that a spreadsheet would run as a formula, including after
+ * spaces, and after a semicolon or tab, which may be its separator.
  * @param {string | number | null | undefined} value
  */
 function cellOf(value) {
@@ -23,7 +23,7 @@ function cellOf(value) {
 }
 
 /**
- * With a byte-order mark, without which Excel does not take it for UTF-8.
+ * Adds a byte order mark, which Excel needs to recognize UTF-8.
  * @param {string} name
  * @param {(string | number | null | undefined)[][]} rows
  */

@@ -6,8 +6,8 @@ import { debounce, dress, h } from "./dom.js";
  * @property {string} name
  * @property {string} label
  * @property {"text" | "search" | "password" | "number" | "datetime-local" | "checkbox" | "file" | "textarea"} [type]
- * @property {string} [value] of a checkbox "true" or "false"
- * @property {[value: string, label: string][]} [options] makes it a choice
+ * @property {string} [value] "true" or "false" for a checkbox
+ * @property {[value: string, label: string][]} [options] makes it a select
  * @property {string} [hint]
  * @property {boolean} [required]
  * @property {Record<string, import("./dom.js").Attribute>} [attributes]
@@ -46,7 +46,7 @@ export function field(wanted) {
 }
 
 /**
- * What all fields in an element hold, by name.
+ * Returns the values of all fields in an element, by name.
  * @param {Element} form
  * @returns {Record<string, string>}
  */
@@ -59,7 +59,8 @@ export function valuesOf(form) {
 }
 
 /**
- * Filters above a list. They stand in the page's address; `onChange` is called now, too.
+ * Builds the filters above a list, and keeps their values in the page's URL. It
+ * also calls `onChange` immediately.
  * @param {import("./page.js").Page} page
  * @param {Field[]} wanted
  * @param {(values: Record<string, string>) => void} onChange

@@ -1,5 +1,5 @@
-// All that a page shows comes through one stream of server-sent events: browsers
-// open only six connections to a host.
+// All of a page's data arrives through one stream of server-sent events,
+// because browsers open only six connections per host.
 import { Refusal, onTheWire, read, send, unwrap } from "./api.js";
 import { debounce } from "./dom.js";
 import { mustLogIn, takeSession } from "./session.js";
@@ -15,7 +15,7 @@ import { mustLogIn, takeSession } from "./session.js";
 
 /** @type {Set<Watcher>} */
 const watchers = new Set();
-/** The server speaks at least every 5 s. */
+/** The server sends an event at least every 5 s. */
 const silenceMaxMs = 20000;
 const retryMs = 1000;
 let stream = new AbortController();
@@ -77,19 +77,20 @@ async function connect() {
         if (name === "answer") deliver(keys[data.call], data);
       });
   } catch {
-    // Whatever the cause, the frame says that the page is not live.
+    // Whatever the cause, the frame shows that the page is not live.
   }
   if (signal.aborted) return;
   connection.dispatchEvent(new Event("down"));
   setTimeout(() => signal.aborted || connect(), retryMs);
 }
 
-/** Has all that is watched asked anew, now. */
+/** Requests all watched data again immediately. */
 export const refresh = debounce(0, connect);
 document.addEventListener("visibilitychange", refresh);
 
 /**
- * Gives the data of a GET, and again whenever it is other, until `signal` ends that.
+ * Delivers the data of a GET, and again whenever it changes, until `signal`
+ * aborts.
  * @param {import("./api.js").Call} call
  * @param {AbortSignal} signal
  * @param {Watcher["onData"]} onData

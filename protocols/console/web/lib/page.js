@@ -1,4 +1,5 @@
-// What the frame gives the module of a page. An address is `#/area/sub?name=value`.
+// The object that the frame passes to a page's module. URLs have the form
+// `#/area/sub?name=value`.
 import { given } from "./api.js";
 import { fill, h } from "./dom.js";
 import { watch } from "./live.js";
@@ -29,12 +30,14 @@ export class Page {
     this.#problems,
     this.body,
   );
-  /** Whether leaving would lose what was typed; the frame asks first then. */
+  /**
+   * Whether leaving would lose input. If so, the frame asks for confirmation.
+   */
   hasDraft = () => false;
 
   /**
    * @param {string} address
-   * @param {AbortSignal} signal ends when the page is left
+   * @param {AbortSignal} signal aborts when the page is left
    */
   constructor(address, signal) {
     const [path, ...query] = address.replace(/^#\/?/, "").split("?");
@@ -68,21 +71,23 @@ export class Page {
   }
 
   /**
-   * Puts filters into the address, so that it can be passed on, without a new page.
+   * Stores filters in the URL, so that it can be shared, without loading a new
+   * page.
    * @param {Record<string, string>} changes
    */
   remember(changes) {
     for (const [name, value] of Object.entries(changes)) this.params.set(name, value);
     const path = this.sub ? `${this.area}/${this.sub}` : this.area;
-    // A link that was just followed has changed the address, but not yet ended the page.
+    // A link that was just followed has changed the URL, but has not aborted
+    // the page yet.
     if (this.signal.aborted || location.hash !== this.#address) return;
     history.replaceState(null, "", href(path, Object.fromEntries(this.params)));
     this.#address = location.hash;
   }
 
   /**
-   * Keeps showing the data of a GET; a page may have 32. A refusal stands above the page for as
-   * long as it lasts, unless `onRefusal` returns true.
+   * Keeps the data of a GET up to date. A page can have 32 watches. An error is
+   * shown above the page while it lasts, unless `onRefusal` returns true.
    * @param {import("./api.js").Call} call
    * @param {(data: any) => void} onData
    * @param {{signal?: AbortSignal, onRefusal?: (why: import("./api.js").Refusal) => unknown}} [how]
@@ -107,7 +112,7 @@ export class Page {
 }
 
 /**
- * Links between the parts of one subject.
+ * Tabs that link to the pages of one subject.
  * @param {string} label for screen readers
  * @param {{label: string, href: string, isCurrent: boolean, need?: import("./rights.js").Need}[]} all
  */

@@ -1,15 +1,18 @@
-// The server says what would be refused: the page has no rules of its own.
+// The server decides what is permitted. The page has no rules of its own.
 import { call, onTheWire, read, send } from "./api.js";
 import { debounce } from "./dom.js";
 import { session, sessionEvents } from "./session.js";
 
 /**
- * A request, and what Consul's token has to allow for it, where there are ACLs.
+ * A request, and the permission that the Consul token needs for it if ACLs are
+ * enabled.
  * @typedef {import("./api.js").Call & {acl?: AclRule}} Need
  * @typedef {{Resource: string, Segment?: string, Access: string}} AclRule
  */
 
-/** Consul's bound for one question; the console's own is higher. */
+/**
+ * Consul's limit for one authorization request. The console's own is higher.
+ */
 const batchMax = 64;
 /** @type {{need: Need, say: (may: boolean) => void}[]} */
 const waiting = [];
@@ -41,7 +44,8 @@ const flush = debounce(0, async () => {
 });
 
 /**
- * Whether the request would be let in. Only what names its resource has to be in it.
+ * Whether the request would be authorized. It needs only the fields that
+ * identify its resource.
  * @param {Need} need
  * @returns {Promise<boolean>}
  */
@@ -53,7 +57,7 @@ export function may(need) {
 }
 
 /**
- * Shows an element only while the request would be let in.
+ * Shows an element only while the request would be authorized.
  * @template {HTMLElement} Shown
  * @param {Shown} element
  * @param {Need} need
@@ -70,7 +74,7 @@ export function gate(element, need) {
   return element;
 }
 
-/** Decides anew about all that is on the page. */
+/** Checks the permissions for all elements on the page again. */
 export function regate() {
   for (const element of document.querySelectorAll("[data-gate]")) {
     const need = gates.get(element);

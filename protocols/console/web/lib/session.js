@@ -1,12 +1,12 @@
-// Who is logged in, and what this node has.
+// The logged-in user and this node's features.
 import { read, send } from "./api.js";
 
 /**
  * @typedef {object} Session
- * @property {boolean} asksWho accounts are on
+ * @property {boolean} asksWho authentication is enabled
  * @property {boolean} hasAdmin
- * @property {string} providerUrl where a log-in by OpenID Connect begins; empty: there is none
- * @property {string} user empty: nobody is logged in
+ * @property {string} providerUrl the OpenID Connect login URL, or empty
+ * @property {string} user empty if no one is logged in
  * @property {boolean} isAdmin
  * @property {{resource: string, action: string}[]} permissions of the user's roles
  * @property {string} address of this node's main port
@@ -14,16 +14,17 @@ import { read, send } from "./api.js";
  * @property {boolean} isTls
  * @property {boolean} isStandalone
  * @property {boolean} hasAudit
- * @property {number} apolloPort 0: that door is off
+ * @property {number} apolloPort 0 if the Apollo API is disabled
  * @property {{port: number, hasAcl: boolean, configPrefix: string, token: string} | null} consul
- *   null: not offered here. `token` is a fingerprint of the one given; empty: none was
+ *   null if the Consul API is not offered here. `token` is a fingerprint of the
+ *   entered token, or empty
  */
 
 export const session = /** @type {Session} */ ({});
 
 export const mustLogIn = () => session.asksWho && !session.user;
 
-/** Fires `change` when `session` has. */
+/** Fires `change` when `session` has changed. */
 export const sessionEvents = new EventTarget();
 let last = "";
 

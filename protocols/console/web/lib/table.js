@@ -1,5 +1,5 @@
-// Tables. A row that did not change stays the same element, so that focus and
-// selection outlive new data.
+// Tables. An unchanged row keeps its element, so that focus and selection
+// survive new data.
 import { call } from "./api.js";
 import { debounce, fill, h, text } from "./dom.js";
 import { t } from "./words.js";
@@ -8,7 +8,8 @@ import { t } from "./words.js";
  * @template Row
  * @typedef {object} Column
  * @property {string} title
- * @property {(row: Row) => import("./dom.js").Child} cell a string is taken for a user's text
+ * @property {(row: Row) => import("./dom.js").Child} cell a string is treated
+ *   as user text
  * @property {string} [width] as in CSS
  * @property {boolean} [isMinor] left out on narrow screens
  */
@@ -40,7 +41,7 @@ function rowOf(columns, row) {
   return h("tr", {}, cells);
 }
 
-/** Keeps the rows of a table's body by what they show. */
+/** Reuses the rows of a table's body, keyed by their content. */
 class Rows {
   /** @type {Map<string, HTMLElement>} */
   #shown = new Map();
@@ -77,7 +78,7 @@ class Rows {
 }
 
 /**
- * For up to some hundred rows, whose cells may have several lines.
+ * A table for up to a few hundred rows, whose cells can have several lines.
  * @template Row
  * @param {{label: string, empty: string, columns: Column<Row>[]}} what
  */
@@ -103,12 +104,14 @@ export function table({ label, empty, columns }) {
 }
 
 /**
- * Where the rows of a long table come from.
+ * The source of a long table's rows.
  * @template Row
  * @typedef {object} Source
  * @property {(pageNo: number, pageSize: number) => import("./api.js").Call} request
- * @property {(data: any) => {total: number, rows: Row[]}} [read] by default as Nacos' v3 pages
- * @property {(why: import("./api.js").Refusal) => unknown} [onRefusal] as of `Page.watch`
+ * @property {(data: any) => {total: number, rows: Row[]}} [read] by default it
+ *   reads Nacos' v3 pages
+ * @property {(why: import("./api.js").Refusal) => unknown} [onRefusal] as in
+ *   `Page.watch`
  */
 
 const rowHeight = 40;
@@ -119,7 +122,8 @@ const pagesKept = 20;
 const heightMax = 15e6;
 
 /**
- * For any number of rows of one line each. Only what can be seen is made, fetched and watched.
+ * A table for any number of single-line rows. Only visible rows are rendered,
+ * fetched and watched.
  * @template Row
  */
 export class LongTable {
@@ -163,7 +167,7 @@ export class LongTable {
   }
 
   /**
-   * Shows pages of the server's, from the top.
+   * Shows paginated data from the server, starting at the top.
    * @param {Source<Row>} source
    */
   load(source) {
@@ -176,7 +180,7 @@ export class LongTable {
   }
 
   /**
-   * Shows rows that are all at hand, and stays where it is.
+   * Shows rows that are already loaded, and keeps the scroll position.
    * @param {Row[]} all
    */
   show(all) {
@@ -203,7 +207,7 @@ export class LongTable {
     this.#draw();
   }
 
-  /** The rows in sight, and where the first of them stands. */
+  /** The visible rows, and the position of the first one. */
   #window() {
     const whole = (this.#total + 1) * rowHeight;
     const height = Math.min(whole, heightMax);
@@ -244,7 +248,7 @@ export class LongTable {
   #scrolled() {
     this.#draw();
     const { first } = this.#window();
-    // Who drags the bar passes hundreds of pages, and reads none of them.
+    // Dragging the scrollbar passes hundreds of pages that need not be fetched.
     if (Math.abs(first - this.#lastFirst) < pageSize) this.#fetchMissing();
     else this.#fetchSoon();
     this.#lastFirst = first;
@@ -257,7 +261,7 @@ export class LongTable {
     const missing = this.#pagesInSight().find((number) => !this.#pages.has(number));
     if (!source || missing === undefined || this.#isFetching) return;
     this.#isFetching = true;
-    // The watch tells of a refusal, once the list is at rest.
+    // The watch reports any error once scrolling has stopped.
     const data = await call(source.request(missing + 1, pageSize), this.#page.signal).catch(
       () => null,
     );
@@ -274,7 +278,7 @@ export class LongTable {
    */
   #take(source, number, data) {
     const { total, rows } = source.read?.(data) ?? { total: data.totalCount, rows: data.pageItems };
-    // With another total the rows of other pages have moved.
+    // If the total has changed, the rows of other pages have moved.
     if (total !== this.#total || this.#pages.size > pagesKept) {
       const inSight = this.#pagesInSight();
       for (const kept of this.#pages.keys()) if (!inSight.includes(kept)) this.#pages.delete(kept);

@@ -1,4 +1,5 @@
-// English is written in the code. Each folder's zh.js has the Chinese of its texts.
+// The English texts are in the code. Each folder's zh.js has their Chinese
+// translations.
 
 const chosen = localStorage.getItem("muster-language") ?? navigator.language;
 export const language = chosen.startsWith("zh") ? "zh" : "en";
@@ -16,7 +17,7 @@ async function wordsOf(folder) {
 }
 
 /**
- * From now on texts are those of the shared parts and of these folders.
+ * Loads the translations of the shared code and of these folders.
  * @param {string[]} folders
  */
 export async function useWords(...folders) {
@@ -29,7 +30,8 @@ export async function useWords(...folders) {
 const changesDirection = /[\u0590-\u08ff\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufefc]/;
 
 /**
- * The text in the reader's language. Write it as a literal: a test looks for its translation.
+ * Returns the text in the user's language. Pass a literal, because a test looks
+ * up its translation.
  * @param {string} english with `{name}` for each of `values`
  * @param {Record<string, string | number>} [values]
  */
@@ -42,7 +44,8 @@ export function t(english, values = {}) {
 }
 
 /**
- * `1,234.5` in both languages. `Intl` would load its tables before the first page is shown.
+ * Formats `1,234.5` in both languages. `Intl` is avoided because it would load
+ * its tables before the first page is shown.
  * @param {number} value
  */
 export const count = (value) =>
@@ -55,7 +58,7 @@ export function bytes(size) {
 }
 
 /**
- * `2026-01-31 10:00:00`, in the reader's time zone.
+ * Formats `2026-01-31 10:00:00` in the user's time zone.
  * @param {number | string} when milliseconds since 1970, or ISO 8601
  */
 export function moment(when) {

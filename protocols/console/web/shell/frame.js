@@ -1,4 +1,5 @@
-// What is around every page: the areas, language, colours, who is logged in.
+// The frame around every page: navigation, language, theme and the logged-in
+// user.
 import { button, fill, h, text } from "../lib/dom.js";
 import { connection } from "../lib/live.js";
 import { gate } from "../lib/rights.js";
@@ -10,9 +11,10 @@ import { language, t } from "../lib/words.js";
  * @typedef {object} Area
  * @property {string} name
  * @property {string} label
- * @property {boolean} [hasStyle] and with `style.css`
- * @property {boolean} [isAbsent] on this node
- * @property {import("../lib/rights.js").Need} [need] without which it is not offered
+ * @property {boolean} [hasStyle] whether it also has `style.css`
+ * @property {boolean} [isAbsent] not available on this node
+ * @property {import("../lib/rights.js").Need} [need] the permission needed to
+ *   see it
  */
 
 /** @returns {Area[]} */

@@ -1,4 +1,4 @@
-// The log-in, and before it the making of the first administrator.
+// The login page, and the creation of the first administrator.
 import { call, messageOf } from "../lib/api.js";
 import { commandBox } from "../lib/commands.js";
 import { fill, h } from "../lib/dom.js";

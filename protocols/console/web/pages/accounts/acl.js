@@ -1,4 +1,4 @@
-// What the lists of Consul's tokens and policies share.
+// Code shared by the lists of Consul tokens and policies.
 import { consulTokenBar } from "../../lib/consul.js";
 import { h } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
@@ -17,13 +17,14 @@ export const writing = (method, path) => ({
 });
 
 /**
- * Nobody else can make an id that begins so.
+ * Only built-in objects can have an ID with this prefix.
  * @param {string} id
  */
 export const isBuiltIn = (id) => id.startsWith("00000000-0000-0000-0000-0000000000");
 
 /**
- * Asks for Consul's token. False if that may not read ACLs, which the page then says.
+ * Asks for the Consul token. Returns false, and shows a notice, if it cannot
+ * read ACLs.
  * @param {import("../../lib/page.js").Page} page
  * @param {string} path
  */
@@ -37,7 +38,7 @@ export async function admit(page, path) {
 }
 
 /**
- * Puts a table on the page, below a field that searches it.
+ * Adds a table with a search field to the page.
  * @template Row
  * @param {import("../../lib/page.js").Page} page
  * @param {import("../../lib/table.js").LongTable<Row>} table

@@ -1,4 +1,4 @@
-// Accounts: one's own, those of others, and Consul's tokens.
+// The user's own account, other accounts, and Consul tokens.
 import { actionButton } from "../../lib/action.js";
 import { fill, h } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
@@ -17,7 +17,7 @@ import { showUsers } from "./users.js";
  * @typedef {object} Part
  * @property {string} sub
  * @property {string} label
- * @property {string} [path] what one has to be allowed to read
+ * @property {string} [path] the resource that needs read permission
  * @property {(page: import("../../lib/page.js").Page) => unknown} show adds to the page's body
  */
 

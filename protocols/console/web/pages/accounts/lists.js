@@ -1,9 +1,9 @@
-// What the lists of users, roles and permissions share.
+// Code shared by the lists of users, roles and permissions.
 import { call } from "../../lib/api.js";
 import { fill, h } from "../../lib/dom.js";
 import { auth } from "./passwords.js";
 
-/** The server neither gives it, nor takes or changes it. */
+/** The server does not allow assigning, revoking or changing this role. */
 export const adminRole = "ROLE_ADMIN";
 
 /**
@@ -17,13 +17,13 @@ export const pagesOf = (kind, filter) => (pageNo, pageSize) => ({
 });
 
 /**
- * A user's text in a cell that may cut it short.
+ * Shows user text in a cell that may truncate it.
  * @param {string} value
  */
 export const whole = (value) => h("bdi", { title: value }, value);
 
 /**
- * A field that offers the names which there are. `list` has to be put beside it.
+ * A field that suggests existing names. Place `list` next to it.
  * @param {"user" | "role"} kind
  * @param {string} label
  */
@@ -34,7 +34,7 @@ export function nameField(kind, label) {
   /** @param {{target: HTMLInputElement}} event */
   const offer = async ({ target: { value } }) => {
     latest = value;
-    // Without offers the name can still be typed.
+    // The name can still be typed without suggestions.
     const found = await call(pagesOf(kind, { [name]: value })(1, 50)).catch(() => null);
     if (!found || value !== latest) return;
     const names = new Set(found.pageItems.map((/** @type {any} */ row) => row[name]));

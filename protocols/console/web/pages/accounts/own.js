@@ -1,4 +1,4 @@
-// The account of who is logged in.
+// The logged-in user's account.
 import { actionButton, inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, card, facts, h, text } from "../../lib/dom.js";

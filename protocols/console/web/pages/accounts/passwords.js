@@ -1,4 +1,5 @@
-// Actions that set a password. Their command lines name a variable in its place.
+// Actions that set a password. Their commands use a variable instead of the
+// password.
 import { call } from "../../lib/api.js";
 import { h, toast } from "../../lib/dom.js";
 import { changeCookie, session } from "../../lib/session.js";
@@ -10,13 +11,13 @@ import { t } from "../../lib/words.js";
 export const auth = "/nacos/v3/auth";
 
 /**
- * Users of a directory or an OpenID Connect provider: they have no password here.
+ * Users from a directory or an OpenID Connect provider have no local password.
  * @param {string} user
  */
 export const isFromElsewhere = (user) => /^(LDAP_|oauth_)/.test(user);
 
 /**
- * False for a name that musterctl's own commands would take for a flag.
+ * False for a name that musterctl would parse as a flag.
  * @param {string} name
  */
 export const isArgument = (name) => !/^[-+]/.test(name);
@@ -53,10 +54,11 @@ export function passwordAction({ parameter = "password", words, ...action }) {
       const own = words(entered);
       return own ? { words: own, input: { shell: `"$${parameter.toUpperCase()}"` } } : undefined;
     },
-    // Not in `request`, which would hide the command lines while the password is typed.
+    // This check is not in `request`, where it would hide the commands while
+    // the password is typed.
     async perform(wanted, entered) {
       if (entered.password !== entered.again) throw new Error(t("The passwords do not match."));
-      // The server would draw one for the first administrator.
+      // For the first administrator, the server would generate a password.
       if (!entered.password.trim()) throw new Error(t("A password cannot consist only of spaces."));
       return action.perform ? action.perform(wanted, entered) : call(wanted);
     },

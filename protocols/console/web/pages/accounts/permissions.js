@@ -1,4 +1,4 @@
-// What roles may do.
+// The permissions of roles.
 import { actionButton } from "../../lib/action.js";
 import { facts, h } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";

@@ -16,7 +16,7 @@ const path = "/v1/acl/policy";
 const pathOf = (policy) => `${path}/${policy.ID}`;
 
 /**
- * @param {Policy} [policy] none: a new one
+ * @param {Policy} [policy] omitted for a new policy
  * @returns {Action}
  */
 const putPolicy = (policy) => ({
@@ -67,7 +67,7 @@ const showPolicy = ({ Name, Description, Rules }) =>
   );
 
 /**
- * The list has no rules.
+ * Fetches the policy first, because the list omits the rules.
  * @param {Policy} policy
  * @param {(whole: Policy) => unknown} then
  */

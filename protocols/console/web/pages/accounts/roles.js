@@ -1,4 +1,4 @@
-// Who has which role.
+// The role assignments.
 import { actionButton } from "../../lib/action.js";
 import { facts, h } from "../../lib/dom.js";
 import { field, filters } from "../../lib/form.js";

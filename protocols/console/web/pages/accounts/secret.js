@@ -1,4 +1,4 @@
-// A secret is not in the document until somebody asks for it.
+// A secret is added to the document only when the user asks for it.
 import { messageOf } from "../../lib/api.js";
 import { copy } from "../../lib/commands.js";
 import { button, fill, h } from "../../lib/dom.js";
@@ -29,7 +29,7 @@ export function secretBox(get) {
 }
 
 /**
- * How a shell gets a token, without its history getting it too.
+ * Explains how to pass a token to a shell without adding it to the history.
  * @param {string} variable
  */
 export const shellAdvice = (variable) => [

@@ -18,7 +18,7 @@ import { secretBox, shellAdvice } from "./secret.js";
 const pathOf = (id) => `/v1/acl/token/${id}`;
 
 /**
- * Without the secret.
+ * Converts a token, omitting its secret.
  * @param {any} sent
  * @returns {Token}
  */
@@ -56,7 +56,7 @@ const factsOf = (token) =>
 function showToken(token) {
   const path = pathOf(token.id);
   const secret = secretBox(async () => (await call({ path })).SecretID);
-  // Consul tells secrets only to those who may write.
+  // Consul reveals secrets only to tokens with write permission.
   const rest = h("div", { class: "stack" }, secret, shellAdvice("CONSUL_HTTP_TOKEN"));
   inform(t("Consul token"), factsOf(token), gate(rest, writing("GET", path)));
 }
@@ -117,7 +117,7 @@ const deleteToken = (token) => ({
 
 /**
  * @param {Token} token
- * @param {string} own the id of the token that asks, which cannot delete itself
+ * @param {string} own the ID of the caller's token, which cannot delete itself
  */
 const buttonsOf = (token, own) =>
   h(

@@ -1,4 +1,4 @@
-// Who may log in.
+// The list of users.
 import { actionButton } from "../../lib/action.js";
 import { badge, h } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";

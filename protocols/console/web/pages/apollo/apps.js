@@ -1,4 +1,5 @@
-// All applications; and of one its environments, clusters and namespaces.
+// The list of applications, and one application's environments, clusters and
+// namespaces.
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { href, tabs } from "../../lib/page.js";

@@ -1,11 +1,11 @@
-// What differs between two sets of values.
+// Shows the differences between two sets of values.
 import { badge, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
 import { diff, linesOf } from "../configs/diff.js";
 
 /**
- * As the Open API compares releases.
+ * A change as the Open API's release comparison returns it.
  * @typedef {{key: string, changeType: string, oldValue?: string, newValue?: string}} Change
  */
 
@@ -18,7 +18,7 @@ export function markOf(changeType) {
 }
 
 /**
- * The lines that go and those that come; where a value has several, with their numbers.
+ * Shows the removed and added lines, with line numbers for multi-line values.
  * @param {Change} change
  */
 function linesChanged({ oldValue = "", newValue = "" }) {

@@ -1,4 +1,5 @@
-// A namespace's gray branch: who gets it, its items, and who has read it.
+// A namespace's gray branch: its rules, its items and the instances that read
+// it.
 import { fill, h, text } from "../../lib/dom.js";
 import { table } from "../../lib/table.js";
 import { t } from "../../lib/words.js";

@@ -1,4 +1,4 @@
-// The clients that have read a namespace lately.
+// The clients that have recently read a namespace.
 import { fill, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
 import { t } from "../../lib/words.js";
@@ -21,7 +21,7 @@ export function instancesView(page, { app, env, name }) {
     ],
   });
   const path = pathOf("envs", env, "instances", "by-namespace");
-  /** @param {string} clusterName or that of a branch */
+  /** @param {string} clusterName a cluster or branch name */
   const load = (clusterName) =>
     list.load({
       request: (pageNo, size) => ({

@@ -1,4 +1,5 @@
-// The items of a namespace or of its gray branch: shown, edited as text, published.
+// Shows, edits as text and publishes the items of a namespace or its gray
+// branch.
 import { actionButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { fill, h, text } from "../../lib/dom.js";
@@ -12,7 +13,7 @@ import { around, operator, pathAt, placeOf } from "./place.js";
 /** @typedef {import("../../lib/action.js").Action} Action */
 /**
  * @typedef {object} Item
- * @property {string} key empty: a comment or a blank line
+ * @property {string} key empty for a comment or a blank line
  * @property {string} value
  * @property {string} [comment]
  * @property {string} [dataChangeLastModifiedBy]
@@ -22,7 +23,7 @@ import { around, operator, pathAt, placeOf } from "./place.js";
 /**
  * @typedef {object} Namespace
  * @property {string} namespaceName
- * @property {string} clusterName of a branch: its name
+ * @property {string} clusterName for a branch, the branch's name
  * @property {string} format
  * @property {boolean} isPublic
  * @property {Item[]} items
@@ -52,14 +53,15 @@ function asText(space) {
 }
 
 /**
- * Whether Apollo's text form would give back another key or value.
+ * Whether a round trip through Apollo's text form would change the key or
+ * value.
  * @param {Item} item
  */
 const isAlteredByText = ({ key, value }) =>
   /^[#!\s]|[=\r\n]|\s$/.test(key) || /^[^\S\n]|[^\S\n]$|\\n|\r/.test(value);
 
 /**
- * Makes the request unless somebody has changed the items since `seen`.
+ * Sends the request unless the items have changed since `seen`.
  * @param {import("../../lib/api.js").Call} source
  * @param {Namespace} seen
  * @returns {Action["perform"]}
@@ -149,7 +151,7 @@ function valueOf({ value, extendInfo }) {
 }
 
 /**
- * The table, and the buttons for it. `take` gets what `source` answers.
+ * The items table and its buttons. Pass the response of `source` to `take`.
  * @param {Place} place
  * @param {import("../../lib/api.js").Call} source
  */

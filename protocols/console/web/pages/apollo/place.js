@@ -1,4 +1,4 @@
-// Where a namespace is: in the page's address, and in the Open API.
+// A namespace's location in the page's URL and in the Open API.
 import { h, text } from "../../lib/dom.js";
 import { href, tabs } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
@@ -27,7 +27,10 @@ export const pathOf = (...parts) => `/openapi/v1/${parts.map(encodeURIComponent)
 export const pathAt = ({ app, env, cluster, name }, ...below) =>
   pathOf("envs", env, "apps", app, "clusters", cluster, "namespaces", name, ...below);
 
-/** For the command line: Apollo's own tokens have to name who acts. */
+/**
+ * For the shown commands: requests with Apollo's own tokens must name an
+ * operator.
+ */
 export const operator = () => (session.asksWho ? null : "apollo");
 
 /** @param {import("../../lib/dom.js").Child[]} steps */
@@ -40,7 +43,7 @@ export const trail = (...steps) =>
   );
 
 /**
- * The way to a namespace, and its pages.
+ * The breadcrumb and tabs of a namespace's pages.
  * @param {import("../../lib/page.js").Page} page
  * @param {Place} place
  */

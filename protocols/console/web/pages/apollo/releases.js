@@ -1,4 +1,4 @@
-// The history of a namespace's releases: what each changed, and the way back.
+// A namespace's release history, with comparison and rollback.
 import { inform, openAction } from "../../lib/action.js";
 import { call, messageOf } from "../../lib/api.js";
 import { badge, button, fill, h, text, toast } from "../../lib/dom.js";
@@ -22,13 +22,13 @@ import { around, operator, pathAt, pathOf, placeOf } from "./place.js";
  * @property {string} [releaseComment]
  * @property {string} releaseTime
  * @property {boolean} isReleaseAbandoned
- * @property {unknown} [configuration] absent: the release is gone
+ * @property {unknown} [configuration] absent if the release was deleted
  * @typedef {Line & {inEffect: number}} Row with the release that clients get now
  */
 
 const size = 10;
 
-/** By Apollo's numbers. */
+/** Indexed by Apollo's operation numbers. */
 const operations = () => [
   t("Normal release"),
   t("Rollback"),
@@ -49,7 +49,7 @@ async function difference({ env }, baseReleaseId, toCompareReleaseId) {
 
 /** @type {(place: Place, row: Row) => Promise<unknown>} */
 async function compare(place, row) {
-  // A branch's first release is told by what it changes of its namespace's.
+  // A branch's first release is compared with its namespace's release.
   const base = row.branchName === row.clusterName ? 0 : row.operationContext.baseReleaseId;
   const shown = await difference(place, row.previousReleaseId || base || 0, row.releaseId);
   const comment = row.releaseComment ? h("p", {}, text(row.releaseComment)) : null;
@@ -68,7 +68,7 @@ async function rollBack(place, row) {
     isDangerous: true,
     isWide: true,
     about: [h("p", {}, effect, " ", items), await difference(place, row.inEffect, row.releaseId)],
-    // The server refuses it if another release has come meanwhile.
+    // The server rejects this if there has been another release meanwhile.
     request: () => ({
       method: "PUT",
       path: pathOf("envs", place.env, "releases", row.inEffect, "rollback"),

@@ -1,4 +1,4 @@
-// The records that fit the filters, as a file.
+// Exports the records that match the filters as a CSV file.
 import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { h } from "../../lib/dom.js";
@@ -11,7 +11,10 @@ import { isoTimeOf, path } from "./records.js";
 
 const recordsMax = 10000;
 const pageSize = 1000;
-/** As the API names them, whatever the language: programs read such files too. */
+/**
+ * The API's field names are used in every language, because programs read these
+ * files too.
+ */
 const columns = [
   "operationType",
   "result",
@@ -30,7 +33,8 @@ const columns = [
 
 /** @param {Values} query */
 async function collect(query) {
-  // New records push others onto the next page, where they come again.
+  // New records push others onto the next page, so duplicates are removed by
+  // ID.
   /** @type {Map<number, Entry>} */
   const found = new Map();
   for (let pageNo = 1; ; pageNo++) {

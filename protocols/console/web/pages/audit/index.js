@@ -33,7 +33,7 @@ function fields() {
 }
 
 /**
- * A time without a zone is the reader's.
+ * A time without a zone is in the user's time zone.
  * @param {Record<string, string>} entered
  */
 const queryOf = ({ operation, user, resource, from, to }) => ({
@@ -41,7 +41,7 @@ const queryOf = ({ operation, user, resource, from, to }) => ({
   operator: user || null,
   resource: resource || null,
   startTime: from ? new Date(from).getTime() : null,
-  // All of that second.
+  // Include the whole second.
   endTime: to ? new Date(to).getTime() + 999 : null,
 });
 
@@ -56,7 +56,7 @@ function timeOf(record) {
 }
 
 /**
- * Of accounts and the like only the detail says which one it was.
+ * For accounts and similar resources, only the detail identifies the object.
  * @param {Entry} record
  */
 const resourceOf = ({ resourceName, detail }) => [

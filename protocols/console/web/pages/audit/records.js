@@ -1,9 +1,9 @@
-// Records of the audit log, as they are asked for and shown.
+// Queries and displays audit records.
 import { inform } from "../../lib/action.js";
 import { badge, facts } from "../../lib/dom.js";
 import { count, moment, t } from "../../lib/words.js";
 
-/** @typedef {Record<string, any>} Entry as the API has it */
+/** @typedef {Record<string, any>} Entry an API record */
 
 export const path = "/nacos/v3/console/audit/logs";
 
@@ -21,7 +21,7 @@ export const operationOf = (record) =>
   new Map(operations()).get(record.operationType) ?? record.operationType;
 
 /**
- * The API has it in UTC, without saying so.
+ * The API's time is in UTC but has no zone suffix.
  * @param {Entry} record
  */
 export const isoTimeOf = (record) => `${record.createdTime.replace(" ", "T")}Z`;

@@ -1,4 +1,4 @@
-// Changes of who is in the cluster: when they can be made, and what they bring about.
+// Membership changes: when they are possible and what they do.
 import { call } from "../../lib/api.js";
 import { fill, h } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
@@ -12,7 +12,7 @@ import { t } from "../../lib/words.js";
  * @property {string} state
  * @property {number} since when the state began
  * @property {boolean} entered has been started as a member
- * @property {number} held partitions, as the next two
+ * @property {number} held a count of partitions, like the next two
  * @property {number} votes
  * @property {number} leads
  * @property {boolean} drained
@@ -43,7 +43,8 @@ const othersThan = (member, all) =>
   all.filter((one) => one.address !== member.address && one.wish === "active");
 
 /**
- * The server's rule: most of those who would stay have to be there.
+ * Mirrors the server's rule that a majority of the remaining members must be
+ * alive.
  * @param {Member} member
  * @param {Member[]} all
  */
@@ -80,7 +81,7 @@ export function add(all) {
   const start = h("code", { "data-start": "" });
   /** @param {string} address */
   const showStart = (address) => {
-    // It is pasted into a shell.
+    // Validate the address, because the command is pasted into a shell.
     const [, host, port] = /^([\w.-]+|\[[\da-f:.]+\]):(\d+)$/i.exec(address) ?? [
       "",
       "HOST",

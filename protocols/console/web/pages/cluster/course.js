@@ -1,4 +1,4 @@
-// What is wrong with the members, and how far changes are.
+// Member problems and the progress of membership changes.
 import { session } from "../../lib/session.js";
 import { moment, t } from "../../lib/words.js";
 import { adviceToMove, mayGo } from "./changes.js";
@@ -97,7 +97,10 @@ function troubleOf({ confirmed, leaderless, members }) {
   return all;
 }
 
-/** Gives the remarks to each survey; remembers who has left while the page was open. */
+/**
+ * Returns a function that gives the remarks for a survey. It remembers the
+ * members that left while the page was open.
+ */
 export function remarker() {
   /** @type {Set<string>} */
   const seen = new Set();
@@ -110,10 +113,11 @@ export function remarker() {
     const staying = members.filter((one) => one.wish === "active");
     /** @type {Remark[]} */
     const advice = !own || own.wish === "leaving" ? [["warn", adviceToMove(staying)]] : [];
-    // A node that is out hears of no leader, though the others have one.
+    // A node outside the cluster sees no leader, even though the others have
+    // one.
     if (!confirmed && advice.length > 0) return advice;
     const all = [...advice, ...troubleOf(survey)];
-    // Without partition 0 nothing is under way, and the counts say little.
+    // Without partition 0, no change makes progress and the counts mean little.
     if (!confirmed) return all;
     all.push(...members.flatMap(courseOf));
     for (const address of gone)

@@ -13,7 +13,8 @@ import { remarker } from "./course.js";
 /** @param {Member} member */
 function stateOf({ state, wish, entered, since }) {
   if (!entered) return badge(t("Not joined"));
-  // It sends its clients away: as it was told to, or else because it is stopping.
+  // ISOLATION means that it redirects its clients, either on request or because
+  // it is stopping.
   if (state === "UP" || (state === "ISOLATION" && wish !== "active")) return badge(t("Up"), "good");
   /** @type {Record<string, string>} */
   const names = {
@@ -143,7 +144,7 @@ export function show(page) {
   );
   const remarksOf = remarker();
   page.head(t("Cluster"), tools);
-  // Below the table, whose buttons would move otherwise.
+  // Remarks go below the table, so that its buttons do not move.
   fill(page.body, summary, list.element, remarks);
   page.watch({ path: requests.add.path }, (/** @type {import("./course.js").Survey} */ survey) => {
     const isChangeable = survey.confirmed;
@@ -158,7 +159,7 @@ export function show(page) {
     );
     list.show(members.map((one) => ({ ...one, isChangeable, mayGo: mayGo(one, members) })));
     const now = remarksOf(survey).map(([tone, said]) => h("p", { class: `notice ${tone}` }, said));
-    // A screen reader would say it all again.
+    // Skip identical updates, which a screen reader would announce again.
     if (now.map((one) => one.textContent).join("") !== remarks.textContent) fill(remarks, now);
   });
 }

@@ -1,4 +1,5 @@
-// Where a content is worked on: the editor, the server's check of it, and what hides it.
+// The editing area: the editor, the server's syntax check, and the cover for
+// encrypted content.
 import { call, messageOf } from "../../lib/api.js";
 import { button, debounce, fill, h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
@@ -41,7 +42,7 @@ export class Bench {
 
   constructor() {
     this.#editor.area.addEventListener("input", () => {
-      // Nothing is hidden under the hands of who types it.
+      // Never hide content while the user is typing it.
       this.#isRevealed = true;
       this.#checkSoon();
     });
@@ -81,7 +82,8 @@ export class Bench {
     const { content } = this;
     if (!this.#subject || !content.trim()) return {};
     const { key, type, isEncrypted } = this.#subject;
-    // The cause of a fault may quote the content.
+    // An error message may quote the content, so encrypted content is not
+    // checked.
     if (isEncrypted || !checkedTypes.includes(type)) return {};
     const form = { ...key, type, content };
     const of = JSON.stringify(form);
@@ -109,7 +111,10 @@ export class Bench {
     if (notice?.textContent !== this.#verdict.textContent) fill(this.#verdict, notice);
   }
 
-  /** For the dialog that publishes. A syntax error can be overruled: templates have them. */
+  /**
+   * The result for the publish dialog. A syntax error can be overridden,
+   * because templates have them.
+   */
   async judgement() {
     if (!this.content.trim()) throw new Error(t("The content must not be empty."));
     const verdict = await this.#check();

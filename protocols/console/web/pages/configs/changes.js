@@ -15,7 +15,8 @@ const endOf = (line) =>
   line.endsWith("\r\n") ? "CRLF" : { "\r": "CR", "\n": "LF" }[line.slice(-1)];
 
 /**
- * The changes and the lines around them; a number stands for so many lines in between.
+ * Keeps the changes and their context. A number stands for that many omitted
+ * lines.
  * @param {Step[]} steps
  */
 function abridged(steps) {
@@ -35,7 +36,7 @@ function abridged(steps) {
 }
 
 /**
- * What cannot be seen of a line is named where it may be the difference.
+ * Labels invisible parts of a line where they may be the difference.
  * @param {string[]} a
  * @param {string[]} b
  * @returns {(line: string) => (string | false)[]}
@@ -104,7 +105,8 @@ function differences(before, after) {
 }
 
 /**
- * Stands for an encrypted value, which is not in the document until it is asked for.
+ * A placeholder for an encrypted value, which is added to the document only on
+ * request.
  * @param {() => void} reveal
  */
 export const veil = (reveal) =>
@@ -117,7 +119,7 @@ export const veil = (reveal) =>
 
 /**
  * @param {import("./names.js").Key} key
- * @param {string} title says from what to what
+ * @param {string} title names the two versions
  * @param {Version | null} before
  * @param {Version | null} after
  */

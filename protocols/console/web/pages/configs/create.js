@@ -1,4 +1,4 @@
-// A config that is not there yet.
+// The page that creates a config.
 import { fill, h } from "../../lib/dom.js";
 import { openAction } from "../../lib/action.js";
 import { field, valuesOf } from "../../lib/form.js";

@@ -1,20 +1,21 @@
-// Which lines two texts have in common: Myers' algorithm, within bounds of time and memory.
+// A line diff with Myers' algorithm, limited in time and memory.
 
 /** @typedef {{sign: " " | "-" | "+", before: number, after: number}} Step indexes of lines */
 
-/** The trace takes the square of this in memory. */
+/** The trace's memory use is the square of this. */
 const editsMax = 2000;
 
 /**
- * Each with its line end.
+ * Splits text into lines, keeping the line endings.
  * @param {string} content
  * @returns {string[]}
  */
 export const linesOf = (content) => content.match(/[^\r\n]*(?:\r\n?|\n)|[^\r\n]+/g) ?? [];
 
 /**
- * Row `d` of the trace holds, at `i`, how far into `a` one gets with `i` insertions and `d - i`
- * deletions. This tells whether the last of them is an insertion.
+ * Entry `i` of the trace's row `d` is how far into `a` one gets with `i`
+ * insertions and `d - i` deletions. Returns whether the last of those is an
+ * insertion.
  * @param {Int32Array} above
  * @param {number} i
  */
@@ -37,7 +38,8 @@ function signsAlong(trace, i) {
 }
 
 /**
- * A sign for each step of a shortest way; null if the bounds end the search.
+ * Returns one sign per step of a shortest edit script, or null if a limit ends
+ * the search.
  * @param {string[]} a
  * @param {string[]} b
  * @param {number} deadline
@@ -61,7 +63,7 @@ function shortest(a, b, deadline) {
 }
 
 /**
- * The steps always lead from `a` to `b`; beyond the bounds they are more than need be.
+ * The steps always turn `a` into `b`. Beyond the limits, they are not minimal.
  * @param {string[]} a
  * @param {string[]} b
  * @returns {{steps: Step[], isShortest: boolean}}

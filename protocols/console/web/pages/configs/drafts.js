@@ -1,14 +1,15 @@
-// What was typed outlives a new log-in. It is kept in memory only: contents hold passwords.
+// Drafts survive a new login. They are kept only in memory, because contents
+// include passwords.
 import { session } from "../../lib/session.js";
 
 /** @type {Map<string, any>} */
 const drafts = new Map();
 
 /**
- * Gives what this user had typed at this address when the session ended.
+ * Returns what this user had typed at this URL when the session ended.
  * @template Draft
  * @param {import("../../lib/page.js").Page} page
- * @param {() => Draft | null} current null: nothing would be lost
+ * @param {() => Draft | null} current returns null if nothing would be lost
  * @returns {Draft | undefined}
  */
 export function keepDraft(page, current) {
@@ -16,7 +17,8 @@ export function keepDraft(page, current) {
   const name = `${session.user} ${address}`;
   page.hasDraft = () => current() !== null;
   page.signal.addEventListener("abort", () => {
-    // Who goes to another address was asked, and has given it up.
+    // A user who navigates elsewhere has already confirmed discarding the
+    // draft.
     if (location.hash === address && page.hasDraft()) drafts.set(name, current());
   });
   const kept = drafts.get(name);

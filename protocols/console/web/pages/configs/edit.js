@@ -33,13 +33,16 @@ function changedRemarks(before, after) {
 class Workplace {
   /** @type {Config | null} what the server has */
   #live = null;
-  /** @type {Config | null} what the draft began with */
+  /** @type {Config | null} the draft's base version */
   #base = null;
   /** @type {Partial<Remarks>} the others follow the server */
   #edited = {};
   /** @type {string | null | undefined} belongs to the content in the editor */
   #dataKey;
-  /** @type {{content: string, remarks: Remarks} | null} published here, and not yet told back */
+  /**
+   * @type {{content: string, remarks: Remarks} | null} published here, but not
+   *   yet received from the server
+   */
   #sent = null;
   #mayWrite = false;
   #bench = new Bench();

@@ -1,4 +1,5 @@
-// A textarea over a layer with the colours. Keys are the browser's, so Tab leads on.
+// A textarea over a layer with syntax colors. Keys keep their browser behavior,
+// so Tab moves the focus.
 import { fill, h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { asOriginal, forTyping } from "./line_ends.js";
@@ -7,7 +8,7 @@ import { tokensOf } from "./syntax.js";
 /** As in style.css. */
 const lineHeight = 20;
 
-/** Numbers and colours are made only for the lines in sight. */
+/** Line numbers and colors are rendered only for the visible lines. */
 export class Editor {
   area = h("textarea", {
     "aria-label": t("Content"),
@@ -39,7 +40,7 @@ export class Editor {
     new ResizeObserver(() => this.#draw()).observe(this.area);
   }
 
-  /** With the line ends and the byte-order mark of what was put in. */
+  /** Has the line endings and byte order mark of the original content. */
   get content() {
     return asOriginal(this.#original, this.area.value);
   }
@@ -57,7 +58,7 @@ export class Editor {
     this.#read();
   }
 
-  /** @param {number} line 0: none */
+  /** @param {number} line 0 for none */
   markFault(line) {
     this.#faultyLine = line;
     this.#draw();

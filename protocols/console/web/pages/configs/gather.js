@@ -1,4 +1,5 @@
-// One list out of several searches: over namespaces, or over a user's permissions.
+// Merges several searches into one list, across namespaces or a user's
+// permissions.
 import { call, messageOf } from "../../lib/api.js";
 import { debounce } from "../../lib/dom.js";
 import { configPath } from "./names.js";
@@ -8,7 +9,9 @@ import { covers } from "./scopes.js";
 /** @typedef {import("./names.js").Config} Config */
 /** @typedef {{rows: Config[], cut: string[], problems: string[], isWhole: boolean}} Gathered */
 
-/** A page may have 32 watches. The searches beyond these are repeated in turn. */
+/**
+ * A page can have 32 watches. Searches beyond this limit are polled in turn.
+ */
 const watchedMax = 24;
 const turnMs = 3000;
 const rowsMax = 5000;

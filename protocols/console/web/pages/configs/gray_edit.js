@@ -1,4 +1,5 @@
-// The draft of a gray release: a new one, or the next content or rule of one that runs.
+// The draft of a gray release: a new one, or new content or a new rule for an
+// active one.
 import { call } from "../../lib/api.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
 import { field, valuesOf } from "../../lib/form.js";
@@ -18,7 +19,8 @@ import { around, formalOf, grayOf, isAllowed, lateAction } from "./subject.js";
 function ruleFields(gray) {
   const kinds = ruleKinds();
   const rule = gray && ruleOf(gray);
-  // What makes the name cannot change: that would be another gray.
+  // The fields that determine the name are read-only, because a new name is
+  // another gray release.
   const expression = field({
     name: "grayRuleExp",
     label: t("Rule"),
@@ -60,7 +62,7 @@ function ruleFields(gray) {
 
 /**
  * @param {Key} key
- * @param {Config | null} origin whose content the draft began with
+ * @param {Config | null} origin the draft's base version
  * @param {Bench} bench
  * @param {Record<string, string>} entered
  * @returns {Promise<import("../../lib/action.js").Action>}

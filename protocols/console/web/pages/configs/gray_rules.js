@@ -1,4 +1,4 @@
-// The three kinds of rules that say who gets a gray version.
+// The three kinds of rules that select a gray version's clients.
 import { t } from "../../lib/words.js";
 
 /**
@@ -20,7 +20,8 @@ export const ruleKinds = () => ({
 });
 
 /**
- * The fields of the request. Only rules by labels have a name and a priority of their own.
+ * Returns the request's fields. Only label rules have their own name and
+ * priority.
  * @param {Record<string, string>} entered
  */
 export function ruleForm({ grayType, grayRuleExp, grayName, grayPriority }) {

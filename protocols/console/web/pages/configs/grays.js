@@ -1,4 +1,4 @@
-// The gray releases of a config, in the order in which they are tried for a client.
+// The gray releases of a config, in evaluation order.
 import { actionButton, inform, openAction } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, fill, h, text } from "../../lib/dom.js";
@@ -33,7 +33,7 @@ async function besideFormal(key, name) {
 /**
  * @param {Key} key
  * @param {string} name
- * @param {string} [first] said first
+ * @param {string} [first] an introductory sentence
  * @returns {Action}
  */
 const stopping = (key, name, first = "") => ({
@@ -52,7 +52,8 @@ const stopping = (key, name, first = "") => ({
 });
 
 /**
- * Two requests, so two dialogs. In this order no client falls back to the old content.
+ * Two requests need two dialogs. In this order, no client falls back to the old
+ * content.
  * @param {Key} key
  * @param {string} name
  * @returns {Promise<Action>}

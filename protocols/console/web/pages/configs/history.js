@@ -1,4 +1,5 @@
-// The history of a config. A row `I` holds the version that was made, `U` and `D` the one before.
+// The history of a config. An `I` row holds the created version; `U` and `D`
+// rows hold the previous one.
 import { inform } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { badge, facts, fill, h, text } from "../../lib/dom.js";
@@ -34,13 +35,14 @@ const presentOf = (key, { grayName }) => call(grayName ? grayOf(key, grayName) :
 const opOf = (row) => row.opType.trim();
 
 /**
- * What an update made: the next row of the same version holds it, or it is still in force.
+ * Finds the version that an update produced: it is in the next row for the same
+ * formal or gray version, or it is still current.
  * @param {Key} key
  * @param {Row} row
  * @param {Held} held
  */
 async function madeBy(key, row, held) {
-  // First, so that a change in between is found as a row.
+  // Fetch this first, so that a change in between shows up as a row.
   const present = await presentOf(key, held);
   /** @type {Row[]} */
   const newer = [];
@@ -114,7 +116,8 @@ async function rollingBack(key, row) {
       method: "POST",
       path: `${path}/rollback`,
       form: { ...key, nid: row.id },
-      // Grays know no such guard, and neither does musterctl's own command.
+      // Gray versions do not support this check, and neither does musterctl's
+      // own command.
       headers: { casMd5: held.grayName ? null : (present?.md5 ?? nobodysMd5) },
     }),
     musterctl: () =>

@@ -1,4 +1,4 @@
-// The list comes at once; what only one config's pages need comes when it is needed.
+// The list loads immediately. The pages of a single config load on demand.
 import { t } from "../../lib/words.js";
 import { showList } from "./list.js";
 

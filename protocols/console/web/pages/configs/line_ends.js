@@ -1,4 +1,5 @@
-// A textarea turns all line ends into LF. What was not edited has to stay as it was, though.
+// A textarea converts all line endings to LF, but unedited lines must keep
+// theirs.
 import { diff, linesOf } from "./diff.js";
 
 const bom = "\ufeff";
@@ -7,7 +8,7 @@ const bom = "\ufeff";
 export const forTyping = (content) => content.replace(/^\ufeff/, "").replace(/\r\n?/g, "\n");
 
 /**
- * Lines that stayed keep their ends; the others get the most frequent one.
+ * Unchanged lines keep their endings, and the others get the most frequent one.
  * @param {string} original
  * @param {string} typed
  */

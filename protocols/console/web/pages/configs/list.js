@@ -1,4 +1,4 @@
-// The tree, the search, and what it finds.
+// The namespace tree, the search and its results.
 import { badge, button, fill, h, text } from "../../lib/dom.js";
 import { filters, valuesOf } from "../../lib/form.js";
 import { href } from "../../lib/page.js";
@@ -14,7 +14,9 @@ import { Tree } from "./tree.js";
 /** @typedef {import("./names.js").Key} Key */
 /** @typedef {import("./names.js").Config} Config */
 
-/** What is typed may stand anywhere in a name, unless it has stars of its own. */
+/**
+ * The typed text matches anywhere in a name, unless it has its own wildcards.
+ */
 const anywhere = (typed = "") => (typed.includes("*") ? typed : typed ? `*${typed}*` : "*");
 
 /** @returns {import("../../lib/form.js").Field[]} */
@@ -93,7 +95,10 @@ class Finder {
     this.#update();
   }
 
-  /** The namespaces in which the user may read something. Counts are of all that is in one. */
+  /**
+   * The namespaces in which the user can read something. A count covers the
+   * whole namespace.
+   */
   async #branches() {
     const all = this.#spaces ?? [];
     const rights = await Promise.all(all.map((one) => scopesOf(allOf(one.namespace), "GET")));
@@ -109,7 +114,7 @@ class Finder {
     const branches = await this.#branches();
     const namespace = this.#page.param("namespace", branches[0]?.id ?? "*");
     const isAll = namespace === "*";
-    // Configs can be in a namespace that nobody has made.
+    // Configs can exist in a namespace that was never created.
     if (!isAll && !branches.some((one) => one.id === namespace))
       branches.push({ id: namespace, name: namespace, count: null });
     const group = this.#page.param("in");

@@ -1,4 +1,4 @@
-// Who listens to a config, and which version each has: its MD5 tells.
+// A config's listeners, and the version that each has according to its MD5.
 import { badge, fill, h, text } from "../../lib/dom.js";
 import { LongTable } from "../../lib/table.js";
 import { count, t } from "../../lib/words.js";
@@ -73,7 +73,7 @@ export function whoGetsWhat(page, key) {
         Object.assign(known, { [name]: data });
         draw();
       },
-      // One refusal above the page is enough.
+      // One error above the page is enough.
       { onRefusal: () => name !== "listeners" },
     );
   const hint = t(

@@ -1,4 +1,4 @@
-// What is done to a config as a whole: deleting and cloning.
+// Deletes and clones configs.
 import { actionButton, openAction } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { button, h } from "../../lib/dom.js";
@@ -63,7 +63,8 @@ const cloning = (key, cfgId, targets) => ({
   request: ({ target, group, dataId, overwrites }) => ({
     method: "POST",
     path: `${configPath}/clone`,
-    // With the names here the right to write that one config is enough.
+    // With the names in the query, write permission for that one config is
+    // enough.
     query: {
       targetNamespaceId: target,
       groupName: group,
@@ -80,7 +81,7 @@ const cloning = (key, cfgId, targets) => ({
 });
 
 /**
- * For those who may write somewhere.
+ * Shown to users who have write permission anywhere.
  * @param {import("../../lib/page.js").Page} page
  * @param {Key} key
  * @param {() => string} id

@@ -1,4 +1,4 @@
-// How configs are called in requests, addresses and command lines.
+// How configs are named in requests, URLs and commands.
 import { href } from "../../lib/page.js";
 
 /**
@@ -37,7 +37,7 @@ export const linkTo = (sub, { namespaceId, groupName, dataId }, more) =>
   href(`configs/${sub}`, { namespace: namespaceId, group: groupName, dataId, ...more });
 
 /**
- * Stands for all changes of a config: they take the same permission.
+ * Represents all changes to a config, because they need the same permission.
  * @param {Key} key
  * @returns {import("../../lib/api.js").Call}
  */
@@ -51,14 +51,14 @@ export const isEncrypted = (key, ...versions) =>
   key.dataId.startsWith("cipher-") || versions.some((one) => one?.encryptedDataKey);
 
 /**
- * The options of musterctl that have a value.
+ * Returns the musterctl options that have a value.
  * @param {Record<string, string | null | undefined>} all
  */
 export const options = (all) =>
   Object.entries(all).flatMap(([flag, value]) => (value ? [flag, value] : []));
 
 /**
- * None where musterctl would take the name for an option.
+ * Returns undefined if musterctl would parse the name as an option.
  * @param {string} verb
  * @param {Key} key
  * @param {string[]} more

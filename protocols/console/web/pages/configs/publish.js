@@ -1,4 +1,4 @@
-// The publishing of a formal version.
+// Publishes a formal version.
 import { call } from "../../lib/api.js";
 import { t } from "../../lib/words.js";
 import { configCommand, configPath, isEncrypted, options, types } from "./names.js";
@@ -6,9 +6,9 @@ import { configCommand, configPath, isEncrypted, options, types } from "./names.
 /** @typedef {import("./names.js").Config} Config */
 /** @typedef {Record<"type" | "desc" | "configTags" | "appName", string>} Remarks */
 
-/** As `casMd5` it lets only a new config pass. */
+/** As `casMd5`, this value allows only creating a new config. */
 export const nobodysMd5 = "absent";
-/** Command lines name a variable instead. */
+/** Commands show a variable instead of these fields. */
 export const secretFields = ["content", "encryptedDataKey"];
 
 /** @returns {(import("../../lib/form.js").Field & {name: keyof Remarks})[]} */
@@ -35,7 +35,7 @@ export const remarksOf = (config) => ({
 });
 
 /**
- * Makes a request that has a `casMd5`, and says in plain words if that has stopped it.
+ * Sends a request with a `casMd5`, and explains a mismatch in plain words.
  * @param {import("../../lib/api.js").Call} request
  */
 export const callGuarded = (request) =>
@@ -49,7 +49,8 @@ export const callGuarded = (request) =>
   });
 
 /**
- * The part of an action that publishes `version` in the place of `replaced`, and of nothing else.
+ * The part of an action that publishes `version` only if it replaces exactly
+ * `replaced`.
  * @param {import("./names.js").Key} key
  * @param {Config | null} replaced
  * @param {import("./names.js").Version} version

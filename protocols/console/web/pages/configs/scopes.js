@@ -1,5 +1,6 @@
-// The server searches one namespace at a time, and only by patterns that a permission covers.
-// So a user's permissions are tried as patterns; whether they hold is the server's word.
+// The server searches one namespace at a time, and only with patterns that a
+// permission covers. So the user's permissions are tried as patterns, and the
+// server decides whether they are allowed.
 import { may } from "../../lib/rights.js";
 import { session } from "../../lib/session.js";
 import { configPath } from "./names.js";
@@ -31,7 +32,8 @@ export const covers = (pattern, key) =>
   fits(pattern.groupName, key.groupName) && fits(pattern.dataId, key.dataId);
 
 /**
- * Resources are `namespace:group:config/name`; a star at the end stands for all that follows.
+ * Resources have the form `namespace:group:config/name`. A trailing star
+ * matches everything after it.
  * @param {string} resource
  * @returns {Key}
  */
@@ -43,7 +45,8 @@ function patternOf(resource) {
 }
 
 /**
- * Patterns that hold all of `wanted` for which the user has the right. They may hold more.
+ * Returns patterns that cover everything in `wanted` that the user has
+ * permission for. They may cover more.
  * @param {Key} wanted
  * @param {"GET" | "POST"} method to read, or to write
  * @returns {Promise<Key[]>}
@@ -51,7 +54,10 @@ function patternOf(resource) {
 export async function scopesOf(wanted, method) {
   const allows = (/** @type {Key} */ query) => may({ method, path: configPath, query });
   if (!session.asksWho || session.isAdmin || (await allows(wanted))) return [wanted];
-  /** @type {(granted: string, asked: string) => string} empty: they have nothing in common */
+  /**
+   * @type {(granted: string, asked: string) => string} returns "" if they do
+   *   not overlap
+   */
   const narrowed = (granted, asked) =>
     fits(granted, asked) ? asked : asked.includes("*") || fits(asked, granted) ? granted : "";
   const tried = session.permissions

@@ -1,4 +1,4 @@
-// What the pages of one config share.
+// Code shared by the pages of one config.
 import { inform, openAction } from "../../lib/action.js";
 import { messageOf } from "../../lib/api.js";
 import { button, h, text } from "../../lib/dom.js";
@@ -12,7 +12,7 @@ import { configPath, linkTo } from "./names.js";
 /** @typedef {import("../../lib/page.js").Page} Page */
 
 /**
- * The way back to the list, and the tabs.
+ * The breadcrumb and the tabs.
  * @param {Key} key
  * @param {string} current
  */
@@ -35,7 +35,7 @@ export function around(key, current) {
 }
 
 /**
- * Gives null while there is no formal version.
+ * The response is null while there is no formal version.
  * @param {Key} key
  */
 export const formalOf = (key) => ({ path: configPath, query: key });
@@ -56,7 +56,7 @@ export const grayOf = (key, grayName) => ({
 export const isAllowed = async (need) => !session.asksWho || may(need);
 
 /**
- * Now, and whenever the user's rights may have changed.
+ * Runs `work` now, and whenever the user's permissions may have changed.
  * @param {Page} page
  * @param {() => unknown} work
  */
@@ -68,7 +68,8 @@ export function withRights(page, work) {
 /**
  * A button whose dialog needs something from the server first.
  * @param {string} label
- * @param {() => Promise<() => unknown>} prepare gives what opens the dialog
+ * @param {() => Promise<() => unknown>} prepare returns the function that opens
+ *   the dialog
  * @param {Record<string, import("../../lib/dom.js").Attribute>} [attributes]
  */
 export function lateButton(label, prepare, attributes) {
@@ -87,7 +88,7 @@ export function lateButton(label, prepare, attributes) {
 }
 
 /**
- * As `actionButton`.
+ * Like `actionButton`, for an action that is built asynchronously.
  * @param {string} label
  * @param {import("../../lib/rights.js").Need} need
  * @param {() => Promise<import("../../lib/action.js").Action>} make

@@ -1,4 +1,5 @@
-// Colours by type. They only help the eye: whether a content is valid is the server's word.
+// Syntax highlighting by type. It is only a visual aid; the server decides
+// whether content is valid.
 
 /** @typedef {{kind: string, from: number, to: number}} Token */
 
@@ -14,7 +15,7 @@ const markup = {
 };
 
 /**
- * By type and kind; the first that fits counts.
+ * Patterns by type and token kind. The first match wins.
  * @type {Record<string, Record<string, string>>}
  */
 const rules = {
@@ -44,12 +45,15 @@ const rules = {
   html: markup,
 };
 
-/** Beyond these typing would lag: some rules take the square of a line's length. */
+/**
+ * Beyond these limits typing would lag, because some rules are quadratic in a
+ * line's length.
+ */
 const lengthMax = 200000;
 const longLine = /^.{2000}/m;
 
 /**
- * In their order; none for plain text and very large contents.
+ * Returns the tokens in order, or none for plain text and very large content.
  * @param {string} type
  * @param {string} content
  * @returns {Token[]}

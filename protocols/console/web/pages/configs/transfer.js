@@ -1,4 +1,4 @@
-// Archives in and out.
+// Imports and exports archives.
 import { inform, openAction } from "../../lib/action.js";
 import { Refusal, transfer, unwrap } from "../../lib/api.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
@@ -15,7 +15,7 @@ import { configPath, options } from "./names.js";
  * @typedef {{succCount: number, skipCount?: number, failData?: Item[], skipData?: Item[], unrecognizedData?: Item[]}} Receipt
  */
 
-/** In base64 this fits the 32 MiB that a request may have. */
+/** In base64, this fits the request limit of 32 MiB. */
 const uploadMax = 23 * 2 ** 20;
 const namesShown = 200;
 
@@ -27,7 +27,7 @@ function meter() {
     element,
     /**
      * @param {string} what
-     * @param {number} [share] none: the node does not tell how far it is
+     * @param {number} [share] omitted if the progress is unknown
      */
     show(what, share) {
       element.hidden = false;
@@ -175,7 +175,7 @@ const importChoices = () => [
 /** @param {{namespaceId: string, groupName: string}} place */
 export async function openImport({ namespaceId, groupName: group }) {
   const path = `${configPath}/import`;
-  // Who has rights for one group only has to name it.
+  // A user with permission for only one group must name that group.
   const isFree = !session.asksWho || (await may({ method: "POST", path, query: { namespaceId } }));
   const groupName = isFree ? undefined : group;
   const chooser = field({

@@ -1,10 +1,13 @@
-// Namespaces, and the groups of the one that is chosen.
+// The namespaces, and the groups of the selected one.
 import { button, fill, h, text } from "../../lib/dom.js";
 import { count, t } from "../../lib/words.js";
 import { configPath } from "./names.js";
 import { fits } from "./scopes.js";
 
-/** @typedef {{id: string, name: string, count: number | null}} Branch null: not for this user */
+/**
+ * @typedef {{id: string, name: string, count: number | null}} Branch `count` is
+ *   null if this user may not see it
+ */
 /** @typedef {{namespace: string, group: string, groupPattern: string}} Place */
 
 const groupsShown = 200;
@@ -19,7 +22,8 @@ export class Tree {
   #place = { namespace: "", group: "", groupPattern: "*" };
   #until = new AbortController();
   /**
-   * Buttons outlive new data, and with them the focus and a click that is under way.
+   * Buttons are reused for new data, which preserves the focus and a click in
+   * progress.
    * @type {Map<string, HTMLElement>}
    */
   #buttons = new Map();
@@ -29,7 +33,8 @@ export class Tree {
 
   /**
    * @param {import("../../lib/page.js").Page} page
-   * @param {(namespace: string, group: string) => void} onChoice `*`: all namespaces
+   * @param {(namespace: string, group: string) => void} onChoice `*` means all
+   *   namespaces
    */
   constructor(page, onChoice) {
     this.#page = page;

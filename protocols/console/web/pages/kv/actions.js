@@ -1,4 +1,4 @@
-// What can be done to keys. Every write names the version that it means (`cas`).
+// The actions on keys. Every write names the version that it expects (`cas`).
 import { actionButton } from "../../lib/action.js";
 import { call } from "../../lib/api.js";
 import { h } from "../../lib/dom.js";
@@ -10,8 +10,8 @@ import { bytesOf, textOf, withLineEnds } from "./values.js";
  * @typedef {object} Entry
  * @property {string} Key
  * @property {string | null} Value in base64
- * @property {number | string} Flags long ones as digits
- * @property {string} [Session] that holds its lock
+ * @property {number | string} Flags large values as a string
+ * @property {string} [Session] the lock holder
  * @property {number} ModifyIndex
  */
 
@@ -23,7 +23,7 @@ import { bytesOf, textOf, withLineEnds } from "./values.js";
 const needFor = (method, key) => ({ method, path: pathOf(key), acl: ruleFor(key) });
 
 /**
- * Consul answers `false` if the version is another one.
+ * Consul responds with `false` if the version does not match.
  * @param {string} meaning
  */
 const orElse = (meaning) => async (/** @type {import("../../lib/api.js").Call} */ request) => {
@@ -42,7 +42,7 @@ const valueField = (value) => ({
   attributes: { rows: 12 },
 });
 
-/** @param {string} begun the front of its name */
+/** @param {string} begun the key's prefix */
 export const createButton = (begun) =>
   actionButton(
     t("New key"),
@@ -111,7 +111,7 @@ export const deleteButton = (key, current) =>
     };
   });
 
-/** @param {string} folder not the topmost */
+/** @param {string} folder must not be the root */
 export function deleteFolderButton(folder) {
   /** @type {import("../../lib/api.js").Call} */
   const request = { method: "DELETE", path: pathOf(folder), query: { recurse: true } };

@@ -12,7 +12,7 @@ import { configOf, folderHref, isReachable, keyHref, pathOf, reachOf, trail } fr
  * @returns {import("../../lib/table.js").Column<string>[]}
  */
 function columns(folder) {
-  // A key may end with a slash: it stands in the folder of its name.
+  // A key that ends with a slash is listed inside the folder of the same name.
   const isFolder = (/** @type {string} */ name) => name.endsWith("/") && name !== folder;
   /** @param {string} name */
   const kindOf = (name) => (isFolder(name) ? t("Folder") : configOf(name) ? t("Config") : t("Key"));
@@ -30,7 +30,8 @@ function columns(folder) {
 }
 
 /**
- * What the server would list for a prefix that no path can name.
+ * Computes the server's listing for a prefix that cannot be expressed as a
+ * path.
  * @param {string[]} all
  * @param {string} prefix
  */

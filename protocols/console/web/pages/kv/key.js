@@ -1,4 +1,4 @@
-// One key: its value, and who holds its lock.
+// One key: its value and its lock holder.
 import { consulTokenBar } from "../../lib/consul.js";
 import { button, card, facts, fill, h, text } from "../../lib/dom.js";
 import { download } from "../../lib/download.js";
@@ -12,13 +12,14 @@ import { bytesOf, textOf } from "./values.js";
 /** @typedef {import("../../lib/page.js").Page} Page */
 
 /**
- * Names the session that holds a lock; by its ID alone to who may not read it.
+ * Shows the session that holds a lock, or only its ID if the user cannot read
+ * it.
  * @param {Page} page
  */
 function lockHolder(page) {
   const element = h("span", {}, t("Not locked"));
   let [shown, until] = ["", new AbortController()];
-  /** @param {string} id empty: none */
+  /** @param {string} id empty if there is none */
   function follow(id) {
     if (id === shown) return;
     until.abort();
@@ -56,7 +57,8 @@ export function showKey(page) {
   let entry;
   let isHidden = isEncrypted(key);
   const current = () => /** @type {Entry} */ (entry);
-  // With its own ending a spreadsheet or the system would act on what a user wrote.
+  // With the key's own extension, a spreadsheet or the system could execute
+  // user content.
   const file = `${key.split("/").findLast(Boolean) ?? "value"}.bin`;
   const [reveal, save, edit, deletion] = [
     button(t("Show value"), () => ((isHidden = false), take(entry), page.focus())),

@@ -1,4 +1,4 @@
-// Names of keys, and how they stand in addresses.
+// Key names and their form in URLs.
 import { h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import { session } from "../../lib/session.js";
@@ -8,8 +8,9 @@ import { t } from "../../lib/words.js";
 export const pathOf = (key) => `/v1/kv/${key.split("/").map(encodeURIComponent).join("/")}`;
 
 /**
- * As much of a key as a path can name. Transactions can store keys with `//`, `..` or control
- * signs, but a request for one is sent on to another key, or refused.
+ * Returns the longest prefix of a key that a path can express. Transactions can
+ * store keys with `//`, `..` or control characters, but a request for one is
+ * redirected to another key or rejected.
  * @param {string} key
  * @returns {string}
  */
@@ -22,7 +23,8 @@ export function reachOf(key) {
 export const isReachable = (key) => reachOf(key) === key;
 
 /**
- * `[namespace, group, data id]`, or what there is of that; null: it is a plain key.
+ * Returns `[namespace, group, data id]` or a prefix of that, or null for a
+ * plain key.
  * @param {string} key
  */
 export function configOf(key) {
@@ -34,7 +36,8 @@ export function configOf(key) {
 export const isEncrypted = (key) => configOf(key)?.[2]?.startsWith("cipher-") === true;
 
 /**
- * What Consul's token has to allow. Rules call configs `nacos/…`, whatever their prefix is.
+ * The permission that the Consul token needs. Rules name configs `nacos/…`,
+ * whatever their prefix is.
  * @param {string} key
  * @param {"write" | "write-prefix"} access
  */
@@ -44,7 +47,7 @@ export function ruleFor(key, access = "write") {
 }
 
 /**
- * The folder that has this key or folder.
+ * The parent folder of a key or folder.
  * @param {string} key
  */
 export const folderOf = (key) => key.slice(0, key.slice(0, -1).lastIndexOf("/") + 1);

@@ -1,11 +1,11 @@
-// Values are bytes; those that are texts come back from a text field as they were.
+// Values are bytes. Text values must survive a round trip through a text field.
 
 /** @param {string | null} base64 */
 export const bytesOf = (base64) =>
   Uint8Array.from(atob(base64 ?? ""), (sign) => sign.charCodeAt(0));
 
 /**
- * Null: editing it as a text would damage it.
+ * Returns null if editing the bytes as text would corrupt them.
  * @param {Uint8Array} bytes
  */
 export function textOf(bytes) {
@@ -18,8 +18,8 @@ export function textOf(bytes) {
 }
 
 /**
- * A text field ends all lines with LF. Lines before and behind what was changed get their own
- * ends back, and those between the text's first one.
+ * A text field ends all lines with LF. Lines before and after the change get
+ * their original endings back, and lines within it get the text's first ending.
  * @param {string} typed
  * @param {string} before
  */

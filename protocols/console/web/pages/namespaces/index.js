@@ -1,4 +1,4 @@
-// Namespaces: they keep the configs and services of environments or teams apart.
+// Namespaces, which separate the configs and services of environments or teams.
 import { actionButton } from "../../lib/action.js";
 import { count, t } from "../../lib/words.js";
 import { fill, h, text } from "../../lib/dom.js";

@@ -24,7 +24,7 @@ export function chart(title, format) {
       const last = points.at(-1);
       if (!last) return;
       const highest = Math.max(...points.map((point) => point.value));
-      // A young chart fills its box, too.
+      // A chart with little data also fills its box.
       const span = Math.max(last.at - points[0].at, 10000);
       const places = points.map(({ at, value }) => [
         width * (1 - (last.at - at) / span),

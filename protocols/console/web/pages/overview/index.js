@@ -11,13 +11,14 @@ import { problemsOf } from "./status.js";
 /** @typedef {{at: number, figures: import("./status.js").Figures[]}} Sample */
 
 /**
- * Outlives the page, so that who comes back finds the charts filled.
+ * Outlives the page, so that the charts are filled when the user returns.
  * @type {Sample[]}
  */
 let samples = [];
 
 /**
- * Per second, of all nodes that ran from one sample to the other, by their own clocks.
+ * The rate per second, summed over the nodes that ran during both samples, by
+ * their own clocks.
  * @param {Sample} before
  * @param {Sample} after
  * @param {Figure} counter
@@ -145,7 +146,8 @@ export function show(page) {
     samples = [...samples.filter((one) => at - one.at < spanMs), { at, figures: status.figures }];
     const found = problemsOf(status, failingShare());
     const lines = found.length > 0 ? found : [{ tone: "good", text: t("No problems detected.") }];
-    // A screen reader would read the same out again every second.
+    // Skip identical updates, which a screen reader would announce every
+    // second.
     if (problems.textContent !== lines.map((one) => one.text).join(""))
       fill(
         problems,

@@ -1,4 +1,4 @@
-// What `/muster/v1/cluster/status` says, and what of it is wrong.
+// The response of `/muster/v1/cluster/status`, and the problems that it shows.
 import { bytes, t } from "../../lib/words.js";
 
 /**
@@ -11,7 +11,7 @@ import { bytes, t } from "../../lib/words.js";
  */
 
 /**
- * Counts run from the start of a node's process.
+ * Counters start when a node's process starts.
  * @typedef {Record<Figure, number> & {address: string, leads: number[], leaderless: number[]}} Figures
  * @typedef {"uptimeSeconds" | "cpuSeconds" | "memoryBytes" | "memoryLimitBytes" | "freeBytes"
  *   | "clients" | "httpRequests" | "httpErrors" | "grpcRequests" | "dnsAnswers" | "pushes"
@@ -20,11 +20,11 @@ import { bytes, t } from "../../lib/words.js";
  */
 
 /**
- * What could not be counted in time is missing.
+ * A count is missing if it timed out.
  * @typedef {object} Status
  * @property {number} partitions
  * @property {Member[]} members
- * @property {Figures[]} figures of those that answered
+ * @property {Figures[]} figures of the members that responded
  * @property {number} [configs]
  * @property {number} [services]
  * @property {number} [servicesDown]
@@ -40,7 +40,7 @@ const bad = (text) => ({ tone: "bad", text });
 const warn = (text) => ({ tone: "warn", text });
 
 /**
- * The bounds are those of deploy/monitoring/alerts.yml.
+ * The thresholds are those of deploy/monitoring/alerts.yml.
  * @param {Member} member
  * @param {Figures | undefined} own
  */
@@ -66,7 +66,7 @@ function problemsOfNode({ address: node, state }, own) {
 }
 
 /**
- * The worst first.
+ * Returns the problems, worst first.
  * @param {Status} status
  * @param {number} failingShare of recent HTTP requests
  * @returns {Problem[]}

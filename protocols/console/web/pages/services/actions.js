@@ -1,4 +1,4 @@
-// What can be done to services and instances.
+// The actions on services and instances.
 import { actionButton } from "../../lib/action.js";
 import { h } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
@@ -37,7 +37,10 @@ const definitionForm = (entered) => ({
   metadata: JSON.stringify(readMetadata(entered.metadata)),
 });
 
-/** @param {Key} begun what was searched for; who may create only some services starts so */
+/**
+ * @param {Key} begun the current search, as a starting point for users who can
+ *   create only some services
+ */
 export function createButton(begun) {
   /** @type {Call} */
   const target = { method: "POST", path: `${api}/service` };
@@ -120,7 +123,8 @@ export function deleteServiceButton(key) {
 /** @typedef {{weight?: string, enabled?: string, metadata?: string}} Changes */
 
 /**
- * Only what changes is sent: all that is sent lies over what the client registers from then on.
+ * Sends only the changed fields, because every sent field overrides the
+ * client's registration from then on.
  * @param {Key} key
  * @param {Instance} one
  * @param {(entered: import("../../lib/action.js").Entered) => Changes} changesIn
@@ -133,7 +137,7 @@ const patch = (key, one, changesIn) => ({
   }),
   musterctl(entered) {
     const given = [key.serviceName, key.groupName, key.namespaceId, one.clusterName, one.ip];
-    // musterctl would take these for options, or drop the brackets.
+    // musterctl would parse these as options, or drop the brackets.
     if (given.some((word) => /^[-[]/.test(word))) return undefined;
     const words = ["instance", "set", key.serviceName, addressOf(one)];
     words.push("-g", key.groupName, "-n", key.namespaceId, "--cluster", one.clusterName);
@@ -149,7 +153,8 @@ const patch = (key, one, changesIn) => ({
 const patchNeed = (key) => ({ method: "PUT", path: `${api}/instance/partial`, form: key });
 
 /**
- * What has to lie over the registered metadata to give these. Nothing there can take one away.
+ * Returns the overrides that turn the registered metadata into `wanted`. An
+ * override cannot remove a key.
  * @param {Instance} one
  * @param {import("./parts.js").Metadata} wanted
  */
@@ -214,7 +219,8 @@ export function trafficButton(key, current, enables) {
 }
 
 /**
- * The server refuses it for what a connection holds, and for Consul's.
+ * The server refuses to remove instances that belong to a connection or to
+ * Consul.
  * @param {Instance} one
  */
 export const isRemovable = (one) => one.kind === "persistent" || one.kind === "beats";

@@ -1,4 +1,5 @@
-// Why an instance has its health: Nacos' last probe, or Consul's checks with their output.
+// The reason for an instance's health: Nacos' last probe, or Consul's checks
+// with their output.
 import { consulTokenBar } from "../../lib/consul.js";
 import { badge, card, facts, fill, h, text } from "../../lib/dom.js";
 import { session } from "../../lib/session.js";
@@ -79,7 +80,8 @@ function checkView(check) {
 }
 
 /**
- * A text in Consul's filters, where a quote cannot stand behind a backslash.
+ * Quotes a string for a Consul filter, in which a backslash cannot escape a
+ * quote.
  * @param {string} word
  */
 function literal(word) {
@@ -89,7 +91,8 @@ function literal(word) {
 }
 
 /**
- * Only that instance, of thousands. Both parts of `node/id` may have slashes.
+ * Selects one instance among thousands. Both parts of `node/id` may contain
+ * slashes.
  * @param {string} id
  */
 const filterFor = (id) =>

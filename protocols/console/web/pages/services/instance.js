@@ -1,4 +1,4 @@
-// One instance: its state, why that is so, and its metadata.
+// One instance: its state, the reason for it, and its metadata.
 import { facts, fill, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 import { editInstanceButton, isRemovable, removeButton, trafficButton } from "./actions.js";
@@ -30,7 +30,7 @@ export function showInstance(page) {
   /** @type {Instance | undefined} */
   let one;
   const current = () => /** @type {Instance} */ (one);
-  // Made once, so that new data take the focus from none of them.
+  // Create the buttons once, so that new data does not take their focus.
   const [edit, disable, enable, remove] = [
     editInstanceButton(key, current),
     trafficButton(key, current, false),

@@ -35,7 +35,8 @@ const columns = () => [
 ];
 
 /**
- * Keeps the choice of namespaces up to date; the chosen one stays, also if it was never created.
+ * Keeps the namespace choices up to date. The selected one stays, even if it
+ * was never created.
  * @param {Page} page
  * @param {HTMLSelectElement} choice
  */

@@ -1,5 +1,5 @@
-// Metadata as people type them: a line `name=value` each. What a line cannot hold stands in
-// quotes, as in JSON.
+// Metadata as users type it: one `name=value` per line. Text that does not fit
+// on a line is quoted as in JSON.
 import { card, facts, h, text } from "../../lib/dom.js";
 import { t } from "../../lib/words.js";
 
@@ -29,7 +29,7 @@ function unquoted(word) {
   try {
     return word.startsWith('"') ? JSON.parse(word) : word;
   } catch {
-    // `"a" or "b"` is meant as it stands.
+    // Text such as `"a" or "b"` is taken literally.
     return word;
   }
 }
@@ -44,13 +44,13 @@ function readJson(typed) {
     const all = JSON.parse(typed);
     if (Object.values(all).every((value) => typeof value === "string")) return all;
   } catch {
-    // Said below.
+    // The error is thrown below.
   }
   throw new Error(t("Metadata that begins with a brace must be a JSON object with string values."));
 }
 
 /**
- * Throws what is wrong.
+ * Throws an error for invalid input.
  * @param {string} typed
  * @returns {Metadata}
  */

@@ -1,4 +1,4 @@
-// What the pages of services share: names, addresses, and words for states.
+// Code shared by the service pages: names, URLs and state labels.
 import { badge, h, text } from "../../lib/dom.js";
 import { href } from "../../lib/page.js";
 import { t } from "../../lib/words.js";
@@ -36,11 +36,11 @@ import { t } from "../../lib/words.js";
  * @property {number} weight
  * @property {Door} door
  * @property {"persistent" | "beats" | "connection" | "catalog"} kind
- * @property {string} clientId of Consul's: `node/service id`
+ * @property {string} clientId for Consul instances, `node/service id`
  * @property {string} [consulService]
- * @property {boolean} [inMaintenance] which only Consul's API ends
+ * @property {boolean} [inMaintenance] only the Consul API can end it
  * @property {Metadata} metadata
- * @property {Metadata} registeredMetadata without what operators laid over it
+ * @property {Metadata} registeredMetadata without the operators' overrides
  */
 
 export const api = "/nacos/v3/console/ns";
@@ -73,7 +73,7 @@ export const hrefOf = (sub, key, more) =>
 export const listHref = (key) => href("services", { namespace: key.namespaceId });
 
 /**
- * The way back up.
+ * The breadcrumb.
  * @param {Key} key
  * @param {boolean} withService
  */
@@ -90,7 +90,7 @@ export const trail = (key, withService) =>
 export const addressOf = (one) => `${one.ip}:${one.port}`;
 
 /**
- * What names an instance in requests.
+ * The fields that identify an instance in requests.
  * @param {Key} key
  * @param {Instance} one
  */

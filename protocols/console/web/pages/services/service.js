@@ -1,4 +1,4 @@
-// One service: what it is, its instances, and who subscribes to it.
+// One service: its definition, its instances and its subscribers.
 import { facts, fill, h, text } from "../../lib/dom.js";
 import { filters } from "../../lib/form.js";
 import { tabs } from "../../lib/page.js";
@@ -80,7 +80,7 @@ function instances(page, key) {
         path: `${api}/instance/list`,
         query: { ...key, search, unhealthyOnly: unhealthy, overview: true, pageNo, pageSize },
       }),
-      // The watch of the service itself says these.
+      // The watch on the service itself reports these errors.
       onRefusal: (why) => [400, 403, 404].includes(why.status),
     }),
   );
@@ -166,7 +166,7 @@ export function showService(page) {
         const isGone = why.status === 404;
         tools.hidden = true;
         fill(metadata);
-        // Clients subscribe before there is anything to find.
+        // Clients can subscribe to a service before it exists.
         lists.hidden = ofInstances || !isGone;
         fill(about, isGone && h("p", { class: "notice warn" }, t("This service does not exist.")));
         return isGone;

@@ -1,4 +1,4 @@
-// Consul's sessions, which hold locks: all, or one.
+// Consul's sessions, which hold locks: the list, or one session.
 import { actionButton } from "../../lib/action.js";
 import { consulTokenBar } from "../../lib/consul.js";
 import { facts, fill, h, text } from "../../lib/dom.js";
