@@ -75,7 +75,7 @@ private:
     std::string_view name;
     std::atomic<std::uint64_t>& lost;
     bool is_broken = false;
-    steady_time retry_at{}; ///< only while broken
+    steady_time retry_at{};     ///< only while broken
     std::uint64_t lost_now = 0; ///< records lost since it broke
   };
   using group = std::vector<pb::AuditRecord>;

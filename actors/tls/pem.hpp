@@ -12,10 +12,10 @@
 namespace muster::tls {
 
 struct pem_files {
-  std::string ca; ///< one or more trusted CA certificates
+  std::string ca;          ///< one or more trusted CA certificates
   std::string certificate; ///< our certificate and its chain
-  std::string key; ///< that certificate's key
-  std::string password; ///< the key's password, if it has one
+  std::string key;         ///< that certificate's key
+  std::string password;    ///< the key's password, if it has one
   /// Whether `certificate` may be a PKCS #12 store that also holds the key.
   bool may_be_store = false;
 };

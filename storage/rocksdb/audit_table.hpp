@@ -53,7 +53,7 @@ private:
   const std::filesystem::path directory_;
   std::unique_ptr<rocksdb::Env> environment_;
   std::unique_ptr<rocksdb::DB> db_;
-  std::uint64_t last_ = 0; ///< the ID assigned last
+  std::uint64_t last_ = 0;    ///< the ID assigned last
   std::uint64_t highest_ = 0; ///< the highest ID so far
 };
 

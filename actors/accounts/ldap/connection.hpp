@@ -18,7 +18,7 @@ namespace muster::ldap {
 /// A user's entry in the directory.
 struct entry {
   std::string dn;
-  std::vector<std::string> names; ///< values of the name attribute
+  std::vector<std::string> names;  ///< values of the name attribute
   std::vector<std::string> groups; ///< values of `memberOf`
 };
 

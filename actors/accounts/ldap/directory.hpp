@@ -26,7 +26,7 @@ struct identity {
   std::string name;
   std::string dn;
   std::vector<std::string> groups; ///< their DNs
-  std::vector<std::string> roles; ///< from the role mapping
+  std::vector<std::string> roles;  ///< from the role mapping
 };
 
 /// Authenticates users against an LDAP directory. It can be used on any thread

@@ -26,7 +26,7 @@ struct ldap_settings {
   /// error.
   bool ignore_references = false;
   bool start_tls = false; ///< for ldap://
-  std::string ca; ///< PEM file; if empty, Debian's trusted CAs
+  std::string ca;         ///< PEM file; if empty, Debian's trusted CAs
   /// `GROUP:ROLE;GROUP:ROLE` maps group DNs to roles.
   std::string role_mapping;
 };

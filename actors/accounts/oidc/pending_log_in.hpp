@@ -17,7 +17,7 @@ inline constexpr std::chrono::minutes log_in_time{10};
 /// can complete the login, so only the browser keeps it; see seal().
 struct pending_log_in {
   std::chrono::sys_seconds begun;
-  std::string state; ///< returned by the provider through the browser
+  std::string state;    ///< returned by the provider through the browser
   std::string nonce;    ///< the provider writes it into the ID token
   std::string verifier; ///< proves who started the login (RFC 7636)
 

@@ -19,15 +19,15 @@ struct question {
   wall_time first{};
   wall_time last = wall_time::max();
   std::size_t skipped = 0; ///< matches to skip before the page
-  std::size_t size = 20; ///< page size
+  std::size_t size = 20;   ///< page size
   /// The most records scanned. To find older ones, use an earlier `last`.
   std::size_t seen_max = 100'000;
 };
 
 struct page {
   std::vector<pb::AuditRecord> records; ///< newest first
-  std::uint64_t total = 0; ///< matches among the scanned records
-  bool complete = true; ///< whether all records were scanned
+  std::uint64_t total = 0;              ///< matches among the scanned records
+  bool complete = true;                 ///< whether all records were scanned
 };
 
 bool fits(const question& asked, const pb::AuditRecord& record) noexcept;

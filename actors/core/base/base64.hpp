@@ -9,7 +9,7 @@ namespace muster {
 
 enum class base64 {
   plain, ///< section 4: `+` and `/`; padded with `=`
-  url, ///< section 5: `-` and `_`; unpadded, as in tokens
+  url,   ///< section 5: `-` and `_`; unpadded, as in tokens
 };
 
 std::string encode(base64 form, std::string_view bytes);

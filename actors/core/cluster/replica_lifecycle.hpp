@@ -30,20 +30,20 @@ struct replica_needs {
 struct replica_order {
   enum class what : std::uint8_t {
     // These get one response: `loaded`, `made_way` or `done`, or else `failed`.
-    load_log, ///< read the group's state from the log store
-    hide_tables, ///< send this node's readers and writers to other nodes
-    show_tables, ///< use partition 0's hidden tables, now replaced, again
-    ask_to_leave, ///< ask the replica whether `floor` lets it leave
-    ask_to_learn, ///< ask the replica whether the others can do without it
-    forget_log, ///< delete the log, except for `floor`
+    load_log,      ///< read the group's state from the log store
+    hide_tables,   ///< send this node's readers and writers to other nodes
+    show_tables,   ///< use partition 0's hidden tables, now replaced, again
+    ask_to_leave,  ///< ask the replica whether `floor` lets it leave
+    ask_to_learn,  ///< ask the replica whether the others can do without it
+    forget_log,    ///< delete the log, except for `floor`
     forget_tables, ///< delete the tables durably
-    begin_log, ///< start a new log after the tables were deleted
+    begin_log,     ///< start a new log after the tables were deleted
     // The response is `ended`, whenever the replica ends.
     start_replica,
     // These get no response.
     end_replica,
     answer_at_once, ///< tell the replica that readers no longer use its tables
-    offer_tables, ///< tell the replica's stand-in that it has caught up
+    offer_tables,   ///< tell the replica's stand-in that it has caught up
   };
   what todo = what::load_log;
   partition_id partition;
@@ -148,15 +148,15 @@ private:
     /// it waits for a removal permit, which binds it to them.
     fresh,
     binding, ///< storing a removal permit
-    held, ///< has a log, and runs a replica whenever it can
+    held,    ///< has a log, and runs a replica whenever it can
     leaving, ///< the replica is frozen, and its log is being deleted
-    gone, ///< absent until members contact it
-    coming, ///< contacted: deletes leftover tables and starts a log
+    gone,    ///< absent until members contact it
+    coming,  ///< contacted: deletes leftover tables and starts a log
   };
   enum class rebuilding : std::uint8_t {
     no,
     wanted, ///< the others still need the replica, or readers still use it
-    begun, ///< the replica is leaving, or its successor is catching up
+    begun,  ///< the replica is leaving, or its successor is catching up
   };
   struct group {
     stage at = stage::unknown;

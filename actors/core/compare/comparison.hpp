@@ -25,7 +25,7 @@ using answers = std::map<node_id, tables_sum>;
 struct verdict {
   /// The checksum that a majority of the voters has.
   std::optional<tables_sum> agreed{};
-  std::vector<node_id> equal{}; ///< equal to `agreed`
+  std::vector<node_id> equal{};     ///< equal to `agreed`
   std::vector<node_id> differing{}; ///< different from `agreed`
   std::vector<node_id> silent{};
   /// The responses differ and there is no majority, so the correct one is

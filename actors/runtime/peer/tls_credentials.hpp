@@ -14,9 +14,9 @@ namespace muster::runtime {
 
 /// The paths of a node's PEM files.
 struct tls_files {
-  std::string ca; ///< one or more CA certificates for all nodes
+  std::string ca;          ///< one or more CA certificates for all nodes
   std::string certificate; ///< this node's certificate and its chain
-  std::string key; ///< that certificate's key, without a passphrase
+  std::string key;         ///< that certificate's key, without a passphrase
 };
 
 /// A node's identity and trust for peer connections: TLS 1.3, in which both

@@ -21,7 +21,7 @@ constexpr milliseconds ask_timeout{5'000};
 struct mark {
   std::uint64_t config = 0;
   std::uint64_t version = 0; ///< in that config; it and newer ones are done
-  std::string from; ///< cursor in the list of configs
+  std::string from;          ///< cursor in the list of configs
 
   std::string text() const {
     return encode(base64::url, std::to_string(config) + ' '

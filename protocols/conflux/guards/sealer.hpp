@@ -11,7 +11,7 @@ namespace muster::conflux {
 
 struct key_sources {
   std::string key_file; ///< optional
-  std::string kms_url; ///< Vault's transit engine; optional
+  std::string kms_url;  ///< Vault's transit engine; optional
   std::string kms_token;
   std::string kms_ca;
   std::string default_kek;

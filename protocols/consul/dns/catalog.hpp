@@ -23,7 +23,7 @@ struct listed_instance {
   std::string_view node;
   std::uint16_t port = 0;
   std::uint16_t weight = 1; ///< the weight for its current state
-  bool warning = false; ///< not passing, but not critical either
+  bool warning = false;     ///< not passing, but not critical either
 };
 
 struct listed_node {

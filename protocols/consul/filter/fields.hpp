@@ -56,8 +56,8 @@ struct type {
   kind is = kind::record;
   std::string_view (*text)(const void* value) = nullptr;
   std::int64_t (*number)(const void* value) = nullptr; ///< also for booleans
-  bool (*empty)(const void* value) = nullptr; ///< for lists and maps
-  const type* element = nullptr; ///< for lists and maps
+  bool (*empty)(const void* value) = nullptr;          ///< for lists and maps
+  const type* element = nullptr;                       ///< for lists and maps
   /// Whether `visitor` returns true for any element of a list.
   bool (*any)(const void* list, visitor) = nullptr;
   /// Calls `visitor` with the element for that key, if there is one.

@@ -45,7 +45,7 @@ struct junction {
   enum class kind : std::uint8_t { match, any, all, none };
 
   kind is = kind::match;
-  std::size_t match = 0; ///< index in `syntax_tree::matches`
+  std::size_t match = 0;       ///< index in `syntax_tree::matches`
   std::vector<junction> parts; ///< operands; `none` has exactly one
 };
 

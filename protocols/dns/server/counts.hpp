@@ -23,8 +23,8 @@ inline constexpr std::array<std::string_view, 2> transport_words{"udp", "tcp"};
 /// Why a message got no response.
 enum class dropped : std::uint8_t {
   no_request, ///< not a DNS message, or a response
-  too_many, ///< the sender exceeded its rate limit
-  not_sent, ///< the kernel did not accept the response
+  too_many,   ///< the sender exceeded its rate limit
+  not_sent,   ///< the kernel did not accept the response
 };
 inline constexpr std::size_t drops = 3;
 
@@ -56,7 +56,7 @@ private:
   }
 
   std::vector<std::string> products_; ///< the last one is "none"
-  std::deque<part> parts_; ///< a deque, so that they never move
+  std::deque<part> parts_;            ///< a deque, so that they never move
 };
 
 } // namespace muster::dns

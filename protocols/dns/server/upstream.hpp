@@ -28,7 +28,7 @@ class upstream {
 public:
   struct settings {
     std::vector<resolver> servers = {};
-    milliseconds timeout{2'000}; ///< per server
+    milliseconds timeout{2'000};  ///< per server
     std::size_t open_max = 1'000; ///< concurrent queries
     /// Generates unpredictable query IDs, on any thread. Required if there are
     /// servers.

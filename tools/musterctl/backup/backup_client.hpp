@@ -20,7 +20,7 @@ struct backup_survey {
   };
 
   archive::origin runs;
-  std::string process; ///< random ID, generated at startup
+  std::string process;       ///< random ID, generated at startup
   std::vector<other> others; ///< members that are not down
   std::vector<partition> partitions;
 };

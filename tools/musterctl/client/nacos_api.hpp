@@ -27,8 +27,8 @@ result<boost::json::value> ask_data(const node_client& at,
                                     const node_request& what);
 
 struct list_kind {
-  const char* path;               ///< without `/list`
-  std::vector<std::string> names; ///< a row's fields, in display order
+  const char* path;                      ///< without `/list`
+  std::vector<std::string> names;        ///< a row's fields, in display order
   std::set<std::string> json_names = {}; ///< as in `text_table`
 };
 

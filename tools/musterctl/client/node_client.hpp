@@ -34,8 +34,8 @@ using parameters = std::vector<std::pair<std::string, std::string>>;
 struct node_request {
   std::string method{"GET"};
   std::string path;
-  std::string bytes = {}; ///< the body, unless it is a form
-  parameters query = {}; ///< no secrets, because servers log it
+  std::string bytes = {};  ///< the body, unless it is a form
+  parameters query = {};   ///< no secrets, because servers log it
   parameters form = {};    ///< the body
   parameters headers = {}; ///< sent as is; override the defaults
   milliseconds at_most{30'000};

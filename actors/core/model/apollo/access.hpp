@@ -22,7 +22,7 @@ struct apollo_access_domain {
   /// The most entries in one list of a change.
   static constexpr int entries_max = 1'000;
   static constexpr std::size_t user_tokens_max = 100; ///< per user
-  static constexpr std::uint32_t rows_max = 5'000; ///< per response
+  static constexpr std::uint32_t rows_max = 5'000;    ///< per response
 
   /// Users and their roles are stored in Muster's account tables.
   static constexpr std::array told_tables{table_id::user,

@@ -25,7 +25,7 @@ inline constexpr std::size_t namespace_items_max = 20'000;
 inline constexpr std::size_t item_key_bytes_max = 4'096;
 
 enum class edited_by : std::uint8_t {
-  person, ///< configured limits apply; takes or releases the lock
+  person,  ///< configured limits apply; takes or releases the lock
   merging, ///< configured limits apply; the caller handles the lock
   copying, ///< only the fixed limits above apply
 };

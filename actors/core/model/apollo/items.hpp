@@ -24,7 +24,7 @@ struct apollo_items_domain {
   /// The limit for a command, and for the items in a response.
   static constexpr std::size_t bytes_max = std::size_t{16} << 20U;
   static constexpr int targets_max = 100; ///< per sync
-  static constexpr int pieces_max = 200; ///< per import command
+  static constexpr int pieces_max = 200;  ///< per import command
 
   static constexpr std::array told_tables{table_id::role_binding};
   using commands = packed_command<number, change>;

@@ -21,9 +21,9 @@ struct releases_domain {
   static constexpr std::size_t text_bytes_max = 4'096;
   static constexpr std::size_t schema_bytes_max = std::size_t{256} << 10U;
   static constexpr std::size_t key_bytes_max = 256;
-  static constexpr int applications_max = 1'000; ///< per tenant
-  static constexpr std::size_t webhooks_max = 20; ///< per tenant
-  static constexpr std::size_t open_proposals_max = 20; ///< per config
+  static constexpr int applications_max = 1'000;         ///< per tenant
+  static constexpr std::size_t webhooks_max = 20;        ///< per tenant
+  static constexpr std::size_t open_proposals_max = 20;  ///< per config
   static constexpr std::uint64_t deliveries_max = 1'000; ///< per webhook
   /// The most rows in a page, and the most versions that one command prunes.
   static constexpr std::uint32_t rows_max = 1'000;

@@ -16,7 +16,7 @@ inline constexpr std::size_t name_bytes_max = 255;
 inline constexpr std::size_t label_name_bytes_max = 64;
 inline constexpr std::size_t label_value_bytes_max = 256;
 inline constexpr int labels_max = 16; ///< per rule
-inline constexpr int rules_max = 64; ///< per config
+inline constexpr int rules_max = 64;  ///< per config
 
 using label_list = google::protobuf::RepeatedPtrField<pb::conflux::Label>;
 using rule_list = google::protobuf::RepeatedPtrField<pb::conflux::Rule>;
