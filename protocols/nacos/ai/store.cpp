@@ -23,12 +23,13 @@ constexpr std::string_view pending_member = "musterPending";
 constexpr std::string_view change_member = "musterChange";
 constexpr std::size_t data_id_length_max = 255;
 constexpr unsigned attempts_max = 200;
-/// Of each part: a change may have more than fit into a request's deadline.
+/// Each part has its own deadline, because a change may have more parts than
+/// fit into the request's deadline.
 constexpr milliseconds part_deadline{5000};
-/// Parsed before other requests of the thread have their turn.
+/// How many bytes are parsed before yielding to the thread's other requests.
 constexpr std::size_t turn_bytes = 256U << 10U;
 
-/// A config's content; none: there is no such config.
+/// A config as stored. `content` is nullopt if the config does not exist.
 struct stored {
   std::optional<std::string> content;
   std::uint64_t revision = 0;
@@ -54,7 +55,7 @@ std::shared_ptr<pb::Command> new_command(const session& s) {
   return command;
 }
 
-/// Whether it was done; throws all errors but that one.
+/// Returns whether the call succeeded. Throws any error other than `expected`.
 template <class T>
 bool done_unless(errc expected, const result<T>& outcome) {
   if (!outcome && outcome.error().code != expected)
@@ -92,7 +93,7 @@ awaitable<stored> read_config(const session& s, std::string_view group,
   co_return out;
 }
 
-/// False unless the config has the revision of `next`.
+/// Writes the config if it has the revision in `next`, else returns false.
 awaitable<bool> swap_config(const session& s, std::string_view group,
                             std::string data_id, const stored& next) {
   const auto command = new_command(s);
@@ -113,7 +114,7 @@ awaitable<bool> swap_config(const session& s, std::string_view group,
   co_return done_unless(errc::aborted, done);
 }
 
-/// With the tags by which Nacos looks for it.
+/// Creates the index with the tags by which Nacos searches for it.
 awaitable<bool> create_index(const session& s, const entry& of,
                              const std::string& name,
                              const std::string& content) {
@@ -165,8 +166,8 @@ awaitable<bool> is_still_pending(const session& s, const entry& of) {
   co_return row.revision == of.revision;
 }
 
-/// The part's revision is read before the index is looked at again. So who
-/// comes late cannot overwrite what a later change has written.
+/// The part's revision is read before the index is checked again, so that a
+/// slow request cannot overwrite what a later change wrote.
 awaitable<void> write_part(const session& s, const entry& of,
                            std::string data_id, const value& content) {
   const auto at = place_of(of, data_id);
@@ -187,7 +188,7 @@ awaitable<void> write_part(const session& s, const entry& of,
   }
 }
 
-/// Nobody probes an address that a request names.
+/// Health checks are off, so that a request cannot have an address probed.
 awaitable<void> define_service(const session& s, const service_key& key) {
   const auto command = new_command(s);
   auto& put = *command->mutable_service_put();
@@ -226,13 +227,13 @@ awaitable<void> put_address(const session& s, const entry& of,
   if (!is_due)
     co_return;
   const auto done = co_await common::register_instance(s.by, key, "", host);
-  // Clients that have joined it since the change was checked keep the service.
+  // Clients that registered since the change was validated keep the service.
   done_unless(errc::failed_precondition, done);
   if (before && flag_in(wanted, "replace"))
     co_await remove_hosts(s, *before, host);
 }
 
-/// A service that clients joined goes when they do.
+/// A service that clients registered in is removed when they leave.
 awaitable<void> remove_service(const session& s, const entry& of,
                                const service_key& key) {
   const partition_id of_services{0};
@@ -252,8 +253,8 @@ awaitable<void> remove_service(const session& s, const entry& of,
     done_unless(errc::not_found, done);
 }
 
-/// An index is a config that others may have written: what it asks for stays
-/// within the registry's own groups.
+/// The index is an ordinary config that others may have written, so its pending
+/// writes are confined to the registry's own groups.
 awaitable<void> finish_change(const session& asking, const entry& of) {
   auto meta = asking.by.meta;
   const session s{
@@ -284,7 +285,8 @@ awaitable<void> finish_change(const session& asking, const entry& of) {
   co_await swap_config(s, of.kind->index_group, index_id(of), next);
 }
 
-/// Rejects what could not be finished once it counts.
+/// Serializes the index with the pending change. Rejects a change that could
+/// not be completed after its commit.
 std::string journal_of(const session& s, change next) {
   for (const auto& part : next.parts)
     if (java_length(part.key()) > data_id_length_max)
@@ -369,7 +371,7 @@ awaitable<bool> is_current(const session& s, const entry& read) {
 
 awaitable<bool> commit(const session& s, const entry& read, change next) {
   if (!read.pending.empty())
-    co_return false; // finishing that has changed the revision
+    co_return false; // completing it changed the revision
   if (read.revision != 0 && read.index.empty())
     reject(fault::conflict,
            "config " + ticked(index_id(read)) + " of group "
@@ -388,7 +390,7 @@ awaitable<bool> commit(const session& s, const entry& read, change next) {
   try {
     co_await open_entry(s, *read.kind, read.stem);
   } catch (const rejection&) {
-    // The change counts: the next who opens the entry does the rest.
+    // The change is committed. The next request to open the entry completes it.
   }
   co_return true;
 }

@@ -9,26 +9,27 @@
 #include "protocols/nacos/ai/model/document.hpp"
 #include "protocols/nacos/codec/request_rules.hpp"
 
-/// Entries of the AI registries in configs and services.
+/// Stores the entries of the AI registries in configs and services.
 ///
-/// An entry's configs lie in several partitions, so no one command changes them
-/// all. A change therefore goes into the index first, whole, by
-/// compare-and-swap: from then on it counts. Then parts and services are
-/// written, and the index without them. Whoever finds a change in an index does
-/// the rest of it.
+/// An entry's configs are in several partitions, so no single command can
+/// change them all. The whole change is therefore first written to the index by
+/// compare-and-swap, which commits it. Then the parts and services are written,
+/// and finally the index is rewritten without them. Any request that finds a
+/// pending change in an index completes it.
 ///
-/// On a thread with an actor bridge. All throw `rejection`; what is passed by
-/// reference or as a view lives until the call has ended.
+/// The functions run on a thread with an actor bridge and throw `rejection`.
+/// References and views passed to them must stay valid until the call ends.
 namespace muster::nacos::ai {
 
 using boost::asio::awaitable;
 
 inline constexpr std::string_view ai_type = "ai";
 
-/// What permissions call an entry; a blank name stands for all.
+/// Returns an entry's resource name for permissions. A blank name means all.
 std::string resource_of(std::string_view space, std::string_view name);
 
-/// One request's view of a namespace.
+/// One request's view of a namespace. The handler owns it and uses it on the
+/// request's thread.
 struct session {
   common::asker by;
   const request_rules& rules;
@@ -41,47 +42,48 @@ struct session {
   void require(access::action what, std::string_view name) const;
 };
 
-/// The namespace that a client means, checked.
+/// Validates the namespace that a client sent and applies the default.
 std::string checked_space(std::string_view sent);
 
 /// An entry as it was read.
 struct entry {
   const layout* kind = nullptr;
   std::string stem;
-  object index; ///< empty: there is no such entry
+  object index; ///< empty if the entry does not exist
   std::uint64_t revision = 0;
-  std::string change_id; ///< of the last change
-  object pending;        ///< what may not be written yet of that
+  std::string change_id; ///< the id of the last change
+  object pending;        ///< the writes of that change that may be outstanding
 
   std::string name() const { return text_in(index, kind->name_member); }
 };
 
-/// Shows all that was acknowledged before, by whichever node.
+/// The result reflects all changes that any node has acknowledged.
 awaitable<entry> open_entry(const session& s, const layout& kind,
                             std::string stem);
-/// Empty if there is none.
+/// Returns an empty object if the part does not exist.
 awaitable<object> read_part(const session& s, const entry& of,
                             std::string data_id);
-/// Whether it was not changed since it was read.
+/// Whether the entry is unchanged since it was read.
 awaitable<bool> is_current(const session& s, const entry& read);
-/// False: another change came between, and nothing was done.
+/// Returns false, without changing anything, if a concurrent change intervened.
 awaitable<bool> commit(const session& s, const entry& read, change next);
 
-/// Those whose index holds that text, by name. Asks for no permission.
+/// Returns the entries whose index contains `holding`, sorted by name. It
+/// checks no permissions.
 awaitable<std::vector<entry>> list_entries(const session& s, const layout& kind,
                                            std::string_view holding = {});
 
-/// Bounds the loop of who is overtaken again and again.
+/// Limits the retries of a request that keeps losing to concurrent changes.
 class attempts {
 public:
-  /// Counts one; rejects when there were too many.
+  /// Counts an attempt, and throws `rejection` after too many.
   void next();
 
 private:
   unsigned made_ = 0;
 };
 
-/// What the node answered, or its error thrown.
+/// Returns the result's value, or throws its error as a `rejection`.
 template <class T>
 T answered(result<T>&& from) {
   if (!from)

@@ -1,4 +1,4 @@
-// Who listens to which config, and what they have of it.
+// Lists the listeners of configs and the versions that they have.
 #include <map>
 
 #include "protocols/common/text/json_out.hpp"
@@ -18,7 +18,7 @@ namespace listener_api {
 
 using common::json_out;
 using texts = std::map<std::string, std::string>;
-/// The JSON of an answer, without its envelope.
+/// The JSON of a response, without its envelope.
 using data = awaitable<or_error<std::string>>;
 
 bool is_v1(const context& c) {
@@ -139,11 +139,12 @@ using http::method;
 constexpr permission config_in(scope where) {
   return {where, action::read, resource::config};
 }
-/// The handler leaves out what the caller may not read.
+/// The handler omits what the caller is not allowed to read.
 constexpr permission somebody_in(scope where) {
   return {where, action::read, resource::identity, "config/listeners"};
 }
-/// A client tells of more than the config: its servers, how much it listens to.
+/// A client's report has more than the config: also its servers and how many
+/// configs it listens to.
 constexpr permission administrator{scope::admin, action::read, resource::fixed,
                                    "nacos/admin"};
 

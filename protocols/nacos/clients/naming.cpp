@@ -1,4 +1,4 @@
-// Who publishes and subscribes to which service.
+// Lists the publishers and subscribers of services.
 #include <algorithm>
 #include <set>
 #include <vector>
@@ -19,7 +19,7 @@ namespace {
 namespace naming_api {
 
 using common::json_out;
-/// The JSON of an answer, without its envelope.
+/// The JSON of a response, without its envelope.
 using data = awaitable<or_error<std::string>>;
 
 naming_names version_of(const context& c) {
@@ -33,7 +33,7 @@ bool is_v3(const context& c) {
   return version_of(c) == naming_names::v3;
 }
 
-/// Every node has all instances, so no other is asked.
+/// Every node has all instances, so no other node is queried.
 template <class Visit>
 void visit_hosts(const context& c, const Visit& visit) {
   for (const auto& space : c.node.services().spaces())
@@ -44,7 +44,7 @@ void visit_hosts(const context& c, const Visit& visit) {
             visit(*view, *host);
 }
 
-/// Where pushes go; Nacos tells no port of a stream.
+/// Returns the port for pushes. Nacos reports no port for a stream.
 std::uint32_t push_port(const pb::Watcher& one) {
   return one.has_stream() ? 0 : one.port();
 }
@@ -58,7 +58,7 @@ std::string_view or_unknown(const std::string& text) {
   return text.empty() ? std::string_view("unknown") : text;
 }
 
-// -- of one service -----------------------------------------------------------
+// -- one service --------------------------------------------------------------
 
 awaitable<or_error<pb::Watchers>> subscribers_of(context& c) {
   const auto key = read_service_view(c, version_of(c));
@@ -172,7 +172,7 @@ data publishing_clients(context& c) {
   co_return body;
 }
 
-// -- of one client ------------------------------------------------------------
+// -- one client ---------------------------------------------------------------
 
 struct known_client {
   pb::Watcher about;
@@ -197,7 +197,7 @@ awaitable<or_error<known_client>> find_client(context& c) {
     if (host.client_id != id)
       return;
     out.published.emplace_back(view.key, host.registered);
-    // Beats leave no time behind: the last change of a service stands for it.
+    // Heartbeat times are not recorded, so use the service's last change.
     if (!out.about.has_stream())
       out.about.set_active_ms(
           std::max(out.about.active_ms(), view.last_ref_ms));

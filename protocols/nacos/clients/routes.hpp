@@ -5,14 +5,14 @@
 
 #include "protocols/nacos/http/parts.hpp"
 
-/// Nacos' views of clients. `parts` needs its `watching`.
+/// The Nacos routes that list clients. `parts->watching` must be set.
 namespace muster::nacos::clients {
 
-/// Listeners of a config, configs of a client, and what it has cached.
+/// Routes for a config's listeners and for a client's configs and cache.
 common::product listeners_product(std::shared_ptr<const http_parts> parts,
                                   std::string context_path);
 
-/// Subscribers and publishers of a service, services of a client.
+/// Routes for a service's subscribers and publishers, and a client's services.
 common::product naming_product(std::shared_ptr<const http_parts> parts,
                                std::string context_path);
 

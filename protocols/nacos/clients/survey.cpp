@@ -27,14 +27,14 @@ namespace {
 namespace asio = boost::asio;
 using stream_rows = std::vector<api::client_row>;
 
-/// Leaves room for other requests among the thread's open asks.
+/// Leaves capacity for other requests within the thread's limit on open asks.
 constexpr std::size_t asked_at_once = 256;
 constexpr std::size_t watches_max = 200'000;
-/// Both within what the member that asks waits for.
+/// Both are shorter than the timeout of the requesting member.
 constexpr milliseconds cache_wait{1'500};
 constexpr milliseconds survey_wait{2'500};
 
-/// What a node has found so far.
+/// Collects one node's results during a survey.
 class findings {
 public:
   explicit findings(const pb::WatchersAsked& asked) : asked_(asked) {}
@@ -128,7 +128,7 @@ awaitable<void> add_pushed(udp::pusher& pushes, findings& found) {
 
 api::list_watches message_of(const pb::WatchersAsked& asked,
                              const api::request_meta& meta) {
-  // Without the trace, which would get a span for each stream.
+  // The trace is dropped, because it would get one span per stream.
   api::list_watches out{{{}, meta.deadline}, {}, {}};
   if (const auto& name = asked.config(); asked.has_config())
     out.config = config_key{name.space(), name.group(), name.name()};
@@ -150,7 +150,7 @@ awaitable<result<void>> add_streams(std::span<const api::client_row> rows,
     const auto answers = co_await common::ask_each(std::move(actors), make);
     for (std::size_t i = 0; i < answers.size(); ++i) {
       const auto& got = answers[i];
-      // Other errors say that the client has gone meanwhile.
+      // Other errors mean that the client has disconnected meanwhile.
       if (!got
           && (got.error().code == errc::deadline_exceeded
               || got.error().code == errc::resource_exhausted))
@@ -168,7 +168,7 @@ awaitable<result<void>> add_streams(std::span<const api::client_row> rows,
   co_return result<void>{};
 }
 
-/// Of the thread that asked.
+/// Only the thread that runs the survey accesses this.
 struct cache_reports {
   cache_reports(const asio::any_io_executor& here, std::size_t asked)
       : timer(here, cache_wait), missing(asked) {}
@@ -193,7 +193,7 @@ cache_reader reader_for(const std::shared_ptr<cache_reports>& reports) {
 
 awaitable<result<void>> add_caches(client_caches& caches, stream_rows rows,
                                    findings& found) {
-  // Other SDKs do not know the question.
+  // Only the Java SDK supports this request.
   std::erase_if(rows, [](const auto& row) {
     return !is_of_module(row, "config")
            || !row.info.version.starts_with("Nacos-Java");

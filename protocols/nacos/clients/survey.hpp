@@ -7,15 +7,17 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/nacos/http/calls.hpp"
 
-/// Finds those who watch: by stream, long poll or UDP, on any member. Nothing
-/// is kept for this, so it costs a message for each stream that may be meant.
+/// Finds the clients that watch by stream, long poll or UDP on any member.
+/// There is no index for this, so a survey costs one message per candidate
+/// stream.
 namespace muster::nacos::clients {
 
-/// In the order of their ids; of this node alone if the request says
-/// `aggregation=false`. An error rather than a list that lacks some.
+/// Returns the watchers sorted by id, from this node only if the request has
+/// `aggregation=false`. Fails rather than return an incomplete list.
 awaitable<or_error<pb::Watchers>> survey(context& c, pb::WatchersAsked asked);
 
-/// Answers the surveys of other members. Node and pool outlive it.
+/// Returns the handler for other members' surveys. `node` and `pool` must
+/// outlive it.
 api::question_handler surveyed(api::node& node, common::io_pool& pool,
                                std::shared_ptr<const http_parts> parts);
 

@@ -9,7 +9,7 @@
 
 namespace muster::nacos {
 
-/// `dataId+group+namespace`, with the signs that would blur that escaped.
+/// Returns `dataId+group+namespace`, with `+` and `%` in the names escaped.
 inline std::string group_key(const key_view& key) {
   std::string out;
   for (const auto part : {key.name, key.group, key.space}) {
@@ -24,12 +24,13 @@ inline std::string group_key(const key_view& key) {
 using cache_report = std::map<std::string, std::string>;
 using cache_reader = std::function<void(cache_report)>;
 
-/// Streams whose clients can be asked what they have of a config. Any thread.
+/// Asks connected clients for their cached version of a config. It can be
+/// called from any thread.
 class client_caches {
 public:
   virtual ~client_caches() = default;
 
-  /// `then` is called on another thread, if the client answers.
+  /// `then` is called on another thread, and only if the client responds.
   virtual void ask_cache(std::string_view connection_id, const key_view& config,
                          cache_reader then) = 0;
 };

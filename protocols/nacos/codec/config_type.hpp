@@ -8,7 +8,7 @@
 
 namespace muster::nacos {
 
-/// The type that the ending of a dataId stands for; else `text`.
+/// Returns the type that a dataId's extension implies, or else `text`.
 inline std::string_view type_by_ending(std::string_view data_id) noexcept {
   constexpr std::pair<std::string_view, std::string_view> types[] = {
       {".yml", "yaml"},  {".yaml", "yaml"},

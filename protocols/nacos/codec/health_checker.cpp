@@ -12,7 +12,7 @@ namespace {
 
 using naming::check_kind;
 
-/// By `check_kind`.
+/// Indexed by `check_kind`.
 constexpr std::array<std::string_view, 4> type_names{"TCP", "HTTP", "MYSQL",
                                                      "NONE"};
 
@@ -24,7 +24,7 @@ bool is_visible(char c) {
   return c > ' ' && c < 0x7F;
 }
 
-/// Nothing in path or headers may end its line in the request.
+/// The path and the headers must not inject line breaks into the request.
 result<void> read_http(json_fields& in, naming::health_checker& out) {
   out.path = common::trim(in.text_or("path"));
   if (!std::ranges::all_of(out.path, is_visible))

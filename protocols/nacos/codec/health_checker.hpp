@@ -6,10 +6,11 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/naming/check_schedule.hpp"
 
-/// A cluster's `healthChecker` as JSON. Pure, any thread.
+/// Converts a cluster's `healthChecker` from and to JSON. These pure functions
+/// can run on any thread.
 namespace muster::nacos {
 
-/// No text is TCP. `invalid_argument` names the member at fault.
+/// An empty text means TCP. An `invalid_argument` error names the bad member.
 result<naming::health_checker> parse_checker(std::string_view text);
 
 std::string checker_json(const naming::health_checker& checker);

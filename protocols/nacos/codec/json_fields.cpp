@@ -13,11 +13,10 @@ namespace {
 using common::json_kind;
 using common::json_value;
 
-/// Below it a double stands for a whole number of 64 bits.
+/// A double of smaller magnitude fits into a 64-bit integer.
 constexpr double whole_end = 0x1p63;
 
-/// What a text says to a conversion: without blanks, nothing for null and for
-/// the words that mean it.
+/// Returns the trimmed text to convert, or "" for null and "null".
 std::string_view word_of(const json_value& value) noexcept {
   const auto word = trim(value.text());
   return word == "null" ? std::string_view{} : word;
@@ -81,7 +80,7 @@ std::optional<double> to_real(const json_value& value) noexcept {
   const auto number = parse_number<double>(without_plus(word));
   if (!number || !std::isfinite(*number))
     return std::nullopt;
-  return *number + 0.0; // there is no -0
+  return *number + 0.0; // turns -0 into 0
 }
 
 std::optional<naming::metadata_map> to_texts(const json_value& value,

@@ -7,47 +7,50 @@
 #include "actors/core/naming/view.hpp"
 #include "protocols/common/text/json.hpp"
 
-/// What clients write in JSON, converted as Jackson does with Nacos' settings:
-/// texts stand for numbers and flags and the other way round. Pure, any thread.
+/// Converts clients' JSON values as Jackson does with Nacos' settings: strings
+/// convert to numbers and booleans, and vice versa. This code is pure and can
+/// run on any thread.
 namespace muster::nacos {
 
-/// Jackson reads one value and does not look at what stands behind it.
+/// Jackson parses one value and ignores any text after it.
 inline constexpr common::json_limits client_json{.ignore_rest = true};
 
-/// A `boolean`: `true`, "true", "True", "TRUE" and every whole number but 0 are
-/// true; null, "" and "null" are false. Nothing for what is neither.
+/// Converts to `boolean`. `true`, "true", "True", "TRUE" and nonzero integers
+/// are true; null, "" and "null" are false. Returns nullopt for non-booleans.
 std::optional<bool> to_flag(const common::json_value& value) noexcept;
 
-/// An `int` or `long`: fractions are cut off numbers, but not allowed in texts;
-/// null, "" and "null" are 0.
+/// Converts to `int` or `long`. A fraction is truncated in a number but
+/// rejected in a string. Null, "" and "null" are 0.
 std::optional<std::int64_t> to_whole(const common::json_value& value) noexcept;
 
-/// A `double`; null, "" and "null" are 0. NaN and infinities are refused.
+/// Converts to `double`. Null, "" and "null" are 0. NaN and infinities fail.
 std::optional<double> to_real(const common::json_value& value) noexcept;
 
-/// What becomes of the members of a map that are null.
+/// How null members of a map are treated.
 enum class null_members : std::uint8_t {
   left_out,
-  empty ///< where only the names count
+  empty ///< for maps in which only the names matter
 };
 
-/// A `Map<String, String>`: numbers and flags as they are spelled; null is an
-/// empty map. Nothing if it is no object or has lists or objects in it.
+/// Converts to `Map<String, String>`. Numbers and booleans keep their spelling,
+/// and null is an empty map. Returns nullopt for a value that is not an object
+/// or that contains arrays or objects.
 std::optional<naming::metadata_map>
 to_texts(const common::json_value& value,
          null_members nulls = null_members::left_out);
 
-/// Reads members of a request's JSON object. What is absent gives the fallback;
-/// what cannot be converted is a fault, which sticks. Views live as long as the
+/// Reads members of a request's JSON object. An absent member yields the
+/// fallback, and a failed conversion makes `good` false permanently. The caller
+/// owns the reader and uses it on one thread. Views live as long as the
 /// document.
 class json_fields {
 public:
   explicit json_fields(const common::json_value& object) : object_(object) {}
 
-  /// Whether all that was read could be converted.
+  /// Whether all conversions so far have succeeded.
   bool good() const noexcept { return good_; }
 
-  /// Numbers and flags as they are spelled; nothing for null.
+  /// Numbers and booleans keep their spelling. Returns nullopt for null.
   std::optional<std::string_view> text(std::string_view name);
   std::string_view text_or(std::string_view name,
                            std::string_view fallback = {}) {
@@ -56,7 +59,7 @@ public:
   bool flag(std::string_view name, bool fallback);
   std::int64_t number(std::string_view name, std::int64_t fallback);
 
-  /// Null if absent or null.
+  /// Returns nullptr if the member is absent or null.
   const common::json_value* object(std::string_view name);
   const common::json_value* array(std::string_view name);
 

@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-/// What rules of limits call requests: Nacos' names of its points. Each door
-/// has its own for instances and services, as in Nacos.
+/// Nacos' control point names, by which rate limit rules refer to requests. As
+/// in Nacos, HTTP and gRPC have separate points for instances and services.
 namespace muster::nacos::points {
 
 inline constexpr std::string_view config_publish = "ConfigPublish";

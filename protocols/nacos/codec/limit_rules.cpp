@@ -25,13 +25,13 @@ std::unexpected<error> invalid_rule(std::string_view member,
               std::string(member) + " is " + std::string(is));
 }
 
-/// Null: not there.
+/// Returns nullptr if the member is absent or null.
 const json_value* find(const json_value& in, std::string_view name) {
   const auto* value = in.find(name);
   return value == nullptr || value->is(json_kind::null) ? nullptr : value;
 }
 
-/// A whole number; negative if it is not there.
+/// Reads an integer. Returns -1 if the member is absent.
 result<std::int64_t> number(const json_value& in, std::string_view name) {
   const auto* value = find(in, name);
   if (value == nullptr)
@@ -57,7 +57,7 @@ result<milliseconds> period(const json_value& in) {
   return invalid_rule("period", "not SECONDS, MINUTES or HOURS");
 }
 
-/// Whether it refuses nothing.
+/// Whether the rule only monitors and rejects nothing.
 result<bool> monitors(const json_value& in) {
   const auto* value = find(in, "monitorType");
   const auto text = value == nullptr ? std::string_view{} : value->text();

@@ -10,13 +10,14 @@
 #include "actors/core/base/result.hpp"
 #include "protocols/common/limits/traffic_control.hpp"
 
-/// Nacos' rules of limits, as its files have them. Pure. A blank text is no
-/// rule; members that are not there, or null, have Nacos' defaults; others are
-/// passed over. `invalid_argument` names the member.
+/// Pure parsers for Nacos' limit rule files. A blank text means no rule. Absent
+/// and null members get Nacos' defaults, and unknown members are ignored. An
+/// `invalid_argument` error names the member.
 namespace muster::nacos {
 
-/// `{"pointName":…,"pointRule":{"maxCount":N,"period":"SECONDS","monitorType":
-/// "intercept"}}`. Nothing: there is no limit, as with a negative number.
+/// Parses `{"pointName":…,"pointRule":{"maxCount":N,"period":"SECONDS",
+/// "monitorType":"intercept"}}`. Returns nullopt if there is no limit, which
+/// includes a negative count.
 result<std::optional<common::point_rule>>
 read_point_rule(std::string_view text);
 
@@ -24,7 +25,7 @@ struct connection_rule {
   std::optional<std::size_t> clients_max;     ///< `countLimit`
   std::set<std::string, std::less<>> watched; ///< `monitorIpList`
 };
-/// `{"countLimit":N,"monitorIpList":["10.0.0.1"]}`
+/// Parses `{"countLimit":N,"monitorIpList":["10.0.0.1"]}`.
 result<connection_rule> read_connection_rule(std::string_view text);
 
 } // namespace muster::nacos

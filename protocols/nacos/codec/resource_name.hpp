@@ -6,18 +6,19 @@
 
 #include "actors/core/model/keys.hpp"
 
-/// What Nacos' permissions are written for. Pure, any thread.
+/// Builds the resource names that Nacos' permissions refer to. These pure
+/// functions can run on any thread.
 namespace muster::nacos {
 
 inline constexpr std::string_view config_type = "config";
 inline constexpr std::string_view naming_type = "naming";
 
-/// `<namespace>:<group>:<type>/<name>`. A blank group or name is `*`, which
-/// only those may read who may read all of them.
+/// Returns `<namespace>:<group>:<type>/<name>`. A blank group or name becomes
+/// `*`, which requires permission for all groups or names.
 std::string resource_name(std::string_view type, const key_view& what);
 
-/// Everything of that type in these namespaces, each named once; in `public` if
-/// there are none.
+/// Returns one wildcard resource of this type per distinct namespace, or one
+/// for `public` if `spaces` is empty.
 std::vector<std::string> whole_spaces(std::string_view type,
                                       std::vector<std::string_view> spaces);
 

@@ -14,7 +14,7 @@ namespace {
 
 namespace asio = boost::asio;
 
-/// About as long as a write takes.
+/// This is about as long as a write takes.
 constexpr milliseconds look_again_after{5};
 
 bool is_cluster(const pb::CapacityName& of) {
@@ -28,8 +28,9 @@ bool covers(const pb::CapacityName& of, const key_view& key) {
          || (key.space == public_namespace && key.group == of.name());
 }
 
-/// A new config on its way. A namespace is spread over partitions, so none of
-/// them can count for all: those that come through this process stand in line.
+/// A quota reservation for a config that is being created. A namespace spans
+/// partitions, so no partition can enforce its quota. Instead, the creations in
+/// this process form a queue.
 class newcomer {
 public:
   explicit newcomer(key_view key) {
@@ -58,7 +59,7 @@ private:
   std::list<config_key>::iterator at_;
 };
 
-/// A capacity as it is stored: 0 = not set.
+/// A capacity as stored. A limit of 0 is unset.
 struct bound {
   pb::CapacityName of;
   pb::CapacityRecord limits;
@@ -82,7 +83,7 @@ awaitable<result<bound>> read_bound(common::asker by, bool is_namespace,
 
 void add_defaults(bound& to, const capacity_rules& rules) {
   pb::CapacityRecord all;
-  // The public namespace has no quota but that of all, unless it is given one.
+  // By default, only the cluster's quota limits the public namespace.
   if (is_cluster(to.of)
       || (to.of.is_namespace() && to.of.name() == public_namespace))
     all.set_quota(rules.cluster_quota);
@@ -96,8 +97,8 @@ void add_defaults(bound& to, const capacity_rules& rules) {
   to.limits = std::move(all);
 }
 
-/// Those that count for a config, the widest first. Each takes the sizes that
-/// it does not set from the one before.
+/// Returns the capacities that apply to a config, widest first. Each inherits
+/// its unset sizes from the previous one.
 awaitable<result<std::vector<bound>>> bounds_of(common::asker by, key_view key,
                                                 const capacity_rules& rules) {
   std::vector<std::pair<bool, std::string_view>> names;
@@ -159,12 +160,13 @@ const capacity_fault& fault_of(const pb::CapacityName& of) {
   return is_cluster(of) ? over_cluster : over_group;
 }
 
-/// False: that depends on those ahead.
+/// Returns false if the outcome depends on creations ahead in the queue.
 awaitable<result<bool>> has_room(common::asker by,
                                  const std::vector<bound>& bounds,
                                  const newcomer& who) {
   for (const auto& each : bounds) {
-    // In this order nobody is missed who is stored meanwhile.
+    // Counting the queue first ensures that a config stored meanwhile is not
+    // missed.
     const auto ahead = who.count_ahead(each.of);
     const auto usage = co_await usage_of(by, each.of);
     // A member of an older version cannot count a group, and enforces nothing.
@@ -180,14 +182,14 @@ awaitable<result<bool>> has_room(common::asker by,
   co_return true;
 }
 
-/// Null: the config is there, and needs none.
+/// Returns null if the config exists and therefore needs no reservation.
 awaitable<result<std::shared_ptr<newcomer>>>
 take_place(common::asker by, key_view key, const std::vector<bound>& bounds) {
   const auto executor = co_await asio::this_coro::executor;
   std::shared_ptr<newcomer> place;
   result<bool> room = false;
   for (;;) {
-    // Also after a refusal: the last place may have gone to this very config.
+    // Check after a rejection too: this config may have taken the last slot.
     const auto now = co_await common::load_config(by, key);
     if (!now)
       co_return std::unexpected(now.error());

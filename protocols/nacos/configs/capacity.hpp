@@ -6,11 +6,11 @@
 
 #include "protocols/nacos/configs/questions.hpp"
 
-/// How many configs there may be, and how large. The group without a name is
-/// the whole cluster; other groups are those of the public namespace.
+/// Limits on the number and size of configs. The group with an empty name means
+/// the whole cluster; other groups belong to the public namespace.
 namespace muster::nacos::configs {
 
-/// Nacos' code for a refusal, and the text that its message begins with.
+/// Nacos' code for a capacity error, and the prefix of its message.
 struct capacity_fault {
   int code;
   std::string_view text;
@@ -29,21 +29,21 @@ inline bool is_enforced(const capacity_rules& rules) noexcept {
   return rules.is_managed && rules.is_checked;
 }
 
-/// With defaults where nothing is set, and the usage of now.
+/// Returns the limits, with defaults for unset ones, and the current usage.
 awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
                                                   const pb::CapacityName& of,
                                                   const capacity_rules& rules);
 
 enum class write_kind : std::uint8_t { formal, gray, part };
 
-/// Leave to write. Keep it until the write is answered: that long it holds a
-/// new config's place against other requests to this node.
+/// Permission to write. Keep it until the write completes, because it reserves
+/// a new config's quota against other requests to this node.
 struct admission {
   std::uint64_t parts_max = 0;
   std::shared_ptr<void> place = {};
 };
 
-/// `failed_precondition` with the text of a `capacity_fault`.
+/// Fails with `failed_precondition` and the text of a `capacity_fault`.
 awaitable<result<admission>> admit(common::asker by, key_view key,
                                    write_kind kind, std::size_t bytes,
                                    const capacity_rules& rules);

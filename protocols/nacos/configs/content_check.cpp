@@ -22,7 +22,7 @@ awaitable<result<std::optional<common::syntax_fault>>>
 find_fault(common::syntax of, std::string_view content) {
   using verdict = std::optional<common::syntax_fault>;
   constexpr std::size_t short_bytes_max = 8U << 10U;
-  // Entities make a short XML a long one.
+  // Entities can expand a short XML document into a long one.
   if (content.size() <= short_bytes_max && !content.contains("<!ENTITY"))
     co_return common::check_syntax(of, content);
   std::function<result<verdict>()> job = [of, text = std::string{content}] {

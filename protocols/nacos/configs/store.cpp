@@ -17,7 +17,7 @@ constexpr auto domain = model::config_admin_domain::number;
 constexpr std::size_t filter_bytes_max = 2'048;
 constexpr std::size_t filter_words_max = 16;
 constexpr std::size_t removals_at_once = 64;
-/// As `cas_md5` it lets only the publish of a new config pass.
+/// With this `cas_md5`, a publish succeeds only if the config is new.
 constexpr std::string_view nobodys_md5 = "absent";
 
 using questions = std::map<partition_id, question>;
@@ -45,7 +45,7 @@ result<findings> findings_in(const result<api::answer>& answer) {
   return std::move(*found);
 }
 
-/// Takes what was answered off the question. -> whether something is left
+/// Removes the completed ids from the query. Returns whether work remains.
 bool goes_on(question& what, const findings& found) {
   auto& ids = *what.mutable_ids();
   const auto done =
@@ -55,7 +55,8 @@ bool goes_on(question& what, const findings& found) {
   return found.is_unfinished() || !ids.empty();
 }
 
-/// Side by side, and each as often as it takes. -> the sum of their findings
+/// Runs the queries in parallel, repeats each until it is complete, and returns
+/// the merged results.
 awaitable<result<findings>> inquire_all(common::asker by, questions open) {
   findings sum;
   std::size_t bytes = 0;
@@ -127,7 +128,7 @@ result<question> question_for(const search_request& wanted) {
   return out;
 }
 
-/// The ids of a page, out of the first ones of each partition.
+/// Merges the first ids of each partition and returns those of one page.
 std::vector<std::uint64_t>
 merged_page(const findings& found, std::uint64_t offset, std::size_t limit) {
   std::vector<std::pair<std::uint64_t, std::uint64_t>> all;
@@ -324,7 +325,7 @@ awaitable<result<void>> remove_all(common::asker by,
   co_return result<void>{};
 }
 
-// No coroutine: the usual publish pays for none.
+// This is not a coroutine, which saves the common case a coroutine frame.
 awaitable<result<model::outcome>> publish(common::asker by,
                                           const config_form& form,
                                           const request_rules& rules,
@@ -341,7 +342,7 @@ awaitable<result<model::outcome>> publish_gray(common::asker by,
                                                config_form form,
                                                const gray_rule& rule,
                                                const request_rules& rules) {
-  // A tag's gray has all but the rule.
+  // The command for a tag's gray version has everything but the rule.
   form.tag = rule.name;
   auto command = std::make_shared<pb::Command>(
       *publish_command(form, rules, by.node.time().wall()));

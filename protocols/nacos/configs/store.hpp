@@ -10,52 +10,52 @@
 #include "protocols/common/calls/node_calls.hpp"
 #include "protocols/nacos/codec/config_form.hpp"
 
-/// Whole configs: found, searched and published, for HTTP and gRPC alike.
-/// Nothing here asks who may. What is passed by reference or as a view lives
-/// until the call has ended.
+/// Finds, searches and publishes configs, for HTTP and gRPC. Nothing here
+/// checks permissions. References and views must stay valid until the call
+/// ends.
 namespace muster::nacos::configs {
 
 using boost::asio::awaitable;
 
-/// A formal version.
+/// A config's formal (not gray) version.
 struct stored_config {
   config_key key;
   pb::ConfigRecord record;
 };
 
-/// Rows of one page, and ids of one call.
+/// The limit on the rows of one page and the ids of one call.
 inline constexpr std::size_t rows_max = 10'000;
-/// Of the records of one call; beyond it the call fails with `out_of_range`.
+/// A call whose records exceed this total size fails with `out_of_range`.
 inline constexpr std::size_t answer_bytes_max = 64U << 20U;
 
-/// Which configs of one namespace. What is empty asks for nothing.
+/// Selects configs in one namespace. An empty field does not filter.
 struct search_request {
   std::string space = {};
   std::string group = {};
   std::string data_id = {};
-  /// In `group`, `data_id` and `tags`, `*` stands for any characters.
+  /// Whether `*` is a wildcard in `group`, `data_id` and `tags`.
   bool is_blur = false;
   std::string app_name = {};
-  std::vector<std::string> tags = {};  ///< any of them
-  std::vector<std::string> types = {}; ///< any of them
-  /// Of the whole content, with `*`.
+  std::vector<std::string> tags = {};  ///< any of them must match
+  std::vector<std::string> types = {}; ///< any of them must match
+  /// A pattern for the whole content, with `*` as a wildcard.
   std::string content = {};
   std::uint64_t offset = 0;
-  std::size_t limit = 100; ///< at most `rows_max`; 0: only counts
+  std::size_t limit = 100; ///< at most `rows_max`; 0 only counts
   bool with_content = false;
 };
 
 struct search_page {
   std::uint64_t total = 0;
-  /// In the order in which they were made.
+  /// The rows are in order of creation.
   std::vector<stored_config> rows;
 };
 
 awaitable<result<std::optional<stored_config>>> find(common::asker by,
                                                      key_view key);
 
-/// In the order of `ids`, each once, of any namespace; unknown ones are left
-/// out.
+/// Returns configs of any namespace in the order of `ids`. Duplicate and
+/// unknown ids are skipped.
 awaitable<result<std::vector<stored_config>>>
 find_by_ids(common::asker by, const std::vector<std::uint64_t>& ids,
             bool with_content);
@@ -65,9 +65,10 @@ awaitable<result<search_page>> search(common::asker by,
 
 enum class if_present : std::uint8_t { overwrite, refuse };
 
-/// Of a form that has passed `check_form`. `already_exists`: refused as asked;
-/// `failed_precondition`: over a capacity; `aborted`: `cas_md5` is another one.
-/// To remove: `common::change_config` with `remove_command`.
+/// Publishes a form that has passed `check_form`. Fails with `already_exists`
+/// as `mode` requests, with `failed_precondition` if a capacity is exceeded,
+/// and with `aborted` if `cas_md5` does not match. To remove a config, call
+/// `common::change_config` with `remove_command`.
 awaitable<result<model::outcome>>
 publish(common::asker by, const config_form& form, const request_rules& rules,
         if_present mode = if_present::overwrite);

@@ -2,7 +2,7 @@
 
 #include "protocols/nacos/http/core_handlers.hpp"
 
-/// The handlers of this folder; routes.cpp says which path is whose.
+/// The handlers of this folder. routes.cpp maps paths to them.
 namespace muster::nacos {
 
 awaitable<response> raft_operate(context& c);
@@ -18,7 +18,7 @@ awaitable<response> lock_renew(context& c);
 awaitable<response> lock_release(context& c);
 awaitable<response> lock_get(context& c);
 awaitable<response> lock_list(context& c);
-/// `<namespace>:DEFAULT_GROUP:lock/<key>`
+/// Returns `<namespace>:DEFAULT_GROUP:lock/<key>`.
 std::vector<std::string> lock_resource(const common::route& row,
                                        const http::request& request);
 

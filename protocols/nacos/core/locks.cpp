@@ -22,13 +22,13 @@ constexpr std::int64_t unbounded = std::numeric_limits<std::int64_t>::max();
 constexpr milliseconds expiry_interval{100};
 constexpr milliseconds ask_timeout{10'000};
 
-/// What a request says about one lock, in a JSON body or in parameters.
+/// A lock request, read from a JSON body or from parameters.
 struct lock_request {
   LockChange change;
   milliseconds wait{};
 };
 
-/// 0 if it is absent.
+/// Returns 0 if the text is empty.
 or_error<std::int64_t> read_within(std::string_view name, std::string_view text,
                                    std::int64_t low, std::int64_t high) {
   if (text.empty())
@@ -58,7 +58,7 @@ or_error<lock_request> read_request(const http::request& request) {
       return refuse(each->error());
   if (blank(out.change.key()))
     return refuse(missing_form("key"));
-  // Whatever the settings say: a colon would name another resource.
+  // Check regardless of the settings: a colon would name another resource.
   checked_names names;
   names.space = out.change.space();
   if (auto fault = check_names(names, request_rules{}))
@@ -112,7 +112,7 @@ pb::LocksRead question_of(const LockChange& change) {
   return what;
 }
 
-/// Whether the lock became free in time. Looking costs no entry of the log.
+/// Returns whether the lock became free in time. Polling writes no log entries.
 awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
                                 steady_time until) {
   const auto pause = common::actor_bridge::here().open_inbox();
@@ -140,7 +140,7 @@ awaitable<response> change_held(context& c, LockChange::Kind kind) {
   co_return answer_of(c, done);
 }
 
-/// With all that any node has acknowledged.
+/// The result reflects all changes that any node has acknowledged.
 awaitable<result<pb::Locks>> read_newest(context& c, pb::LocksRead what) {
   const api::read_barrier barrier{c.request.meta};
   const auto replica = c.node.replica(partition_id{0});

@@ -8,8 +8,8 @@
 
 namespace muster::nacos {
 
-/// Adds v3 namespaces, operations on the cluster, plug-ins and locks, behind
-/// `http_product`.
+/// Adds the routes for v3 namespaces, cluster operations, plugins and locks.
+/// They come after `http_product`.
 void add_core(std::vector<common::product>& to,
               std::shared_ptr<const http_parts> parts,
               const std::string& context_path);

@@ -26,20 +26,19 @@ using dns::record_type;
 using dns::reply;
 using label_span = std::span<const std::string_view>;
 
-/// What resolvers other than a host's own take from the net at most without
-/// fragments.
+/// The largest datagram that remote resolvers receive without fragmentation.
 constexpr std::size_t datagram_max = 1'232;
 constexpr std::string_view addresses = "addr";
-constexpr double weight_unit = 100; ///< SRV has whole numbers
+constexpr double weight_unit = 100; ///< SRV weights are integers
 
 std::string_view usual(std::string_view sent, std::string_view known) {
   return same_letters(sent, known) ? known : sent;
 }
 
-/// What a question below a suffix is about.
+/// The subject of a query for a name under a suffix.
 struct wanted {
-  naming::service_view_ptr service; ///< null: there is none
-  std::string_view cluster;         ///< empty = all
+  naming::service_view_ptr service; ///< null if the service does not exist
+  std::string_view cluster;         ///< empty for all clusters
 };
 
 class service_zone final : public dns::zone {
@@ -96,7 +95,7 @@ private:
 
   wanted read(label_span labels) const;
   naming::service_view_ptr find(label_span labels) const;
-  /// Whether services stand below it.
+  /// Whether any service's name is under this name.
   bool is_above_services(label_span labels) const;
 
   const std::shared_ptr<dns::services> known_;
@@ -108,8 +107,8 @@ private:
 
 // -- names --------------------------------------------------------------------
 
-/// `service[.group[.namespace]]`. Names of services may have dots: the longest
-/// that there is counts.
+/// Looks up `service[.group[.namespace]]`. Service names can contain dots, so
+/// the longest existing name wins.
 naming::service_view_ptr service_zone::find(label_span labels) const {
   constexpr std::size_t behind_max = 2;
   for (std::size_t behind = 0; behind <= behind_max && behind < labels.size();
@@ -135,7 +134,7 @@ wanted service_zone::read(label_span labels) const {
   if (labels.size() < 2 || !labels[0].starts_with('_')
       || !labels[1].starts_with('_'))
     return {find(labels), {}};
-  // RFC 2782: _service._tcp, with the rest behind it.
+  // RFC 2782 names start with `_service._tcp`.
   std::vector<std::string_view> plain{labels[0].substr(1)};
   plain.insert(plain.end(), labels.begin() + 2, labels.end());
   return {find(plain), {}};
@@ -144,7 +143,7 @@ wanted service_zone::read(label_span labels) const {
 bool service_zone::is_above_services(label_span labels) const {
   if (same_letters(labels[0], "_tcp") || same_letters(labels[0], "_c"))
     return true;
-  // `shop[.group[.namespace]]` is above the service `orders.shop`.
+  // `shop[.group[.namespace]]` is a parent of the service `orders.shop`.
   for (std::size_t behind = 0; behind <= 2 && behind < labels.size();
        ++behind) {
     const auto rest = labels.last(behind);
@@ -201,7 +200,7 @@ reply service_zone::of_domain(const question& what, const name& domain) const {
   return out;
 }
 
-/// `0a000007.addr`: where SRV records lead.
+/// Resolves SRV targets such as `0a000007.addr`.
 std::optional<reply> service_zone::of_address(const question& what,
                                               const name& domain,
                                               label_span labels) const {
@@ -294,7 +293,7 @@ reply service_zone::addresses_of(
       out.answers.push_back(record::address(what.asked, ttl_, one.address));
     }
   }
-  // An alias stands alone.
+  // A CNAME record cannot be combined with other records.
   if (!has_addresses && by_name)
     if (const auto host = name::parse(hosts.instance(*by_name).ip))
       return dns::alias(what, ttl_, *host);

@@ -10,27 +10,27 @@
 #include "protocols/dns/services.hpp"
 #include "protocols/dns/zone.hpp"
 
-/// Nacos' services as names: `service[.group[.namespace]].SUFFIX`.
+/// Serves Nacos services as DNS names: `service[.group[.namespace]].SUFFIX`.
 namespace muster::nacos {
 
-/// Whose metadata TXT records of one service may show.
+/// Which instances' metadata a service's TXT records are allowed to show.
 struct metadata_access {
   bool own = true;     ///< instances registered through Nacos
   bool catalog = true; ///< instances registered through Consul
 };
 
 struct dns_settings {
-  /// Each is a domain of its own, with the same names.
+  /// Each suffix is a separate domain with the same names.
   std::vector<std::string> suffixes = {};
   std::uint32_t ttl = 5;
-  /// Who serves it, for NS records; empty = unknown.
+  /// This server's address for NS records, or empty if it is unknown.
   std::string own_ip = {};
-  /// Called for each TXT query, on any thread. Null: all metadata is shown.
+  /// Called for each TXT query, on any thread. If null, all metadata is shown.
   std::function<metadata_access(const service_key&)> metadata_of = {};
 };
 
-/// The zone of all suffixes, which also knows instances by their addresses.
-/// `invalid_argument` if a suffix is no name.
+/// Creates one zone for all suffixes, which also serves reverse lookups of
+/// instances. Fails with `invalid_argument` if a suffix is not a valid name.
 result<std::shared_ptr<const dns::zone>>
 make_dns_zone(std::shared_ptr<dns::services> known, const dns_settings& wanted);
 

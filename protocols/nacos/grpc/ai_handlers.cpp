@@ -62,7 +62,7 @@ awaitable<reply> serve(request& r, awaitable<reply> (*work)(const ai_call&)) {
   }
 }
 
-// -- endpoints: instances that go with the connection -------------------------
+// -- endpoints: instances that last as long as the connection -----------------
 
 bool is_joining(const ai_call& in) {
   const auto type = in.text("type");
@@ -133,7 +133,7 @@ bool has_joined(const ai_call& in, const service_key& key,
          });
 }
 
-/// SDKs do not say which version they leave.
+/// SDKs do not send the version when they deregister.
 awaitable<void> leave_server(const ai_call& in, const ai::entry& server,
                              const naming::instance& at) {
   const auto only = in.text("version");
@@ -234,7 +234,7 @@ awaitable<reply> join_agent_with_all(const ai_call& in) {
 awaitable<reply> show_prompt(const ai_call& in) {
   const auto name = in.required("promptKey");
   const auto label = in.text("label");
-  // Here the label wins; over HTTP the version does.
+  // The label takes precedence here, whereas over HTTP the version does.
   const auto version = label.empty() ? in.text("version") : std::string();
   const auto md5 = in.text("md5");
   const ai::asset_choice wanted{name, version, label, true, md5};

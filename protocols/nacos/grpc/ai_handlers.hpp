@@ -2,10 +2,10 @@
 
 #include "protocols/nacos/grpc/message_table.hpp"
 
-/// Messages of the module `ai`.
+/// Handlers for the messages of the `ai` module.
 namespace muster::nacos::remote {
 
-/// Entries lie in configs, but permissions call them `ai`.
+/// Entries are stored in configs, but their resource type is `ai`.
 inline constexpr common::permission read_ai{
     common::scope::open, common::action::read, common::resource::config, "ai"};
 inline constexpr common::permission write_ai{

@@ -6,7 +6,7 @@
 #include "protocols/nacos/grpc/handlers.hpp"
 #include "protocols/nacos/grpc/node_calls.hpp"
 
-/// The SDKs' lock. It has no namespace, and anybody may release it.
+/// The SDKs' locks have no namespace, and any client can release them.
 namespace muster::nacos::remote {
 
 namespace {

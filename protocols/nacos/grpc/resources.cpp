@@ -24,7 +24,7 @@ std::vector<std::string> matched_of(std::string_view type, json_fields& in) {
   return whole_spaces(type, {pattern.space});
 }
 
-/// The service, or its whole group if no name is given.
+/// Returns the service's resource, or its whole group's if `name` is empty.
 std::string service_of(json_fields& in, std::string_view name) {
   const auto group = in.text_or("groupName");
   return resource_name(

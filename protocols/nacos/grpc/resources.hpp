@@ -8,9 +8,9 @@
 
 namespace muster::nacos::remote {
 
-/// What a message with that body asks for, in the words that HTTP requests are
-/// checked with. `body` is an object; members of other types count as absent,
-/// the handler refuses them.
+/// Returns the resources that a message accesses, named as for HTTP requests.
+/// `body` must be an object. Members of the wrong type count as absent, because
+/// the handler rejects them.
 std::vector<std::string> resources_of(common::resource kind,
                                       const common::json_value& body);
 

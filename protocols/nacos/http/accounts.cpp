@@ -19,7 +19,7 @@ bool is_v1(const http::request& request) noexcept {
   return request.path_below_context().starts_with("/v1/");
 }
 
-/// What the accounts refuse is the client's mistake, whatever it is.
+/// These rejections by the accounts are all client errors.
 api_error refusal_of(const error& why) {
   switch (why.code) {
   case errc::invalid_argument:
@@ -35,7 +35,7 @@ api_error refusal_of(const error& why) {
 } // namespace
 
 bool has_admin(const accounts::book& in) {
-  // Nearly always it is that one, among many users.
+  // The administrator is nearly always this user, so avoid scanning all users.
   const auto usual = in.roles_of_users().find(first_admin_name);
   return (usual
           && std::ranges::find(usual->roles, model::admin_role)
@@ -89,7 +89,7 @@ http::response data_reply(const context& c, std::string data) {
 }
 
 http::response accounts_error(const context& c, const api_error& why) {
-  // `caused: …;`, and not escaped for HTML: it is sent as plain text.
+  // The `caused: …;` format is sent as plain text, so it is not HTML-escaped.
   return error_reply(is_v1(c.request) ? family::config_v1 : family::envelope,
                      c.request, why);
 }

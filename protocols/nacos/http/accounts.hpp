@@ -10,51 +10,53 @@
 #include "protocols/common/text/paging.hpp"
 #include "protocols/nacos/http/calls.hpp"
 
-/// What the APIs of users, roles and permissions have in common. v1 and v3 do
-/// the same and differ in the form of their answers, which follows from the
-/// request's path.
+/// Helpers shared by the user, role and permission APIs. v1 and v3 differ only
+/// in the format of their responses, which follows from the request's path.
 namespace muster::nacos {
 
-/// Whom the first administrator is called.
+/// The user name of the first administrator.
 inline constexpr std::string_view first_admin_name = "nacos";
 
-/// Whether somebody may do everything.
+/// Whether any user is an administrator.
 bool has_admin(const accounts::book& in);
 
-/// Proposes a change. Refusals of the state machine are 400, with Nacos' texts.
+/// Proposes a change. The state machine's rejections become 400 responses with
+/// Nacos' texts.
 awaitable<or_error<void>> change_accounts(context& c, pb::Command command);
 
-/// The accounts as this node knows them, changes that it has answered included.
+/// Returns this node's snapshot of the accounts, which includes all changes
+/// that this node has acknowledged.
 or_error<api::account_book_ptr> accounts_now(const context& c);
 
-/// What is stored of a new password. 400: it is too simple.
+/// Hashes a new password. Fails with 400 if the password is too weak.
 awaitable<or_error<std::string>> hash_password(context& c,
                                                std::string_view password);
 
-/// A parameter that has to be there, and not blank.
+/// Returns a required parameter, which must not be blank.
 or_error<std::string_view> need_account(const context& c,
                                         std::string_view name);
 
-/// That it was done: "create user ok!".
+/// Builds a success response with a text such as "create user ok!".
 http::response done_reply(const context& c, std::string_view text);
-/// `data` is JSON; bare in v1.
+/// `data` is JSON. v1 sends it without an envelope.
 http::response data_reply(const context& c, std::string data);
 http::response accounts_error(const context& c, const api_error& why);
 
-/// What the parameter `name` lets through: with `search=blur` all that hold the
-/// text, or fit it if there are stars in it, else the text itself. All if it is
-/// empty.
+/// Builds a filter from the parameter `name`. With `search=blur` it matches
+/// substrings, or is a glob if it contains `*`. Otherwise it matches exactly.
+/// An empty parameter matches everything.
 access::pattern filter_of(const context& c, std::string_view name);
 
-/// Is shown all rows of a list and writes those of the page that is asked for.
+/// Counts all rows of a list and writes those on the requested page. A handler
+/// owns it and uses it on the request's thread.
 class page_writer {
 public:
-  /// 400 if `pageNo` or `pageSize` is missing or no number.
+  /// Fails with 400 if `pageNo` or `pageSize` is missing or not a number.
   static or_error<page_writer> of(const context& c);
 
-  /// Counts a row. True: it is on the page, and has to be written.
+  /// Counts a row. Returns true if it is on the page and must be written.
   bool takes() noexcept { return total_++ / page_.size == page_.number - 1; }
-  /// One row, as members and their texts.
+  /// Writes one row from pairs of member name and text.
   template <class... Texts>
   void write(const Texts&... texts) {
     if (!rows_.empty())

@@ -10,7 +10,7 @@
 #include "protocols/nacos/http/handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
 
-/// Log-in, and the first administrator.
+/// Login, and the creation of the first administrator.
 namespace muster::nacos {
 
 namespace {
@@ -25,7 +25,7 @@ struct logged_in {
   std::string user;
 };
 
-/// The same in all versions, without an envelope.
+/// The response is the same in all versions and has no envelope.
 response login_reply(const logged_in& who) {
   std::string body;
   common::json_out(body)
@@ -40,14 +40,14 @@ response login_reply(const logged_in& who) {
   return answer;
 }
 
-/// Consoles show this text as it is.
+/// Consoles display this text verbatim.
 response login_refused(const context& c, const error& why) {
   return why.code == errc::unauthenticated
              ? text_reply(403, why.message)
              : accounts_error(c, to_api_error(why));
 }
 
-/// The missing one of the two parameters, if one is.
+/// Fails if the `username` or `password` parameter is missing.
 or_error<void> need_both(const context& c) {
   for (const auto* name : {"username", "password"})
     if (const auto value =
@@ -75,7 +75,7 @@ awaitable<response> log_in_by_password(context& c,
       {*token, who_is.token_ttl(), known->who->unbounded, known->who->name});
 }
 
-/// Who shows a token gets the same one: it is not to last longer by that.
+/// Returns the same token, so that logging in with it cannot extend its life.
 response log_in_by_token(context& c, common::authenticator& who_is,
                          std::string_view token) {
   const auto known = who_is.recognise({.token = token});
@@ -100,7 +100,7 @@ response first_admin_reply(const context& c, std::string_view password) {
   return data_reply(c, std::move(data));
 }
 
-/// With status 200: scripts ask in a loop.
+/// The status is 200, because scripts call this route in a loop.
 response admin_is_there(const context& c) {
   constexpr std::string_view text = "have admin user cannot use it";
   constexpr int code = 409;
@@ -140,7 +140,7 @@ awaitable<response> first_admin(context& c) {
   const auto book = accounts_now(c);
   if (!book)
     co_return accounts_error(c, book.error());
-  // Before anything is hashed for somebody unknown.
+  // Check first, so that anonymous callers cannot cause needless hashing.
   if (nacos::has_admin(**book))
     co_return admin_is_there(c);
   const auto given = c.request.params().get("password");
@@ -157,7 +157,7 @@ awaitable<response> first_admin(context& c) {
   const auto done = co_await change_accounts(c, std::move(command));
   if (done)
     co_return first_admin_reply(c, password);
-  // Somebody else was faster.
+  // A concurrent request may have created the administrator first.
   const auto now = accounts_now(c);
   co_return now&& nacos::has_admin(**now) ? admin_is_there(c)
                                           : accounts_error(c, done.error());

@@ -6,12 +6,12 @@
 #include "protocols/nacos/http/accounts.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 
-/// Roles, who has them, and what they may do, over v1 and v3.
+/// Roles, their users and their permissions, in v1 and v3.
 namespace muster::nacos {
 
 namespace {
 
-/// A permission as its parameters say it.
+/// Reads a permission from the request's parameters.
 or_error<accounts::permission> read_permission(const context& c) {
   const auto resource = need_account(c, "resource");
   if (!resource)
@@ -22,7 +22,7 @@ or_error<accounts::permission> read_permission(const context& c) {
   return accounts::permission{std::string(*resource), std::string(*action)};
 }
 
-/// `fill` puts role and permission into the command.
+/// `fill` returns the command body that receives the role and the permission.
 template <class Fill>
 awaitable<response> change_permission(context& c, Fill fill,
                                       std::string_view done_text) {
@@ -142,7 +142,7 @@ awaitable<response> permission_list(context& c) {
   co_return data_reply(c, page->json());
 }
 
-/// In an envelope in all versions.
+/// The response has an envelope in all versions.
 awaitable<response> permission_exists(context& c) {
   const auto role = need_account(c, "role");
   const auto what = read_permission(c);
@@ -158,7 +158,7 @@ awaitable<response> permission_exists(context& c) {
   co_return envelope(is_there ? "true" : "false");
 }
 
-/// Has one path for both.
+/// v1 uses one path for listing permissions and for checking one.
 awaitable<response> permission_get_v1(context& c) {
   const auto& params = c.request.params();
   return params.find("resource") && params.find("action") ? permission_exists(c)

@@ -4,12 +4,12 @@
 #include "protocols/nacos/http/accounts.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 
-/// Users, over v1 and v3.
+/// The user APIs of v1 and v3.
 namespace muster::nacos {
 
 namespace {
 
-/// Creates a user, or gives one a new password.
+/// Creates a user or changes a user's password.
 awaitable<response> put_user(context& c, std::string_view name,
                              std::string_view password, pb::UserPut::Mode mode,
                              std::string_view done_text) {
@@ -25,7 +25,7 @@ awaitable<response> put_user(context& c, std::string_view name,
   co_return done ? done_reply(c, done_text) : accounts_error(c, done.error());
 }
 
-/// Everybody may give themselves a new password.
+/// Users can change their own password.
 bool may_change(const access::caller& who, std::string_view user) noexcept {
   return access::may_everything(who) || (who.who && who.who->name == user);
 }
@@ -74,7 +74,7 @@ awaitable<response> user_list(context& c) {
     co_return accounts_error(c, page ? book.error() : page.error());
   const auto wanted = filter_of(c, "username");
   (*book)->users().visit({}, [&](const accounts::user& one) {
-    // Nacos shows the hash.
+    // Nacos returns the hash here; Muster does not.
     if (wanted.matches(one.name) && page->takes())
       page->write(std::pair{"username", one.name}, std::pair{"password", ""});
     return true;

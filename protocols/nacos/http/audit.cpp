@@ -31,7 +31,7 @@ constexpr std::size_t page_size_max = 1'000;
 
 struct operation_name {
   std::string_view name;
-  std::string_view letter; ///< in Nacos' history
+  std::string_view letter; ///< as in Nacos' history
   record::Operation value;
 };
 constexpr std::array operations{
@@ -72,7 +72,7 @@ std::string_view name_of(record::Outcome outcome) {
   }
 }
 
-/// `2026-01-31 10:00:00`, in UTC.
+/// Formats a time like `2026-01-31 10:00:00`, in UTC.
 std::string shown_time(std::uint64_t unix_ms) {
   auto text = common::iso_time(
       wall_time{milliseconds{static_cast<std::int64_t>(unix_ms)}});
@@ -102,7 +102,7 @@ void write(json_out& out, const record& one) {
       .end();
 }
 
-/// `2026-01-31 10:00:00`, in UTC.
+/// Parses a time like `2026-01-31 10:00:00`, in UTC.
 std::optional<wall_time> parse_time(std::string_view text) {
   constexpr std::string_view shape = "dddd-dd-dd dd:dd:dd";
   if (text.size() != shape.size())
@@ -130,7 +130,7 @@ std::optional<wall_time> parse_time(std::string_view text) {
                    + seconds{parts[5]}};
 }
 
-/// `rest`: added to a time that names a second.
+/// `rest` is added to a time that is given with a precision of seconds.
 or_error<void> read_time(const common::params& params, std::string_view name,
                          wall_time& into, milliseconds rest = {}) {
   const auto text = trim(params.get(name));
@@ -202,7 +202,7 @@ or_error<asked_page> read_question(const common::params& params) {
     return refuse(fine.error());
   if (auto fine = read_time(params, "startTime", what.first); !fine)
     return refuse(fine.error());
-  // All of that second.
+  // The range includes the whole last second.
   if (auto fine = read_time(params, "endTime", what.last, milliseconds{999});
       !fine)
     return refuse(fine.error());
@@ -229,7 +229,7 @@ response refusal_of(const context& c, const api_error& why) {
   return error_reply(family::envelope, c.request, why);
 }
 
-/// What `look` finds in the table, on the thread that may read files.
+/// Runs `look` on the audit table, on the thread that is allowed to read files.
 template <class T, class Look>
 awaitable<result<T>> look_up(const context& c, Look look) {
   const auto log = static_cast<const audit_parts&>(*c.parts).log;

@@ -6,16 +6,16 @@
 #include "actors/core/audit/ports.hpp"
 #include "protocols/common/requests/route.hpp"
 
-/// The audit log of this node, in the form of Batata's console API: a product
-/// of its own on the listener, since it works with other parts.
+/// Serves this node's audit log in the format of Batata's console API. It is a
+/// separate product on the listener, because it has other dependencies.
 namespace muster::nacos {
 
 struct audit_parts final : common::product_parts {
-  std::shared_ptr<audit::recorder> log; ///< null: there is none
+  std::shared_ptr<audit::recorder> log; ///< null if there is no audit log
 };
 
-/// Refusals as of `http_product`, which has the same context path, comes first
-/// and takes what has no row here either.
+/// Errors are formatted as in `http_product`, which has the same context path,
+/// comes first and handles the requests that match no route here either.
 common::product audit_product(std::shared_ptr<const audit_parts> parts,
                               std::string context_path = "/nacos");
 

@@ -6,13 +6,13 @@ namespace muster::nacos {
 
 namespace {
 
-/// Of requests to accounts, namespaces, clients' streams and the log's level.
+/// Parameters of requests for accounts, namespaces, streams and log levels.
 constexpr std::string_view audited_params[] = {
     "username",          "role",         "resource",        "action",
     "namespaceId",       "connectionId", "redirectAddress", "count",
     "customNamespaceId", "logName",      "logLevel"};
 
-/// `false`, or a code that is that of no success.
+/// Whether the body is `false` or has an error code.
 bool says_not_done(std::string_view body) {
   if (body == "false")
     return true;

@@ -4,7 +4,7 @@
 
 namespace muster::nacos {
 
-/// What the audit log tells of requests to all products with Nacos' answers.
+/// Describes how to audit requests to the products with Nacos-style responses.
 common::audit_words audit_words() noexcept;
 
 } // namespace muster::nacos

@@ -6,7 +6,8 @@
 
 #include "protocols/nacos/http/handlers.hpp"
 
-/// Handlers of ../core/routes.cpp that stand with their older versions.
+/// Handlers for ../core/routes.cpp that are defined next to their older
+/// versions.
 namespace muster::nacos {
 
 awaitable<response> namespace_create_admin(context& c);
@@ -22,8 +23,8 @@ awaitable<response> plugin_detail(context& c);
 awaitable<response> plugin_availability(context& c);
 awaitable<response> plugin_change(context& c);
 
-/// Those members of a JSON body, or else the parameters of these names: clients
-/// of `core/ops` send either. What is absent is empty.
+/// Reads the named members of a JSON body, or else the parameters with these
+/// names, because `core/ops` clients send either. Absent values are empty.
 or_error<std::vector<std::string>>
 read_operands(const http::request& request,
               std::initializer_list<std::string_view> names);

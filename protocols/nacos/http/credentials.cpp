@@ -6,7 +6,7 @@ namespace muster::nacos {
 
 namespace {
 
-/// A parameter that is there but empty says nothing.
+/// An empty parameter counts as absent.
 std::string_view shown(const http::request& request, std::string_view name) {
   for (const auto& [key, value] : request.params().all())
     if (!value.empty() && http::equal_ignoring_case(key, name))

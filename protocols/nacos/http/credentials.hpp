@@ -4,10 +4,9 @@
 
 namespace muster::nacos {
 
-/// Who sent a request, by what Nacos' clients show: `Authorization` with a
-/// bearer token, else `accessToken`, else `username` and `password`. Each of
-/// them as a parameter or as a header, of which the parameter counts; names in
-/// any letter case.
+/// Reads a Nacos client's credentials: a bearer token in `Authorization`, else
+/// `accessToken`, else `username` and `password`. Each can be a parameter or a
+/// header, and the parameter takes precedence. Names are case-insensitive.
 common::shown_credentials read_credentials(const http::request& request);
 
 } // namespace muster::nacos

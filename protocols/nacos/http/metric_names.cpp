@@ -21,7 +21,7 @@ constexpr std::string_view grpc_times = "grpc_server_requests_seconds";
 constexpr std::string_view help_text =
     "Muster metric under a compatibility name";
 constexpr double ms_per_second = 1'000;
-/// For queues, tasks and collectors that Muster does not have.
+/// The value for queues, tasks and collectors that Muster does not have.
 constexpr double no_such_thing = 0;
 
 struct named_value {
@@ -30,7 +30,7 @@ struct named_value {
 };
 using named_values = std::initializer_list<named_value>;
 
-/// The requests of one kind, over all versions of HTTP's API and over gRPC.
+/// Sums the requests of one kind over all HTTP API versions and gRPC.
 reading requests(const metric_list& all, const char* method,
                  std::initializer_list<const char*> paths,
                  const char* message = nullptr) {
@@ -52,8 +52,8 @@ double answered_with(const metric_list& all, const char* status) {
          + all.sum(grpc_times, {{"errorCode", status}});
 }
 
-/// A gauge that is the sum of others. What was not measured stays away: a 0
-/// would read as "all gone".
+/// Adds a gauge that sums other series. It is omitted if they were not
+/// measured, because a 0 would look like data loss.
 void repeat(metric_list& all, std::string_view name, std::string_view from,
             metric_labels labels = {}, const metric_labels& wanted = {}) {
   if (!all.find(from).empty())
@@ -192,7 +192,7 @@ void add_executor(metric_list& all) {
               {{"module", "core"}, {"name", name}, {"type", "grpcSdkServer"}});
 }
 
-/// Dashboards divide the heap in use by its bound.
+/// Dashboards divide the used heap by its limit.
 void add_jvm(metric_list& all) {
   const metric_labels heap{{"area", "heap"}, {"id", "process"}};
   repeat(all, "jvm_memory_used_bytes", "process_resident_memory_bytes", heap);
@@ -202,7 +202,7 @@ void add_jvm(metric_list& all) {
     all.timer("jvm_gc_pause_seconds", help_text, {}, {{"action", action}});
 }
 
-/// Batata calls a route `path`. Listeners may have routes in common.
+/// Batata's label for a route is `path`. Several listeners can share a route.
 metric_labels batata_route(const metric_list::series& of) {
   metric_labels out;
   for (const auto& [name, value] : of.label)
@@ -265,7 +265,8 @@ void add_batata_counters(metric_list& all) {
 
 struct other_name {
   std::string_view name, from;
-  const char* label = nullptr; ///< only the series where it has `value`
+  /// Selects the series with this label at `value`.
+  const char* label = nullptr;
   const char* value = nullptr;
 };
 

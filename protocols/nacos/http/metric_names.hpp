@@ -2,9 +2,8 @@
 
 #include "protocols/common/metric_list.hpp"
 
-/// Muster's metrics once more, under the names that dashboards of other
-/// products ask for. deploy/docs/operating/monitoring.md says what each stands
-/// for.
+/// Repeats Muster's metrics under the names that other products' dashboards
+/// use. deploy/docs/operating/monitoring.md explains each of them.
 namespace muster::nacos {
 
 void add_nacos_names(common::metric_list& all);

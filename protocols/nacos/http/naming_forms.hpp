@@ -6,8 +6,8 @@
 
 #include "protocols/nacos/http/calls.hpp"
 
-/// What the files on instances and services have for the administration of
-/// naming, whose routes are in ../naming.
+/// Functions of the instance and service handlers that the naming admin routes
+/// in ../naming use.
 namespace muster::nacos {
 
 awaitable<http::response> instance_register_admin(context& c);
@@ -23,22 +23,23 @@ awaitable<http::response> service_update_console(context& c);
 awaitable<http::response> service_remove_admin(context& c);
 awaitable<http::response> service_get_admin(context& c);
 
-/// 400 for what only Consul's API can do to an instance.
+/// Returns the 400 error for a change that only Consul's API can make to
+/// `host`.
 api_error belongs_to_consul(const naming::hosted_instance& host);
 
-/// Clusters that the definition names or where instances are, sorted.
+/// Returns the clusters that are in the definition or have instances.
 std::set<std::string_view> cluster_names(const naming::service_view& view);
 
-/// A cluster's settings, or the default ones. The checker's password and
-/// headers are only for who may change them.
+/// Returns a cluster's settings or the defaults. The checker's password and
+/// headers are shown only to callers who are allowed to change them.
 naming::service_definition::cluster
 shown_cluster(const context& c, const naming::service_view& view,
               std::string_view name);
 
-/// As JSON.
+/// Returns the selector as JSON.
 std::string_view selector_of(const naming::service_definition& definition);
 
-/// Nacos' ServiceDetailInfo.
+/// Returns Nacos' ServiceDetailInfo.
 std::string service_detail_v3(const context& c,
                               const naming::service_view& view);
 

@@ -12,10 +12,10 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/nacos/http/answers.hpp"
 
-/// Pages as Nacos asks for them and shows them.
+/// Pagination in Nacos' request and response formats.
 namespace muster::nacos {
 
-/// `pageNo` and `pageSize`, of which either may be left out.
+/// Reads `pageNo` and `pageSize`, which are both optional.
 inline or_error<common::page> read_page(const common::params& params,
                                         std::size_t usual_size) {
   common::page out{1, usual_size};

@@ -27,7 +27,8 @@ namespace {
 using common::metric_list;
 using service_views = std::vector<naming::service_view_ptr>;
 
-/// A node in trouble is scraped all the same, without what it cannot count.
+/// A scrape of a troubled node still succeeds, without the counts that time
+/// out.
 constexpr milliseconds count_wait{1'000};
 
 // -- metrics ------------------------------------------------------------------
@@ -99,7 +100,7 @@ awaitable<response> batata_metrics(context& c) {
 
 // -- service discovery --------------------------------------------------------
 
-/// For one bad name of a label Prometheus refuses all targets.
+/// One invalid label name makes Prometheus reject all targets.
 std::string label_name(std::string key) {
   const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   for (auto& c : key)
@@ -157,8 +158,9 @@ awaitable<response> discover(context& c) {
 
 // -- routes -------------------------------------------------------------------
 
-/// Prometheus cannot log in for a token, but knows RFC 7617. The views last
-/// until this thread's next call; the dispatcher copies what it keeps longer.
+/// Prometheus cannot log in for a token, but it supports Basic authentication
+/// (RFC 7617). The views are valid until this thread's next call; the
+/// dispatcher copies what it needs for longer.
 common::shown_credentials read_basic(const http::request& request) {
   constexpr std::string_view scheme = "Basic ";
   auto out = read_credentials(request);
@@ -177,8 +179,9 @@ common::shown_credentials read_basic(const http::request& request) {
   return out;
 }
 
-/// Rows with their whole paths: `/prometheus` is Batata's metrics, and below
-/// the context path Nacos' discovery. Who comes first keeps a path.
+/// Routes with absolute paths, because `/prometheus` is Batata's metrics at the
+/// root and Nacos' discovery under the context path. The first route added for
+/// a path wins.
 struct whole_paths final : common::product_parts {
   void add(std::string path, const common::permission& needs,
            common::handler call) {
@@ -194,14 +197,14 @@ struct whole_paths final : common::product_parts {
 constexpr common::permission may_scrape{
     common::scope::metrics, common::action::read, common::resource::fixed,
     "nacos/metrics"};
-/// Everybody is shown the services whose instances they may list.
+/// Callers see the services whose instances they are allowed to list.
 constexpr common::permission signed_in{
     common::scope::open, common::action::read, common::resource::identity,
     "nacos/prometheus"};
 
 } // namespace
 
-/// Batata has this path, too.
+/// Batata uses this path too, so all names are included.
 awaitable<response> prometheus_text(context& c) {
   return scrape(c, other_names::all);
 }

@@ -6,8 +6,8 @@
 
 namespace muster::nacos {
 
-/// What Prometheus asks for beside `/actuator/prometheus`: Muster's and
-/// Batata's paths of metrics and, if `discovers`, the instances as targets.
+/// The Prometheus routes other than `/actuator/prometheus`: Muster's and
+/// Batata's metrics paths and, if `discovers` is set, service discovery.
 common::product prometheus_product(const std::string& context_path,
                                    bool discovers);
 

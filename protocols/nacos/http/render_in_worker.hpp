@@ -11,7 +11,7 @@
 
 namespace muster::nacos {
 
-/// For the large responses of routes that run on an I/O thread.
+/// Renders a large response on the worker pool, for a route on an I/O thread.
 template <class Render>
 boost::asio::awaitable<http::response>
 render_in_worker(const http::request& request, family errors,

@@ -29,7 +29,7 @@ std::string service_of(const common::route& row, const http::request& request) {
   return resource_name(naming_type, key.value_or(key_view{}));
 }
 
-/// Lists are of the group that `groupName` says, whatever service is named.
+/// A list covers the group in `groupName`, whatever service the request names.
 std::string group_of(const common::params& params) {
   const auto group = trim(params.get("groupName"));
   return resource_name(

@@ -7,8 +7,8 @@
 
 namespace muster::nacos {
 
-/// What a request to this row asks for, read with the parameters' names that
-/// its version has: a request may carry those of another one, too.
+/// Returns the resources that a request accesses. Only the parameter names of
+/// the route's version are read, because a request may also carry others.
 std::vector<std::string> resources_of(const common::route& row,
                                       const http::request& request);
 

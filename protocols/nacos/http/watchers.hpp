@@ -14,8 +14,9 @@ namespace muster::nacos {
 
 struct topology_parts;
 
-/// Where those are found who watch through this node: long polls are entered
-/// here, streams know their own. Any thread.
+/// Finds the clients that watch through this node. Long polls are registered
+/// here, and streams track their own watches. The handlers share it, and it is
+/// thread-safe.
 class watchers {
   struct locked_poll;
   using poll_list = std::list<std::shared_ptr<locked_poll>>;
@@ -26,7 +27,8 @@ public:
     std::span<const listened> items;
   };
 
-  /// Shows a poll for as long as it lives, which what the poll views must too.
+  /// Registers a poll for its lifetime. The data that the poll views must
+  /// outlive the entry.
   class entry {
   public:
     /// `in` may be null.

@@ -12,8 +12,8 @@
 #include "protocols/nacos/naming/handlers.hpp"
 #include "protocols/nacos/naming/overview.hpp"
 
-/// Lists of services and instances for operators: with what is disabled, and
-/// with the true health whatever the protect threshold says.
+/// Lists of services and instances for operators. They include disabled
+/// instances and show actual health, regardless of the protect threshold.
 namespace muster::nacos::naming_admin {
 
 namespace {
@@ -63,7 +63,7 @@ or_error<void> check_filters(const context& c) {
   return check_naming(c, version_of(c));
 }
 
-/// By group and name.
+/// Returns the services sorted by group and name.
 awaitable<or_error<slot_list>> services_in(context& c, std::string_view space) {
   api::list_services all{c.request.meta, std::string{space}, {}};
   auto found = co_await common::ask(c.node.namespaces(), std::move(all));
@@ -110,7 +110,7 @@ void keep_by_hosts(slot_list& all, const common::params& params) {
     });
 }
 
-/// Members of an open object.
+/// Writes members into an open object.
 void write_summary(json_out& out, const naming::service_view& view) {
   const auto hosts = naming::select(view, {{}, false, true}).hosts;
   const auto healthy = std::ranges::count_if(
@@ -132,7 +132,7 @@ void write_row(json_out& out, const naming::service_view& view,
   out.end();
 }
 
-/// Without its instances, of which there may be thousands.
+/// Omits the instances, because there may be thousands.
 std::string service_overview(const naming::service_view& view) {
   std::string body;
   json_out out(body);
@@ -206,7 +206,8 @@ std::string catalog_detail_v1(const context& c,
 
 // -- instances ----------------------------------------------------------------
 
-/// `address` is all of `ip:port`, `search` a part of it or of the cluster.
+/// `address` matches `ip:port` exactly. `search` matches a substring of it or
+/// of the cluster name.
 void keep_wanted(host_list& all, const common::params& params) {
   const auto address = params.get("address");
   const auto search = trim(params.get("search"));
@@ -221,7 +222,7 @@ void keep_wanted(host_list& all, const common::params& params) {
     });
 }
 
-/// Without a page: all of them, as a bare list.
+/// Without a page, returns all instances as a plain array.
 or_error<std::string> instances_json(context& c, std::optional<page> wanted) {
   const auto found = named_service(c);
   if (!found)
@@ -279,7 +280,8 @@ awaitable<response> service_page(context& c) {
   auto all = co_await services_in(c, space);
   if (!all)
     co_return refusal(c, all.error());
-  // The cheapest first, and none that is not asked for: there may be 100,000.
+  // There may be 100,000 services, so the cheapest filter runs first and unused
+  // filters cost nothing.
   keep_named(*all, c.request.params());
   keep_readable(*all, c.request.caller);
   keep_by_hosts(*all, c.request.params());
@@ -290,7 +292,7 @@ awaitable<response> service_names_v1(context& c) {
   if (const auto fine = check_filters(c); !fine)
     co_return refusal(c, fine.error());
   const auto& params = c.request.params();
-  // With the default, a dozen bytes can take a quarter of a second to compile.
+  // With the default memory limit, a dozen bytes can take 250 ms to compile.
   RE2::Options options(RE2::Quiet);
   options.set_max_mem(std::int64_t{256} << 10U);
   const RE2 wanted(std::string{params.get("expr")}, options);
@@ -325,7 +327,7 @@ awaitable<response> service_names_v1(context& c) {
   json_out(body)
       .object()
       .member_raw("services", names)
-      .member_raw("META-INF/services", names) // so Nacos 3 calls it
+      .member_raw("META-INF/services", names) // Nacos 3 uses this name
       .member("count", count)
       .end();
   co_return json_reply(std::move(body));

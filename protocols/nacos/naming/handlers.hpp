@@ -5,7 +5,7 @@
 #include "protocols/nacos/http/naming_forms.hpp"
 #include "protocols/nacos/http/read.hpp"
 
-/// Handlers without a version in their name take it from their row.
+/// A handler without a version in its name gets the version from its route.
 namespace muster::nacos::naming_admin {
 
 using http::response;
@@ -27,7 +27,7 @@ awaitable<response> switch_update(context& c);
 awaitable<response> push_state_v1(context& c);
 awaitable<response> log_update(context& c);
 
-/// The service of `key`, which is `[namespace##][group@@]service`.
+/// Parses `key`, which has the form `[namespace##][group@@]service`.
 key_view statuses_key(const http::request& request);
 
 inline naming_names version_of(const context& c) {
@@ -46,7 +46,7 @@ inline response refusal(const context& c, const api_error& why) {
                      c.request, why);
 }
 
-/// JSON, bare in v1.
+/// Responds with the JSON, in an envelope except in v1.
 inline response shown(const context& c, or_error<std::string> data) {
   if (!data)
     return refusal(c, data.error());
@@ -60,7 +60,7 @@ response ok_if(const context& c, const result<T>& done) {
   return is_of_v1(c) ? text_reply(200, "ok") : envelope(R"("ok")");
 }
 
-/// That these parameters are there; v1 has two ways to miss one.
+/// Checks that the parameters are present. v1 has two errors for a missing one.
 inline or_error<void> need_all(const context& c,
                                std::initializer_list<std::string_view> names,
                                api_error (*missing_in_v1)(std::string_view)) {
@@ -70,7 +70,7 @@ inline or_error<void> need_all(const context& c,
   return {};
 }
 
-/// `true` or `false`: a slip must not switch anything off.
+/// Accepts only clear boolean values, so that a typo cannot turn something off.
 inline or_error<bool> strict_flag(std::string_view name,
                                   std::string_view text) {
   if (truth(text))

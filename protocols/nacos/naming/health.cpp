@@ -5,8 +5,8 @@
 #include "protocols/nacos/naming/handlers.hpp"
 #include "protocols/nacos/naming/stored.hpp"
 
-/// How the instances of a cluster are checked, and their health where they are
-/// not.
+/// A cluster's health check settings, and setting the health of instances that
+/// are not checked.
 namespace muster::nacos::naming_admin {
 
 namespace {

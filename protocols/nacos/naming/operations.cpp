@@ -4,7 +4,7 @@
 #include "protocols/nacos/naming/handlers.hpp"
 #include "protocols/nacos/naming/stored.hpp"
 
-/// The switches of naming, and the rest below `/ns/operator`.
+/// The naming switches and the other routes under `/ns/operator`.
 namespace muster::nacos::naming_admin {
 
 namespace {
@@ -35,13 +35,13 @@ struct pace_switch {
   const pb::CheckPace& (record::*stored)() const;
   pb::CheckPace* (record::*store)();
 };
-/// By `check_kind`.
+/// Indexed by `check_kind`.
 constexpr pace_switch pace_switches[naming::probed_kinds] = {
     {"tcpHealthParams", &record::tcp, &record::mutable_tcp},
     {"httpHealthParams", &record::http, &record::mutable_http},
     {"mysqlHealthParams", &record::mysql, &record::mutable_mysql}};
 
-/// What readers of Nacos' switches expect, and nothing here would follow.
+/// Switches that Nacos clients expect but that have no effect in Muster.
 constexpr std::pair<std::string_view, std::string_view> fixed_switches[] = {
     {"name", R"("00-00---000-NACOS_SWITCH_DOMAIN-000---00-00")"},
     {"masters", "null"},
@@ -137,7 +137,7 @@ or_error<std::uint32_t> number_within(std::string_view text, std::uint32_t low,
   return static_cast<std::uint32_t>(*value);
 }
 
-/// A fixed switch can be set to what it is.
+/// A fixed switch can only be set to its current value.
 or_error<void> check_fixed(std::string_view entry, std::string_view value) {
   const auto meant =
       entry == "pushCacheMillis" ? "defaultPushCacheMillis" : entry;
@@ -174,7 +174,7 @@ or_error<void> read_switch(const context& c, record& into) {
   for (const auto& one : pace_switches)
     if (one.name == entry)
       return read_pace(value, *(into.*one.store)());
-  // Who beats less often turns unhealthy in between.
+  // With a longer interval, instances would turn unhealthy between heartbeats.
   if (entry == "clientBeatInterval")
     return put(&record::set_beat_interval_ms,
                number_within(value, 500, 14'000));
@@ -183,7 +183,7 @@ or_error<void> read_switch(const context& c, record& into) {
   return check_fixed(entry, value);
 }
 
-/// So that this node acts on what it is about to answer.
+/// Makes this node apply the switches that it is about to report.
 awaitable<result<pb::ChecksFound>> catch_up(context& c) {
   return read_stored(asker_of(c), {}, *parts_of(c).switches);
 }
@@ -248,7 +248,7 @@ awaitable<response> push_state_v1(context& c) {
   co_return json_reply(std::move(body));
 }
 
-/// All of Nacos' logs are one here.
+/// All of Nacos' logs map to Muster's one log.
 awaitable<response> log_update(context& c) {
   auto answer = co_await log_level_admin(c);
   if (answer.status == 200)

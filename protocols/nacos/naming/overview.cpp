@@ -15,7 +15,7 @@ const char* door_of(bool is_own) {
   return is_own ? "nacos" : "consul";
 }
 
-/// What keeps it registered.
+/// Names the mechanism that keeps the instance registered.
 const char* kind_of(const naming::hosted_instance& host) {
   const auto& one = *host.registered;
   if (!host.is_own())

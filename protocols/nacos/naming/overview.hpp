@@ -3,14 +3,14 @@
 #include "actors/core/naming/view.hpp"
 #include "protocols/common/text/json_out.hpp"
 
-/// What `overview=true` shows: where things came from, as the server knows it.
-/// Metadata cannot tell, since clients write what they like there.
+/// The output for `overview=true`: the API through which things were
+/// registered. Metadata cannot show that, because clients control it.
 namespace muster::nacos::naming_admin {
 
-/// The member `doors` of an open object.
+/// Writes the member `doors` into an open object.
 void write_doors(common::json_out& out, const naming::service_view& view);
 
-/// Members of an open object: all that an update of the service has to repeat.
+/// Writes the members that a service update must repeat into an open object.
 void write_definition(common::json_out& out,
                       const naming::service_definition& definition);
 

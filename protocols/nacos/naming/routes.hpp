@@ -7,8 +7,8 @@
 
 namespace muster::nacos {
 
-/// The administration of naming: catalog, clusters, health and switches, and
-/// services and instances in the forms of v3.
+/// The naming admin routes: catalog, clusters, health and switches, and the v3
+/// routes for services and instances.
 common::product naming_admin_product(std::shared_ptr<const http_parts> parts,
                                      std::string context_path);
 

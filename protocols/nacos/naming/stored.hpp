@@ -6,7 +6,7 @@
 #include "protocols/common/calls/node_calls.hpp"
 #include "protocols/nacos/http/naming_switches.hpp"
 
-/// The way to the domain of checks and switches.
+/// Access to the stored domain of checks and switches.
 namespace muster::nacos::naming_admin {
 
 inline constexpr partition_id naming_partition{0};
@@ -19,7 +19,7 @@ command_of(const api::node& node, const pb::ChecksChange& change) {
   return command;
 }
 
-/// Asks this node's tables, and has `switches` follow what they say.
+/// Queries this node's tables and updates `switches` from the result.
 common::awaitable<result<pb::ChecksFound>>
 read_stored(common::asker by, pb::ChecksRead what, naming_switches& switches);
 

@@ -130,7 +130,7 @@ response download_skill(const call& in) {
   co_return out;
 }
 
-/// `submit` starts no review, so there never is a run of one.
+/// `submit` starts no review, so the list of pipeline runs is always empty.
 response list_pipelines(const call& in) {
   in.required("resourceType");
   co_return page_reply(in, array());
@@ -141,7 +141,7 @@ response get_pipeline(const call& /*in*/) {
          "pipeline not found: this server does not support review pipelines");
 }
 
-// -- changes: each gives the data of its answer -------------------------------
+// -- changes: each step returns the data of its response ----------------------
 
 using step = value (*)(const call&, editor&);
 
@@ -254,7 +254,7 @@ value erase_asset(const call& in, editor& one) {
   return is_prompt(*in.c.row) ? value(true) : value("ok");
 }
 
-/// The latest of an agent spec, or else its newest; empty if it has none.
+/// Returns an agent spec's latest version, or else its newest one, or "".
 awaitable<std::string> usual_base(const call& in, const std::string& name) {
   const auto found = co_await open_entry(in.s, asset::specs, name);
   const auto& rows = array_in(found.index, "versionDetails");
@@ -270,7 +270,7 @@ object empty_spec(const std::string& name) {
   return asset::spec_content(card);
 }
 
-/// What was sent, or else a copy of the version that it is based on.
+/// Returns the content in the request, or else a copy of the base version.
 awaitable<object> draft_content(const call& in, const std::string& name) {
   std::string base(in.get("basedOnVersion"));
   if (!in.get(content_parameter(*in.c.row)).empty()
@@ -283,7 +283,7 @@ awaitable<object> draft_content(const call& in, const std::string& name) {
   const asset_choice wanted{
       .name = name, .version = base, .only_served = false};
   auto from = co_await asset_detail(in.s, kind_of(in), wanted);
-  from.erase("bizTags"); // they are of all versions
+  from.erase("bizTags"); // tags apply to all versions
   if (!is_prompt(*in.c.row))
     co_return content_of_card(in, from);
   auto out = asset::prompt_content(text_in(from, "template"),

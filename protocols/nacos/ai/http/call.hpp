@@ -6,15 +6,16 @@
 #include "protocols/nacos/ai/registry.hpp"
 #include "protocols/nacos/http/calls.hpp"
 
-/// What the HTTP handlers of the AI registries share.
+/// Helpers shared by the HTTP handlers of the AI registries.
 namespace muster::nacos::ai {
 
-/// One request. Its members throw `rejection`.
+/// One request, owned by `serve` and used on the request's thread. Its methods
+/// throw `rejection`.
 struct call {
   context& c;
   session s;
 
-  /// Trimmed; empty if it is absent.
+  /// Returns the trimmed parameter, or "" if it is absent.
   std::string_view get(std::string_view name) const;
   std::string_view required(std::string_view name) const;
   bool flag(std::string_view name, bool fallback) const;
@@ -24,7 +25,7 @@ struct call {
 
 using call_handler = awaitable<http::response> (*)(const call&);
 
-/// Answers rejections, too.
+/// Runs `handler` and converts a `rejection` to an error response.
 awaitable<http::response> serve(context& c, call_handler handler);
 template <call_handler Handler>
 awaitable<http::response> served(context& c) {
@@ -32,18 +33,20 @@ awaitable<http::response> served(context& c) {
 }
 
 http::response data_reply(const value& data);
-/// The page of them that the request asks for.
+/// Responds with the requested page of `all`.
 http::response page_reply(const call& in, array all);
-/// Those that the caller may read, and that fit `search` and that parameter.
+/// Returns the entries that the caller is allowed to read and that match the
+/// `search` parameter and the one named by `parameter`.
 awaitable<std::vector<entry>> search_entries(const call& in, const layout& kind,
                                              std::string_view parameter);
 
-/// Rows, and the paths that they point to.
+/// Owns routes and the path strings that they refer to.
 struct route_table {
-  /// Below `/v3/admin/ai` and `/v3/console/ai`. GET reads, all else writes.
+  /// Adds a route under `/v3/admin/ai` and `/v3/console/ai`. GET needs read
+  /// permission, and all other methods need write permission.
   void add(http::method verb, std::string_view path, common::handler handler,
            std::string_view fixed_resource = {});
-  /// A GET of the open scope.
+  /// Adds a GET route in the open scope.
   void add_open(std::string_view path, common::handler handler);
 
   std::deque<std::string> paths;
@@ -51,9 +54,10 @@ struct route_table {
 };
 
 void add_asset_routes(route_table& to);
-/// The asset that a request to that row is about; empty: any.
+/// Returns the asset name in a request to this route. "" means any asset.
 std::string asset_named(const common::route& row, const common::params& params);
-/// The `name` in the JSON of that parameter, or else the other parameter.
+/// Returns the `name` member of the JSON in the parameter `json`, or else the
+/// parameter `otherwise`.
 std::string name_within(const common::params& params, std::string_view json,
                         std::string_view otherwise);
 

@@ -12,7 +12,7 @@ common::product ai_product(std::shared_ptr<const http_parts> parts,
                            std::string context_path = "/nacos");
 
 /// The read API of the official MCP registry, `/v0` and `/v0.1`. It has no
-/// context path, and may stand alone on a port.
+/// context path and can have a port of its own.
 common::product mcp_registry_product();
 
 } // namespace muster::nacos

@@ -19,14 +19,14 @@ std::string_view part_group(std::string_view /*data_id*/) {
   return "agent-version";
 }
 
-/// All beyond ASCII counts as a letter.
+/// Whether `c` needs no encoding. Non-ASCII bytes count as letters.
 bool stays(char c) {
   const auto lower = common::to_lower(c);
   return (lower >= 'a' && lower <= 'z') || c == '-' || c == '.' || c == ':'
          || static_cast<unsigned char>(c) >= 0x80;
 }
 
-/// One with the mark would be a second name of another agent.
+/// A name that starts with `encoded_mark` could alias another agent.
 void check_name(std::string_view name) {
   if (blank(name))
     reject(fault::missing, "Required parameter `agentCard.name` not present");
@@ -46,7 +46,7 @@ void fill(object& in, std::string_view name, const std::string& text) {
     in[name] = text;
 }
 
-/// With the names of A2A 0.3 and of 1.0.
+/// Adds the member names of both A2A 0.3 and A2A 1.0.
 object in_both_forms(object face, const object& card) {
   fill(face, "transport", text_in(face, "protocolBinding"));
   fill(face, "protocolBinding", text_in(face, "transport"));
@@ -163,7 +163,7 @@ void prepare(object& card) {
     if (text_in(card, name).empty())
       reject(fault::missing, std::string("Required parameter `agentCard.")
                                  + name + "` not present");
-  // Python's SDK cannot read a card without these.
+  // The Python SDK cannot parse a card without these members.
   card["description"] = text_in(card, "description");
   object_at(card, "capabilities");
   for (const auto* name : {"skills", "defaultInputModes", "defaultOutputModes"})
@@ -231,7 +231,7 @@ object detail(const object& index, object card,
   }
   const auto chosen = preferred.empty() ? choice % all.size()
                                         : preferred[choice % preferred.size()];
-  // Clients of A2A 1.0 take the first one.
+  // A2A 1.0 clients use the first interface.
   if (chosen != 0)
     all.front().swap(all[chosen]);
   card["url"] = text_in(object_of(all.front()), "url");

@@ -23,7 +23,7 @@ namespace {
 constexpr std::string_view latest_label = "latest";
 constexpr std::string_view manual_name = "SKILL.md";
 constexpr std::size_t labels_max = 64;
-/// Of descriptions, messages and tags, which stand in the index.
+/// The limit on descriptions, messages and tags, which are stored in the index.
 constexpr std::size_t remark_bytes_max = 4096;
 constexpr std::size_t front_matter_bytes_max = 16U << 10U;
 constexpr std::size_t path_bytes_max = 1024;
@@ -79,7 +79,7 @@ void check_remark(std::string_view what, std::string_view text) {
                                + std::to_string(remark_bytes_max) + " bytes");
 }
 
-/// Clients unpack it below a folder of theirs, and refuse any `..`.
+/// Clients unpack the path under a folder of their own and reject any `..`.
 void check_path(std::string_view path) {
   const auto is_odd = [](unsigned char c) {
     return c < ' ' || c == '\\' || c == ':';
@@ -125,7 +125,8 @@ std::string path_of(const object& resource) {
   return path;
 }
 
-/// What is kept of a card whose member `main` holds the main file.
+/// Validates a card and returns its stored form. The member named by `main`
+/// holds the main file.
 object checked_card(const object& card, std::string_view main) {
   using boost::json::kind;
   object out;
@@ -147,7 +148,7 @@ object checked_card(const object& card, std::string_view main) {
   return out;
 }
 
-/// The topmost of that name.
+/// Returns the file with this name that is closest to the archive's root.
 const common::zip_entry& main_file(const std::vector<common::zip_entry>& files,
                                    std::string_view name) {
   const common::zip_entry* found = nullptr;
@@ -160,7 +161,7 @@ const common::zip_entry& main_file(const std::vector<common::zip_entry>& files,
   return *found;
 }
 
-/// By their paths.
+/// Returns the other files as resources, keyed by path.
 object resources_beside(const common::zip_entry& main,
                         const std::vector<common::zip_entry>& files) {
   const auto root = main.name.substr(0, main.name.rfind('/') + 1);
@@ -178,7 +179,7 @@ object resources_beside(const common::zip_entry& main,
   return out;
 }
 
-/// The plain members of the YAML with which a `SKILL.md` begins.
+/// Returns the top-level scalars of the YAML front matter of a `SKILL.md`.
 object front_matter(std::string_view text) {
   if (text.starts_with("\xEF\xBB\xBF"))
     text.remove_prefix(3);
@@ -302,7 +303,7 @@ void editor::store(const std::string& version, object content) {
 
 void editor::add_version(const std::string& version, object content) {
   check_version(version);
-  // With more or fewer dots it could be a config of another prompt.
+  // With more or fewer dots, the config name could belong to another prompt.
   if (is_prompt(kind_) && !numbers_of(version))
     reject(fault::invalid, "`version` must be like 1.0.0");
   if (find_version(rows_of(next_.index), version))
@@ -438,7 +439,7 @@ change editor::finish() && {
   if (is_spec(kind_)) {
     const auto* row =
         find_version(rows_of(index), text_in(index, "latestVersion"));
-    // A config knows no owner.
+    // Configs have no owner, so a private spec must not get a pointer.
     const bool is_shown =
         row && is_served(index, *row) && !flag_in(index, "private");
     spec_copies::point(next_, is_shown ? row : nullptr);
@@ -587,7 +588,7 @@ object spec_content(const object& card) {
   for (const auto& each : object_in(out, "resource")) {
     auto resource = object_of(each.value());
     const auto path = path_of(resource);
-    // The SDK takes any resource of that name for the manifest.
+    // The SDK treats any resource with this name as the manifest.
     if (text_in(resource, "name") == spec_copies::manifest_name) {
       resource["name"] = path;
       resource["type"] = "";
@@ -619,7 +620,7 @@ object spec_of_files(const std::vector<common::zip_entry>& files) {
     else if (has(manifest, member))
       card["bizTags"] = text_in(manifest, member);
   auto resources = resources_beside(file, files);
-  // Other files have their folder as their type.
+  // The type of any other file is its folder.
   if (resources.contains("Dockerfile"))
     object_at(resources, "Dockerfile")["type"] = "dockerfile";
   if (resources.contains("tool-analysis.json"))

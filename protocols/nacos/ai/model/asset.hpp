@@ -3,12 +3,13 @@
 #include "protocols/common/formats/zip.hpp"
 #include "protocols/nacos/ai/model/document.hpp"
 
-/// Prompts, skills and agent specs, here called assets: a version is a draft
-/// first, then online or offline, and its content changes no more. Pure, any
-/// thread; what is refused is thrown as a `rejection`.
+/// Prompts, skills and agent specs, together called assets. A version starts as
+/// a draft. After that it is online or offline, and its content is immutable.
+/// This code is pure and can run on any thread. It throws `rejection` for
+/// invalid input.
 namespace muster::nacos::ai::asset {
 
-/// The stem is the name.
+/// An asset's stem is its name.
 extern const layout prompts;
 extern const layout skills;
 extern const layout specs;
@@ -23,32 +24,32 @@ inline bool is_spec(const layout& kind) {
 
 std::string content_part(const layout& kind, std::string_view name,
                          std::string_view version);
-/// Where Nacos has a prompt's description and tags.
+/// The config in which Nacos stores a prompt's description and tags.
 std::string descriptor_part(std::string_view name);
-/// Whether Nacos wrote that index, so that it needs `adopt`.
+/// Whether Nacos wrote the index, in which case it needs `adopt`.
 bool is_foreign(const object& index);
 void adopt(object& index, const object& descriptor);
 
-/// Collects one change of an asset.
+/// Builds one change to an asset. The caller owns it and uses it on one thread.
 class editor {
 public:
-  /// An empty index: a new asset.
+  /// An empty index creates the asset.
   editor(const layout& kind, std::string name, object index, std::string user,
          std::uint64_t now_ms);
 
-  /// Its version; empty if there is none.
+  /// Returns the draft's version, or "" if there is no draft.
   std::string draft() const;
-  /// A blank version is the next one. Gives the version.
+  /// Returns the new version. A blank `version` selects the next number.
   std::string add_draft(std::string version, object content);
   void replace_draft(object content);
   void drop_draft();
-  /// Online and the latest at once, beside any draft.
+  /// Adds a version that is online and the latest at once. Any draft is kept.
   void add_published(const std::string& version, object content);
 
-  /// A blank version is the draft. Nobody reviews: it goes online as the
-  /// latest.
+  /// A blank version selects the draft. There is no review, so the version goes
+  /// online as the latest.
   std::string submit(std::string version);
-  /// Only `forced` takes a version that was not submitted.
+  /// A version that was not submitted can only be published with `forced`.
   void publish(const std::string& version, bool as_latest, bool forced);
   void set_online(const std::string& version, bool online);
 
@@ -56,7 +57,7 @@ public:
   void unbind(std::string_view label);
   void replace_labels(const object& labels);
   void describe(std::string_view description);
-  /// A JSON list, or with commas between.
+  /// `tags` is a JSON array or a comma-separated list.
   void tag(std::string_view tags);
   void enable(bool enabled);
   void set_scope(std::string_view scope);
@@ -77,16 +78,16 @@ private:
   change next_;
 };
 
-/// Rejects a version that there is not; a blank one is that of the label, or
-/// the latest.
+/// Returns a version's row, and rejects an unknown version. A blank version
+/// selects the one with the label, or else the latest.
 const object& choose(const layout& kind, const object& index,
                      std::string_view version, std::string_view label);
 bool is_served(const object& index, const object& row);
 
 array read_tags(std::string_view tags);
-/// A row of a list.
+/// Returns the asset's row for list responses.
 object summary(const layout& kind, const object& index, std::string_view space);
-/// The newest first.
+/// Returns the versions, newest first.
 array versions_of(const layout& kind, const object& index);
 
 // -- contents -----------------------------------------------------------------
@@ -94,15 +95,15 @@ array versions_of(const layout& kind, const object& index);
 object prompt_content(std::string_view text, std::string_view variables,
                       std::string_view message);
 
-/// Of the files of a skill or an agent spec, unpacked.
+/// Limits on the unpacked files of a skill or an agent spec.
 inline constexpr common::zip_limits skill_limits{.entries_max = 500,
                                                  .bytes_max = 2U << 20U};
-/// What is kept of a skill that came as JSON, checked.
+/// Validates a skill that was sent as JSON and returns its stored form.
 object skill_content(const object& card);
-/// The same of files; `SKILL.md` names it, and may have a `version`.
+/// Does the same for files. `SKILL.md` has the name and an optional `version`.
 object skill_of_files(const std::vector<common::zip_entry>& files);
 std::vector<common::zip_entry> files_of_skill(const object& skill);
-/// The same of an agent spec, which its `manifest.json` names.
+/// Does the same for an agent spec, whose name is in its `manifest.json`.
 object spec_content(const object& card);
 object spec_of_files(const std::vector<common::zip_entry>& files);
 

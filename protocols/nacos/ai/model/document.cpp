@@ -35,7 +35,7 @@ value to_number(std::string_view text) {
     return *large;
   if (const auto real = parse_number<double>(text))
     return *real;
-  return nullptr; // as JavaScript writes what no double holds
+  return nullptr; // like JavaScript, for a number outside a double's range
 }
 
 } // namespace

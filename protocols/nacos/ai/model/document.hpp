@@ -14,18 +14,18 @@
 #include "actors/core/naming/view.hpp"
 #include "protocols/common/text/json.hpp"
 
-/// What the registries of MCP servers, agents, prompts and skills share. Their
-/// entries stay JSON, so that members of newer clients come back as they came.
-/// Pure, any thread.
+/// Code shared by the registries of MCP servers, agents, prompts and skills.
+/// Entries stay JSON, so that members sent by newer clients are preserved.
+/// These pure functions can run on any thread.
 namespace muster::nacos::ai {
 
 using boost::json::array;
 using boost::json::object;
 using boost::json::value;
 
-/// Of one entry.
+/// The maximum number of versions of one entry.
 inline constexpr std::size_t versions_max = 200;
-/// Of all that one change stores.
+/// The limit on the total size that one change stores.
 inline constexpr std::size_t change_bytes_max = 4U << 20U;
 
 enum class fault : std::uint8_t {
@@ -38,7 +38,7 @@ enum class fault : std::uint8_t {
   no_server_version,
   no_agent,
   no_agent_version,
-  of_node, ///< `cause` is what the node answered
+  of_node, ///< `cause` is the error that the node returned
 };
 
 /// Thrown within the registries; their HTTP and gRPC handlers catch it.
@@ -53,43 +53,43 @@ struct part_place {
   std::string data_id;
 };
 
-/// In which configs a registry keeps an entry: one index, which lists the
-/// versions, and parts. All their names begin with the entry's stem.
+/// Describes the configs in which a registry stores an entry: one index, which
+/// lists the versions, and parts. All their names start with the entry's stem.
 struct layout {
   std::string_view index_group;
   std::string_view index_suffix;
-  std::string_view name_member; ///< of the index
+  std::string_view name_member; ///< the index member with the entry's name
   std::string_view (*part_group)(std::string_view data_id) = nullptr;
-  /// Instead of `part_group`, if parts are not called by their dataIds.
+  /// Replaces `part_group` if part names are not dataIds.
   part_place (*place_of)(std::string_view part) = nullptr;
-  /// Of the index, in front of the name; empty: it has none.
+  /// The index's config tags, to which the name is appended. Empty for no tags.
   std::string_view tags = {};
-  /// Of the services that changes make; empty: they make none.
+  /// The group of the services that changes create. Empty if they create none.
   std::string_view service_group = {};
 };
 
-/// What becomes of an entry, wholly or not at all.
+/// An atomic change to an entry.
 struct change {
-  object index = {}; ///< empty: the entry goes
-  /// In the order of writing: the content as a text, or null if the part goes.
+  object index = {}; ///< empty to delete the entry
+  /// The parts in write order. A value is the content, or null to delete it.
   object parts = {};
-  /// By name: `{address, port, replace}`, or null if the service goes.
+  /// The services by name: `{address, port, replace}`, or null to delete one.
   object services = {};
 };
 
-/// The instances of a service that count as endpoints.
+/// Returns the instances of a service that count as endpoints.
 using host_source =
     std::function<std::vector<naming::instance_ptr>(const service_key&)>;
 
 // -- JSON ---------------------------------------------------------------------
 
 value to_value(const common::json_value& from);
-/// Null if that is no JSON.
+/// Returns null if the text is not JSON.
 value parse_value(std::string_view text);
-/// Rejects what is no JSON object; `what` names the parameter.
+/// Rejects anything but a JSON object. `what` names the parameter in the error.
 object parse_object(std::string_view text, std::string_view what);
 
-/// These give what is empty if the member is absent or of another type.
+/// These return an empty value if the member is absent or has another type.
 std::string text_in(const object& from, std::string_view name);
 const object& object_in(const object& from, std::string_view name);
 const array& array_in(const object& from, std::string_view name);
@@ -98,43 +98,45 @@ bool flag_in(const object& from, std::string_view name, bool fallback = false);
 /// Null counts as absent.
 bool has(const object& from, std::string_view name);
 
-/// The member, made so if it is something else.
+/// Returns the member, after resetting it if it is absent or has another type.
 object& object_at(object& in, std::string_view name);
 array& array_at(object& in, std::string_view name);
 
 using member_names = std::initializer_list<std::string_view>;
-/// What `from` lacks, `to` loses.
+/// A named member that `from` lacks is removed from `to`.
 void copy_members(object& to, const object& from, member_names names);
-/// One entry of a wrong type would make a whole list unreadable to an SDK.
+/// Rejects members of another type, because one such entry would keep an SDK
+/// from parsing a whole list.
 void check_members(const object& in, boost::json::kind type,
                    member_names names);
-/// Lists of objects.
+/// Checks that the named members are arrays of objects.
 void check_lists(const object& in, member_names names);
 
 // -- names and versions -------------------------------------------------------
 
-/// Of ASCII letters, digits and `signs`.
+/// Checks that `word` has only ASCII letters, digits and characters of `signs`.
 void check_word(std::string_view what, std::string_view word,
                 std::size_t bytes_max, std::string_view signs);
 void check_version(std::string_view version);
-/// With backticks around it.
+/// Returns the name in backticks.
 std::string ticked(std::string_view name);
-/// Whether the name holds the pieces between `*` in their order, in any case.
+/// Whether the name contains the `*`-separated pieces of the pattern in order,
+/// ignoring case.
 bool resembles(std::string_view name, std::string_view pattern);
 
-/// In a list of objects with a `version`; null if there is none.
+/// Returns the object in `rows` with this `version`, or null.
 const object* find_version(const array& rows, std::string_view version);
-/// Appended if it is new.
+/// Returns the version's row, and appends one if there is none.
 object& version_row(array& rows, std::string_view version);
-/// A blank one stands for all. Gives those that went.
+/// Returns the erased versions. A blank version erases all of them.
 std::vector<std::string> erase_versions(array& rows, std::string_view version);
 
-/// `2026-01-31T10:00:00Z`
+/// Formats a time like `2026-01-31T10:00:00Z`.
 std::string date_text(std::uint64_t unix_ms);
 
 // -- endpoints ----------------------------------------------------------------
 
-/// With the checked `address` and `port` of that object.
+/// Builds an instance from the object's validated `address` and `port`.
 naming::instance instance_at(const object& endpoint);
 std::string url_of(std::string_view scheme, std::string_view host,
                    std::string_view port, std::string_view path);

@@ -176,7 +176,8 @@ array front_ends(const object& spec, const array& behind,
   return out;
 }
 
-/// Only what speaks MCP itself: a backend of `http` or `dubbo` does not.
+/// Lists only endpoints that speak MCP, which `http` and `dubbo` backends do
+/// not.
 array remotes_of(const object& shown) {
   const bool has_front = !front_ends_of(shown).empty();
   const auto protocol =
@@ -273,7 +274,7 @@ void prepare(release& given, std::string_view space) {
   check_spec(spec);
   check_lists(given.tools, {"tools", "securitySchemes"});
   check_members(given.tools, kind::object, {"toolsMeta"});
-  // Clients send back what they were shown.
+  // Clients send back these derived members from earlier responses.
   for (const auto* made :
        {"toolsDescriptionRef", "toolSpec", "allVersions", "backendEndpoints",
         "frontendEndpoints", "namespaceId"})
@@ -306,7 +307,7 @@ std::vector<service_key> services_of(const object& spec,
 std::optional<service_key> joined_service(const object& spec,
                                           std::string_view space) {
   const auto all = services_of(spec, space);
-  // Who joins a plain HTTP service is a gateway in front of it.
+  // For a plain HTTP backend, the clients that register are its gateways.
   const std::size_t at =
       text_in(spec, "protocol") == "http" && !backend_of(spec).empty() ? 1 : 0;
   if (at >= all.size())
@@ -421,7 +422,7 @@ object detail(const object& index, object spec, std::string_view space,
   return spec;
 }
 
-/// Has the members of both forms that `/v0` had in its time.
+/// The result has the members of both formats that `/v0` has had.
 object official_v0(const object& shown) {
   auto out = official_server(shown);
   const auto& version = object_in(shown, "versionDetail");

@@ -8,15 +8,15 @@
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/digest.hpp"
 
-/// Parts are called `<name>/<version>/<dataId>`, and the pointer `<name>/`.
+/// Parts are named `<name>/<version>/<dataId>`, and the pointer is `<name>/`.
 namespace muster::nacos::ai::spec_copies {
 
 namespace {
 
 constexpr std::string_view encoded_mark = "enc.";
-/// Both are in a group's 128 characters, in hex.
+/// Name and version must fit, hex-encoded, into a group's 128 characters.
 constexpr std::size_t name_and_version_max = 53;
-/// Of all versions, since one change removes them.
+/// The limit covers all versions, because one change may remove them all.
 constexpr std::size_t copies_max = 5000;
 
 std::string encoded(std::string_view text) {
@@ -46,7 +46,7 @@ value& copy_at(change& next, const object& row, std::size_t number) {
 
 void check_room(const object& index, const object& row) {
   const auto name = text_in(index, "name");
-  if (name.starts_with(encoded_mark)) // it would have another's group
+  if (name.starts_with(encoded_mark)) // it could alias another spec's group
     reject(fault::invalid, "an agent spec's name must not start with `enc.`");
   if (name.size() + text_in(row, "version").size() > name_and_version_max)
     reject(fault::invalid, "an agent spec's name and version have at most "
@@ -110,7 +110,7 @@ void drop(change& next, const object& row) {
 }
 
 void point(change& next, const object* row) {
-  // Written first: the SDK passes over files that are missing, without a word.
+  // The pointer is written first, because the SDK silently skips missing files.
   object parts;
   auto& part = parts[text_in(next.index, "name") + '/'];
   if (row) {

@@ -2,22 +2,23 @@
 
 #include "protocols/nacos/ai/model/document.hpp"
 
-/// Java's SDK asks for no agent spec: it reads configs, and listens to them.
-/// So each file of a version has a copy in a config, and one more config, the
-/// pointer, names the version that is served. Pure, any thread.
+/// The Java SDK does not request agent specs; it reads and watches configs.
+/// Each file of a version is therefore copied to a config, and one more config,
+/// the pointer, names the served version. These pure functions can run on any
+/// thread.
 namespace muster::nacos::ai::spec_copies {
 
 inline constexpr std::string_view manifest_name = "manifest.json";
 
-/// Of any part of an agent spec.
+/// Returns the config that stores a part of an agent spec.
 part_place place_of(std::string_view part);
-/// The key under which the SDK has that resource.
+/// Returns the key that the SDK uses for the resource.
 std::string resource_id(const object& resource);
 
-/// Counts the copies in the version's row of `next.index`.
+/// Adds the copies and records their count in `row`, which is in `next.index`.
 void put(change& next, object& row, const object& content);
 void drop(change& next, const object& row);
-/// To the version of that row; null: to none.
+/// Sets the pointer to the version in `row`, or deletes it if `row` is null.
 void point(change& next, const object* row);
 
 } // namespace muster::nacos::ai::spec_copies

@@ -4,8 +4,8 @@
 #include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 
-/// What changes formal versions beside a publish: removal by ids, metadata, and
-/// the parts of aggregated configs.
+/// Changes to formal versions other than publishing: removal by ids, metadata,
+/// and the parts of aggregated configs.
 namespace muster::nacos::configs {
 
 namespace {
@@ -85,7 +85,7 @@ handled put_metadata(context& c) {
   if (!key)
     co_return refuse(key.error());
   const auto description = c.request.params().find("desc");
-  // The limits are those of a publish.
+  // Apply the same limits as for a publish.
   config_form form;
   form.key = *key;
   form.content = "-";

@@ -7,15 +7,15 @@
 #include "protocols/nacos/configs/content_check.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 
-/// Gray versions in v3: the beta, and any by its name.
+/// Gray versions in v3: the beta version and named ones.
 namespace muster::nacos::configs {
 
 namespace {
 
-/// As wide as the column in Nacos' history.
+/// This is the width of the column in Nacos' history table.
 constexpr std::size_t name_bytes_max = 50;
 constexpr std::size_t expression_bytes_max = 4'096;
-/// The two above are the beta's and the tags'.
+/// The two highest priorities are reserved for beta and tag versions.
 constexpr auto priority_max = std::numeric_limits<std::int32_t>::max() - 2;
 
 std::unexpected<api_error> bad_format(std::string_view why) {
@@ -49,8 +49,7 @@ or_error<std::string_view> read_name(const context& c) {
   return need(c.request.params(), "grayName", names_of(c.request).missing);
 }
 
-/// The beta and tags keep the names and priorities that older APIs know them
-/// by.
+/// Beta and tag versions keep the names and priorities that older APIs expect.
 or_error<gray_rule> checked(gray_rule rule) {
   if (rule.name.size() > name_bytes_max || !valid_config_name(rule.name))
     return bad_name("grayName must have at most "

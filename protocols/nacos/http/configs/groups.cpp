@@ -10,13 +10,13 @@
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 
-/// The groups of a namespace. Partitions tell the ids of its configs from
-/// memory, but names only from their tables; so a name is read once and kept.
+/// Lists the groups of a namespace. Partitions have config ids in memory but
+/// names only in their tables, so each name is read once and cached.
 namespace muster::nacos::configs {
 
 namespace {
 
-/// A config's id and the time when it was made. It never gets another name.
+/// A config's id and creation time. The name for such a pair never changes.
 using mark = std::pair<std::uint64_t, std::uint64_t>;
 
 struct member {
@@ -26,13 +26,13 @@ struct member {
 
 struct census {
   std::string space;
-  /// What the partitions told; empty while names are missing.
+  /// The marks that the partitions reported. Empty while names are missing.
   std::vector<mark> told = {};
   std::map<std::string, std::vector<member>> groups = {};
 };
 using census_ptr = std::shared_ptr<const census>;
 
-/// Of the namespaces that were last asked for. Any thread.
+/// A thread-safe cache for the most recently requested namespaces.
 class recent_censuses {
 public:
   census_ptr find(const std::string& space) {
@@ -47,7 +47,7 @@ public:
   void keep(census_ptr one) {
     const std::lock_guard lock(mutex_);
     all_.remove_if([&](const auto& each) { return each->space == one->space; });
-    // Anybody can name namespaces without end.
+    // Empty namespaces are not cached, because callers can invent any number.
     if (!one->groups.empty())
       all_.push_front(std::move(one));
     if (all_.size() > spaces_max)
@@ -94,7 +94,7 @@ awaitable<result<std::vector<mark>>> marks_in(common::asker by,
   co_return out;
 }
 
-/// Copies the members that are still there. -> the ids of all others
+/// Copies the members that still exist, and returns the other ids in `now`.
 std::vector<std::uint64_t> carry_over(const census& from, std::vector<mark> now,
                                       census& to) {
   std::ranges::sort(now);
@@ -154,7 +154,7 @@ awaitable<result<census_ptr>> census_of(common::asker by,
   const auto done = co_await read_names(by, *unknown, *next);
   if (done)
     next->told = std::move(*now);
-  // Also a part: who ran out of time goes on from there with the next request.
+  // Cache partial results too, so that a retry after a timeout continues there.
   recent.keep(next);
   if (!done)
     co_return std::unexpected(done.error());
@@ -195,7 +195,7 @@ handled list_groups(context& c) {
   const auto all = co_await census_of(asker_of(c), space);
   if (!all)
     co_return refused(all.error());
-  // With narrow rights each name is looked at.
+  // With narrow permissions every name is checked, so use the worker pool.
   std::function<result<std::string>()> job = [&] {
     return groups_json(**all, c.request.caller);
   };

@@ -2,7 +2,7 @@
 
 #include "protocols/nacos/http/configs/forms.hpp"
 
-/// By file; routes.cpp says which path is whose.
+/// The handlers, grouped by file. routes.cpp maps paths to them.
 namespace muster::nacos::configs {
 
 // search.cpp
@@ -41,7 +41,7 @@ handled catch_up(context& c);
 handled put_log_level(context& c);
 handled refuse_derby(context& c);
 
-/// The parameter `ids`, which has to be there.
+/// Reads the required parameter `ids`.
 or_error<std::vector<std::uint64_t>> read_ids(const context& c);
 
 } // namespace muster::nacos::configs

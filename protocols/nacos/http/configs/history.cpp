@@ -2,7 +2,7 @@
 #include "protocols/common/text/times.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 
-/// The history of a config, and the way back to a version in it.
+/// A config's history, and rolling back to a version in it.
 namespace muster::nacos::configs {
 
 namespace {
@@ -12,7 +12,7 @@ using change_row = pb::HistoryRecord;
 
 constexpr std::size_t page_rows_max = 500;
 
-/// None: an import brought something else.
+/// Returns nullopt if the row has no valid rule, as can happen after an import.
 std::optional<gray_rule> rule_of(const change_row& row) {
   const auto json = common::parse_json(row.gray_rule());
   if (!json)
@@ -46,7 +46,8 @@ std::string rule_text(const change_row& row) {
   return out;
 }
 
-/// `author` wrote the content; the row's own user may have replaced it.
+/// `author` wrote the content. The row's own user may be the one who replaced
+/// it.
 std::string ext_info(const change_row& row, std::string_view author) {
   std::string out;
   json_out json(out);
@@ -81,7 +82,7 @@ std::string time_text(std::uint64_t unix_ms) {
   return common::iso_time(wall_time{milliseconds(unix_ms)});
 }
 
-/// Who did what and when. Leaves the object open.
+/// Writes the change's user, operation and time, and leaves the object open.
 void begin_change(json_out& json, const context& c, const key_view& key,
                   const change_row& row) {
   write_names(json.object(), c, row.nid(), key);
@@ -105,7 +106,7 @@ struct named_change {
   key_view key;
   std::uint64_t id = 0;
   std::optional<change_row> row = {};
-  std::string author = {}; ///< of the row's content
+  std::string author = {}; ///< the author of the row's content
 };
 
 awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
@@ -135,7 +136,8 @@ awaitable<or_error<named_change>> find_change(context& c, question::Kind kind) {
   co_return out;
 }
 
-/// Rows are found by their config: what can be a nid counts as another one's.
+/// Rows are looked up by config, so a plausible nid that is not found is
+/// reported as belonging to another config.
 or_error<response> no_such_change(const context& c, std::uint64_t id) {
   if (origin_of(c.node, id))
     return refuse({403, wire_code::access_denied,
@@ -149,7 +151,7 @@ handled show_change(context& c, question::Kind kind) {
   const auto found = co_await find_change(c, kind);
   if (!found)
     co_return refuse(found.error());
-  // The id of a config whose history is over says nothing of another one.
+  // If a config's history has expired, its id does not imply another config.
   if (!found->row)
     co_return no_such_change(c, kind == question::CHANGES ? found->id : 0);
   const auto& row = *found->row;
@@ -165,13 +167,15 @@ handled show_change(context& c, question::Kind kind) {
   co_return data_answer(c, std::move(out));
 }
 
-/// What an update made: the next row holds it, or it is still in force.
+/// Returns the version that an update created. It is either in the next history
+/// row or still current.
 awaitable<result<change_row>> version_after(context& c, key_view key,
                                             const change_row& update) {
   auto what = question_about(
       is_of_gray(update) ? question::GRAYS : question::CONFIG, key);
   what.set_name(update.gray_name());
-  // First, so that a change in between is found as the next row.
+  // Read the current version first, so that a concurrent change appears as the
+  // next row.
   auto now = co_await inquire(asker_of(c), what);
   if (!now)
     co_return std::unexpected(now.error());
@@ -280,7 +284,7 @@ handled compare_history(context& c) {
   co_return envelope(out);
 }
 
-/// A row never changes, so one publish of all that it holds is the whole step.
+/// History rows are immutable, so a rollback is one publish of the row.
 handled roll_back(context& c) {
   const auto found = co_await find_change(c, question::CHANGES);
   if (!found)

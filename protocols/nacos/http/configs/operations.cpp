@@ -4,14 +4,14 @@
 #include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
 
-/// What concerns no single config: capacities, health, and Nacos' `cs/ops`.
+/// Routes that concern no single config: capacities, health and `cs/ops`.
 namespace muster::nacos::configs {
 
 namespace {
 
 using capacity_change = pb::ConfigChange::Capacity;
 
-/// v1 answers these in its envelope.
+/// v1 returns these errors in its envelope.
 std::unexpected<api_error> lacking(const context& c, std::string text) {
   if (is_v3(c))
     return refuse({400, wire_code::parameter_missing, std::move(text)});
@@ -21,7 +21,7 @@ std::unexpected<api_error> lacking(const context& c, std::string text) {
                  std::string(answer.body_view()), api_error::form::fixed});
 }
 
-/// The namespace goes before the group. A group that is blank is the cluster.
+/// The namespace takes precedence over the group. A blank group is the cluster.
 or_error<pb::CapacityName> read_owner(const context& c) {
   const auto names = names_of(c.request);
   const auto space = c.request.params().find(names.space);
@@ -120,7 +120,7 @@ handled get_health(context& c) {
   co_return text_reply(200, "DOWN:this node is not accepting writes");
 }
 
-/// What is in memory changes with the tables, so only these can be behind.
+/// Memory is updated together with the tables, so only the replicas can lag.
 handled catch_up(context& c) {
   for (std::uint64_t p = 1; p <= c.node.facts().partitions; ++p) {
     const auto replica = c.node.replica(partition_id{p});
@@ -132,7 +132,7 @@ handled catch_up(context& c) {
   co_return done_answer(c, "Local cache updated from store successfully!");
 }
 
-/// There is one log, whichever is named.
+/// Muster has one log, so `logName` does not select anything.
 handled put_log_level(context& c) {
   const std::string name(c.request.params().get("logName"));
   const std::string level(c.request.params().get("logLevel"));
@@ -147,7 +147,7 @@ handled put_log_level(context& c) {
                                + ", Log Level: " + level);
 }
 
-/// As Nacos on any other store.
+/// Responds as Nacos does when its store is not Derby.
 handled refuse_derby(context& c) {
   const auto* why = c.request.verb == http::method::post
                         ? "Limited to embedded storage mode"

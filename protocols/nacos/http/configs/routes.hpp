@@ -8,11 +8,11 @@
 
 namespace muster::nacos::configs {
 
-/// Search, history, grays, parts and capacity, in all versions.
+/// The routes for search, history, gray versions, parts and capacity.
 common::product admin_product(std::shared_ptr<const http_parts> parts,
                               std::string context_path);
 
-/// Of the whole process.
+/// Counts the fuzzy searches of the whole process.
 api::tally& blur_searches() noexcept;
 
 } // namespace muster::nacos::configs

@@ -2,14 +2,14 @@
 #include "protocols/nacos/http/configs/handlers.hpp"
 #include "protocols/nacos/http/configs/routes.hpp"
 
-/// Formal versions as operators see them: one, a page, or a namespace.
+/// Operators' views of formal versions: one config, a page or a namespace.
 namespace muster::nacos::configs {
 
 namespace {
 
 using common::json_out;
 
-/// Of a namespace that is listed without pages.
+/// The limit for listing a namespace without pagination.
 constexpr std::uint64_t listed_rows_max = 100'000;
 constexpr std::size_t listed_at_once = 2'000;
 
@@ -19,7 +19,8 @@ void write_remarks(json_out& json, const context& c,
   text_or_null(json, "createIp", record.source_ip());
   text_or_null(json, "desc", record.description());
   text_or_null(json, "configTags", record.tags());
-  // Who edits a config has to send them again, so v3 shows those that are set.
+  // A client that edits a config must resend these, so v3 shows those that are
+  // set.
   for (const auto& [name, text] : {std::pair{"use", &record.usage()},
                                    {"effect", &record.effect()},
                                    {"schema", &record.schema()}})
@@ -44,7 +45,7 @@ void begin_row(json_out& json, const context& c, const stored_config& one,
     text_or_null(json, "encryptedDataKey", record.encrypted_data_key());
 }
 
-/// Before v3 a search has to name even what it leaves blank.
+/// Before v3, a search must send these parameters even if they are blank.
 or_error<void> check_presence(const context& c) {
   if (is_v3(c))
     return {};
@@ -146,7 +147,8 @@ handled search_configs(context& c) {
     co_return refuse(which.error());
   if (wanted->is_blur)
     blur_searches().add();
-  // Scripts ask for a huge page to get all: that is fine while all are few.
+  // Scripts request a huge page to get everything. That is allowed as long as
+  // the result is small.
   wanted->offset = (which->number - 1) * which->size;
   wanted->limit = std::min(which->size, rows_max);
   const auto found = co_await search(asker_of(c), *wanted);

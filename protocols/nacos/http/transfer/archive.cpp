@@ -38,7 +38,7 @@ std::string_view last_part(std::string_view path) {
   return path.substr(path.rfind('/') + 1);
 }
 
-/// Whether a file or folder of that name stays where it is unpacked.
+/// Whether a file or folder with this name stays inside the target folder.
 bool is_plain_part(std::string_view name) {
   return !name.empty() && name != "." && name != ".."
          && name.find_first_of("/\\") == name.npos;
@@ -67,7 +67,7 @@ std::ptrdiff_t depth_of(const zip_entry& file) {
   return std::ranges::count(file.name, '/');
 }
 
-/// The first of those nearest to the top; null if there is none.
+/// Returns the first metadata file at the smallest depth, or null.
 const zip_entry* find_metadata(const std::vector<zip_entry>& files) {
   const zip_entry* found = nullptr;
   for (const auto& file : files) {
@@ -79,7 +79,8 @@ const zip_entry* find_metadata(const std::vector<zip_entry>& files) {
   return found;
 }
 
-/// Without metadata: the folder that holds all, if it holds folders only.
+/// For an archive without metadata, returns the folder that wraps everything,
+/// provided that it contains only folders.
 std::string wrapper_of(const std::vector<zip_entry>& files) {
   std::string folder;
   for (const auto& file : files) {
@@ -94,7 +95,7 @@ std::string wrapper_of(const std::vector<zip_entry>& files) {
   return folder + '/';
 }
 
-/// The config that a file below `root` stands for, without its content.
+/// Returns the config, without content, that a file under `root` represents.
 std::optional<parcel> named_by(std::string_view path, std::string_view root) {
   if (!path.starts_with(root))
     return std::nullopt;
@@ -153,7 +154,7 @@ result<std::string> write_lines(const std::vector<parcel>& all) {
     std::string lines;
     if (!app.empty())
       lines += key + app_suffix + '=' + app + "\r\n";
-    // Base64 has '=', which Java takes only once in a line.
+    // Base64 contains '=', which Nacos accepts only once per line.
     if (!one.encrypted_data_key.empty())
       lines += key + key_suffix + '='
                + common::url_encode(one.encrypted_data_key) + "\r\n";
@@ -198,7 +199,7 @@ result<shipment> unpack_by_lines(std::vector<zip_entry>& files,
 
 // -- .metadata.yml ------------------------------------------------------------
 
-/// Members that other versions have are passed over.
+/// Unknown members, which other versions may write, are ignored.
 void set_member(parcel& to, std::string_view name, std::string_view value) {
   if (name == "group")
     to.group = value;
@@ -216,7 +217,7 @@ void set_member(parcel& to, std::string_view name, std::string_view value) {
     to.encrypted_data_key = value;
 }
 
-/// People write `YAML` and `yml`, too.
+/// Also accepts spellings such as `YAML` and `yml`.
 std::optional<std::string_view> known_type(const std::string& word) {
   if (word == "unset")
     return "unset";
@@ -232,7 +233,7 @@ bool is_null(const yaml_reader& in) {
          && (text.empty() || text == "~" || common::same_letters(text, "null"));
 }
 
-/// The reader stands at the start of a mapping.
+/// The reader must be at the start of a mapping.
 result<parcel> read_item(yaml_reader& in) {
   const auto first_line = in.line();
   parcel out;
@@ -254,7 +255,7 @@ result<parcel> read_item(yaml_reader& in) {
   return out;
 }
 
-/// By their paths.
+/// Returns the metadata entries by path.
 result<std::map<std::string, parcel>> read_yaml(std::string_view text) {
   if (const auto fault = check_syntax(common::syntax::yaml, text))
     return bad_line(yaml_name, fault->line, fault->cause);
@@ -287,7 +288,7 @@ result<std::map<std::string, parcel>> read_yaml(std::string_view text) {
   return items;
 }
 
-/// Whether every reader of YAML takes it for this text without quotes.
+/// Whether every YAML parser reads the unquoted text as this string.
 bool needs_no_quotes(std::string_view text) {
   constexpr std::string_view letters = "abcdefghijklmnopqrstuvwxyz";
   constexpr std::string_view others = "0123456789_-.,";
@@ -303,7 +304,7 @@ bool needs_no_quotes(std::string_view text) {
          });
 }
 
-/// Spelled as Java's exports have it where it is a word or empty.
+/// Plain words and empty strings are written as in Nacos' exports.
 std::string yaml_scalar(std::string_view text) {
   if (text.empty())
     return "''";

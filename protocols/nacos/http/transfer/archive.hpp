@@ -7,21 +7,21 @@
 
 #include "protocols/common/formats/zip.hpp"
 
-/// The files of Nacos' exports: `<group>/<dataId>` for each config, and one of
-/// metadata. Pure, any thread.
+/// The files of a Nacos export: `<group>/<dataId>` for each config, and one
+/// metadata file. These pure functions can run on any thread.
 namespace muster::nacos::transfer {
 
-/// Of one import or export.
+/// The limit for one import or export.
 inline constexpr std::size_t configs_max = 100'000;
 
-/// A config on its way, in no namespace.
+/// A config in transfer. It belongs to no namespace.
 struct parcel {
   std::string group;
   std::string data_id;
   std::string content;
   std::string type;
-  std::optional<std::string> app_name; ///< absent: what is stored stays
-  std::optional<std::string> tags;     ///< the same
+  std::optional<std::string> app_name; ///< if absent, the stored value is kept
+  std::optional<std::string> tags;     ///< likewise
   std::string description;
   std::string encrypted_data_key;
   /// Only a clone carries these three.
@@ -34,7 +34,7 @@ struct parcel {
 
 struct shipment {
   std::vector<parcel> configs;
-  /// Files that are no config, and metadata without a file.
+  /// Files that are not configs, and metadata entries without a file.
   std::vector<std::string> unrecognized;
 };
 
@@ -43,11 +43,11 @@ enum class metadata_form : std::uint8_t {
   yaml,  ///< `.metadata.yml`
 };
 
-/// Takes off a folder around it all, and passes over what file managers leave
-/// in folders. `invalid_argument` with the line: the metadata is wrong.
+/// Strips a folder that wraps everything, and ignores file managers' own files.
+/// Invalid metadata fails with `invalid_argument` and the line number.
 result<shipment> unpack(std::vector<common::zip_entry> files);
 
-/// `invalid_argument` for a config that would not be read back as it is.
+/// Fails with `invalid_argument` if a config would not survive a round trip.
 result<std::vector<common::zip_entry>> pack(std::vector<parcel> all,
                                             metadata_form as);
 

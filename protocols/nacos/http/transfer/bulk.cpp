@@ -65,7 +65,7 @@ std::optional<std::string> fault_of(const config_form& form,
   return std::nullopt;
 }
 
-/// `already_exists` if it does.
+/// Fails with `already_exists` if the config exists.
 awaitable<result<void>> probe_one(context& c, const parcel& one,
                                   const destination& to) {
   const key_view key{to.space, one.group, one.data_id};
@@ -92,7 +92,7 @@ awaitable<result<void>> publish_one(context& c, const parcel& one,
 
 using outcomes = std::vector<result<void>>;
 
-/// Starts `step` for each in turn, and waits for the last to end.
+/// Starts `step` for each config in order, and waits for all to finish.
 awaitable<outcomes> all_at_once(context& c, std::span<const parcel> wave,
                                 const destination& to,
                                 decltype(&publish_one) step) {
@@ -112,7 +112,7 @@ std::span<const parcel> next_wave(std::span<const parcel> rest) {
   return rest.first(count);
 }
 
-/// Writes those before the first that exists; the outcomes end with that one.
+/// Writes the configs before the first existing one, whose outcome comes last.
 awaitable<outcomes> up_to_conflict(context& c, std::span<const parcel> wave,
                                    const destination& to) {
   const auto probed = co_await all_at_once(c, wave, to, &probe_one);
@@ -195,8 +195,8 @@ awaitable<result<bool>> space_exists(context& c, std::string_view id) {
 
 awaitable<result<std::vector<std::uint64_t>>>
 find_ids(context& c, configs::search_request wanted) {
-  // Deletions move rows to earlier pages. A page that begins with a row of the
-  // one before has left none out.
+  // Deletions move rows to earlier pages. If a page starts with a row of the
+  // previous page, no row was skipped.
   constexpr std::size_t overlap = 200;
   wanted.limit = configs::rows_max;
   std::vector<std::uint64_t> ids;

@@ -10,25 +10,25 @@
 #include "protocols/nacos/configs/store.hpp"
 #include "protocols/nacos/http/transfer/archive.hpp"
 
-/// Reading and writing many configs for one request. Coroutines run on its
-/// thread, and give each step a deadline of its own; what is passed to them
-/// lives until they end.
+/// Reads and writes many configs for one request. The coroutines run on the
+/// request's thread and give each step its own deadline. Their arguments must
+/// stay valid until they end.
 namespace muster::nacos::transfer {
 
 using boost::asio::awaitable;
 
-/// Of the configs of one export or clone, and the error beyond it.
+/// The size limit of one export or clone, and the error for exceeding it.
 inline constexpr std::size_t bytes_max = common::zip_limits{}.bytes_max;
 std::unexpected<error> too_large();
 
-/// What becomes of a config that is there already.
+/// What to do with a config that already exists.
 enum class policy : std::uint8_t {
-  abort, ///< it stays, and none behind it is written
+  abort, ///< keep it, and write none of the configs after it
   skip,
   overwrite,
 };
 
-/// Where configs are to go, and how.
+/// Where and how configs are written.
 struct destination {
   std::string space;
   policy on_conflict = policy::abort;
@@ -39,31 +39,33 @@ struct destination {
   request_rules rules;
 };
 
-/// Whether the caller may publish each of them, and each would be taken; the
-/// error names the first that would not. Pure, and too long for an io thread.
+/// Checks that the caller is allowed to publish each config and that each is
+/// valid. The error names the first that fails. This function is pure, but too
+/// slow for an I/O thread.
 result<void> check_all(std::span<const parcel> all, const destination& to);
 
-/// Points into what was delivered.
+/// The result of `deliver`. It points into the delivered configs.
 struct receipt {
   std::size_t written = 0;
   std::vector<const parcel*> skipped;
   std::vector<const parcel*> failed;
-  /// What ended it early, if not the policy.
+  /// The error that stopped the delivery early, unless the policy did.
   std::optional<error> trouble;
 };
 
-/// Publishes what has passed `check_all`, many at a time.
+/// Publishes configs that have passed `check_all`, many at a time.
 awaitable<receipt> deliver(common::context& c, std::span<const parcel> all,
                            const destination& to);
 
 awaitable<result<bool>> space_exists(common::context& c, std::string_view id);
 
-/// Of all that fit and that the caller may read.
+/// Returns the ids of all matching configs that the caller is allowed to read.
 awaitable<result<std::vector<std::uint64_t>>>
 find_ids(common::context& c, configs::search_request wanted);
 
-/// Those that exist, in the order of `ids`. `permission_denied` if the caller
-/// may not read one; `out_of_range` for more than an archive holds.
+/// Returns the existing configs in the order of `ids`. Fails with
+/// `permission_denied` if the caller is not allowed to read one, and with
+/// `out_of_range` if they do not fit into an archive.
 awaitable<result<std::vector<configs::stored_config>>>
 collect(common::context& c, std::span<const std::uint64_t> ids);
 

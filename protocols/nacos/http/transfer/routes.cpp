@@ -23,7 +23,7 @@ namespace {
 using common::json_out;
 using http::response;
 
-/// How an API calls its parameters.
+/// The parameter names of one API version.
 struct dialect {
   bool is_v1;
   std::string_view space, group, tags;
@@ -46,9 +46,9 @@ const dialect& dialect_of(const http::request& request) {
   return path.starts_with("/v3/console/") ? v3_console : v3_admin;
 }
 
-// -- answers ------------------------------------------------------------------
+// -- responses ----------------------------------------------------------------
 
-/// What is said in the body of an answer with status 200.
+/// The code and message in the body of a response with status 200.
 struct verdict {
   int code_v1;
   std::string_view text_v1;
@@ -166,7 +166,7 @@ or_error<destination> read_destination(const context& c,
   return to;
 }
 
-/// Nothing is written before all has been checked.
+/// Nothing is written until all configs have been checked.
 awaitable<response> ship(context& c, const shipment& sent,
                          const destination& to, const verdict& success) {
   std::function<result<void>()> check = [&] {
@@ -179,7 +179,7 @@ awaitable<response> ship(context& c, const shipment& sent,
   co_return report(c, success, done, sent);
 }
 
-/// The part `file` of a form, or a body that is no form.
+/// Returns the form's `file` part, or the whole body if it is not a form.
 std::string_view uploaded(const http::request& request) {
   const auto type = request.header("Content-Type");
   if (common::is_multipart(type))
@@ -226,8 +226,8 @@ awaitable<response> import_configs(context& c) {
 }
 
 struct clone_order {
-  std::uint64_t id = 0; ///< 0: none was given
-  std::string group;    ///< empty: that of the original
+  std::uint64_t id = 0; ///< 0 if none was given
+  std::string group;    ///< empty to keep the original's group
   std::string data_id;
 };
 
@@ -358,7 +358,7 @@ response attachment(const context& c, std::string bytes) {
   auto moment = utc_text(to_unix_ms(c.node.time().wall()));
   moment.erase(moment.find('.'));
   std::erase_if(moment, [](char one) { return one < '0' || one > '9'; });
-  // Java's v1 calls its archives JSON.
+  // Nacos v1 sends its archives with a JSON content type.
   auto answer = http::reply(
       200,
       dialect_of(c.request).is_v1 ? json_utf8_type : "application/octet-stream",
@@ -417,9 +417,9 @@ awaitable<response> validate(context& c) {
   co_return envelope(data);
 }
 
-// -- rows ---------------------------------------------------------------------
+// -- routes -------------------------------------------------------------------
 
-/// Each holds its configs in memory, so the process takes few at once.
+/// Each transfer holds its configs in memory, so only a few run at once.
 awaitable<response> if_there_is_room(context& c, common::handler call) {
   constexpr std::size_t at_once_max = 4;
   static common::permits running(at_once_max);
@@ -438,7 +438,8 @@ awaitable<response> bounded(context& c) {
   return if_there_is_room(c, Call);
 }
 
-/// What lets a request in; each config is asked for once it is known.
+/// Returns the resource that admits the request. The permission for each config
+/// is checked later, once the configs are known.
 std::vector<std::string> resources(const common::route& row,
                                    const http::request& request) {
   const auto& names = dialect_of(request);
@@ -466,7 +467,7 @@ constexpr common::route row_of(method verb, std::string_view path, action what,
           body_max};
 }
 
-/// As much as the listener takes.
+/// Only the listener's body limit applies.
 constexpr auto any_size = std::numeric_limits<std::size_t>::max();
 
 constexpr common::route table[] = {
@@ -480,7 +481,7 @@ constexpr common::route table[] = {
            &validate, any_size),
     row_of(method::get, "/v3/console/cs/config/export2", action::read,
            &bounded<&export_configs>),
-    // Batata's name of the same route.
+    // This is Batata's name for the same route.
     row_of(method::get, "/v3/console/cs/config/export", action::read,
            &bounded<&export_configs>),
     row_of(method::post, "/v3/console/cs/config/import", action::write,

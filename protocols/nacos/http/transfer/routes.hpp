@@ -9,15 +9,15 @@
 /// Import, export, clone and validation of configs over HTTP.
 namespace muster::nacos::transfer {
 
-/// The rows of v3, for administrators and for the console.
+/// The v3 admin and console routes.
 common::product product(std::shared_ptr<const http_parts> parts,
                         std::string context_path);
 
-/// In v1 they are told from other calls of `/v1/cs/configs` by a parameter.
-/// Null: the request is none of them.
+/// In v1, a parameter distinguishes these calls from others to
+/// `/v1/cs/configs`. Returns null if the request is not one of them.
 common::handler handler_v1(const http::request& request);
 
-/// Whether it is v1's import, which has its own word for the namespace.
+/// Whether this is a v1 import, whose namespace parameter has its own name.
 bool is_import_v1(const http::request& request);
 
 } // namespace muster::nacos::transfer
