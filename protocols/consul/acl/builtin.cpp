@@ -16,7 +16,7 @@ constexpr std::array<builtin_policy, 2> builtin_table{
       "A built-in policy that grants read-only access to all Consul features",
       level::read}}};
 
-/// In the order in which clients are shown them.
+/// The kinds in the order in which clients see them.
 constexpr std::array everything{kind::acl,       kind::agent,   kind::event,
                                 kind::key,       kind::keyring, kind::node,
                                 kind::operator_, kind::mesh,    kind::peering,

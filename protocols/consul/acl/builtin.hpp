@@ -7,55 +7,55 @@
 
 #include "protocols/consul/acl/rules.hpp"
 
-/// Policies that nobody has to write.
+/// Built-in policies and policy templates.
 namespace muster::consul::acl {
 
-/// A policy that is always there.
+/// A policy that always exists.
 struct builtin_policy {
   std::string_view id;
   std::string_view name;
   std::string_view description;
-  level allows; ///< of everything
+  level allows; ///< applies to all resources
 };
 
-/// `global-management` and `builtin/global-read-only`.
+/// Returns `global-management` and `builtin/global-read-only`.
 std::span<const builtin_policy> builtin_policies() noexcept;
-/// What it allows. Managing includes Nacos' configs, of which shown_rules()
-/// says nothing.
+/// Returns the policy's rules. The management policy also covers Nacos configs,
+/// which shown_rules() does not mention.
 std::vector<rule> rules_of(const builtin_policy& one);
-/// Its `Rules` as clients are shown them.
+/// Returns the policy's `Rules` as clients see them.
 std::string shown_rules(const builtin_policy& one);
 
-/// A rule for one name that is still to be given, or for all names.
+/// A rule for one name that is filled in later, or for all names.
 struct template_rule {
   kind of;
   bool takes_name;
   level allows;
-  std::string_view ending = {}; ///< behind the name
+  std::string_view ending = {}; ///< appended to the name
 };
 
-/// A policy for whoever has a task that many have.
+/// A policy template for a common task.
 struct policy_template {
-  std::string_view name; ///< `builtin/service`
+  std::string_view name; ///< such as `builtin/service`
   std::string_view description;
   std::span<const template_rule> rules;
 
   bool takes_name() const noexcept;
-  /// JSON Schema of the variables; empty: there are none.
+  /// Returns the JSON Schema of the variables, or "" if there are none.
   std::string_view schema() const noexcept;
 };
 
 std::span<const policy_template> policy_templates() noexcept;
-/// Null: there is none of that name.
+/// Returns null if no template has this name.
 const policy_template* find_template(std::string_view name) noexcept;
-/// The rules for the service or node of that name. With `{{.Name}}` to_text()
-/// makes of them what clients are shown as the template.
+/// Returns the rules for the named service or node. With the name `{{.Name}}`,
+/// to_text() turns them into the template text that clients see.
 std::vector<rule> fill_in(const policy_template& one, std::string_view name);
 
-/// What a service identity stands for: to register the service and its sidecar,
-/// and to find others.
+/// Returns the rules of a service identity, which can register the service and
+/// its sidecar and discover other services.
 std::vector<rule> service_identity(std::string_view service);
-/// What a node identity stands for.
+/// Returns the rules of a node identity.
 std::vector<rule> node_identity(std::string_view node);
 
 } // namespace muster::consul::acl

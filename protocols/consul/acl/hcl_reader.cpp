@@ -21,12 +21,12 @@ constexpr bool is_digit(char c) noexcept {
 constexpr bool is_letter(char c) noexcept {
   return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
 }
-/// Of numbers and, behind a letter, of names.
+/// These occur in numbers and, after the first letter, in names.
 constexpr bool is_sign(char c) noexcept {
   return c == '-' || c == '.' || c == '+';
 }
 
-/// 16 or more: no digit.
+/// Returns 16 for a character that is not a hex digit.
 constexpr unsigned digit(char c) noexcept {
   if (is_digit(c))
     return static_cast<unsigned>(c - '0');
@@ -37,7 +37,7 @@ constexpr unsigned digit(char c) noexcept {
   return 16;
 }
 
-/// `10:3`: by characters, from 1 on.
+/// Returns a position such as `10:3`. It counts characters, starting at 1.
 std::string line_and_column(std::string_view before, std::size_t beyond) {
   const auto line = std::ranges::count(before, '\n') + 1;
   before.remove_prefix(before.rfind('\n') + 1);
@@ -74,7 +74,7 @@ void hcl_reader::fail(std::size_t position, std::size_t beyond,
   at_ = text_.size();
 }
 
-/// As HCL's own messages have them.
+/// These are the token names in HCL's own error messages.
 std::string_view hcl_reader::to_string(token what) noexcept {
   constexpr std::array<std::string_view, 12> names{
       "EOF",    "IDENT",  "STRING", "HEREDOC", "NUMBER", "BOOL",
@@ -82,7 +82,7 @@ std::string_view hcl_reader::to_string(token what) noexcept {
   return names[static_cast<std::size_t>(what)];
 }
 
-/// Passes over the comma before an item or element. False: none follows.
+/// Skips the comma before an item or element. Returns false if none follows.
 bool hcl_reader::begin_entry(token closing, bool needs_comma) {
   if (follows_ && now_ == token::comma)
     scan();
@@ -95,7 +95,7 @@ bool hcl_reader::begin_entry(token closing, bool needs_comma) {
 
 bool hcl_reader::close() {
   if (depth_ == 0)
-    return true; // a brace that closes nothing: no name, as next() will find
+    return true; // an unmatched brace, which next() rejects
   --depth_;
   scan();
   if (json_ && depth_ == 0 && now_ != token::end)
@@ -188,7 +188,7 @@ void hcl_reader::scan() {
     now_ = scan_mark();
 }
 
-/// And comments. False: one of them is wrong.
+/// Skips whitespace and comments. Returns false for a malformed comment.
 bool hcl_reader::pass_blanks() {
   for (;;) {
     while (is_blank(peek()))
@@ -273,7 +273,7 @@ hcl_reader::token hcl_reader::scan_text() {
   return token::text;
 }
 
-/// `${…}` stands for itself, and quotes in it end nothing.
+/// `${…}` is kept verbatim, and quotes in it do not end the string.
 void hcl_reader::take_interpolation() {
   value_ += text_[at_++];
   std::size_t braces = 0;
@@ -301,7 +301,7 @@ void hcl_reader::take_escape() {
     auto code = take_digits(c == 'u' ? 4 : 8, 16);
     if (!code)
       return fail(begin, "illegal char escape");
-    // The halves of a pair, as JSON writes what lies above U+FFFF.
+    // JSON writes code points above U+FFFF as surrogate pairs.
     if (*code >= 0xD800 && *code < 0xDC00 && peek() == '\\' && peek(1) == 'u') {
       const auto before = std::exchange(at_, at_ + 2);
       if (const auto low = take_digits(4, 16);

@@ -9,46 +9,48 @@
 
 namespace muster::consul::acl {
 
-/// Reads version 1 of HCL, and the JSON that stands for the same, without
-/// keeping a tree: whoever reads asks for one thing after the other, and passes
-/// over what it does not know. A text that begins with a brace is JSON.
+/// A pull parser for HCL version 1 and the equivalent JSON. It builds no tree:
+/// the caller reads one item at a time and skips unknown ones. A text that
+/// starts with a brace is JSON.
 ///
 ///     for (hcl_reader in(text); in.next(names);)
 ///       in.skip();
 ///
-/// The first error is the end of the text, so that only `error()` has to be
-/// looked at, once. One thread; the text must outlive it.
+/// The first error ends the input, so checking `error()` once at the end is
+/// enough. The caller owns the reader and uses it on one thread. The text must
+/// outlive it.
 class hcl_reader {
 public:
   static constexpr std::size_t depth_max = 64;
 
   explicit hcl_reader(std::string_view text);
 
-  /// Goes on to the value of the next item in the innermost open object. Its
-  /// names are one, or also the labels of a block. False: the object has ended,
-  /// and is closed.
+  /// Advances to the value of the next item in the innermost open object.
+  /// `names` receives the item's name and any block labels. At the end of the
+  /// object, closes it and returns false.
   bool next(std::vector<std::string>& names);
-  /// The same for the innermost open list.
+  /// Does the same for the innermost open list.
   bool next_element();
 
-  /// The value that is due is one of these three; any of them must follow.
+  /// The current value is an object, a list or a scalar. The caller must
+  /// consume it with `open`, `take_text` or `skip`.
   bool at_object() const noexcept { return now_ == token::object; }
   bool at_list() const noexcept { return now_ == token::list; }
-  /// Enters the object or list that is due.
+  /// Enters the current object or list.
   void open();
-  /// Takes the text or number that is due. None: it is something else, and is
-  /// still due. JSON's null is an empty text.
+  /// Consumes the current string or number. Returns nullopt, without consuming
+  /// it, for any other value. JSON's null is an empty string.
   std::optional<std::string> take_text();
-  /// Passes over the value that is due, whatever it is.
+  /// Skips the current value, whatever its type.
   void skip();
 
-  /// Where what is due begins, for fail().
+  /// Returns the offset of the current value, for fail().
   std::size_t position() const noexcept { return begin_; }
-  /// `At LINE:COLUMN: WHY`; only the first one counts.
+  /// Records the error `At LINE:COLUMN: WHY`, unless there already is one.
   void fail(std::size_t position, std::string_view why) {
     fail(position, 0, why);
   }
-  /// Empty: there was none so far.
+  /// Returns "" if there has been no error.
   const std::string& error() const noexcept { return error_; }
 
 private:
@@ -68,9 +70,9 @@ private:
   };
 
   static std::string_view to_string(token what) noexcept;
-  /// `beyond`: so many columns behind it.
+  /// Reports the error `beyond` columns after the position.
   void fail(std::size_t position, std::size_t beyond, std::string_view why);
-  /// Zero behind the end.
+  /// Returns zero past the end.
   char peek(std::size_t ahead = 0) const noexcept {
     return at_ + ahead < text_.size() ? text_[at_ + ahead] : '\0';
   }
@@ -90,12 +92,12 @@ private:
 
   std::string_view text_;
   bool json_ = false;
-  std::size_t at_ = 0; ///< what is not scanned yet
+  std::size_t at_ = 0; ///< the offset of the unscanned text
   std::size_t depth_ = 0;
-  /// Whether what is due stands behind an item or element.
+  /// Whether the current token follows an item or element.
   bool follows_ = false;
 
-  /// What is due, where it begins, and what it says.
+  /// The current token, its offset and its value.
   token now_ = token::end;
   std::size_t begin_ = 0;
   std::string value_;

@@ -10,11 +10,11 @@ namespace muster::consul::acl {
 
 namespace {
 
-/// By the numbers of `kind`.
+/// Indexed by `kind`.
 constexpr std::array<std::string_view, 14> kinds{
     "key",      "service",   "node", "session",  "agent",   "event", "query",
     "identity", "intention", "acl",  "operator", "keyring", "mesh",  "peering"};
-/// By the numbers of `level`.
+/// Indexed by `level`.
 constexpr std::array<std::string_view, 5> level_names{"", "read", "list",
                                                       "write", "deny"};
 

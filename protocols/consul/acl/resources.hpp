@@ -7,10 +7,10 @@
 
 #include "actors/core/access/role.hpp"
 
-/// What Consul's rules speak of. Pure, any thread.
+/// The resources of Consul's rules. These pure functions can run on any thread.
 namespace muster::consul::acl {
 
-/// Kinds of things, in the words of Consul's rules and refusals.
+/// Resource kinds, named as in Consul's rules and errors.
 enum class kind : std::uint8_t {
   key,
   service,
@@ -21,7 +21,7 @@ enum class kind : std::uint8_t {
   query,
   identity,
   intention, ///< named by its destination; has no rules of its own
-  acl,       ///< from here on there is one of each, which has no name
+  acl, ///< this and the following kinds are single resources without a name
   operator_,
   keyring,
   mesh,
@@ -34,24 +34,24 @@ constexpr bool has_names(kind of) noexcept {
 std::string_view to_string(kind of) noexcept;
 std::optional<kind> find_kind(std::string_view word) noexcept;
 
-/// Keys that begin so are Nacos' configs, seen as keys.
+/// Keys with this prefix are Nacos configs.
 inline constexpr std::string_view configs = "nacos/";
 
-/// What `access::may` calls a thing: `key/app/port`, `service/web`, `acl`.
+/// Returns a resource name for `access::may`, such as `key/app/port`,
+/// `service/web` or `acl`.
 ///
-/// Configs are things of their own, `config/nacos/…`, so that rules for all
-/// keys do not open them: only rules whose names begin with `nacos/` do.
+/// Configs are separate resources, `config/nacos/…`, so that rules for all keys
+/// do not cover them. Only rules whose names start with `nacos/` do.
 std::string resource(kind of, std::string_view name = {});
 
-/// How much a rule allows. Of two rules for the same thing the greater counts.
+/// What a rule allows. If two rules cover the same resource, the greater wins.
 enum class level : std::uint8_t { none, read, list, write, deny };
 
 std::string_view to_string(level what) noexcept;
-/// In any letter case.
+/// The lookup is case-insensitive.
 std::optional<level> find_level(std::string_view word) noexcept;
 
-/// Whoever may write a thing may list and read it, and whoever may list it may
-/// read it.
+/// Write implies list and read, and list implies read.
 constexpr access::action_set actions(level what) noexcept {
   access::action_set out{};
   if (what == level::none || what == level::deny)

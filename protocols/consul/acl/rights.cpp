@@ -8,7 +8,7 @@ namespace muster::consul::acl {
 
 namespace {
 
-/// What a rule speaks of, and whether that is a beginning.
+/// A rule's resource, and whether that is a prefix.
 using subject = std::pair<std::string, bool>;
 using levels = std::map<subject, level>;
 
@@ -20,8 +20,8 @@ level intentions_after(level service) noexcept {
   return service == level::deny ? level::deny : level::read;
 }
 
-/// Rules for intentions stand beside those for their services, and what one
-/// does not say follows from the other only once all policies are known.
+/// Intention rules are part of service rules. An unset level is derived from
+/// the service's level, which is known only after all policies are merged.
 void add_intentions(levels& all, std::span<const rule> rules) {
   levels services;
   levels said;
@@ -36,8 +36,7 @@ void add_intentions(levels& all, std::span<const rule> rules) {
     all[about] = what == level::none ? intentions_after(services[about]) : what;
 }
 
-/// Who operates a cluster also has its mesh and peerings, unless rules speak of
-/// those.
+/// The operator level also applies to mesh and peering if they have no rules.
 void add_operations(levels& all) {
   const auto found = all.find({resource(kind::operator_), false});
   if (found != all.end())
@@ -45,7 +44,7 @@ void add_operations(levels& all) {
       all.try_emplace({resource(each), false}, found->second);
 }
 
-/// Weaker than all rules, as nothing begins less exactly.
+/// The empty prefix is the least specific, so every rule overrides the default.
 void add_default(levels& all) {
   all.try_emplace({"", true}, level::write);
   all.try_emplace({"config/", true}, level::deny);
@@ -81,7 +80,7 @@ bool rights::may_all(access::action what, kind of,
     if (each.resource.starts_with(front)
         && !actions(each.allows).contains(what))
       return false;
-    // They are sorted, so that the longest one comes last.
+    // The grants are sorted, so the longest prefix comes last.
     if (each.is_prefix && front.starts_with(each.resource))
       covers = &each;
   }

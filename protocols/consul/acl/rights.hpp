@@ -9,29 +9,29 @@
 #include "actors/core/access/caller.hpp"
 #include "protocols/consul/acl/rules.hpp"
 
-/// What a token may do.
+/// The permissions of a token.
 namespace muster::consul::acl {
 
-/// What may be done to things of which no rule speaks; the setting
-/// `acl.default_policy`. Whatever it says, ACLs and Nacos' configs are closed.
+/// The setting `acl.default_policy`, which applies to resources without a rule.
+/// It never grants access to ACLs or Nacos configs.
 enum class default_policy : bool { deny, allow };
 
-/// What the policies of a token come to, in the words of `access::may`: the
-/// rule for a name decides before that for the longest beginning of it, and
-/// that before the default. Immutable, any thread; tokens that have the same
-/// policies may share it.
+/// A token's merged policies, in the form that `access::may` needs. An exact
+/// rule takes precedence over the longest prefix rule, and that over the
+/// default. The object is immutable and thread-safe, and tokens with the same
+/// policies can share it.
 class rights {
 public:
-  /// `rules`: those of all policies, in any order.
+  /// `rules` has the rules of all policies, in any order.
   rights(std::span<const rule> rules, default_policy otherwise);
 
   const std::shared_ptr<const access::role>& role() const noexcept {
     return role_;
   }
 
-  /// Whether that may be done to everything whose name begins so, existing or
-  /// not: the rule for the beginning allows it, and none for anything below it
-  /// forbids it. To be asked before a tree of keys is deleted.
+  /// Whether the action is allowed on every name with this prefix, existing or
+  /// not: the prefix's rule allows it, and no rule under the prefix denies it.
+  /// Check this before deleting a key tree.
   bool may_all(access::action what, kind of, std::string_view begins) const;
 
 private:
@@ -45,7 +45,7 @@ private:
   std::shared_ptr<const access::role> role_;
 };
 
-/// Whoever shows a token. `accessor` is how refusals name it.
+/// Creates the principal for a token. Errors name it by `accessor`.
 access::principal_ptr make_principal(std::string accessor, const rights& may);
 
 } // namespace muster::consul::acl

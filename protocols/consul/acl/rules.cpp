@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::string_view prefix_ending = "_prefix";
 
-/// What a block or value is called: `key_prefix`, `operator`.
+/// The name of a block or value, such as `key_prefix` or `operator`.
 struct block {
   kind of;
   bool is_prefix;
@@ -49,16 +49,17 @@ constexpr bool has_intentions(kind of) noexcept {
   return of == kind::service || of == kind::identity;
 }
 
-/// Bytes at the front that a quoted text can have as they are.
+/// Returns the first character's length, or 0 if it must be escaped.
 std::size_t plain_length(std::string_view text) {
   const auto c = text.front();
   if (static_cast<unsigned char>(c) >= 0x80)
     return first_code_point(text).length;
   const auto is_plain = c >= ' ' && c != '\x7F' && c != '"' && c != '\\';
-  return is_plain && !text.starts_with("${") ? 1 : 0; // begins something in HCL
+  // `${` starts an interpolation in HCL.
+  return is_plain && !text.starts_with("${") ? 1 : 0;
 }
 
-/// As Go writes texts, which HCL reads alike.
+/// Quotes a string as Go does, which is also valid in HCL.
 void append_quoted(std::string& out, std::string_view text) {
   constexpr std::string_view meanings = "\a\b\f\n\r\t\v\\\"";
   constexpr std::string_view letters = "abfnrtv\\\"";
@@ -105,7 +106,7 @@ private:
 
   hcl_reader in_;
   std::vector<written_rule> rules_;
-  /// Where among them the one is that there can be of a kind.
+  /// The index in `rules_` of the only rule of each kind without names.
   std::map<kind, std::size_t> singles_;
 };
 
@@ -128,7 +129,7 @@ result<std::vector<written_rule>> rule_reader::read() && {
   return std::move(rules_);
 }
 
-/// `operator = "read"`; the last one counts.
+/// Reads `operator = "read"`. The last assignment wins.
 void rule_reader::read_single(kind of) {
   const auto [found, is_new] = singles_.try_emplace(of, rules_.size());
   if (is_new)
@@ -136,7 +137,7 @@ void rule_reader::read_single(kind of) {
   rules_[found->second].policy = read_text(to_string(of));
 }
 
-/// `key = { "a" = { … } }`, and in JSON also a list of such objects.
+/// Reads `key = { "a" = { … } }`, or in JSON a list of such objects.
 void rule_reader::read_named(const block& what) {
   if (in_.at_object()) {
     std::vector<std::string> names;
@@ -150,9 +151,9 @@ void rule_reader::read_named(const block& what) {
   }
 }
 
-/// `"a" { … }`, and in JSON also a list of such objects. What has more than one
-/// name says nothing of the first one, nor does a value without an object, but
-/// where its name is that of a member.
+/// Reads `"a" { … }`, or in JSON a list of such objects. A block with several
+/// labels sets nothing for the first one. Neither does a plain value, unless
+/// its name is that of a member.
 void rule_reader::read_bodies(const block& what,
                               std::span<const std::string> names) {
   if (in_.at_list()) {
@@ -194,12 +195,11 @@ std::string rule_reader::read_text(std::string_view what) {
 
 void rule_reader::refuse(std::string_view what, std::string_view is_no) {
   const auto begin = in_.position();
-  in_.skip(); // which finds what is no value at all
+  in_.skip(); // this reports a syntax error first, if there is one
   in_.fail(begin, std::string(what) + " has to be " + std::string(is_no));
 }
 
-/// What Consul's messages show of a rule: a value of Go. By the numbers of
-/// `kind`.
+/// Consul's errors print a rule as a Go value. `go_types` is indexed by `kind`.
 struct go_type {
   std::string_view name;
   std::string_view named_by;
@@ -237,13 +237,13 @@ std::string shown(const written_rule& one) {
   return out + '}';
 }
 
-/// None: it is no level of that kind.
+/// Returns nullopt if the word is not a valid level here.
 std::optional<level> level_of(std::string_view word, bool may_list) {
   const auto out = find_level(word);
   return out == level::list && !may_list ? std::nullopt : out;
 }
 
-/// None: the rule says nothing.
+/// Returns nullopt if the rule is empty.
 result<std::optional<rule>> check(written_rule&& one) {
   const auto refuse = [&](std::string_view what) {
     return fail(errc::invalid_argument, "Invalid " + word_of(one.what)

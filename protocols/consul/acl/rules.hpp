@@ -12,27 +12,27 @@
 /// The rules of policies.
 namespace muster::consul::acl {
 
-/// What a policy says of one thing, or of all whose names begin alike.
+/// A policy's rule for one resource, or for all with a common prefix.
 struct rule {
   kind of = kind::key;
   bool is_prefix = false;
-  std::string name = {}; ///< empty where there is one of a kind
+  std::string name = {}; ///< empty for kinds without names
   level allows = level::none;
-  /// Of services and identities, for intentions to them. None: what follows
-  /// from `allows`.
+  /// The level for intentions to a service or identity. With `level::none`, it
+  /// is derived from `allows`.
   level intentions = level::none;
   bool operator==(const rule&) const = default;
 };
 
 inline constexpr std::size_t rules_bytes_max = 512 << 10;
 
-/// What a policy's `Rules` say, in their order: HCL, or the same as JSON.
-/// Blocks and values that have no meaning are passed over. `invalid_argument`
-/// with Consul's text, which says where or in which rule the fault is.
+/// Parses a policy's `Rules` from HCL or JSON and keeps their order. Unknown
+/// blocks and values are ignored. Errors are `invalid_argument` with Consul's
+/// text, which names the position or the rule.
 result<std::vector<rule>> read_rules(std::string_view text);
 
-/// The rules as HCL, each on lines of its own with a line's end before it, as
-/// Consul shows those that it makes itself.
+/// Formats the rules as HCL, each preceded by a newline, as Consul does for the
+/// rules that it generates.
 std::string to_text(std::span<const rule> rules);
 
 } // namespace muster::consul::acl

@@ -20,12 +20,11 @@ using v1::kind;
 using v1::refuse;
 using v1::reply;
 
-/// Some clients take an index that one of their paths has for no news of
-/// another.
+/// Some clients ignore a change of one path if another already had that index.
 constexpr std::uint64_t index_step = 1'000;
 constexpr std::size_t group_size_max = 128, data_id_size_max = 256;
 
-/// Rules name configs in one way, whatever their prefix is.
+/// Rules always name configs under `nacos/`, whatever prefix is configured.
 std::string ruled_as(const v1::call& c, std::string_view key) {
   return std::string(acl::configs)
       .append(key.substr(c.at.config_prefix.size()));
@@ -90,7 +89,8 @@ query_names(const effects& by, std::string_view space) {
   co_return co_await common::ask_partitions(asker, std::move(what));
 }
 
-/// Above a group there are several partitions, so no one moment and no index.
+/// A listing above group level spans partitions, so it is not a consistent
+/// snapshot and has no index.
 awaitable<reply> list_folders(const effects& by, v1::call& c,
                               const config_path& path) {
   if (!c.has("keys") || c.get("separator") != "/")

@@ -11,24 +11,24 @@
 
 namespace muster::consul {
 
-/// A key below the prefix of configs: `namespace/group/dataId`.
+/// A key under the config prefix: `namespace/group/dataId`.
 struct config_path {
   explicit config_path(const v1::call& c);
-  /// `key` is without the prefix.
+  /// `key` does not include the prefix.
   explicit config_path(std::string_view key);
 
   std::string space, group, data_id;
-  unsigned slashes = 0; ///< of these two: the parts before one are whole
+  unsigned slashes = 0; ///< 0 to 2; a part before a slash is complete
 };
 
-/// Answers a request for such keys. Throws `v1::refused`.
+/// Handles a request for config keys. Throws `v1::refused`.
 awaitable<v1::reply> serve_config(const effects& by, v1::call& c,
                                   http::method verb);
 
-// For imports and exports. Their keys are without the prefix of configs, and
-// their arguments must outlive the coroutines.
+// The following functions serve imports and exports. Their keys do not include
+// the config prefix, and their arguments must outlive the coroutines.
 
-/// The IDs of all namespaces. Throws `v1::refused`.
+/// Returns the IDs of all namespaces. Throws `v1::refused`.
 awaitable<std::set<std::string>> config_namespaces(const effects& by);
 
 using config_visitor =

@@ -32,8 +32,8 @@ using common::json_kind;
 using v1::refuse;
 
 constexpr std::size_t entries_max = 100'000;
-/// Of the JSON text. It is the default limit of a request body, so that an
-/// export is not too large to import.
+/// The limit on the JSON text. It equals the default limit of a request body,
+/// so that an export is not too large to import.
 constexpr std::size_t list_bytes_max = std::size_t{32} << 20U;
 constexpr std::size_t txn_operations_max = 128;
 
@@ -144,7 +144,7 @@ std::string decoded(std::string_view value) {
   return std::string(value);
 }
 
-/// `GET /v1/kv/?recurse` has these too.
+/// Output of `GET /v1/kv/?recurse`, which can be imported, has these fields.
 bool is_ignored_field(std::string_view name) {
   return name == "LockIndex" || name == "Session" || name == "CreateIndex"
          || name == "ModifyIndex";
@@ -224,7 +224,7 @@ v1::reply interrupted(std::size_t written, std::size_t count,
   return out;
 }
 
-/// `DATAID` or `GROUP/DATAID` with the missing parts added.
+/// Completes `DATAID` or `GROUP/DATAID` to a full key.
 std::string full_config_key(std::string_view space, const std::string& key) {
   const auto slashes = std::ranges::count(key, '/');
   if (slashes >= 2)

@@ -22,10 +22,10 @@ using prometheus::MetricType;
 
 constexpr milliseconds poll_interval{200};
 constexpr milliseconds metrics_every{10'000};
-/// Of lines that wait for a slow client; more are dropped, and counted.
+/// The buffer limit for a slow client. Further lines are dropped and counted.
 constexpr std::size_t backlog_bytes_max = 1U << 20U;
 
-/// By their first letters, which all spellings share.
+/// The first letters of the log levels, which are the same in all spellings.
 constexpr std::string_view levels = "tdiwec";
 
 json::object metrics_of(const common::context& from) {
@@ -63,7 +63,7 @@ json::object metrics_of(const common::context& from) {
           {"Samples", samples}};
 }
 
-/// Lines of the log, from any thread to the one that sends them.
+/// Passes log lines from any thread to the one that sends them.
 class backlog {
 public:
   void add(const std::string& line) {

@@ -12,10 +12,11 @@ namespace muster::consul {
 namespace {
 
 constexpr std::string_view keys = "/v1/kv/";
-/// Less fits into one packet as it is.
+/// A smaller body fits into one packet without compression.
 constexpr std::size_t gzip_bytes_min = 1'400;
 
-/// Without empty segments, `.` and `..`, as Go has it; encoded.
+/// Removes empty segments, `.` and `..` as Go does, and percent-encodes the
+/// rest.
 std::string cleaned(std::string_view path) {
   std::string out;
   for (auto rest = path; !rest.empty();) {
@@ -100,7 +101,8 @@ std::string_view secret_of(const http::request& request,
   return common::bearer_token(request.header("Authorization"));
 }
 
-/// From the end: a client may have written anything before what proxies added.
+/// Reads from the end, because a client can forge whatever precedes the entries
+/// that proxies added.
 std::string_view caller_of(const http::request& request,
                            const probing::networks& proxies) {
   auto from = request.peer_ip;
@@ -128,13 +130,14 @@ std::string_view caller_of(const http::request& request,
 }
 
 std::optional<v1::reply> refuse_target(const http::request& request) {
-  // What is no UTF-8 has become U+FFFD: two such keys would be one.
+  // Invalid UTF-8 has been replaced by U+FFFD, so different keys could collide.
   if (request.path.contains("\uFFFD")
       || std::ranges::any_of(
           request.path, [](unsigned char c) { return c < ' ' || c == '\x7f'; }))
     return v1::text_reply(
         "Invalid URL path: it must be UTF-8 without control characters", 400);
-  // Ids of services may have any slashes: else they could not be removed.
+  // Only keys are redirected. Service IDs can have any slashes, and could
+  // otherwise not be deregistered.
   if (request.path.starts_with(keys) && !is_clean(request.path))
     return redirect(request, cleaned(request.path));
   return std::nullopt;
@@ -163,7 +166,7 @@ http::response refusal_response(const common::refusal& why,
     return bare(not_found(request));
   if (why.kind == common::refusal_kind::wrong_method)
     return to_response(wrong_method(why, request), request, denies);
-  // Consul's clients try again after a 500 only.
+  // Consul's clients retry only after a 500.
   const auto status = why.kind == common::refusal_kind::busy
                           ? 500
                           : common::status_of(why.kind);

@@ -7,21 +7,22 @@
 #include "protocols/consul/v1/base/call.hpp"
 #include "protocols/probing/networks.hpp"
 
-/// What Consul's HTTP server does before and behind its handlers.
+/// The steps of Consul's HTTP server before and after its handlers.
 namespace muster::consul {
 
-/// From `?token=`, `X-Consul-Token` or `Authorization`; empty: none.
+/// Returns the token from `?token=`, `X-Consul-Token` or `Authorization`, or
+/// "".
 std::string_view secret_of(const http::request& request,
                            const common::params& query);
 
-/// The connection's other end, or whom proxies that are trusted name.
+/// Returns the peer's address, or the client's as reported by trusted proxies.
 std::string_view caller_of(const http::request& request,
                            const probing::networks& proxies);
 
-/// Of a target that no handler is to see.
+/// Returns the response for a request target that must not reach a handler.
 std::optional<v1::reply> refuse_target(const http::request& request);
 
-/// With what all answers have. `denies`: what no rule speaks of.
+/// Adds the common headers. `denies` is whether the default ACL policy is deny.
 http::response to_response(v1::reply said, const http::request& request,
                            bool denies);
 

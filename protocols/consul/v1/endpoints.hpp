@@ -4,10 +4,11 @@
 
 namespace muster::consul::v1 {
 
-/// All of them.
+/// Returns all endpoints of the API.
 endpoint_list endpoints();
 
-/// Finds who calls, checks what the endpoint needs, and runs its handler.
+/// Authenticates the caller, checks the endpoint's requirements and runs its
+/// handler.
 reply dispatch(const endpoint& to, call& c);
 
 } // namespace muster::consul::v1

@@ -102,7 +102,7 @@ json::object acl_resource::to_delete(const call& c) const {
 
 reply acl_resource::store(const call& c, const std::string& id,
                           json::object one) const {
-  // Names are unique in a sort, and binding rules go with their method.
+  // Names are unique per type, and binding rules are deleted with their method.
   return after(
       edit(c)
           .relies_on(sort)

@@ -5,7 +5,7 @@
 
 #include "protocols/consul/v1/acl/resolution.hpp"
 
-/// What tokens and roles are given: policies, roles, identities, templates.
+/// The grants of tokens and roles: policies, roles, identities and templates.
 namespace muster::consul::v1 {
 
 inline constexpr field link_fields[] = {{"ID"}, {"Name"}};
@@ -18,32 +18,33 @@ inline constexpr field templated_fields[] = {
     {"TemplateID"},
     {"TemplateVariables", as::object, variable_fields},
     {"Datacenters", as::texts}};
-/// What clients send back of what they read.
+/// Read-only fields that clients send back from earlier responses.
 inline constexpr field echoed_fields{
     "Hash|CreateIndex|ModifyIndex|CreateTime|Namespace|Partition",
     as::anything};
 
-/// Refuses what there is not, and links by id. `holder` is `token` or `role`.
+/// Resolves links to IDs and rejects unknown ones. `holder` is `token` or
+/// `role`.
 void settle_grants(const call& c, json::object& of, const std::string& holder);
 
-/// Links with the names of now, and without those that lead nowhere.
+/// Updates the names in the links, and drops dangling links.
 json::object with_links(const call& c, json::object one);
 
-/// Whether an element of that list has that value, if one is `wanted`.
+/// Whether an element of the list has the value `wanted`, or `wanted` is empty.
 bool has_grant(const json::object& one, std::string_view list,
                std::string_view name, std::string_view wanted);
 
-/// A sort of documents that requests name by their ids.
+/// A document type that requests address by ID.
 struct acl_resource {
   std::string_view sort;
-  std::string_view word; ///< what errors call one
+  std::string_view word; ///< the type's name in errors
 
   reply show(const call& c, const std::optional<json::object>& one) const;
-  /// That of the path; refused if there is none.
+  /// Returns the document that the path names, and rejects an unknown one.
   json::object to_delete(const call& c) const;
-  /// Answers with it.
+  /// Stores the document and responds with it.
   reply store(const call& c, const std::string& id, json::object one) const;
-  /// Sets its `ID`: that of the path, which has to exist, or else a new one.
+  /// Sets `ID` to the one in the path, which must exist, or else to a new one.
   std::string identify(const call& c, json::object& one,
                        const std::string& title) const;
 };

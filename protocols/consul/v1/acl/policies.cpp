@@ -1,4 +1,4 @@
-// Policies, roles and templates of policies.
+// Policies, roles and policy templates.
 #include <algorithm>
 
 #include "protocols/consul/acl/builtin.hpp"
@@ -167,7 +167,7 @@ reply authorize(call& c) {
   return answer(out);
 }
 
-/// There is one datacenter.
+/// There is only one datacenter, so replication is always disabled.
 reply replication(call& /*c*/) {
   constexpr std::string_view never = "0001-01-01T00:00:00Z";
   return answer({{"Enabled", false},

@@ -7,11 +7,11 @@
 
 #include "protocols/consul/v1/base/documents.hpp"
 
-/// From the secret that a request shows to what it may do.
+/// Resolves a request's secret to its permissions.
 namespace muster::consul::v1 {
 
-/// Sorts of documents. Tokens are named by their accessors; `acl_secrets` lead
-/// there from the sum of a secret.
+/// The ACL document types. Tokens are keyed by accessor, and `acl_secrets` maps
+/// the digest of a secret to its accessor.
 inline constexpr std::string_view acl_tokens = "acl-token",
                                   acl_secrets = "acl-secret",
                                   acl_policies = "acl-policy",
@@ -20,18 +20,19 @@ inline constexpr std::string_view acl_tokens = "acl-token",
                                   acl_bindings = "acl-binding",
                                   acl_bootstrap = "acl-bootstrap";
 
-/// Stands for a secret that its reader may not see.
+/// Replaces a secret that the caller is not allowed to see.
 inline constexpr std::string_view hidden = "<hidden>";
 
 bool is_bootstrapped(const call& c);
 
-/// Of an empty secret: the default token, else the anonymous one. Null: nobody
-/// has it, or its time is over. The same object as long as its rights are.
+/// An empty secret resolves to the default token, or else the anonymous one.
+/// Returns null for an unknown or expired token. The same object is returned as
+/// long as the token's permissions do not change.
 std::shared_ptr<const token> resolve_token(const call& c,
                                            std::string_view secret);
 
-/// As `find_document` and `all_documents`, with what is built in, and without
-/// tokens whose time is over.
+/// Like `find_document` and `all_documents`, but these include built-in
+/// documents and omit expired tokens.
 std::optional<json::object> find_acl(const call& c, std::string_view sort,
                                      std::string_view id);
 std::vector<json::object> all_acl(const call& c, std::string_view sort);
@@ -40,14 +41,15 @@ std::optional<json::object> find_acl_named(const call& c, std::string_view sort,
 
 bool has_expired(const call& c, const json::object& one);
 
-/// What a template comes to for that name.
+/// Returns the policy that a template yields for this name.
 json::object synthetic_policy(std::string_view template_name,
                               std::string_view name);
-/// Of a token: those that it and its roles link, and those of their identities.
+/// Returns the policies that a token and its roles link, and those of their
+/// identities.
 std::vector<json::object> policies_of(const call& c,
                                       const json::object& holder);
 
-/// With `Hash`, which changes with anything else.
+/// Adds `Hash`, which changes whenever another field does.
 json::object with_hash(json::object one);
 
 } // namespace muster::consul::v1

@@ -6,13 +6,13 @@
 
 namespace muster::consul::v1 {
 
-/// Stores a token and answers with it; what it lacks of its ids is drawn.
+/// Stores a token and responds with it. Missing IDs are generated.
 reply store_token(const call& c, json::object one, edit with);
 void erase_token(const json::object& one, edit& with);
 
-/// Makes the management token of the settings, if it is not there.
+/// Creates the configured management token if it does not exist.
 std::optional<pb::CatalogChange> seed_tokens(const call& c);
-/// Removes some of those whose time is over.
+/// Removes a batch of expired tokens.
 std::optional<pb::CatalogChange> reap_tokens(const call& c);
 
 } // namespace muster::consul::v1

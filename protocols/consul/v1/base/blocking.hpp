@@ -9,27 +9,29 @@
 
 namespace muster::consul::v1 {
 
-/// How a query wants to be answered.
+/// A query's blocking and consistency options.
 struct query_options {
-  std::uint64_t index = 0; ///< that its client has; 0: none
+  std::uint64_t index = 0; ///< the index that the client has, or 0
   milliseconds wait{};
   bool is_stale = false;
   bool is_consistent = false;
-  milliseconds stale_max{}; ///< 0: however long ago the leader was heard
+  /// The limit on time since leader contact; 0 for none.
+  milliseconds stale_max{};
 };
-/// Refuses what makes no sense.
+/// Rejects invalid options.
 query_options read_query_options(const call& c, std::string_view cache_control);
 
-/// Decides when a blocking query is answered. Pure.
+/// Decides when a blocking query returns. It does no I/O. The request owns it
+/// and uses it on one thread.
 class blocking_query {
 public:
-  /// `first`: what the query found when it came.
+  /// `first` is the query's result when the request arrived.
   blocking_query(std::uint64_t known, const reply& first, steady_time now);
 
   bool is_news(const reply& found, steady_time now) const;
-  /// When the same becomes news by itself.
+  /// Returns the time at which an unchanged result ends the wait, if any.
   std::optional<steady_time> news_at(const reply& found) const;
-  /// No client is told a smaller stamp than it has.
+  /// A client never gets a smaller stamp than it already has.
   std::uint64_t index_to_tell(const reply& found) const;
 
 private:

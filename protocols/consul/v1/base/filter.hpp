@@ -7,8 +7,7 @@
 
 namespace muster::consul::v1 {
 
-/// What `?filter=` asks of a `Thing`, which it sees as what `row_of` makes of
-/// it.
+/// Compiles `?filter=` to a predicate, which sees a `Thing` through `row_of`.
 template <class Thing, class RowOf>
 std::function<bool(const Thing&)> read_filter(const call& c, RowOf row_of) {
   using row = std::invoke_result_t<RowOf, const Thing&>;

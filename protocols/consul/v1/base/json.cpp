@@ -25,7 +25,7 @@ const field* find_field(shape in, std::string_view name) {
   return nullptr;
 }
 
-/// The value of one field.
+/// Reads the value of one field.
 struct reader {
   const field& of;
   std::string_view prefix;
@@ -139,7 +139,7 @@ struct reader {
   }
 };
 
-/// Boost.JSON reads 1e999 as infinity, and writes that as what is no JSON.
+/// Boost.JSON parses 1e999 as infinity and then serializes it as invalid JSON.
 bool is_finite(const json::value& one) {
   if (const auto* all = one.if_array())
     return std::ranges::all_of(*all, is_finite);
@@ -206,7 +206,7 @@ bool flag_of(const json::object& in, std::string_view name) {
 
 std::int64_t integer_of(const json::object& in, std::string_view name) {
   const auto* found = in.if_contains(name);
-  // What is made here, and not parsed, may be a number without a sign.
+  // A value that was built in code rather than parsed may be unsigned.
   json::error_code wrong;
   const auto number = found ? found->to_number<std::int64_t>(wrong) : 0;
   return wrong ? 0 : number;
@@ -255,7 +255,7 @@ pairs_of(const json::object& in, std::string_view name) {
 json::object parse_object(std::string_view text) {
   json::error_code fault;
   json::parse_options options;
-  options.max_depth *= 2; // what was read may have been put into something
+  options.max_depth *= 2; // parsed input may have been nested in a document
   auto read = json::parse(text, fault, {}, options);
   return read.is_object() ? std::move(read.get_object()) : json::object{};
 }

@@ -11,8 +11,8 @@
 #include "protocols/consul/v1/base/call.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 
-/// Bodies of requests as Go reads them into structs: names in any letter case,
-/// null for nothing, and no field that the struct lacks.
+/// Parses request bodies as Go decodes structs: names are case-insensitive,
+/// null means absent, and unknown fields are errors.
 namespace muster::consul::v1 {
 
 namespace json = boost::json;
@@ -21,10 +21,10 @@ enum class as : std::uint8_t {
   text,
   flag,
   integer,
-  index, ///< 64 bits without a sign
+  index, ///< an unsigned 64-bit integer
   real,
-  duration, ///< Go's text or nanoseconds; read as nanoseconds
-  bytes,    ///< base64; read as what that stands for
+  duration, ///< a Go duration string or nanoseconds; read as nanoseconds
+  bytes,    ///< base64; read as the decoded bytes
   texts,
   text_map,
   object,
@@ -34,7 +34,7 @@ enum class as : std::uint8_t {
 };
 
 struct field;
-/// The fields of a struct, which are static data.
+/// A view of a struct's fields, which must be static data.
 class shape {
 public:
   constexpr shape() = default;
@@ -48,7 +48,7 @@ private:
 };
 
 struct field {
-  /// Its name, and behind `|` others for it. `*`: unknown ones are passed over.
+  /// The name and its aliases, separated by `|`. `*` ignores unknown fields.
   std::string_view names;
   as is = as::text;
   shape of = {};
@@ -56,16 +56,17 @@ struct field {
 
 inline constexpr std::string_view decode_failed = "Request decode failed: ";
 
-/// The first value of a text. These three refuse with 400, behind `prefix`.
+/// Parses the first value in the text. These three functions reject invalid
+/// input with 400 and a message that starts with `prefix`.
 json::value parse_body(std::string_view text,
                        std::string_view prefix = decode_failed);
-/// With its names spelled as in the shape, and its values of their types.
+/// Returns the object with the shape's spelling of names and its value types.
 json::object read_object(const json::value& given, shape of,
                          std::string_view prefix = decode_failed);
 json::object read_body(const call& c, shape of,
                        std::string_view prefix = decode_failed);
 
-/// Members; nothing, 0 or false where there is none of that type.
+/// These return an empty value, 0 or false if there is no member of the type.
 std::string text_of(const json::object& in, std::string_view name);
 bool flag_of(const json::object& in, std::string_view name);
 std::int64_t integer_of(const json::object& in, std::string_view name);
@@ -75,21 +76,22 @@ std::vector<std::string> texts_of(const json::object& in,
 const json::object& object_of(const json::object& in, std::string_view name);
 std::vector<json::object> objects_of(const json::object& in,
                                      std::string_view name);
-/// Of a map of texts.
+/// Reads a map of strings.
 std::vector<std::pair<std::string, std::string>>
 pairs_of(const json::object& in, std::string_view name);
 
-/// Empty if the text is none.
+/// Returns an empty object if the text is not a JSON object.
 json::object parse_object(std::string_view text);
-/// With all fields of the shape, as Go writes those that were not set.
+/// Adds the shape's missing fields with Go's zero values.
 json::object completed(json::object given, shape of);
-/// Without members that are empty, 0 or false.
+/// Removes the members that are empty, 0 or false.
 json::object without_empty(json::object given);
-/// Indented by four blanks.
+/// Indents the JSON by four spaces.
 std::string pretty(std::string_view text);
 
 reply answer(const json::value& with, unsigned status = 200);
-/// With what headers say of a query, for answers that have it in their body.
+/// Adds the query metadata of the headers, for responses that have it in the
+/// body.
 json::object with_query_meta(const call& c, json::object given,
                              std::uint64_t index = 1);
 

@@ -36,7 +36,7 @@ std::vector<Row> rows_of(const object& in, std::string_view name) {
   return out;
 }
 
-/// A text as the argument of a template.
+/// A string that can be a template argument.
 template <std::size_t Size>
 struct literal {
   constexpr literal(const char (&given)[Size]) {

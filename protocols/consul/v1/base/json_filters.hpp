@@ -5,8 +5,8 @@
 #include "protocols/consul/v1/base/call.hpp"
 #include "protocols/consul/v1/base/json.hpp"
 
-/// What `?filter=` asks of answers that are made as JSON objects. Refused if it
-/// is no expression.
+/// These compile `?filter=` for responses that are built as JSON objects. They
+/// reject an invalid expression.
 namespace muster::consul::v1 {
 
 using json_test = std::function<bool(const json::object&)>;

@@ -15,9 +15,9 @@ inline constexpr std::size_t name_length_max = field_bytes_max;
 /// A key must fit into a URL with every byte percent-encoded.
 inline constexpr std::size_t key_length_max = 16'384;
 inline constexpr std::size_t registered_checks_max = 256;
-/// Of a check's notes, and of its output in a catalog registration.
+/// The limit on a check's notes, and on its output in a catalog registration.
 inline constexpr std::size_t notes_length_max = std::size_t{128} << 10U;
-/// Of a node, service, check, session or JSON document with all of its fields.
+/// The limit on a whole node, service, check, session or JSON document.
 inline constexpr std::size_t record_bytes_max = std::size_t{512} << 10U;
 
 /// Refuses the request if `count`, given in `unit`, is above `max`.

@@ -1,4 +1,4 @@
-// What an agent tells of itself and of the cluster.
+// The agent's information about itself and the cluster.
 #include <algorithm>
 
 #include "actors/core/base/host_port.hpp"
@@ -115,7 +115,7 @@ reply version(call& /*c*/) {
                  {"FIPS", ""}});
 }
 
-/// Whoever gets here has joined its members.
+/// Succeeds only for existing members, which the caller has already joined.
 reply join(call& c) {
   const auto known = c.cluster().members;
   constexpr std::uint16_t gossip_port = 8301;
@@ -162,7 +162,7 @@ reply reload(call& c) {
 
 reply set_token(call& c) {
   static constexpr field fields[] = {{"Token"}};
-  // What these are for needs no token here.
+  // Muster needs no token for these purposes.
   static constexpr std::string_view needless[] = {
       "agent", "acl_agent_token", "replication", "acl_replication_token",
       "config_file_service_registration"};

@@ -11,12 +11,12 @@ namespace muster::consul::v1 {
 
 namespace {
 
-/// A restore is one entry of the log.
+/// The size is limited because a restore is a single log entry.
 constexpr std::size_t archive_bytes_max = 64U << 20U;
-/// Tells our state from Consul's, which has another form.
+/// Distinguishes Muster's state from Consul's, which has another format.
 constexpr std::string_view state_mark = "muster catalog 1\n";
 
-/// Of a file's head in a tar (POSIX ustar).
+/// The layout of a tar header (POSIX ustar).
 constexpr std::size_t block = 512, name_size = 100, size_at = 124,
                       size_digits = 11, sum_at = 148, type_at = 156,
                       magic_at = 257;
@@ -52,7 +52,7 @@ void add_file(std::string& tar, std::string_view name,
   tar.resize(padded(tar.size()));
 }
 
-/// Those that are there whole.
+/// Returns the files that are complete.
 std::map<std::string_view, std::string_view> files_of(std::string_view tar) {
   std::map<std::string_view, std::string_view> out;
   while (tar.size() >= block && tar.front() != '\0') {

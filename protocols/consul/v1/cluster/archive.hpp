@@ -5,15 +5,16 @@
 
 #include "actors/core/base/result.hpp"
 
-/// Snapshots as files: a gzip of a tar of `meta.json`, `state.bin` and their
-/// sums.
+/// Snapshot files: a gzipped tar of `meta.json`, `state.bin` and their
+/// checksums.
 namespace muster::consul::v1 {
 
-/// `resource_exhausted` if it would be too large to be restored.
+/// Fails with `resource_exhausted` if the file would be too large to restore.
 result<std::string> pack_snapshot(std::string_view meta,
                                   std::string_view state);
 
-/// Its state. `data_loss` with the cause if the file is not whole.
+/// Returns the state. Fails with `data_loss` and the cause if the file is
+/// damaged.
 result<std::string> unpack_snapshot(std::string_view file);
 
 } // namespace muster::consul::v1

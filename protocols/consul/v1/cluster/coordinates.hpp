@@ -4,14 +4,14 @@
 
 #include "protocols/consul/v1/base/json.hpp"
 
-/// Where nodes are in the network. Muster measures nothing: clients say it.
+/// Network coordinates. Muster does not measure them; clients report them.
 namespace muster::consul::v1 {
 
-/// Of a node that nobody has placed.
+/// Returns the coordinate of a node for which none was reported.
 json::object origin();
 
-/// The round trip between two nodes in seconds, by their names in lower case;
-/// infinite if one has no coordinate.
+/// Returns the round-trip time in seconds between two nodes, given their
+/// lowercase names. It is infinite if either has no coordinate.
 double distance(const call& c, std::string_view from, std::string_view to);
 
 } // namespace muster::consul::v1

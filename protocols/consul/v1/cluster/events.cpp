@@ -1,4 +1,4 @@
-// Events that users fire. The newest are kept, the same on all nodes.
+// User events. The newest ones are kept, and they are the same on all nodes.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -31,7 +31,7 @@ std::string pattern(const call& c, const std::string& of) {
   return text;
 }
 
-/// The log's order is their order.
+/// Events are ordered by their position in the log.
 std::vector<const catalog::document*> oldest_first(const call& c) {
   auto all = c.stored->documents_of(events);
   std::ranges::sort(all, {},
@@ -65,7 +65,7 @@ reply fire(call& c) {
   for (std::size_t at = 0; at + kept_max <= all.size(); ++at)
     added.erase(events, all[at]->own_name());
   auto change = added.take();
-  // Two who drop the same old one do not get in each other's way.
+  // Without guards, two requests that drop the same old event do not conflict.
   change.mutable_documents()->clear_guards();
   return after(std::move(change), answer(event));
 }
@@ -94,7 +94,7 @@ bool reaches(const call& c, const json::object& event,
              }));
 }
 
-/// The two halves of its id, one over the other: clients compute it, too.
+/// The index is the XOR of the two halves of the ID. Clients compute it too.
 std::uint64_t index_of_event(std::string id) {
   constexpr std::size_t half = 16;
   std::erase(id, '-');

@@ -6,31 +6,30 @@
 
 #include "protocols/consul/v1/base/call.hpp"
 
-/// The members of the cluster as Consul's servers, and callers as its agents.
+/// Presents cluster members as Consul servers, and callers as Consul agents.
 namespace muster::consul::v1 {
 
-/// Its catalog node, or null. The pointer lives as long as `c.stored`.
+/// Returns the member's catalog node, or null. It lives as long as `c.stored`.
 const catalog::host* server_node(const call& c, const cluster::member& one);
-/// Its Raft ID: `consul.node-id` if it has that setting.
+/// Returns the member's Raft ID, which is its `consul.node-id` if that is set.
 std::string server_id(const call& c, const cluster::member& one);
-/// Members on one machine are one node, unless they were given names.
+/// Members on one machine share a node unless they were given names.
 std::string server_name(const call& c, const cluster::member& one);
-/// Where its peers reach it.
+/// Returns the address at which peers reach the member.
 std::string server_address(const cluster::member& one);
 bool is_alive(const cluster::member& one) noexcept;
 
-/// Whether that address or name means another machine to each who says it.
+/// Whether the address or name refers to whichever machine uses it.
 bool means_own_host(std::string_view address) noexcept;
 
-/// The node of this member.
+/// Returns this member's node.
 pb::HostRecord own_host(const call& c);
-/// The node whose agent the caller speaks to: that of the caller's own machine.
+/// Returns the node of the caller's agent, which is the caller's own machine.
 pb::HostRecord agent_host(const call& c);
-/// Makes sure of that node and its `serfHealth`; known checks keep their
-/// status.
+/// Registers the node and its `serfHealth`. Existing checks keep their status.
 pb::Registration on_agent(const pb::HostRecord& host);
 
-/// The name of another node that has the ID in `consul.node-id`; else empty.
+/// Returns the name of another node that has the ID in `consul.node-id`, or "".
 std::string node_id_conflict(const call& c);
 
 /// Brings this member's node up to date. On the leader it also updates the

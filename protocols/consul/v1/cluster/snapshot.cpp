@@ -1,4 +1,4 @@
-// All that came through this door, saved and restored.
+// Saves and restores everything that was stored through the Consul API.
 #include "actors/core/catalog/reads.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json.hpp"

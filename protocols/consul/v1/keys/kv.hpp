@@ -11,25 +11,26 @@ namespace muster::consul::v1 {
 
 inline constexpr std::size_t value_bytes_max = 512U << 10U;
 
-/// 413 for a body above that; `setting` is what Consul calls the limit.
+/// Rejects a larger body with 413. `setting` is Consul's name for the limit.
 void limit_body(const call& c, std::string_view setting);
 
 void write_key(common::json_out& out, std::string_view name,
                const pb::KvRecord& record);
 
-/// Whether that key, or all that begin so, stand for configs.
+/// Whether the key, or all keys with this prefix, are configs.
 bool is_config(const call& c, std::string_view key);
 /// Whether the settings allow configs to be read and written as keys.
 bool serves_configs(const door& at);
-/// Whether plain keys below the config prefix exist. They hide all configs.
+/// Whether plain keys exist under the config prefix. They hide all configs.
 bool has_keys_below_config_prefix(const call& c);
 /// Refuses to create the first plain key below the config prefix.
 void refuse_reserved_key(const call& c, std::string_view key, unsigned status);
 
-/// Refuses unless the token may delete all that begins so.
+/// Rejects the request unless the token can delete all keys with this prefix.
 void require_tree(const call& c, std::string_view prefix);
 
-/// The answer to a GET of keys, in the form that its parameters ask for.
+/// Builds the response to a GET of keys in the format that the parameters
+/// select. The handler owns it and uses it on one thread.
 class key_listing {
 public:
   explicit key_listing(const call& c);
@@ -38,8 +39,8 @@ public:
   bool is_of_prefix() const noexcept { return is_of_prefix_; }
   bool has_values() const noexcept { return !names_only_; }
 
-  /// In the order of their names. Gives the folder that stands for the key, if
-  /// one does: others in it add nothing.
+  /// Call this in name order. Returns the folder that represents the key, if
+  /// any. Other keys in that folder can be skipped.
   std::string_view add(std::string_view name, const pb::KvRecord& record);
   reply finish(std::uint64_t index);
 

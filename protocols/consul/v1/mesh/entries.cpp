@@ -63,12 +63,12 @@ reply put(call& c) {
   const auto& of = kind_named(text_of(head, "Kind"), 400, entry_failed);
   json::object entry = read_entry(given, of.name).get_object();
   require_default_namespace(c, text_of(entry, "Namespace"));
-  entry["Kind"] = of.name; // whatever a second spelling of the key says
+  entry["Kind"] = of.name; // overrides any other spelling of the key
   entry["Protocol"] = groups::lower(text_of(entry, "Protocol"));
   entry.stable_erase("Hash");
   const bool has_defaults = entry.contains("Defaults");
   entry = without_empty(std::move(entry));
-  if (has_defaults) // clients tell an empty one from none
+  if (has_defaults) // clients distinguish empty from absent
     entry.emplace("Defaults", json::object());
   if (of.name == "proxy-defaults")
     entry.emplace("Name", "global");
@@ -90,7 +90,7 @@ reply put(call& c) {
                flag_reply(true));
 }
 
-/// Kind and name.
+/// Returns the kind and the name.
 std::pair<std::string_view, std::string_view> read_path(const call& c) {
   const auto first = c.name.substr(0, c.name.find('/'));
   return {first, c.name.substr(std::min(first.size() + 1, c.name.size()))};

@@ -5,16 +5,15 @@
 
 #include "protocols/consul/v1/base/json.hpp"
 
-/// Configuration entries. They are kept for who reads them: Muster runs no
-/// mesh.
+/// Configuration entries. Muster runs no mesh and only stores them for clients.
 namespace muster::consul::v1 {
 
 inline constexpr std::string_view intentions_kind = "service-intentions";
 
-/// The sort of the documents of a kind of entries.
+/// Returns the document type for a kind of entry.
 std::string entries_of(std::string_view entry_kind);
 
-/// Refuses sources that say nothing, and gives each its precedence.
+/// Rejects incomplete sources and sets each source's precedence.
 void settle_intentions(json::object& entry);
 
 } // namespace muster::consul::v1

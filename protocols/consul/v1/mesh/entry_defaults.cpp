@@ -12,8 +12,8 @@ namespace muster::consul::v1 {
 namespace {
 namespace entry_defaults {
 
-/// `path` has field names, each followed by a dot. It stands for every element
-/// of a list on the way, and for nothing if a field is missing.
+/// `path` has field names, each followed by a dot. It matches every element of
+/// a list on the way, and nothing if a field is missing.
 struct rule {
   std::string_view kind, path, value;
 };
@@ -23,7 +23,7 @@ constexpr std::string_view extension =
 constexpr std::string_view upstream = R"({"MeshGateway":{}})";
 constexpr std::string_view parent = R"({"Kind":"api-gateway"})";
 
-/// `value`: the fields that are added where they are missing, empty or 0.
+/// `value` has the fields that are added if they are missing, empty or 0.
 constexpr rule defaults[] = {
     {"service-defaults", "EnvoyExtensions.", extension},
     {"service-defaults", "UpstreamConfig.Defaults.", upstream},

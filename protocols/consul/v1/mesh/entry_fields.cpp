@@ -1,5 +1,5 @@
-// With the fields of releases after `spoken_version`: newer clients send some
-// of them even if they are not set.
+// The tables include fields of releases after `spoken_version`, because newer
+// clients send some of them even if they are not set.
 #include "protocols/consul/v1/mesh/entry_fields.hpp"
 
 #include <map>

@@ -14,7 +14,7 @@ namespace muster::consul::v1 {
 
 namespace {
 
-/// Each is told with its path, which a client can make long.
+/// Each unknown key is reported with its path, which a client can make long.
 constexpr std::size_t unknown_keys_max = 20;
 
 struct known_field {
@@ -27,7 +27,7 @@ std::string_view take(std::string_view& from, char until) {
   return out;
 }
 
-/// `mesh_gateway` is `MeshGateway`.
+/// Finds a field, so that `mesh_gateway` matches `MeshGateway`.
 std::optional<known_field> field_named(std::string_view fields,
                                        std::string key) {
   std::erase(key, '_');
@@ -55,7 +55,7 @@ json::value duration_of(const std::string& text, bool as_text) {
                  : json::value(span->count());
 }
 
-/// Null if it is none of that type. Consul takes "80" for 80, and the reverse.
+/// Returns null if conversion fails. Consul accepts "80" for 80 and vice versa.
 json::value scalar_of(const json::value& given, std::string_view type) {
   if (given.is_structured() || given.is_null())
     return nullptr;
@@ -125,7 +125,7 @@ private:
                     + " must be of the type " + std::string(type));
   }
 
-  /// Tools that turn HCL into JSON make a list of each block.
+  /// Tools that convert HCL to JSON wrap each block in a list.
   const json::object& members(const json::value& given) const {
     const auto* all = given.if_array();
     const auto& one = all && all->size() == 1 ? all->front() : given;
@@ -177,7 +177,7 @@ private:
     return out;
   }
 
-  std::string path_; ///< of the value that is being read
+  std::string path_; ///< the path of the value that is being read
   std::vector<std::string> unknown_;
 };
 

@@ -8,9 +8,10 @@ namespace muster::consul::v1 {
 
 inline constexpr std::string_view entry_failed = "Request decoding failed: ";
 
-/// A configuration entry, or a part of one, with the names and the types that
-/// clients expect: one that finds others cannot read the whole list. `type` is
-/// as in entry_fields.hpp. Refuses unknown keys and values that do not fit.
+/// Normalizes a configuration entry, or a part of one, to the names and types
+/// that clients expect, because one mismatch keeps a client from parsing a
+/// whole list. `type` is as in entry_fields.hpp. Rejects unknown keys and
+/// values of the wrong type.
 json::value read_entry(const json::value& given, std::string_view type);
 
 } // namespace muster::consul::v1

@@ -1,4 +1,4 @@
-// The summaries that Consul's web console asks for.
+// The summaries that Consul's web UI requests.
 #include <array>
 #include <map>
 #include <set>
@@ -15,7 +15,7 @@ namespace muster::consul::v1 {
 namespace {
 namespace ui_api {
 
-/// How many there are, by the number of their status.
+/// Check counts, indexed by status.
 using tally = std::array<std::size_t, 3>;
 
 void count(tally& in, pb::CheckRecord::Status status) {

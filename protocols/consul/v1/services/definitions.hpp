@@ -4,10 +4,10 @@
 
 #include "protocols/consul/v1/base/call.hpp"
 
-/// Services and checks as agents are told of them.
+/// Service and check definitions in the format of the agent API.
 namespace muster::consul::v1 {
 
-/// Of what a check has to say, unless its definition asks for another size.
+/// The limit on a check's output, unless its definition sets another.
 inline constexpr std::uint32_t output_bytes_default = 4'096;
 
 /// Adds the body's service with its checks, and then its sidecar.

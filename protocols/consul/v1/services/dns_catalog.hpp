@@ -10,14 +10,15 @@
 
 namespace muster::consul::v1 {
 
-/// What DNS finds where this API is on: the same as that, as far as the token
-/// of DNS may read it. `refresh` has a call show the node as it is now.
+/// Creates the DNS catalog for when this API is enabled. It has the same data
+/// as the API, limited to what the DNS token is allowed to read. `refresh`
+/// updates a call to the node's current state.
 std::shared_ptr<const member_nodes>
 make_dns_catalog(std::shared_ptr<const door> at,
                  std::function<void(call&)> refresh);
 
-/// Whether the DNS token may read every instance of `service` that was
-/// registered through this API. For a refreshed call, with ACLs on.
+/// Whether the DNS token can read every instance of `service` that was
+/// registered through this API. The call must be refreshed and ACLs enabled.
 bool dns_may_read(call& c, std::string_view service);
 
 } // namespace muster::consul::v1

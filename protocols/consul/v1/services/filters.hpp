@@ -4,7 +4,8 @@
 
 #include "protocols/consul/v1/base/call.hpp"
 
-/// What `?filter=` asks of each form of answer. Refused if it is no expression.
+/// These compile `?filter=` for each response format. They reject an invalid
+/// expression.
 namespace muster::consul::v1 {
 
 template <class Thing>

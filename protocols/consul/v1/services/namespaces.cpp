@@ -9,13 +9,13 @@ namespace muster::consul::v1 {
 
 namespace {
 
-/// Fronts of the routes that take all they show from the merged book.
+/// Prefixes of the routes that read only from the merged snapshot.
 constexpr std::string_view selecting[] = {
     "/v1/catalog/service", "/v1/catalog/node", "/v1/health/service/",
     "/v1/health/checks/",  "/v1/health/node/", "/v1/health/state/"};
 
-/// These are the same in all namespaces. A client that is set to one names it
-/// in each request, also when it asks for its datacenter or logs in.
+/// These routes are the same in all namespaces. A client with a configured
+/// namespace sends it in every request, even to get its datacenter or log in.
 constexpr std::string_view above_namespaces[] = {
     "/v1/status/",       "/v1/catalog/datacenters", "/v1/agent/self",
     "/v1/agent/members", "/v1/agent/version",       "/v1/acl/login",

@@ -4,17 +4,17 @@
 
 #include "protocols/consul/v1/base/endpoint.hpp"
 
-/// Other namespaces than the default one hold services of other doors, and
-/// nothing else. All of this does nothing unless the door has namespaces.
+/// Namespaces other than the default contain only services of other APIs. These
+/// functions do nothing unless namespaces are enabled.
 namespace muster::consul::v1 {
 
-/// What `ns` names; empty: the default one.
+/// Returns the namespace in `ns`, or "" for the default one.
 std::string_view other_namespace(const call& c);
 
-/// Makes the call show that namespace, or refuses it.
+/// Switches the call to that namespace, or rejects it.
 void enter_namespace(const endpoint& to, call& c);
 
-/// For bodies that name one.
+/// Rejects any other namespace that a request body names.
 void require_default_namespace(const call& c, std::string_view name);
 
 } // namespace muster::consul::v1

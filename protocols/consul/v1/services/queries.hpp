@@ -9,11 +9,11 @@
 /// Prepared queries.
 namespace muster::consul::v1 {
 
-/// By id, by name, or made of the template with the longest name that fits.
+/// Finds a query by ID or name, or expands the longest matching template.
 std::optional<json::object> find_query(const call& c, std::string_view name);
 
-/// What it finds, by its own token if it has one: shuffled, and then the
-/// nearest first if it or `near` names a node.
+/// Runs the query, with its own token if it has one. The results are shuffled,
+/// and then sorted by distance if the query or `near` names a node.
 instances run_query(call& c, const json::object& query, std::string_view near);
 
 } // namespace muster::consul::v1

@@ -121,25 +121,25 @@ inline constexpr std::string_view proxy_kind = "connect-proxy";
 std::optional<pb::CheckRecord::Status> read_status(std::string_view word);
 
 pb::HostRecord read_host(const json::object& given);
-/// What cannot be right is refused with that status.
+/// Rejects an invalid service with `status`.
 pb::HostedServiceRecord read_service(const json::object& given,
                                      unsigned status);
 pb::CheckRecord read_check(const json::object& given);
 
-/// Refuse what lacks a name, and what the token may not write, or put in the
-/// place of what is stored.
+/// These reject a record that has no name, or that the token is not allowed to
+/// write or to replace the stored one with.
 void vet_host(const call& c, const pb::HostRecord& record);
 void vet_service(const call& c, const pb::HostedServiceRecord& record);
 void vet_check(const call& c, const pb::CheckRecord& record);
 
-/// The only one whose id begins so; null for an empty text.
+/// Returns the only node whose ID has this prefix, or null for an empty prefix.
 const catalog::host* host_with_id(const catalog::book& in,
                                   std::string_view front);
 
-/// The service that one stands for in a mesh; empty: it is in none.
+/// Returns the service that `one` represents in a mesh, or "" if there is none.
 std::string mesh_name(const pb::HostedServiceRecord& one);
 
-/// The sort of the documents that give such names an `Address`, and the tagged
+/// The document type that assigns an `Address` to such names, and the tagged
 /// address under which instances show it.
 inline constexpr std::string_view virtual_ips = "virtual-ip";
 inline constexpr std::string_view virtual_tag = "consul-virtual";
@@ -149,7 +149,7 @@ inline constexpr std::string_view virtual_tag = "consul-virtual";
 using registration_hook = void (*)(const call& c, pb::Registration& what,
                                    pb::CatalogBatch& afterwards);
 
-/// Makes the registration, once the services' host names are looked up.
+/// Proposes the registration after resolving the services' host names.
 reply register_all(call& c, pb::Registration what, reply said,
                    registration_hook complete = nullptr);
 

@@ -11,7 +11,7 @@ namespace {
 
 using text_map = google::protobuf::Map<std::string, std::string>;
 
-/// In the order of their keys, so that the same record gives the same bytes.
+/// Sorts by key, so that the same record always yields the same bytes.
 template <class Value>
 auto sorted(const google::protobuf::Map<std::string, Value>& all) {
   std::vector<std::pair<std::string_view, const Value*>> out;

@@ -5,33 +5,33 @@
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/consul/v1/base/call.hpp"
 
-/// Nodes, services and checks as answers show them.
+/// Writes nodes, services and checks for responses.
 namespace muster::consul::v1 {
 
 using common::json_out;
 
 std::string_view status_text(pb::CheckRecord::Status status) noexcept;
 
-/// Whether the token may see it: by its service, or else by its node.
+/// Whether the token can see the check, by its service or else by its node.
 bool shows_check(call& c, const pb::CheckRecord& one);
 
 void write_node(json_out& out, const pb::HostRecord& one,
                 std::string_view datacenter);
 void write_service(json_out& out, const pb::HostedServiceRecord& one);
-/// Agents know no indexes.
+/// The agent API omits the indexes.
 void write_check(json_out& out, const pb::CheckRecord& one,
                  bool with_indexes = true);
-/// Node, service and checks.
+/// Writes the node, the service and the checks.
 void write_health(json_out& out, const catalog::instance& one,
                   std::string_view datacenter);
-/// Node and service in one flat object.
+/// Writes the node and the service as one flat object.
 void write_flat(json_out& out, const catalog::instance& one,
                 std::string_view datacenter);
-/// As an agent has it; the object is left open.
+/// Writes the service in the agent API's format and leaves the object open.
 void begin_agent_service(json_out& out, const pb::HostedServiceRecord& one,
                          std::string_view datacenter);
 
-/// What `write` writes.
+/// Returns the JSON that `write` produces.
 template <class Write>
 std::string written(const Write& write) {
   std::string text;
