@@ -12,7 +12,7 @@ namespace muster {
 
 inline constexpr std::size_t field_bytes_max = 4'096;
 
-/// The error message if `count`, given in `unit`, is above `max`.
+/// Returns an error message if `count`, given in `unit`, is above `max`.
 inline std::optional<std::string> check_count(std::string_view what,
                                               std::size_t count,
                                               std::size_t max,
@@ -29,7 +29,7 @@ struct stored_field {
   std::size_t bytes_max = field_bytes_max;
 };
 
-/// The error message for the first field that is too long, if there is one.
+/// Returns an error message for the first field that is too long, if any.
 inline std::optional<std::string>
 check_lengths(std::initializer_list<stored_field> fields) {
   for (const auto& [name, value, bytes_max] : fields)

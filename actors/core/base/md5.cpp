@@ -16,7 +16,7 @@ constexpr std::size_t block_size = 64;
 constexpr std::array<std::array<int, 4>, 4> shifts{
     {{7, 12, 17, 22}, {5, 9, 14, 20}, {4, 11, 16, 23}, {6, 10, 15, 21}}};
 
-/// 3.4: the integer part of 2^32 times abs(sin(i)).
+/// RFC 1321, section 3.4: the integer part of 2^32 times abs(sin(i)).
 std::array<std::uint32_t, 64> make_sines() {
   std::array<std::uint32_t, 64> out{};
   for (std::size_t i = 0; i < out.size(); ++i)

@@ -6,34 +6,34 @@
 
 #include "actors/core/model/keys.hpp"
 
-/// What the services of the default namespace and the catalog call each other's
-/// things. Pure, any thread.
+/// Maps names between the default namespace's services and the catalog. These
+/// pure functions can run on any thread.
 namespace muster::catalog {
 
-/// Keys of metadata: all tags of an instance, and the door that it came by.
+/// The metadata keys for an instance's tags and for the API that registered it.
 inline constexpr std::string_view tags_key = "consul.tags";
 inline constexpr std::string_view source_key = "external-source";
-/// Only hosts of the cluster's own nodes have it.
+/// Only the hosts of cluster members have this metadata key.
 inline constexpr std::string_view server_key = "consul-version";
-/// The service that stands for these.
+/// The service that represents the cluster members.
 inline constexpr std::string_view server_service = "consul";
-/// The type of the checks that take something out of service.
+/// The type of the checks that put something into maintenance mode.
 inline constexpr std::string_view maintenance = "maintenance";
 
-/// Which service the catalog means by `web`, and by `ORDER--web`, which is in a
-/// group. Views into `name`.
+/// Maps a catalog name such as `web`, or `ORDER--web` for a service in a group,
+/// to its service key. The result views `name`.
 key_view meant_service(std::string_view name) noexcept;
-/// The other way round.
+/// The inverse of `meant_service`.
 std::string name_in_catalog(const key_view& service);
 
-/// The host that stands for an address: `10-0-0-7`.
+/// Returns the host name that represents an address, such as `10-0-0-7`.
 std::string host_name_of(std::string_view address);
 
-/// A list between commas, or one in JSON if a tag would not survive that.
+/// Tags are a comma-separated list, or a JSON array if that would alter a tag.
 std::vector<std::string> read_tags(std::string_view list);
 std::string write_tags(const std::vector<std::string>& tags);
 
-/// Whether tools that copy between registries mark instances with that key.
+/// Whether tools that sync registries mark their copies with this key.
 bool marks_copy(std::string_view key) noexcept;
 
 } // namespace muster::catalog

@@ -11,7 +11,7 @@ namespace {
 
 namespace tables = model::catalog;
 
-/// The tables that transactions read.
+/// Presents a snapshot as the tables that transactions read.
 class book_tables final : public state_reader {
 public:
   explicit book_tables(const book& of) : of_(of) {}

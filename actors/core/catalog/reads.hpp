@@ -2,10 +2,10 @@
 
 #include "actors/core/catalog/book.hpp"
 
-/// What is read of a book in the forms of the state machine.
+/// Reads a catalog snapshot in the state machine's formats.
 namespace muster::catalog {
 
-/// What a transaction that only reads comes to.
+/// Evaluates a read-only transaction.
 pb::TxnResult read_txn(const book& from, const pb::Txn& txn);
 
 pb::CatalogImage image_of(const book& from);

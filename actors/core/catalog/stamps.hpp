@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <cstdint>
 
-/// Indexes of what holds ephemeral instances, which are in no log.
+/// Indexes for results with ephemeral instances, which are not in any log.
 ///
 /// A stamp is the time of the newest change on this node, in tenths of a
-/// second, followed by five check digits over what there is. Nodes that know
-/// the same have the same digits, so a client may change nodes. Stamps are
-/// above every log index and below 2^53, where JavaScript's numbers end.
+/// second, followed by five check digits of the content. Nodes with the same
+/// content have the same digits, so a client can switch nodes. Stamps are above
+/// every log index and below 2^53, the limit of JavaScript's integers.
 namespace muster::catalog {
 
 inline constexpr std::uint64_t stamp_digits = 100'000;
@@ -17,13 +17,13 @@ constexpr bool is_stamp(std::uint64_t index) noexcept {
   return index >= 1'000'000'000'000'000 && index < (std::uint64_t{1} << 53U);
 }
 
-/// Of a log index, too: those of a stamp over the same, without any ephemeral
-/// instance.
+/// For a log index, these are the digits that a stamp of the same content
+/// without ephemeral instances has.
 constexpr std::uint64_t digits_of(std::uint64_t index) noexcept {
   return index % stamp_digits;
 }
 
-/// A stamp that is greater than `before`.
+/// Returns a stamp that is greater than `before`.
 constexpr std::uint64_t stamp_after(std::uint64_t before, std::uint64_t unix_ms,
                                     std::uint64_t digits) noexcept {
   const auto same_time = before - digits_of(before) + digits;

@@ -59,7 +59,7 @@ void watched_rows::visit(
     case static_cast<std::uint32_t>(model::catalog::index_table::id):
       tell(name_of_group(key));
       break;
-    default: // a group's newest change tells of it
+    default: // reported through its group's newest change
       break;
     }
   }

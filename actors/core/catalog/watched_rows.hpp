@@ -9,24 +9,25 @@ namespace muster::pb {
 class Rows;
 } // namespace muster::pb
 
-/// What those who wait for changes of the catalog call what they wait for.
+/// The names under which catalog changes can be watched.
 namespace muster::catalog {
 
-/// One key; all keys below a text; the newest change of a group of rows
-/// (model/catalog/groups.hpp); one session.
+/// These name one key, all keys with a prefix, the newest change of a group of
+/// rows (model/catalog/groups.hpp), and one session.
 std::string name_of_key(std::string_view key);
 std::string name_below(std::string_view prefix);
 std::string name_of_group(std::string_view group);
 std::string name_of_session(std::string_view id);
 
-/// Whom a change concerns. Not thread-safe.
+/// Maps changed rows to watch names. It is not thread-safe, so only its owner
+/// can use it.
 class watched_rows {
 public:
-  /// Somebody waits for that from now on.
+  /// Records that the name is watched.
   void add(std::string_view name);
 
-  /// Calls `tell` with the names that the rows have, some of them more than
-  /// once. Costs a call for each length of front that anybody waits for.
+  /// Calls `tell` with the watch names of the rows, possibly with duplicates.
+  /// Each key costs one call per distinct length of the watched prefixes.
   void visit(const pb::Rows& changed,
              const std::function<void(const std::string& name)>& tell) const;
 

@@ -9,7 +9,7 @@
 #include "muster/record.pb.h"
 
 /// What a member does for a node that asks to join. The node repeats its
-/// request until it is a member, so no member has to remember anything. Pure.
+/// request until it is a member, so members keep no state for it.
 namespace muster::cluster {
 
 struct admission {
@@ -20,7 +20,7 @@ struct admission {
     remove_former,
   };
   action what = action::none;
-  /// For the log of the node that asks.
+  /// A message for the log of the joining node.
   std::string progress{};
 };
 

@@ -12,7 +12,7 @@ std::string seconds(milliseconds time) {
   return std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s";
 }
 
-/// "partition 3 has", "partitions 0-4 have"
+/// Returns a text such as "partition 3 has" or "partitions 0-4 have".
 std::string subject(const std::vector<std::size_t>& which) {
   const bool one = which.size() == 1;
   return (one ? "partition " : "partitions ") + ranges_of(which)

@@ -6,7 +6,7 @@
 
 namespace muster::cluster {
 
-/// How logs and errors name a member: by its address. `members` may be null.
+/// Returns a member's address for logs and errors. `members` may be null.
 inline std::string member_name(const member_list_ptr& members, node_id id) {
   const auto* m = members ? members->find(id) : nullptr;
   return m != nullptr ? m->address()

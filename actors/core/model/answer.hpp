@@ -5,9 +5,9 @@
 
 namespace muster::model {
 
-/// What a partition's tables say to a query; `read_at` is left to the caller.
-/// False: of a kind that no domain answers. Pure: what it sees is what the
-/// reader shows. Throws only `state_error`.
+/// Runs a query on a partition's tables. The caller sets `read_at`. Returns
+/// false if no domain handles this kind of query. The result depends only on
+/// the reader's state. Throws only `state_error`.
 bool answer(const state_reader& state, const pb::Query& query,
             pb::Answer& answer);
 

@@ -14,17 +14,17 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
 constexpr std::size_t text_bytes_max = 256;
-/// Of a repeated field so many are named, then how many more there are.
+/// This many values of a repeated field are listed, and the rest are counted.
 constexpr int values_max = 4;
-/// Messages in one another that are looked into.
+/// How deeply nested messages are inspected.
 constexpr int depth_max = 4;
 
-/// Fields that say what or who; all others stay out.
+/// Only these fields, which identify a target or an author, are included.
 constexpr std::array<std::string_view, 15> descriptions{
     "id",        "name", "ip",        "port",     "cluster",
     "user",      "host", "http_port", "node",     "kind",
     "source_ip", "role", "roles",     "resource", "action"};
-/// Messages in which there are such.
+/// The nested messages that can contain such fields.
 constexpr std::array<std::string_view, 3> looked_into{"record", "member",
                                                       "address"};
 
@@ -85,7 +85,7 @@ private:
   const google::protobuf::Reflection& access_;
 };
 
-/// What `one(n)` says of each of the first values, with `between` in between.
+/// Joins `one(n)` for the first values, separated by `between`.
 template <class F>
 std::string list(int size, const char* between, F&& one) {
   std::string out;
@@ -96,7 +96,7 @@ std::string list(int size, const char* between, F&& one) {
   return out;
 }
 
-/// `namespace/group/name`
+/// Returns `namespace/group/name`.
 std::string joined(const Message& key) {
   std::string out;
   const auto& fields = *key.GetDescriptor();
@@ -118,7 +118,7 @@ void tell(const Message& of, int depth, std::string& out) {
     const auto& field = *fields.field(i);
     const field_values values(of, field);
     if (field.is_map())
-      continue; // names, too, are the client's there
+      continue; // even the keys of a map are client data
     if (field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       if (field.name() == "key" && values.size() > 0)
         out += " " + list(values.size(), " ", [&](int n) {
@@ -150,7 +150,7 @@ std::string describe(const pb::Command& command) {
       command, command.GetDescriptor()->FindOneofByName("body"));
   if (body == nullptr)
     return "nothing";
-  if (body->message_type() == nullptr) // only its domain reads it
+  if (body->message_type() == nullptr) // only its domain can parse it
     return "change of the " + body->name();
   return describe(access.GetMessage(command, body), body->name());
 }

@@ -6,12 +6,12 @@
 
 namespace muster::model {
 
-/// What a command does to what, and who asked for it: for the log. Names only;
-/// never contents, keys of encryption or metadata.
+/// Describes a command's action, target and author for the log. It includes
+/// only names, and never contents, encryption keys or metadata.
 std::string describe(const pb::Command& command);
 
-/// The same of one body, which is called `what`. Of a repeated field the first
-/// few are named.
+/// Does the same for one command body, named `what`. Only the first few values
+/// of a repeated field are listed.
 std::string describe(const google::protobuf::Message& body, std::string what);
 
 } // namespace muster::model

@@ -12,11 +12,11 @@
 #include "actors/core/model/row_differences.hpp"
 #include "actors/core/model/told_rows.hpp"
 
-/// What a domain of durable records is made of, and how commands and queries
-/// find theirs.
+/// Defines a domain of durable records, and dispatches commands and queries to
+/// their domains.
 ///
-/// A domain is a struct without state. It names the kinds of commands and
-/// queries that are its own, and has static functions for each of them:
+/// A domain is a stateless struct. It lists its kinds of commands and queries,
+/// and has static functions for each of them:
 ///
 ///     struct note_domain {
 ///       static constexpr std::array told_tables{table_id::note};
@@ -31,43 +31,43 @@
 ///                         const pb::NotesRead& what, pb::Notes& answer);
 ///     };
 ///
-/// Each row of `told_tables` that a command writes is told as `row_changed`,
-/// and each in which a snapshot differs. A domain with other events tells of
-/// them in its `apply`, and in a function `differences`.
+/// Each row of `told_tables` that a command writes or a snapshot changes is
+/// reported as `row_changed`. A domain with other events reports them in its
+/// `apply` and in a function `differences`.
 ///
-/// A domain that older versions do not know says since which `command_set`
-/// there are its commands.
+/// A domain that older versions do not know declares the `command_set` that
+/// introduced its commands.
 ///
-/// All are pure. `check` may take the whole command as well. A kind without one
-/// of its functions does not compile.
+/// All functions are pure. `check` can also take the whole command. A kind that
+/// lacks one of its functions does not compile.
 namespace muster::model {
 
 template <class... Kind>
 struct kinds {};
 
-/// `Body` reads the field of the command that `Case` stands for.
+/// `Body` is the getter of the command field that `Case` selects.
 template <auto Case, auto Body>
 struct command_kind {};
 
-/// The same of a query; `Into` makes the field in which its answer stands.
+/// The same for a query. `Into` creates the field for its result.
 template <auto Case, auto Body, auto Into>
 struct query_kind {};
 
-/// The one kind of command or query of a domain with a proto file of its own,
-/// which travels in a `Packed` (packed.hpp). Such a domain changes no header
-/// that all others are built with.
+/// The only command or query kind of a domain that has its own proto file and
+/// is sent in a `Packed` (packed.hpp). Such a domain does not change any header
+/// that all others depend on.
 template <std::uint32_t Number, class Body>
 struct packed_command {};
 template <std::uint32_t Number, class Body, class Into>
 struct packed_query {};
 
-/// Takes what has changed.
+/// Receives change events.
 using change_sink = std::function<void(any_change)>;
 
 template <class... Domain>
 class domain_list {
 public:
-  /// None: of no domain's kind.
+  /// Returns nullopt if no domain handles the command.
   template <class Command>
   static std::optional<applied> apply(const apply_step& step,
                                       const Command& command) {
@@ -78,7 +78,7 @@ public:
     return out;
   }
 
-  /// Whether the command says what it has to say; none: of no domain's kind.
+  /// Validates the command. Returns nullopt if no domain handles it.
   template <class Command>
   static std::optional<result<void>> check(const Command& command) {
     std::optional<result<void>> out;
@@ -89,7 +89,7 @@ public:
     return out;
   }
 
-  /// Of the command's domain; 0: of no domain's kind.
+  /// Returns the command set of the command's domain, or 0 if there is none.
   template <class Command>
   static std::uint32_t command_set(const Command& command) {
     std::uint32_t out = 0;
@@ -99,7 +99,7 @@ public:
     return out;
   }
 
-  /// False: of no domain's kind.
+  /// Returns false if no domain handles the query.
   template <class Query, class Answer>
   static bool query(const state_reader& state, const Query& query,
                     Answer& answer) {
@@ -107,7 +107,7 @@ public:
             || ...);
   }
 
-  /// Tells in what `after` differs from `before`.
+  /// Reports how `after` differs from `before`.
   static void differences(const state_reader& before, const state_reader& after,
                           const change_sink& tell) {
     (tell_differences<Domain>(before, after, tell), ...);

@@ -23,11 +23,11 @@
 
 namespace muster::model {
 
-/// All durable records there are. The most frequent commands come first.
+/// All domains of durable records. The most frequent commands come first.
 ///
-/// Tables that `table_id` does not name: 70 to 85 are the catalog's, 90 and 91
-/// capacities. The domain of `Packed` number N has the ten from 90 + 10 N on;
-/// Apollo's, 7 to 13, share 160 to 199.
+/// Some tables have no name in `table_id`: 70 to 85 belong to the catalog, and
+/// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
+/// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199.
 using domains =
     domain_list<config_domain, memory_domain, naming_domain, catalog_domain,
                 cluster_domain, account_domain, config_value_domain,

@@ -10,9 +10,9 @@
 
 namespace muster::model {
 
-/// Tables as they would be after some writes, which are thrown away unless
-/// `write_to` is called. Used by one thread; the tables outlive it and stay as
-/// they are meanwhile.
+/// Buffers writes on top of the tables, and discards them unless `write_to` is
+/// called. The caller owns it and uses it on one thread. The tables must
+/// outlive it and must not change meanwhile.
 class draft_state final : public state_writer {
 public:
   explicit draft_state(const state_reader& of) : of_(of) {}
@@ -25,12 +25,12 @@ public:
            std::string_view value) override;
   void erase(table_id table, std::string_view key) override;
 
-  /// In the order of tables and keys.
+  /// Writes in order of table and key.
   void write_to(state_writer& to) const;
 
 private:
   const state_reader& of_;
-  /// None: the row is gone.
+  /// A nullopt value marks a deleted row.
   std::map<std::pair<table_id, std::string>, std::optional<std::string>> rows_;
 };
 

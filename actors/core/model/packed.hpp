@@ -12,7 +12,7 @@ void pack(std::uint32_t domain, const Body& body, Envelope& into) {
   into.mutable_packed()->set_body(body.SerializeAsString());
 }
 
-/// None: it is another domain's, or does not parse.
+/// Returns nullopt if the body belongs to another domain or does not parse.
 template <class Body, class Envelope>
 std::optional<Body> unpack(std::uint32_t domain, const Envelope& from) {
   if (!from.has_packed() || from.packed().domain() != domain)

@@ -9,7 +9,7 @@ namespace muster::model {
 
 namespace {
 
-/// The rows of a table, one after the other, read some at a time.
+/// Iterates over the rows of a table, reading them in batches.
 class row_stream {
 public:
   row_stream(const state_reader& from, table_id table)
@@ -22,7 +22,7 @@ public:
   const std::string& value() const { return rows_[at_].second; }
 
   void next() {
-    // The smallest key behind the last one ends with a zero byte more.
+    // The smallest key after the last one is that key plus a zero byte.
     if (++at_ == rows_.size() && more_)
       read(rows_.back().first + '\0');
   }

@@ -9,7 +9,7 @@ namespace muster::model {
 
 namespace {
 
-/// No page is empty, so that whoever asks for pages comes to an end.
+/// A page is never empty, so paging always terminates.
 constexpr std::size_t rows_max = 1'000;
 constexpr std::size_t page_bytes_max = 4U << 20U;
 

@@ -8,23 +8,23 @@
 #include "actors/core/model/state_view.hpp"
 #include "muster/query.pb.h"
 
-/// Rows of any kind.
+/// Table-independent helpers for reading rows.
 namespace muster::model {
 
 bool has_rows(const state_reader& state, table_id table,
               std::string_view prefix);
 
-/// The keys of all rows that begin with `prefix`.
+/// Returns the keys of all rows whose key starts with `prefix`.
 std::vector<std::string> keys_below(const state_reader& state, table_id table,
                                     std::string_view prefix);
 
-/// What the rows say that begin with `prefix`: of an index, the keys of the
-/// rows that it leads to.
+/// Returns the values of those rows. For an index, these are the keys of the
+/// rows that it points to.
 std::vector<std::string> values_below(const state_reader& state, table_id table,
                                       std::string_view prefix);
 
-/// Rows of these tables: those that are named, or else a page of all, table
-/// after table, each in the order of its keys.
+/// Reads the named rows of these tables, or else one page of all their rows, in
+/// order of table and key.
 void read_rows(const state_reader& state, std::span<const table_id> tables,
                const pb::RowsRead& what, pb::Rows& answer);
 

@@ -48,8 +48,7 @@ result<void> check_inner(const Message& message, const FieldDescriptor* field,
   return {};
 }
 
-/// Absent texts are empty, so all fields are visited, without asking which are
-/// set.
+/// Absent strings are empty, so all fields are visited, whether set or not.
 result<void> check(const Message& message, int depth) {
   if (depth > nesting_max)
     return fail(errc::invalid_argument,

@@ -8,16 +8,16 @@ class Message;
 
 namespace muster::model {
 
-/// Messages that stand in one another at most, the outermost included. A third
-/// of what protobuf reads, so that what holds a command can be read, too.
+/// The limit on message nesting, including the outermost message. It is a third
+/// of protobuf's limit, so that messages that contain a command also parse.
 inline constexpr int nesting_max = 32;
 
-/// Whether a message can be read again once it is written: protobuf writes
-/// texts that are not UTF-8, and messages nested without end, but does not read
-/// them.
+/// Checks that a message can be parsed again after serialization. Protobuf
+/// writes invalid UTF-8 and unlimited nesting, but does not read them.
 ///
-/// Looks at all fields, however deep: single, repeated and in maps.
-/// `invalid_argument` naming the first field at fault. Pure, any thread.
+/// It checks singular, repeated and map fields at every depth, and fails with
+/// `invalid_argument` naming the first bad field. It is pure and can run on any
+/// thread.
 result<void> check_texts(const google::protobuf::Message& message);
 
 } // namespace muster::model

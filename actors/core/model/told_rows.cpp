@@ -24,7 +24,7 @@ void told_rows::note(table_id table, std::string_view key,
 }
 
 void told_rows::tell(const apply_step& step, applied& out) const {
-  // The keeper of accounts hears of no other rows, so it must not wait for any.
+  // The accounts actor receives no other rows, so it must not wait for any.
   const auto is_of_accounts = [](const row_changed& one) {
     return one.table >= table_id::user && one.table <= table_id::secret;
   };

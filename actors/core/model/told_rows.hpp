@@ -11,11 +11,12 @@
 
 namespace muster::model {
 
-/// Passes writes on to the tables and notes which rows they change, so that no
-/// command can forget to tell of one. Lives during one `apply`.
+/// Forwards writes to the tables and records the changed rows, so that no
+/// command can forget to report one. It lives within one `apply`, on its
+/// thread.
 class told_rows final : public state_writer {
 public:
-  /// Notes rows of `tables` only. References outlive it.
+  /// Records only rows of `tables`. The arguments must outlive the object.
   told_rows(state_writer& to, std::span<const table_id> tables)
       : to_(to), tables_(tables) {}
 
@@ -31,7 +32,7 @@ public:
            std::string_view value) override;
   void erase(table_id table, std::string_view key) override;
 
-  /// One event for each row, in the order of tables and keys.
+  /// Emits one event per row, in order of table and key.
   void tell(const apply_step& step, applied& out) const;
 
 private:

@@ -5,8 +5,7 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// What changes hosts, services, checks and keys together: all of it, or
-/// nothing.
+/// Atomic changes that span hosts, services, checks and keys.
 namespace muster::model::catalog {
 
 /// What a transaction does once it has read more than the limit. It fails in
@@ -14,14 +13,14 @@ namespace muster::model::catalog {
 /// has to be the same in all versions.
 enum class at_read_limit : std::uint8_t { continues, stops };
 
-/// The failures name all operations that cannot be done.
+/// The result's failures list every operation that cannot be applied.
 pb::TxnResult apply_txn(const apply_step& step, const pb::Txn& txn,
                         at_read_limit then = at_read_limit::continues);
 
-/// `failed_precondition` with the reason.
+/// Fails with `failed_precondition` and the reason.
 applied register_all(const apply_step& step, const pb::Registration& what);
 
-/// `existed` false: there is nothing like that.
+/// `existed` is false if there was nothing to remove.
 applied deregister(const apply_step& step, const pb::Deregistration& what);
 
 } // namespace muster::model::catalog

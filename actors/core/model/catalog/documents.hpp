@@ -5,17 +5,19 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Records whose rules are their door's: it decides by what a node shows, and
-/// the change counts only if that still holds.
+/// Documents are records whose rules belong to a front end. The front end
+/// decides from its node's snapshot, and the change applies only if its guards
+/// still hold.
 namespace muster::model::catalog {
 
-/// `aborted`: a guard does not hold. `failed_precondition`: no such session.
+/// Fails with `aborted` if a guard does not hold, and with
+/// `failed_precondition` if the session does not exist.
 applied change_documents(const apply_step& step,
                          const pb::DocumentChange& what);
 
 void erase_documents_of(const apply_step& step, const std::string& session);
 
-/// Notes a change of the kind of the document with that key.
+/// Records a change to the kind of the document with this key.
 void touch_kind_of(const apply_step& step, std::string_view key);
 
 } // namespace muster::model::catalog

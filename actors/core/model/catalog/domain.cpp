@@ -16,7 +16,8 @@ namespace muster::model {
 
 namespace {
 
-/// Looking for what has grown old costs more than most changes.
+/// Scanning for expired rows costs more than most changes, so it is done
+/// rarely.
 constexpr std::uint64_t forget_every = 16;
 
 applied apply_change(const apply_step& step, const pb::CatalogChange& change);

@@ -9,9 +9,9 @@
 
 namespace muster::model {
 
-/// Hosts with their services and checks, sessions, and keys that these lock.
-/// Its changes are a message of their own (catalog.proto), so that a new one
-/// touches nobody else.
+/// Hosts with their services and checks, sessions, and the keys that sessions
+/// lock. Changes have their own message type (catalog.proto), so adding one
+/// affects no other domain.
 struct catalog_domain {
   static constexpr std::uint32_t command_set = 3;
   /// Keys, tombstones, sessions, hosts, services, checks, newest changes,

@@ -14,9 +14,10 @@ namespace {
 using stored = std::optional<pb::KvRecord>;
 using failure = std::optional<op_failure>;
 
-/// As long as clients of Consul count on it.
+/// Consul's clients rely on tombstones lasting this long.
 constexpr std::uint64_t tombstone_ms = 15ULL * 60 * 1'000;
-/// More than the commands between two looks leave: so they do not pile up.
+/// This exceeds what the commands between two purges leave, so rows do not pile
+/// up.
 constexpr std::size_t forgotten_at_once = 4'096;
 
 std::string quoted(std::string_view text) {
@@ -85,7 +86,7 @@ void show(pb::TxnResult& shown, const std::string& key, pb::KvRecord record,
   *row.mutable_kv() = std::move(record);
 }
 
-/// A lock on a key stays, though its holder has to count anew.
+/// A lock on the key is kept, but its lock index is reset.
 pb::KvRecord set(const apply_step& step, const pb::KvOp& op,
                  const stored& was) {
   auto record = wanted(op);
@@ -171,7 +172,8 @@ void show_tree(const apply_step& step, const std::string& prefix,
               });
 }
 
-/// What `check-index` and `check-session` miss; nothing: they show the key.
+/// Returns why a `check-index` or `check-session` fails, or nullopt if it
+/// passes.
 failure check(const pb::KvOp& op, const stored& was) {
   const auto key = quoted(op.key());
   const bool by_index = op.verb() == pb::KvOp::CHECK_INDEX;
@@ -216,7 +218,7 @@ failure read(const apply_step& step, const pb::KvOp& op, const stored& was,
   return std::nullopt;
 }
 
-/// The first keys of an index by time whose moment is so long ago.
+/// Returns the first keys of a time index that are at least `age_ms` old.
 std::vector<std::string> older_than(const apply_step& step, table_id index,
                                     std::uint64_t age_ms) {
   std::vector<std::string> out;

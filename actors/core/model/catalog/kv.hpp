@@ -8,33 +8,32 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Keys, and the locks on them.
+/// Keys and their locks.
 namespace muster::model::catalog {
 
-/// Of what a transaction reads: it may have to go to another node.
+/// The limit on a transaction's result, which may be sent to another node.
 inline constexpr std::size_t result_bytes_max = 16U << 20U;
 
-/// Why an operation cannot be done.
+/// Why an operation failed.
 struct op_failure {
   std::string why;
-  /// The condition was not met, as opposed to a request that cannot be right.
+  /// Whether a condition was not met, as opposed to the request being invalid.
   bool is_condition = true;
 };
 
-/// Does one operation, and adds to `shown` what it answers with: what was read
-/// with its value, what was written without. A write that changes nothing
-/// leaves the key's index as it is.
+/// Applies one operation and adds its result to `shown`: reads with their
+/// value, and writes without. A write that changes nothing keeps the key's
+/// index.
 std::optional<op_failure> apply_kv(const apply_step& step, const pb::KvOp& op,
                                    pb::TxnResult& shown);
 
-/// The session is over: its keys go, or are free. For `delay_ms` nobody may
-/// lock them.
+/// Deletes or releases the keys of an ended session. They cannot be locked for
+/// `delay_ms`.
 void free_keys(const apply_step& step, const std::string& session, bool deletes,
                std::uint64_t delay_ms);
 
-/// Forgets some of what only time makes needless: tombstones after a quarter of
-/// an hour, delays that are over. Readers then see at least the indexes of
-/// before.
+/// Purges a batch of tombstones older than 15 minutes and of expired lock
+/// delays. The indexes that readers see do not decrease.
 void forget_old_keys(const apply_step& step);
 
 } // namespace muster::model::catalog

@@ -41,7 +41,7 @@ void erase_all(const apply_step& step) {
     touch(step, group);
 }
 
-/// The image may be of another cluster, whose log was longer.
+/// The image may come from another cluster with a longer log.
 template <class Table>
 void put(const apply_step& step, const std::string& key,
          typename Table::value_type record) {

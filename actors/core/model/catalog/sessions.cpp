@@ -15,7 +15,7 @@ namespace {
 constexpr std::uint64_t lock_delay_ms_max = 60'000;
 constexpr std::uint64_t ns_per_ms = 1'000'000;
 
-/// Nothing: the session may begin.
+/// Returns why the session cannot be created, or nullopt if it can.
 std::optional<std::string> missing_need(const state_reader& state,
                                         const pb::SessionRecord& session) {
   if (!state.get(host_table::id, key_codec::encode(lower(session.host()))))
@@ -31,7 +31,7 @@ std::optional<std::string> missing_need(const state_reader& state,
   return std::nullopt;
 }
 
-/// Rounded up: what lasts less than a millisecond lasts, too.
+/// Rounds up, so that a delay below one millisecond still takes effect.
 std::uint64_t delay_of(const pb::SessionRecord& session) {
   const auto ns = session.lock_delay_ns();
   return std::min(ns / ns_per_ms + (ns % ns_per_ms != 0 ? 1 : 0),

@@ -6,20 +6,22 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Sessions: they hold locks for as long as their host and checks are well.
+/// Sessions hold locks as long as their host and their checks are healthy.
 namespace muster::model::catalog {
 
-/// `failed_precondition`: its host or a check is not known, or one is critical.
+/// Fails with `failed_precondition` if the host or a check is unknown, or a
+/// check is critical.
 applied create_session(const apply_step& step, const pb::SessionCreate& what);
 
-/// `existed` false: there is no such session.
+/// `existed` is false if the session does not exist.
 applied renew_session(const apply_step& step, const pb::SessionRenew& what);
 
-/// Frees its keys. `existed` false: there is no such session, or it was
-/// renewed.
+/// Frees the session's keys. `existed` is false if the session does not exist
+/// or has been renewed.
 applied end_session(const apply_step& step, const pb::SessionEnd& what);
 
-/// All that need the check, or the host if `check` is empty.
+/// Ends all sessions that depend on the check, or on the host if `check` is
+/// empty.
 void end_sessions_with(const apply_step& step, std::string_view host,
                        std::string_view check);
 

@@ -13,7 +13,7 @@
 /// numbers are part of the disk format.
 namespace muster::model::catalog {
 
-/// Of a service or check on a host.
+/// Returns the key of a service or check on a host.
 std::string on_host(std::string_view host, std::string_view id);
 
 // -- indexes: each ends with the row's own key --------------------------------
@@ -24,8 +24,8 @@ std::vector<std::string> time_of_tombstone(std::string_view key,
                                            const pb::KvTombstone& record);
 std::vector<std::string> time_of_delay(std::string_view key,
                                        const pb::LockDelayRecord& record);
-/// Of each check that the session needs; and one for its host, with an empty
-/// check.
+/// Returns one entry per check that the session depends on, and one with an
+/// empty check for its host.
 std::vector<std::string> needs_of_session(std::string_view key,
                                           const pb::SessionRecord& record);
 std::vector<std::string> id_of_host(std::string_view key,
@@ -56,7 +56,7 @@ using documents_by_session = lookup_index<table_id{85}, session_of_document>;
 using document_table =
     table<table_id{84}, pb::DocumentRecord, documents_by_session>;
 
-/// Notes a change of a group of rows (groups.hpp).
+/// Records a change to a group of rows (groups.hpp).
 void touch(const apply_step& step, std::string_view group);
 
 } // namespace muster::model::catalog

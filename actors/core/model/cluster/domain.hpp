@@ -5,7 +5,7 @@
 
 namespace muster::model {
 
-/// Who is in the cluster, and the comparison of tables.
+/// Cluster membership and the comparison of tables.
 struct cluster_domain {
   static constexpr std::array<table_id, 0> told_tables{};
   using commands = kinds<

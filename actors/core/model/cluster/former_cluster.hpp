@@ -7,15 +7,16 @@
 #include "actors/core/model/apollo/clients/numbers.hpp"
 #include "actors/core/model/table.hpp"
 
-/// The rows that data leaves behind when it becomes a new cluster, through a
-/// restore or a recovery.
+/// The rows that are dropped when a restore or a recovery turns the data into a
+/// new cluster.
 namespace muster::model {
 
 /// The tables of partition 0 that can have such rows.
 inline constexpr std::array former_cluster_tables{
     table_id::cluster, apollo::door_table, table_id::secret};
 
-/// The members, and the claim on their SQL mirror, which may hold newer data.
+/// These are the members and the claim on their SQL mirror, which may hold
+/// newer data.
 inline bool is_of_former_cluster(table_id in, std::string_view key) {
   std::string name;
   return in == table_id::cluster || in == apollo::door_table

@@ -5,11 +5,12 @@
 #include "actors/core/model/state_view.hpp"
 #include "muster/record.pb.h"
 
-/// Reads of who is in the cluster. Pure: what they see is what the reader
-/// shows. They throw only `state_error`.
+/// Membership queries. They depend only on the reader's state and throw only
+/// `state_error`.
 namespace muster::model {
 
-/// Who has been in the cluster; none before anybody entered.
+/// Returns the membership record, or nullopt before the first member has
+/// entered.
 std::optional<pb::MembershipRecord> membership(const state_reader& state);
 
 } // namespace muster::model

@@ -5,14 +5,14 @@
 #include "actors/core/model/table.hpp"
 #include "muster/record.pb.h"
 
-/// The table of the cluster itself.
+/// The table with the cluster's own record.
 namespace muster::model {
 
 using cluster_table = table<table_id::cluster, pb::MembershipRecord>;
 
 /// Key of its only row.
 inline constexpr std::string_view cluster_record_key = "cluster";
-/// Members of a cluster at most.
+/// The maximum number of members in a cluster.
 inline constexpr int members_max = 64;
 
 } // namespace muster::model

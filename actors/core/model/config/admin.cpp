@@ -35,7 +35,7 @@ std::optional<pb::CapacityRecord> capacity_of(const state_reader& state,
   return imports::group_capacity_table::parse(*stored);
 }
 
-/// None: no key of a row of history.
+/// Returns nullopt if the key is not that of a history row.
 std::optional<std::uint64_t> nid_in(std::string_view key) {
   config_key config;
   std::uint64_t inverted = 0;
@@ -56,7 +56,7 @@ Command begun_from(const pb::ConfigChange& change) {
   return out;
 }
 
-/// Leaves all as it is but the content.
+/// Builds a publish command that keeps everything but the content.
 pb::ConfigPublish republication(const pb::ConfigChange& change,
                                 const pb::ConfigRecord& was) {
   auto out = begun_from<pb::ConfigPublish>(change);
@@ -159,9 +159,9 @@ applied remove_excess(const apply_step& step, const pb::HistoryExcess& rows) {
   return step.done(0, count > 0);
 }
 
-// -- questions ----------------------------------------------------------------
+// -- queries ------------------------------------------------------------------
 
-/// Answers one question.
+/// Runs one query.
 class inquiry {
 public:
   inquiry(const state_reader& state, const question& what, findings& answer)
@@ -185,7 +185,7 @@ public:
     }
   }
 
-  /// Grays or parts.
+  /// Finds gray versions or parts.
   void find_named(table_id in) {
     const auto prefix = what_.name().empty()
                             ? config_
@@ -204,8 +204,8 @@ public:
                 });
   }
 
-  /// Rows do not name the id of their config. That of a deleted one is below
-  /// the nid of its deletion, and above those of earlier deletions.
+  /// History rows do not store their config's id. A deleted config's id is
+  /// below the nid of its deletion and above the nids of earlier deletions.
   void find_last_change() {
     const auto now = config_table::get(state_, config_);
     if (!now || now->id() != what_.id())
@@ -219,7 +219,8 @@ public:
     });
   }
 
-  /// Scans go towards older rows only, so it looks in spans that double.
+  /// Scans only move toward older rows, so this searches spans of doubling
+  /// size.
   template <class Wanted>
   void find_next(const Wanted& is_wanted) {
     std::optional<pb::HistoryRecord> oldest;
@@ -299,7 +300,7 @@ private:
     *found.mutable_history() = shown(std::move(row));
   }
 
-  /// Those with `after` < nid <= `upto`, newest first.
+  /// Visits the rows with `after` < nid <= `upto`, newest first.
   template <class Visitor>
   void visit_changes(std::uint64_t upto, std::uint64_t after,
                      const Visitor& visit) {
@@ -314,7 +315,7 @@ private:
                 "too many history entries to search; list the history instead");
             return false;
           }
-          // Large contents count for less: it cannot be asked to go on.
+          // Contents are discounted, because this query cannot be resumed.
           portion_.count(value.size() / 16);
           auto row = history_table::parse(value);
           return visit(row);

@@ -13,21 +13,22 @@ namespace muster::model {
 /// value is the content itself.
 inline constexpr table_id config_part_table{100};
 
-/// What one question may read: writes wait meanwhile.
+/// Limits how much one query reads, because writes wait meanwhile. The query
+/// owns it.
 class read_portion {
 public:
   void count(std::size_t bytes) noexcept { bytes_ += bytes + row_bytes; }
   bool is_used_up() const noexcept { return bytes_ >= bytes_max; }
 
 private:
-  /// What finding a row costs, as bytes.
+  /// The cost of finding a row, expressed in bytes.
   static constexpr std::size_t row_bytes = 2U << 10U;
   static constexpr std::size_t bytes_max = 4U << 20U;
   std::size_t bytes_ = 0;
 };
 
-/// What operators do to configs beside publishing. Searches and pages of
-/// history are answered by `config::finder`, which remembers.
+/// Config operations other than publishing. `config::finder` handles searches
+/// and history pages, because it has a cache.
 struct config_admin_domain {
   static constexpr std::uint32_t number = 1;
   static constexpr std::uint32_t command_set = 5;

@@ -6,12 +6,13 @@
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/row_differences.hpp"
 
-/// In what configs differ after a snapshot took the place of commands.
+/// Finds the configs that changed when a snapshot was installed in place of
+/// commands.
 namespace muster::model {
 
 namespace {
 
-/// Keys of what belongs to a config begin with its own.
+/// The keys of a config's rows start with the config's own key.
 config_key config_of(std::string_view row) {
   config_key key;
   if (!key_codec::take(row, key.space) || !key_codec::take(row, key.group)

@@ -5,7 +5,7 @@
 
 namespace muster::model {
 
-/// Configs: formal versions, grays, and the history of both.
+/// Configs: formal versions, gray versions, and the history of both.
 struct config_domain {
   static constexpr std::array<table_id, 0> told_tables{};
   using commands = kinds<

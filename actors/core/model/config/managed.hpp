@@ -4,17 +4,19 @@
 
 #include "actors/core/model/state_view.hpp"
 
-/// Configs that show a release of another door (managed_write.hpp). No other
-/// command changes them, or it would release without rules and approval.
+/// Managed configs mirror a release of another API (managed_write.hpp). No
+/// other command can change them, because that would bypass rules and
+/// approvals.
 namespace muster::model {
 
-/// A row for each, at the config's key: the mark of its manager.
+/// Maps the key of each managed config to its manager's mark.
 inline constexpr table_id managed_config_table{157};
 
 struct config_manager {
   const char* mark;
   const char* name;
-  /// Of each of its configs, so that an update of any other needs no look-up.
+  /// All its configs have this description, so updates of others need no
+  /// lookup.
   const char* description;
   const char* refusal;
 };
@@ -26,7 +28,7 @@ inline constexpr config_manager apollo_manager{
     "apollo", "Apollo", "Managed by Apollo",
     "this config is managed by Apollo: change it there"};
 
-/// The one that has `text` as that member, or null.
+/// Returns the manager whose `member` equals `text`, or null.
 inline const config_manager* manager_with(const char* config_manager::*member,
                                           std::string_view text) {
   for (const auto* one : {&conflux_manager, &apollo_manager})
@@ -35,7 +37,7 @@ inline const config_manager* manager_with(const char* config_manager::*member,
   return nullptr;
 }
 
-/// Null for an ordinary config.
+/// Returns null for an ordinary config.
 inline const config_manager* manager_of(const state_reader& state,
                                         std::string_view config) {
   const auto mark = state.get(managed_config_table, config);

@@ -6,7 +6,7 @@ namespace muster::model {
 
 namespace {
 
-/// The last revision for each key of a config.
+/// The last revision for each config key.
 constexpr table_id managed_revision_table{158};
 
 } // namespace

@@ -10,37 +10,40 @@
 
 namespace muster::model {
 
-/// Why no client of Nacos could ask for it; null: they can.
+/// Returns why Nacos clients could not request this key, or null if they can.
 const char* why_unnameable(const pb::ConfigKey& key);
 
-/// A manager makes the versions of one config what they have to be. It does so
-/// by the config domain's own commands, and all are told as one change. They
-/// share a row of history, which the last one fills.
+/// Lets a manager update the versions of one config through the config domain's
+/// own commands. All of them are reported as one change and share one history
+/// row, which the last one fills. It lives within one `apply`, on its thread.
 class managed_write {
 public:
-  /// `step` and `by` outlive it.
+  /// `step` and `by` must outlive the object.
   managed_write(const apply_step& step, const config_manager& by,
                 pb::ConfigKey name, std::string user);
 
   const std::string& key() const noexcept { return key_; }
 
-  /// A greater revision was here already, as when a former leader is slow.
+  /// Whether a greater revision was already applied, as after a slow former
+  /// leader.
   bool is_late(std::uint64_t revision) const;
-  /// Somebody else has a config under this name, which has to stay as it is.
+  /// Whether the name is taken by another owner's config, which must not
+  /// change.
   bool is_foreign() const;
-  /// The revision outlasts the config, so that nothing late brings it back.
+  /// Stores the revision. It outlasts the config, so that a late command cannot
+  /// bring the config back.
   void note(std::uint64_t revision);
 
-  /// Of a config that is not foreign; `finish` has to follow.
+  /// The config must not be foreign, and `finish` must be called afterwards.
   template <class Command>
   void run(Command command) {
     *command.mutable_key() = name_;
     command.set_user(user_);
-    // The config domain changes no config that has the mark.
+    // The config domain refuses to change a config that has the mark.
     step_.state.erase(managed_config_table, key_);
     gather(config_domain::apply(step_, command));
   }
-  /// Runs it unless content and type are these already.
+  /// Publishes unless the config already has this content and type.
   void publish(pb::ConfigPublish formal);
 
   applied finish(bool keeps_name);

@@ -12,15 +12,15 @@
 #include "muster/query.pb.h"
 #include "muster/record.pb.h"
 
-/// Reads of configs beside `load_config`. Pure: what they see is what the
-/// reader shows. They throw only `state_error`.
+/// Config queries other than `load_config`. They depend only on the reader's
+/// state and throw only `state_error`.
 namespace muster::model {
 
 /// Keys of the formal configs of one namespace, in key order.
 std::vector<config_key> config_names(const state_reader& state,
                                      std::string_view space);
 
-/// Formal configs by namespace id.
+/// Returns the number of formal configs per namespace id.
 std::vector<std::pair<std::string, std::uint64_t>>
 config_counts(const state_reader& state);
 
@@ -30,7 +30,7 @@ std::vector<pb::HistoryRecord> history(const state_reader& state,
                                        const config_key& key,
                                        std::uint64_t before, std::size_t limit);
 
-/// Names as they cross to other nodes.
+/// These convert names to and from the format that is sent between nodes.
 void to_wire(const config_key& in, pb::ConfigName& out);
 config_key from_wire(const pb::ConfigName& in);
 

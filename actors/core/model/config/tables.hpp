@@ -10,11 +10,11 @@
 #include "muster/command.pb.h"
 #include "muster/record.pb.h"
 
-/// The tables of configs and the one way to make their keys. Key layouts are
-/// part of the disk format.
+/// The config tables and the only functions that build their keys. Key layouts
+/// are part of the disk format.
 namespace muster::model {
 
-/// What the indexes go by.
+/// These compute the index keys.
 std::vector<std::string> config_id(std::string_view key,
                                    const pb::ConfigRecord& record);
 std::string config_space(std::string_view key, const pb::ConfigRecord& record);
@@ -31,18 +31,20 @@ using history_table = table<
     table_id::history, pb::HistoryRecord,
     lookup_index<table_id::history_by_time, change_time, config_of_history>>;
 
-/// Key of a config; also the prefix of its grays and its history rows.
+/// Returns a config's key, which is also the prefix of its gray and history
+/// rows.
 std::string key_of(const config_key& key);
 std::string key_of(const pb::ConfigKey& key);
 
-/// Key of a gray: `config` is the config's key.
+/// Returns a gray version's key. `config` is the config's key.
 std::string gray_key(std::string_view config, std::string_view name);
 
-/// Key of a history row. Holds ~nid, so that a scan meets the newest row first.
+/// Returns a history row's key. It has ~nid, so scans find the newest row
+/// first.
 std::string history_key(std::string_view config, std::uint64_t nid);
 
 config_key to_config_key(const pb::ConfigKey& key);
-/// Throws `state_error` (data_loss) for bytes that are no such key.
+/// Throws `state_error` (data_loss) if the bytes are not such a key.
 config_key parse_config_key(std::string_view bytes);
 
 } // namespace muster::model

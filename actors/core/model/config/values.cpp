@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t answer_bytes_max = 32U << 20U;
 
-/// The log index at which an id was made.
+/// Returns the log index at which an id was created.
 std::uint64_t index_of(std::uint64_t id) {
   return id / make_id(partition_id{0}, log_index{1});
 }
@@ -45,8 +45,8 @@ pb::ConfigPublish publication_of(const pb::ConfigValueWrite& command,
   return out;
 }
 
-/// The key of a config, and the rest of a row's key, if the question is about
-/// that config.
+/// Moves the config's key from the start of `row` into `key`, and returns
+/// whether the query matches that config.
 bool is_asked(const pb::ConfigValuesRead& what, std::string_view& row,
               config_key& key) {
   key = {};
@@ -59,7 +59,7 @@ bool is_asked(const pb::ConfigValuesRead& what, std::string_view& row,
                               : key.data_id == name.data_id());
 }
 
-/// Looks at the newest row of each config only.
+/// Reads only the newest row of each config.
 std::uint64_t newest_in_history(const state_reader& state,
                                 const pb::ConfigValuesRead& what,
                                 std::string from) {

@@ -5,12 +5,13 @@
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/row_differences.hpp"
 
-/// In what services differ after a snapshot took the place of commands.
+/// Finds the services that changed when a snapshot was installed in place of
+/// commands.
 namespace muster::model {
 
 namespace {
 
-/// Keys of what belongs to a service begin with its own.
+/// The keys of a service's rows start with the service's own key.
 service_key service_of(std::string_view row) {
   service_key key;
   if (!key_codec::take(row, key.space) || !key_codec::take(row, key.group)

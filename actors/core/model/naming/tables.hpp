@@ -9,8 +9,8 @@
 #include "muster/command.pb.h"
 #include "muster/record.pb.h"
 
-/// The tables of namespaces and services and the one way to make their keys.
-/// Key layouts are part of the disk format.
+/// The namespace and service tables and the only functions that build their
+/// keys. Key layouts are part of the disk format.
 namespace muster::model {
 
 using namespace_table = table<table_id::name_space, pb::NamespaceRecord>;
@@ -30,7 +30,7 @@ std::string endpoint_key(std::string_view service, std::string_view ip,
                          std::uint32_t port, std::string_view cluster);
 
 service_key to_service_key(const pb::ServiceKey& key);
-/// Throws `state_error` (data_loss) for bytes that are no such key.
+/// Throws `state_error` (data_loss) if the bytes are not such a key.
 service_key parse_service_key(std::string_view bytes);
 
 } // namespace muster::model
