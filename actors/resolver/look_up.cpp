@@ -19,7 +19,7 @@ namespace muster {
 
 namespace {
 
-/// Questions at once: a thread each.
+/// The limit on concurrent lookups, each of which has a thread.
 constexpr std::size_t flights_max = 64;
 
 std::string why(int code) {
@@ -27,7 +27,7 @@ std::string why(int code) {
                             : std::string(gai_strerror(code));
 }
 
-/// What the system says, or the code of getaddrinfo(3).
+/// Returns the addresses, or the error code of getaddrinfo(3).
 std::expected<ip_addresses, int> ask(const std::string& host, int flags) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
@@ -59,7 +59,8 @@ result<ip_addresses> ask_system(const std::string& host) {
               "cannot resolve " + host + ": " + why(found.error()));
 }
 
-/// A thread that takes no signals: they are for the one that waits for them.
+/// The thread blocks all signals, which belong to the thread that waits for
+/// them.
 template <class F>
 void run_apart(F f) {
   sigset_t all;
@@ -91,7 +92,8 @@ struct name_look_up::flight {
   }
 };
 
-/// Those on their way, by host. Never destroyed: a thread may outlive `main`.
+/// The running lookups by host. Never destroyed, as a thread may outlive
+/// `main`.
 struct name_look_up::flights {
   std::mutex mutex;
   std::map<std::string, std::shared_ptr<flight>> by_host;
@@ -123,7 +125,7 @@ name_look_up::begin(const std::string& host, const answerer& by) {
   try {
     run_apart([host, by, begun] {
       auto answer = by(host);
-      // Who asks from now on gets a fresh one.
+      // Later callers start a new lookup.
       flights::all().end(host);
       begun->land(std::move(answer));
     });

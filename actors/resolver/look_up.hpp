@@ -10,24 +10,25 @@
 
 namespace muster {
 
-/// IP addresses as text, the one to try first in front, each once.
+/// IP addresses as text, in order of preference and without duplicates.
 using ip_addresses = std::vector<std::string>;
 
-/// The question for a host's addresses, on its way since it was made. It cannot
-/// be called off: when nobody waits any more, it ends by itself. Any thread.
+/// A host name lookup that starts on construction and runs on its own thread.
+/// It cannot be cancelled, and finishes in the background if the caller stops
+/// waiting. The caller owns it and can use it from any thread.
 class name_look_up {
 public:
-  /// Who answers: blocks for as long as it likes.
+  /// The resolver function, which can block indefinitely.
   using answerer = std::function<result<ip_addresses>(const std::string& host)>;
 
-  /// An IP address is its own answer, at once.
+  /// An IP address resolves to itself immediately.
   explicit name_look_up(const std::string& host);
   /// For tests.
   name_look_up(const std::string& host, const answerer& by);
 
-  /// Blocks until then at most. `not_found`: the system says that there is no
-  /// such host; `deadline_exceeded`; `unavailable` otherwise. Texts name the
-  /// host.
+  /// Blocks until `latest` at most. Fails with `not_found` if the host does not
+  /// exist, with `deadline_exceeded` on timeout, and otherwise with
+  /// `unavailable`. Error messages name the host.
   result<ip_addresses> wait_until(steady_time latest) const;
 
 private:
@@ -40,7 +41,7 @@ private:
   std::shared_ptr<flight> flight_;
 };
 
-/// The same in one go.
+/// Starts a lookup and waits for it.
 result<ip_addresses> look_up(const std::string& host, milliseconds at_most);
 
 } // namespace muster

@@ -38,7 +38,7 @@ std::string challenge_of(std::string_view verifier) {
                 {reinterpret_cast<const char*>(digest.data()), digest.size()});
 }
 
-/// RFC 6749, section 2.3.1: both are encoded before they are put together.
+/// RFC 6749, section 2.3.1: the ID and the secret are encoded before joining.
 std::string basic_credentials(const configuration& of) {
   return "Basic "
          + encode(base64::plain,

@@ -11,9 +11,9 @@ namespace muster::runtime {
 
 struct node_context;
 
-/// The actor of one accepted stream. The caller counts connections and monitors
-/// it; it ends by itself (see connection.hpp). Every end but the client's own
-/// closes `sink`.
+/// Starts the actor for one accepted stream. The caller counts connections and
+/// monitors the actor, which ends by itself (see connection.hpp). It closes
+/// `sink` unless the client ended the connection.
 api::connection_actor spawn_connection(caf::actor_system& system,
                                        node_context& node,
                                        api::client_info info,

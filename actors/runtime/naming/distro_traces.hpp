@@ -10,9 +10,9 @@
 
 namespace muster::runtime {
 
-/// Which sampled requests are behind clients' publications. They travel at the
-/// end of distro's messages, whose core knows nothing of them. Bounded: more
-/// than some are left out. Owned by one actor.
+/// Records the sampled requests that caused clients' publications. The traces
+/// are appended to distro messages, and the distro core does not know about
+/// them. Traces beyond a fixed limit are dropped. One actor owns and uses it.
 class distro_traces {
 public:
   void add(const service_key& service, const std::string& client,

@@ -16,7 +16,7 @@ namespace muster::runtime {
 
 namespace {
 
-/// Messages to oneself: what was collected is written now; say that we live.
+/// The actor's own timers: write the collected changes, and record liveness.
 struct write_now {};
 struct give_sign {};
 
@@ -29,7 +29,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::give_sign)
 
 namespace muster::runtime {
 
-// -- what services tell -------------------------------------------------------
+// -- notifications from services ----------------------------------------------
 
 void shown_services::wake() const {
   if (const auto actor = writer.load())
@@ -38,7 +38,7 @@ void shown_services::wake() const {
 
 void shown_services::changed(const std::shared_ptr<api::service_slot>& slot) {
   if (!has_begun())
-    return; // the actor begins with all services
+    return; // the actor starts by reading all services
   bool is_first = false;
   {
     const std::lock_guard lock(mutex_);
@@ -62,7 +62,7 @@ std::vector<std::shared_ptr<api::service_slot>> shown_services::take() {
   return out;
 }
 
-// -- at the start -------------------------------------------------------------
+// -- startup ------------------------------------------------------------------
 
 distro::remembered recall_instances(const journal_settings& settings,
                                     wall_time now) {
@@ -70,7 +70,7 @@ distro::remembered recall_instances(const journal_settings& settings,
     return {};
   auto found = distro::read_journal(*settings.file);
   const auto at = to_unix_ms(now);
-  // A clock that was put back says nothing about the absence.
+  // If the clock was set back, the downtime is unknown and counts as 0.
   const milliseconds away{at > found.until ? at - found.until : 0};
   if (found.publications.empty())
     return found;
@@ -106,8 +106,8 @@ public:
                  shown_services& shown, node_figures& figures)
       : self_(self), context_(context), shown_(shown), figures_(figures),
         journal_(*shown.settings.file, {}), wait_(shown.settings.write_after) {
-    // In this order: whoever begins, or changes something, while nobody is
-    // there to be woken is seen here.
+    // Store the handle first, so that `wake` sees any `begin` or change that
+    // happened while there was no actor to notify.
     shown_.writer.store(self_);
     wake();
   }
@@ -133,7 +133,7 @@ private:
   shown_services& shown_;
   node_figures& figures_;
   distro::journal journal_;
-  /// From one write to the next.
+  /// The current interval between writes.
   milliseconds wait_;
   steady_time written_at_{};
   bool begun_ = false;
@@ -146,13 +146,13 @@ void journal_writer::wake() {
     return;
   if (!std::exchange(begun_, true))
     begin();
-  // What comes after a quiet time is written at once.
+  // The first change after an idle period is written immediately.
   const auto next = std::chrono::ceil<milliseconds>(written_at_ + wait_
                                                     - context_.time.steady());
   arm(std::max(next, milliseconds{1}));
 }
 
-/// A file that is not what this process showed first is written anew.
+/// The file is rewritten if this process did not restore its contents.
 void journal_writer::begin() {
   shown_.opened(context_.serving.now());
   const auto restored = std::exchange(shown_.restored, {});
@@ -160,7 +160,7 @@ void journal_writer::begin() {
     journal_.start_over();
   for (const auto& view : restored) {
     journal_.found(view);
-    // A service that ended before the node served told nobody.
+    // A service that ended before the node served has not reported that.
     if (!context_.services.find(view->key.view()))
       journal_.update(view->key, nullptr);
   }
@@ -173,7 +173,7 @@ void journal_writer::begin() {
 void journal_writer::write() {
   armed_ = false;
   for (const auto& each : shown_.take()) {
-    // A service that was forgotten may have a successor of the same name.
+    // A removed service may have a successor with the same name.
     const auto slot = context_.services.find(each->key().view());
     journal_.update(each->key(), slot ? slot->view() : nullptr);
   }
@@ -197,8 +197,8 @@ void journal_writer::flush() {
   }
 }
 
-/// Other nodes of a cluster may remember clients that have left since: that
-/// this one knew of none counts for as long as it lived.
+/// Other nodes may remember clients that have since left, so a cluster node
+/// records until when it was alive even if it has no instances.
 void journal_writer::sign() {
   const auto every = shown_.settings.sign_every;
   if (!failed_ && (journal_.instances() > 0 || context_.distro)

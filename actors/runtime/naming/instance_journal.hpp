@@ -15,49 +15,49 @@
 #include "actors/core/distro/journal.hpp"
 #include "actors/runtime/base/figures.hpp"
 
-/// Ephemeral instances outlive a restart: one actor writes down what services
-/// show, and the next process shows it until the clients are back.
+/// Lets ephemeral instances survive a restart. One actor journals the services'
+/// views, and the next process serves them until the clients reconnect.
 namespace muster::runtime {
 
 struct node_context;
 
 struct journal_settings {
-  /// Outlives the node. Null: a node starts without ephemeral instances.
+  /// It must outlive the node. If null, no ephemeral instances are restored.
   distro::record_file* file = nullptr;
-  /// After a longer absence they are not shown.
+  /// After a longer downtime, the instances are not restored.
   milliseconds absence_max{3'600'000};
-  /// From one write to the next; longer if writing takes long, so that it never
-  /// takes more than a tenth of a core.
+  /// The interval between writes. It grows if writing is slow, so that writing
+  /// never takes more than a tenth of a core.
   milliseconds write_after{50};
-  /// How often the file is told that the node lives, if nothing else is
-  /// written.
+  /// How often a liveness record is written when there are no other writes.
   milliseconds sign_every{10'000};
-  /// When to try again after an error.
+  /// The delay before a retry after an error.
   milliseconds retry_after{10'000};
 };
 
-/// To the journal's actor: there is something to write.
+/// Notifies the journal actor that there is something to write.
 struct write_journal {};
 
 using journal_actor = caf::typed_actor<caf::reacts_to<write_journal>>;
 
-/// What services and the journal's actor share. A set instead of messages: a
-/// service that changes a hundred times in a moment is looked at once, and a
-/// registration never waits for a thread to wake up. Any thread; outlives them.
+/// The state shared by the services and the journal actor. It uses a set
+/// instead of messages, so that a burst of changes to a service is processed
+/// once and a registration never waits for a thread to wake up. It is
+/// thread-safe and must outlive those actors.
 class shown_services {
 public:
   explicit shown_services(const journal_settings& s) : settings(s) {}
 
-  /// A service published a view.
+  /// Records that a service published a view.
   void changed(const std::shared_ptr<api::service_slot>& slot);
 
-  /// The node serves: what is shown from now on counts. Until then the file
-  /// stays as the last process left it, however often the node is started.
+  /// Starts journaling once the node serves. Until then the file stays as the
+  /// last process left it, however often the node is started.
   void begin();
   bool has_begun() const noexcept { return begun_.load(); }
 
-  /// Since when clients of the process before can come back, by the serving
-  /// clock. The journal's actor says so, once the node serves.
+  /// Records since when, by the serving clock, the previous process's clients
+  /// can reconnect. The journal actor calls this once the node serves.
   void opened(steady_time now) noexcept {
     auto expected = not_yet;
     open_since_.compare_exchange_strong(expected, now);
@@ -69,7 +69,8 @@ public:
 
   const journal_settings settings;
   api::handle_cell<journal_actor> writer;
-  /// What the file says already. Taken by the first actor.
+  /// The views that are already in the file. The first journal actor takes
+  /// them.
   std::vector<naming::service_view_ptr> restored;
 
 private:
@@ -81,16 +82,18 @@ private:
   std::unordered_set<std::shared_ptr<api::service_slot>> changed_;
 };
 
-/// What an earlier process wrote down, unless that was too long ago. Blocks.
+/// Reads the previous process's journal, unless it is too old. This call
+/// blocks.
 distro::remembered recall_instances(const journal_settings& settings,
                                     wall_time now);
 
-/// On a node that stands alone, before its first actor: its services show them
-/// from the start, with the health they had, and wait for the clients.
+/// Call this on a standalone node before its first actor starts. Its services
+/// then list the restored instances, with their previous health, and wait for
+/// the clients.
 void show_recalled(const distro::remembered& recalled,
                    api::service_directory& services, shown_services& shown);
 
-/// Detached: it writes files. Writes once more when it is told to exit.
+/// The actor is detached, because it writes files. It writes once more on exit.
 journal_actor spawn_instance_journal(caf::actor_system& system,
                                      node_context& context,
                                      shown_services& shown,

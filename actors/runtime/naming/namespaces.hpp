@@ -8,10 +8,10 @@ namespace muster::runtime {
 
 struct node_context;
 
-/// The root of all namespaces. At start it opens what is stored; requests wait
-/// for that. If it dies, its namespaces, services and groups die with it, and
-/// the next one takes over from the slots in `node.services`. The caller
-/// monitors it and starts it anew.
+/// Starts the parent actor of all namespaces. It first opens the stored ones,
+/// and requests wait for that. If it dies, its namespaces, services and groups
+/// die too, and its successor takes over from the slots in `node.services`. The
+/// caller monitors and restarts it.
 api::namespaces_actor spawn_namespaces(caf::actor_system& system,
                                        node_context& node);
 

@@ -12,48 +12,52 @@ namespace muster::runtime {
 
 /// Times and limits of the naming and watch actors. Fixed while the node runs.
 struct naming_settings {
-  /// From the first change of a service to the push; changes between merge.
+  /// The delay from a service's first change to the push. Later changes are
+  /// merged.
   milliseconds push_merge{50};
-  /// Heart-beats, expiry, batch size.
+  /// Heartbeats, expiry and batch size.
   naming::service_rules service{};
-  /// How long a config group nobody watches is kept.
+  /// How long a config group without watchers is kept.
   milliseconds idle_group_kept{60'000};
-  /// Longest wait for another actor of this node.
+  /// The timeout for requests to other actors of this node.
   milliseconds request_timeout{5'000};
-  /// Longest wait at start for a namespace to bring up what is stored.
+  /// The timeout at startup for a namespace to load its stored data.
   milliseconds open_timeout{60'000};
-  /// Publications, and again subscriptions, of one connection.
+  /// The limit on one connection's publications, and separately its
+  /// subscriptions.
   std::size_t per_connection_max = 10'000;
-  /// Pushes of one connection that wait for an answer; one more ends it.
+  /// A connection with more unacknowledged pushes than this is closed.
   std::size_t pushes_per_connection_max = 100'000;
-  /// Config names one connection may listen to.
+  /// How many configs one connection can listen to.
   std::size_t listens_per_connection_max = 100'000;
-  /// Namespaces in use, services of one, config groups of one.
+  /// The limits on namespaces in use, and on services and config groups in
+  /// each.
   std::size_t spaces_max = 10'000;
   std::size_t services_per_space_max = 1'000'000;
   std::size_t groups_per_space_max = 100'000;
-  /// Watches one service, config group or namespace has.
+  /// The limit on the watches of one service, config group or namespace.
   std::size_t watches_max = 1'000'000;
   /// Notifications sent by one message handler before it yields.
   std::size_t fan_out_chunk = 1'000;
 
-  /// A stream that was silent this long is probed; without an answer in
-  /// `probe_timeout` it is closed.
+  /// A stream that is silent for this long is probed. It is closed unless it
+  /// responds within `probe_timeout`.
   milliseconds idle_before_probe{20'000};
-  /// The same for a client that has published, watches and listens to nothing:
-  /// all that is lost by finding it dead later is some memory.
+  /// The same for a client without publications, watches or listeners.
+  /// Detecting its death later only costs some memory.
   milliseconds unused_before_probe{60'000};
   milliseconds probe_timeout{5'000};
-  /// Tries of one push of a config's change, before the connection is closed; 0
-  /// = any number.
+  /// How often a config push is tried before the connection is closed. 0 means
+  /// no limit.
   std::uint32_t config_push_tries_max = 50;
 
-  /// Whether services show the instances of the catalog of hosts, and whether
-  /// that shows theirs; with these tags, between commas, beside their own.
+  /// Whether services include the catalog's instances, and whether the catalog
+  /// includes theirs. Those get the comma-separated `catalog_tags` as extra
+  /// tags.
   bool services_show_catalog = true;
   bool catalog_shows_services = false;
   std::string catalog_tags{};
-  /// Namespaces that have a catalog of their own; `*` stands for all.
+  /// The namespaces that have their own catalog. `*` means all.
   std::vector<std::string> catalog_spaces{};
 };
 

@@ -14,23 +14,23 @@
 
 namespace muster::runtime {
 
-/// Which actors want events: config groups by (namespace, group), namespaces by
-/// id, and who keeps rows of a table in memory. They write it, or who made
-/// them, and the state workers' threads read it. A group is entered before a
-/// watch on it is answered, so that no event passes it by; who keeps rows
-/// enters itself first and reads the table then.
+/// Routes events to actors: config groups by (namespace, group), namespaces by
+/// id, and row subscribers by table. The actors or their parents write it, and
+/// the state workers' threads read it. A group is registered before a watch on
+/// it is acknowledged, so that it misses no event. Likewise, a row subscriber
+/// registers first and then reads the table.
 class event_directory {
 public:
-  /// Null handles where nobody is interested.
+  /// These return a null handle if no actor is registered.
   api::config_group_actor group(std::string_view space,
                                 std::string_view group) const;
   caf::actor space(std::string_view space) const;
 
-  /// Of all groups, by namespace and group, that are so.
+  /// Returns the groups whose namespace and group name satisfy `is_so`.
   std::vector<caf::actor>
   groups_where(const std::function<bool(const key_view&)>& is_so) const;
 
-  /// All of them, for tests that kill them.
+  /// These return all actors, for tests that kill them.
   std::vector<caf::actor> groups() const;
   std::vector<caf::actor> spaces() const;
 
@@ -43,7 +43,7 @@ public:
   void drop_space(std::string_view space, const caf::actor& actor);
 
   std::vector<caf::actor> keepers(table_id table) const;
-  /// All of them, each with its table.
+  /// Returns all row subscribers with their tables.
   std::vector<std::pair<table_id, caf::actor>> keepers() const;
   void put_keeper(table_id table, caf::actor actor);
   void drop_keeper(table_id table, const caf::actor& actor);

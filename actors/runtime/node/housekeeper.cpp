@@ -24,17 +24,17 @@ struct prune {
   partition_id partition;
 };
 
-/// One pass over a partition's history for rows beyond the number that is kept.
+/// One pass over a partition's history to find rows beyond the retention count.
 struct history_pass {
   pb::ExcessCursor at;
-  /// How far the partition was applied when it began.
+  /// The partition's applied index when the pass began.
   log_index began;
 };
 
 constexpr auto config_admin = model::config_admin_domain::number;
 constexpr std::uint32_t trim_rows = 1'000;
 constexpr auto ask_timeout = std::chrono::seconds(10);
-/// Longer than any election.
+/// This is longer than any election.
 constexpr milliseconds leaderless_patience{5'000};
 
 } // namespace
@@ -70,7 +70,7 @@ private:
 
   caf::event_based_actor* self_;
   std::optional<housekeeper_parts> parts_;
-  /// By partition; what the tables have, and had at the last compaction.
+  /// Per partition: the applied position, now and at the last compaction.
   std::vector<raft::log_position> applied_;
   std::vector<log_index> compacted_;
   std::vector<history_pass> passes_;
@@ -129,7 +129,7 @@ void housekeeper_state::watch_leaders() {
 
 void housekeeper_state::seen(std::size_t p, raft::log_position at) {
   applied_[p] = at;
-  // A group that is given up here begins anew.
+  // A replica that was dropped here starts over with a lower index.
   compacted_[p] = std::min(compacted_[p], at.index);
   if (--answers_missing_ == 0)
     compact_if_due();
@@ -146,7 +146,7 @@ void housekeeper_state::compact_if_due() {
           && now - compacted_at_ < s.compact_after))
     return;
   compacted_at_ = now;
-  // What the tables had before the flush is in files after it.
+  // After the flush, everything that was applied before it is on disk.
   if (const auto done = parts_->tables.flush(); !done) {
     spdlog::error("cannot flush the database to disk: {}",
                   done.error().message);
@@ -156,7 +156,8 @@ void housekeeper_state::compact_if_due() {
     compact(partition_id{p});
 }
 
-/// The replica knows who may still need what, and the members at each position.
+/// The replica knows which entries are still needed, and the membership at each
+/// position.
 void housekeeper_state::compact(partition_id partition) {
   const auto applied = applied_[partition.value];
   const auto replica = parts_->handles.replicas[partition.value].load();
@@ -200,11 +201,11 @@ void housekeeper_state::trim_history(partition_id partition) {
   auto& body = *command->mutable_history_trim();
   body.set_before_ms(to_unix_ms(now - parts_->settings.history_kept));
   body.set_limit(trim_rows);
-  // Of several members the one that leads does it.
+  // Every member tries, but only the leader's proposal succeeds.
   self_->request(replica, ask_timeout, propose_here{std::move(command)})
       .then(
           [this, again](const model::outcome& o) {
-            // `existed`: the limit was reached, there may be more.
+            // `existed` means that the limit was reached and more may remain.
             again(o.existed ? parts_->settings.look_every
                             : parts_->settings.trim_every);
           },
@@ -223,8 +224,8 @@ void housekeeper_state::prune_later(partition_id partition, bool from_start) {
   self_->delayed_send(self_, parts_->settings.look_every, prune{partition});
 }
 
-/// One portion each time, on the leader, and no new pass until something
-/// changed.
+/// Prunes one batch per call, on the leader. A new pass starts only after a
+/// change.
 void housekeeper_state::prune_history(partition_id partition) {
   auto& pass = passes_[partition.value];
   const auto worker = parts_->handles.worker_of(partition);
@@ -265,7 +266,7 @@ void housekeeper_state::remove_excess(partition_id partition,
   auto command = std::make_shared<pb::Command>();
   command->set_time_ms(to_unix_ms(parts_->context.time.wall()));
   model::pack(config_admin, change, *command);
-  // As any write, which waits until all members know its kind.
+  // This is an ordinary write, so it waits until all members know its kind.
   self_->request(replica, ask_timeout, api::propose{{}, std::move(command)})
       .then([this, partition](
                 const model::outcome&) { prune_later(partition, false); },

@@ -6,21 +6,20 @@
 
 #include "actors/runtime/raft/member.hpp"
 
-/// What the supervisor is told of a partition's replica.
+/// Messages to the supervisor about a partition's replica.
 namespace muster::runtime {
 
-/// To the supervisor: what this node holds of the group is not what the others
-/// hold. Nobody reads it from now on (partition 0: the node is not ready), and
-/// as soon as a leader says that others can do without it, log and tables go,
-/// and a new replica learns both from the members. Said again it changes
-/// nothing until that is done. A node that stands alone has nobody to learn
-/// from, and goes on.
+/// Reports that this node's replica has diverged from the others. It is no
+/// longer read, and for partition 0 the node becomes not ready. Once a leader
+/// confirms that the others can do without it, its log and tables are deleted,
+/// and a new replica fetches both from the members. Repeats are ignored until
+/// that is done. A standalone node has no other copy, so it continues.
 struct rebuild_group {
   partition_id partition;
   std::string reason; ///< for the log
 };
-/// To the supervisor: members on other nodes speak to a group that has no
-/// replica here.
+/// Reports a Raft message from another node for a group without a local
+/// replica.
 struct group_called {
   partition_id partition;
   raft_in said;

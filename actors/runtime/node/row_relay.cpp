@@ -14,7 +14,8 @@ namespace {
 
 using listener = std::function<void(partition_id, const model::row_changed&)>;
 
-/// Readers are replaced seldom, and those that end say so at once.
+/// Polling can be slow: readers are rarely replaced, and they are also
+/// monitored.
 constexpr milliseconds relay_interval{500};
 
 class relay final : public caf::event_based_actor {

@@ -7,10 +7,11 @@
 
 namespace muster::runtime {
 
-/// Steady time in which this process could work: time during which nobody asked
-/// for `stall_min` and more (SIGSTOP, a suspended machine) is left out, so that
-/// nobody expires because *we* stood still. Any thread. Somebody must ask at
-/// least once a second: the namespaces actor does.
+/// A steady clock that counts only time in which the process could run. Gaps of
+/// `stall_min` or more between calls (SIGSTOP, a suspended machine) are
+/// skipped, so that clients do not expire because this process stalled. It is
+/// thread-safe. It must be read at least once a second, which the namespaces
+/// actor does.
 class serving_clock {
 public:
   static constexpr milliseconds stall_min{3'000};
@@ -18,8 +19,8 @@ public:
   explicit serving_clock(const clock& time);
   steady_time now();
 
-  /// Whether it stood still not long ago: what was said to it meanwhile, it may
-  /// still have to hear. Nodes compare what they know every 5 s.
+  /// How long a stall counts as recent, because the node may still have to
+  /// receive messages from that time. Nodes compare their state every 5 s.
   static constexpr milliseconds still_remembered{8'000};
   bool stood_still_lately();
 
@@ -30,7 +31,7 @@ private:
   std::mutex mutex_;
   steady_time asked_;
   milliseconds lost_{0};
-  std::optional<steady_time> went_on_; ///< after it stood still last
+  std::optional<steady_time> went_on_; ///< the end of the last stall
 };
 
 } // namespace muster::runtime

@@ -20,7 +20,7 @@ namespace muster::runtime {
 
 namespace {
 
-/// To oneself.
+/// The actor's own retry timer.
 struct try_stores {};
 
 } // namespace
@@ -35,7 +35,7 @@ namespace {
 
 constexpr milliseconds longest_wait{2'000};
 
-/// What clients are told; the log has the rest.
+/// Returns the error for clients. The details are in the log.
 error refusal_for(const error& why) {
   return {errc::unavailable,
           why.code == errc::resource_exhausted
@@ -81,7 +81,7 @@ private:
   backoff delay_{longest_wait};
 };
 
-/// Another one for each reason; none: writers find the replicas.
+/// Starts a new refuser for the reason, or removes it if there is no reason.
 void store_keeper_state::refuse(std::optional<error> why) {
   auto& cell = parts_->handles.refuser;
   const auto old = cell.load();

@@ -10,25 +10,25 @@
 #include "actors/core/raft/store_health.hpp"
 #include "actors/runtime/node/handles.hpp"
 
-/// Gets stores that stopped going again.
+/// Recovers stores that have stopped.
 namespace muster::runtime {
 
-/// To the keeper: a store may have stopped.
+/// Notifies the recovery actor that a store may have stopped.
 struct store_stopped {};
 
-/// What it works with. References outlive it.
+/// The actor's dependencies. The references must outlive it.
 struct store_keeper_parts {
   raft::store_health& stores;
   node_handles& handles;
   const clock& time;
-  /// Told when only a new start of the process can help.
+  /// Called when only a restart of the process can help.
   std::function<void(const error&)> lost;
 };
 
-/// When a store stops, it has the supervisor end the replicas, has writers told
-/// why (`node_handles::refuser`), and tries to bring the stores back, for as
-/// long as it takes, with at most 2 s between attempts. Detached: an attempt
-/// blocks.
+/// When a store stops, this actor has the supervisor end the replicas, rejects
+/// writes with the reason (`node_handles::refuser`), and retries recovery
+/// indefinitely, with at most 2 s between attempts. It is detached, because an
+/// attempt blocks.
 caf::actor spawn_store_keeper(caf::actor_system& system,
                               store_keeper_parts parts);
 

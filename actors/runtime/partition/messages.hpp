@@ -8,37 +8,36 @@
 #include "actors/api/actors.hpp"
 #include "actors/runtime/raft/member.hpp"
 
-/// What is said to who stands in for a partition, and to who lets others read
-/// it.
+/// Messages for partition proxies and for the partition server.
 namespace muster::runtime {
 
-/// To the partition server: what is applied behind `from` will be told.
+/// Notifies the partition server that changes after `from` will be reported.
 struct tables_shown {
   partition_id partition;
   log_index from;
 };
-/// To the partition server: what was applied up to here was told.
+/// Notifies the partition server that all changes up to `upto` were reported.
 struct tables_advanced {
   partition_id partition;
   log_index upto;
 };
-/// To the supervisor, from a partition's proxy: readers and writers of this
-/// node have what they need.
+/// A proxy notifies the supervisor that this node can read and write its
+/// partition.
 struct partition_usable {
   partition_id partition;
 };
-/// To a partition's proxy: the replica here goes. -> done, once readers and
-/// writers of this node come to the proxy.
+/// Notifies a proxy that the local replica is going away. It responds with
+/// `done` once this node's readers and writers use the proxy.
 struct stand_in {
   bool disowned = false; ///< as in `stop_serving`
 };
-/// Stands in for a partition that is not shown here (partition_proxy.hpp).
+/// Stands in for a partition that is not served locally (partition_proxy.hpp).
 using partition_proxy_actor = api::state_actor::extend<
     caf::replies_to<api::propose>::with<model::outcome>,
     caf::replies_to<api::read_barrier>::with<log_index>,
     caf::reacts_to<replica_ready>, caf::replies_to<stand_in>::with<api::done>>;
 
-/// Answers other nodes' proxies (partition_server.hpp).
+/// Serves other nodes' proxies (partition_server.hpp).
 using partition_server_actor =
     caf::typed_actor<caf::replies_to<read_partition>::with<std::string>,
                      caf::reacts_to<model::event>, caf::reacts_to<tables_shown>,

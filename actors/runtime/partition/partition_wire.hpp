@@ -4,11 +4,11 @@
 #include "actors/core/watch/change_feed.hpp"
 #include "muster/query.pb.h"
 
-/// What is read at another node, as it crosses (pb::Answer). What comes
-/// is another node's: it is as it was read there.
+/// Converts the results of remote reads to and from `pb::Answer`. Received data
+/// is taken exactly as the other node read it.
 namespace muster::runtime {
 
-/// Null is a config that does not exist.
+/// Null means that the config does not exist.
 void to_wire(const config_snapshot_ptr& in, pb::ConfigVersions& out);
 config_snapshot_ptr from_wire(const config_key& key, pb::ConfigVersions in);
 
