@@ -13,18 +13,18 @@ class book;
 /// Users, roles and permissions on this node.
 namespace muster::api {
 
-/// All of them as of one moment (core/accounts/book.hpp).
+/// A snapshot of all accounts (core/accounts/book.hpp).
 using account_book_ptr = std::shared_ptr<const accounts::book>;
 
-/// Proposes a command of accounts. -> model::outcome, once this node's
-/// `account_book` shows what it did; other nodes follow at once. Errors as of
-/// `propose`.
+/// Proposes an accounts command. The response is a `model::outcome`, sent once
+/// this node's `account_book` reflects the change. Other nodes follow promptly.
+/// Errors are as for `propose`.
 struct change_accounts {
   request_meta meta;
   std::shared_ptr<const pb::Command> command;
 };
 
-/// Keeps the node's `account_book`. One per node.
+/// Maintains the node's `account_book`. There is one per node.
 using account_keeper_actor =
     caf::typed_actor<caf::replies_to<change_accounts>::with<model::outcome>>;
 

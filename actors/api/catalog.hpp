@@ -16,24 +16,25 @@ class book;
 /// Hosts with their services and checks, sessions and keys, on this node.
 namespace muster::api {
 
-/// All of them as of one moment (core/catalog/book.hpp).
+/// A snapshot of the whole catalog (core/catalog/book.hpp).
 using catalog_ptr = std::shared_ptr<const catalog::book>;
 
-/// Proposes a `CatalogChange`. -> model::outcome, once this node's catalog
-/// shows what it did; other nodes follow at once. Errors as of `propose`.
+/// Proposes a `CatalogChange`. The response is a `model::outcome`, sent once
+/// this node's catalog reflects the change. Other nodes follow promptly. Errors
+/// are as for `propose`.
 struct change_catalog {
   request_meta meta;
   std::shared_ptr<const pb::Command> command;
 };
 
-/// -> done, once this node's catalog shows all that was acknowledged before,
-/// anywhere.
+/// The response is `done`, sent once this node's catalog reflects all changes
+/// that any node has acknowledged before.
 struct catch_up_catalog {
   request_meta meta;
 };
 
-/// -> done, once registered. Names as of core/catalog/watched_rows.hpp. Later
-/// watches of the same watcher add to it.
+/// The response is `done`, sent once the watch is registered. The names are
+/// those of core/catalog/watched_rows.hpp. Watches of one watcher accumulate.
 struct watch_catalog {
   watcher who;
   std::vector<std::string> names;
@@ -41,13 +42,13 @@ struct watch_catalog {
 struct unwatch_catalog {
   watcher who;
 };
-/// To a target, once the catalog shows the change.
+/// Sent to a watch's target once the catalog reflects the change.
 struct catalog_fired {
   std::vector<std::uint64_t> tokens;
   trace::shared_span traced = {};
 };
 
-/// Keeps the node's catalog. One per node.
+/// Maintains the node's catalog. There is one per node.
 using catalog_keeper_actor =
     caf::typed_actor<caf::replies_to<change_catalog>::with<model::outcome>,
                      caf::replies_to<catch_up_catalog>::with<done>,

@@ -4,16 +4,16 @@
 
 namespace muster::api {
 
-/// What an operator has switched off for all services. Written by the front-end
-/// that follows the stored switches, read by the services' actors.
+/// Features that an operator has paused for all services. The front end that
+/// follows the stored switches writes them, and the service actors read them.
 struct naming_pauses {
-  /// The time of silent clients does not run.
+  /// Silent clients do not expire while this is set.
   std::atomic<bool> expiry{false};
-  /// Watchers are told of changes only afterwards.
+  /// Notifications to watchers are deferred while this is set.
   std::atomic<bool> pushes{false};
 };
 
-/// Those of this process.
+/// Returns the process-wide instance.
 inline naming_pauses& naming_paused() noexcept {
   static naming_pauses all;
   return all;

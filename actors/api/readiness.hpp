@@ -12,12 +12,14 @@ class readiness {
 public:
   virtual ~readiness() = default;
 
-  /// Why new clients should not be sent to this node, for operators; empty if
-  /// its own state is no obstacle. Names no other member. Any thread.
+  /// Tells operators why new clients should not be sent to this node, or
+  /// returns "" if its own state is fine. It names no other member and is
+  /// thread-safe.
   virtual std::string not_ready_reason() const = 0;
 };
 
-/// Empty if the node is ready. An API that needs a leader checks that itself.
+/// Returns "" if the node is ready. An API that needs a leader checks that
+/// itself.
 inline std::string not_ready_reason(const node& of) {
   if (const auto* detailed = dynamic_cast<const readiness*>(&of))
     return detailed->not_ready_reason();

@@ -8,8 +8,8 @@
 #include <mutex>
 #include <utility>
 
-/// What many actors and front-ends count together, for metrics: of the whole
-/// process, like its log. Any thread. Nothing is decided by these.
+/// A process-wide counter that actors and front ends share. It is thread-safe.
+/// It is only for metrics, and no behavior depends on it.
 namespace muster::api {
 
 class alignas(64) tally {
@@ -25,7 +25,7 @@ private:
   std::atomic<std::int64_t> value_{0};
 };
 
-/// One owner's part of a tally, taken back however the owner ends.
+/// One owner's contribution to a tally, which is subtracted on destruction.
 class tally_share {
 public:
   tally_share() = default;
@@ -50,11 +50,11 @@ private:
   std::int64_t n_ = 0;
 };
 
-/// How often something was done, and how long that took.
+/// Counts operations and their duration. It is thread-safe.
 class alignas(64) timing {
 public:
-  /// Times are seconds. Recent is what happened in the last one to two minutes,
-  /// if it is read at least once a minute.
+  /// Times are in seconds. The recent values cover the last one to two minutes,
+  /// provided that `read` is called at least once a minute.
   struct reading {
     double count = 0;
     double sum = 0;
@@ -62,29 +62,30 @@ public:
     double recent_mean = 0;
   };
 
-  /// Takes no lock.
+  /// This takes no lock.
   void add(std::chrono::nanoseconds took) noexcept;
   reading read();
 
 private:
   std::atomic<std::int64_t> count_{0}, sum_ns_{0}, max_ns_{0};
   std::mutex readers_;
-  /// As of the beginning of the minute before this one, and of this one.
+  /// The readings at the start of the previous and the current minute.
   std::array<reading, 2> marks_{};
   std::chrono::steady_clock::time_point marked_at_{};
 };
 
 struct push_tallies {
-  tally sent;     ///< repetitions included
-  tally repeated; ///< refused, or not answered in time
+  tally sent;     ///< includes retries
+  tally repeated; ///< rejected, or not acknowledged in time
   tally pending;
   timing acknowledged;
 };
 
-/// One push to an SDK, from the change until the client has answered.
+/// Measures one push to an SDK, from the change to the client's acknowledgment.
+/// The sender of the push owns it and uses it on one thread.
 class push_meter {
 public:
-  /// Null: a kind of push that is not counted.
+  /// `of` is null for a kind of push that is not counted.
   explicit push_meter(push_tallies* of) noexcept;
   void sent() noexcept;
   void acknowledged() noexcept;
@@ -98,8 +99,8 @@ private:
 
 struct process_tallies {
   push_tallies config_pushes, service_pushes;
-  tally empty_pushes;           ///< of services without instances
-  tally listens, subscriptions; ///< of SDKs with streams
+  tally empty_pushes;           ///< pushes of services without instances
+  tally listens, subscriptions; ///< counts only SDKs with streams
   tally long_polls, polled_configs;
   tally sdk_registrations, sdk_deregistrations;
   tally sdk_calls_waiting;
