@@ -25,7 +25,7 @@ constexpr std::string_view key_setting =
 constexpr std::string_view identity_setting = "core.auth.server.identity.value";
 constexpr std::size_t identity_bytes_min = 8;
 
-/// Nothing for an empty text.
+/// Returns nullopt for an empty text.
 result<std::optional<accounts::signing_key>> read_key(std::string setting,
                                                       const secret& from) {
   if (from.text.empty())
@@ -36,7 +36,7 @@ result<std::optional<accounts::signing_key>> read_key(std::string setting,
   return std::move(*key);
 }
 
-/// Headers and values that stand in Nacos' manuals and examples.
+/// Whether the header and value are samples from Nacos' manuals and examples.
 bool is_sample(std::string_view header, std::string_view value) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 5> known{{
       {"serverIdentity", "security"},

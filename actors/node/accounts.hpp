@@ -7,15 +7,15 @@
 #include "actors/node/settings/settings.hpp"
 #include "protocols/common/access/authorizer.hpp"
 
-/// What the settings say of accounts.
+/// Derives the authentication configuration from the settings.
 namespace muster {
 
-/// Where callers are asked who they are.
+/// Returns which APIs require authentication.
 common::auth_switches switches_of(const settings& s);
 
-/// `invalid_argument`: a key that is too short, or that everybody knows, or a
-/// directory that cannot be asked like that. Where nobody is asked that is
-/// passed over: many files have Nacos' samples.
+/// Fails with `invalid_argument` for a key that is too short or publicly known,
+/// or for invalid directory settings. These are ignored if authentication is
+/// off, because many files contain Nacos' sample values.
 result<common::authenticator_settings> accounts_of(const settings& s);
 
 } // namespace muster

@@ -9,11 +9,11 @@
 
 namespace muster {
 
-/// The audit log that the settings want; null: none. It runs also where it
-/// cannot be written, and says so.
+/// Opens the configured audit log, or returns null if it is off. If it cannot
+/// be written, it still runs and reports that.
 std::shared_ptr<audit::journal> open_audit(const settings& s);
 
-/// How many records were written and lost, for Prometheus.
+/// Exports the numbers of written and lost records to Prometheus.
 std::shared_ptr<prometheus::Collectable>
 audit_metrics(std::shared_ptr<const audit::journal> of);
 

@@ -41,7 +41,7 @@ result<std::shared_ptr<net::tls_context>> http_tls(const settings& s) {
 }
 
 result<std::shared_ptr<net::tls_context>> sdk_tls(const settings& s) {
-  // Whose file it is, the SDK port's own or that of all clients.
+  // Errors name the setting in effect: the SDK port's own or the general one.
   const auto name = [](const std::string& own, std::string_view if_own,
                        std::string_view else_of_all) {
     return own.empty() ? else_of_all : if_own;

@@ -10,33 +10,34 @@
 #include "actors/runtime/peer/tls_credentials.hpp"
 #include "protocols/net/tls_context.hpp"
 
-/// The process' certificates: what the settings name, read from its files.
+/// Loads the certificates from the files that the settings name.
 namespace muster {
 
-/// For the connections between nodes; null if there are no files for that.
-/// `host`: by which the others know this node.
+/// Returns the credentials for connections between nodes, or null if no files
+/// are configured. `host` is the name by which the other nodes know this one.
 result<std::shared_ptr<runtime::tls_credentials>>
 peer_credentials(const settings& s, const std::string& host);
 
-/// Towards clients of HTTP, and of the SDK port; null without a certificate.
+/// These return the TLS context for HTTP and for the SDK port, or null if there
+/// is no certificate.
 result<std::shared_ptr<net::tls_context>> http_tls(const settings& s);
 result<std::shared_ptr<net::tls_context>> sdk_tls(const settings& s);
 
-/// Sees when files were replaced or written anew. One thread.
+/// Detects replaced or rewritten files. Its owner polls it from one thread.
 class file_watch {
 public:
-  /// Files that are there now count as known.
+  /// The files' current state is the baseline.
   explicit file_watch(std::vector<std::string> paths);
 
-  /// True once after a change, as soon as two looks find the same: whoever
-  /// writes a file may not be through with it, or have others to write.
+  /// Returns true once per change, after two polls have seen the same state,
+  /// because the writer may not have finished this file or others.
   bool changed();
 
 private:
   struct stamp {
     std::int64_t changed_ns = 0;
     std::uint64_t inode = 0;
-    std::int64_t size = -1; ///< -1: there is none
+    std::int64_t size = -1; ///< -1 if the file does not exist
     bool operator==(const stamp&) const = default;
   };
   std::vector<stamp> look() const;
@@ -45,8 +46,8 @@ private:
   std::vector<stamp> known_, seen_;
 };
 
-/// All files that the functions above read; those for the connections
-/// between nodes only if `with_peers`.
+/// Returns all files that the functions above read. Those for connections
+/// between nodes are included only if `with_peers` is set.
 std::vector<std::string> certificate_files(const settings& s, bool with_peers);
 
 } // namespace muster

@@ -26,7 +26,7 @@ result<int> fit_descriptors(settings& s) {
     shared = 0;
   else if (shared == 0)
     shared = http;
-  // Further ports take as many connections as the first of their kind.
+  // Additional ports get as many connections as the first of their kind.
   const std::uint32_t grpc_ports = s.has_shared_grpc() ? 2 : 1;
   const std::uint32_t all_http = (s.consul.enabled ? 2 : 1) * http + shared;
   auto shares = divide_descriptors(limit.rlim_max, usable_cpus(), all_http,

@@ -5,10 +5,10 @@
 
 namespace muster {
 
-/// Takes as many file descriptors as the system lets this process have, keeps
-/// some for storage alone, and lowers the limits on connections in `s` to what
-/// then fits, with a warning in the log. -> table files that each database may
-/// keep open. `resource_exhausted` if there are too few to work at all.
+/// Raises the file descriptor limit as far as allowed, reserves some for
+/// storage, and lowers the connection limits in `s` to fit, with a logged
+/// warning. Returns how many table files each database can keep open. Fails
+/// with `resource_exhausted` if there are too few descriptors to run.
 result<int> fit_descriptors(settings& s);
 
 } // namespace muster

@@ -28,7 +28,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Only some may listen below it. Above it, trying would disturb others.
+/// Lower ports need privileges. Test-binding higher ones could disturb others.
 constexpr std::uint16_t first_free_port = 1024;
 
 std::string text_of(int code) {
@@ -51,7 +51,7 @@ private:
 };
 
 struct door {
-  const char* key; ///< whose port it is
+  const char* key; ///< the setting of the port
   const char* address_key;
   std::string address;
   std::uint32_t port;
@@ -80,7 +80,7 @@ std::vector<door> doors_of(const settings& s, bool clustered) {
   return out;
 }
 
-/// 0, or why bind(2) refuses.
+/// Returns 0, or the error of bind(2).
 int try_to_bind(const std::string& address, std::uint16_t port) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
@@ -94,8 +94,8 @@ int try_to_bind(const std::string& address, std::uint16_t port) {
   const runtime::owned_socket s{
       ::socket(found->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0)};
   const int yes = 1;
-  // Port 0 then asks for the address alone: on a busy host no port may be free
-  // at this moment, which is no fault of the settings.
+  // With this option, port 0 tests only the address. A busy host may have no
+  // free port at the moment, which is not a fault of the settings.
   if (!s || setsockopt(s.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0
       || setsockopt(s.get(), IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes,
                     sizeof yes)
@@ -122,7 +122,7 @@ void check_doors(const std::vector<door>& doors, findings& out) {
       if (other->port == each->port && overlap(other->address, each->address))
         out.add(each->key,
                 "port " + std::to_string(each->port) + " would be used twice");
-    // A port that somebody has may be free by the next start.
+    // A port that is in use is no error, because it may be free by the start.
     const auto port = static_cast<std::uint16_t>(each->port);
     if (const int code = try_to_bind(each->address, 0); code != 0)
       out.add(each->address_key,
@@ -136,7 +136,7 @@ void check_doors(const std::vector<door>& doors, findings& out) {
   }
 }
 
-/// A question that comes back to where it was asked would go round for ever.
+/// A query that is forwarded to this server itself would loop forever.
 void check_resolvers(const settings& s, findings& out) {
   constexpr std::uint16_t usual_port = 53;
   for (const auto each : values::split(s.dns.upstream, ',')) {
@@ -150,8 +150,8 @@ void check_resolvers(const settings& s, findings& out) {
   }
 }
 
-/// By which the other members know this node; none: it stands alone. Empty: an
-/// address server will say.
+/// Returns the host by which other members know this node: nullopt for a
+/// standalone node, and "" if it depends on an address server.
 result<std::optional<std::string>> own_host(const settings& s) {
   const auto unknown = needs_address_server(s);
   if (!unknown)
@@ -170,14 +170,14 @@ bool is_of_settings(errc code) {
   return code == errc::invalid_argument || code == errc::failed_precondition;
 }
 
-/// Why `path` may not be used so (access(2)); for whom the process runs.
+/// Returns why the effective user lacks this access(2) mode on `path`, or "".
 std::string why_no_access(const fs::path& path, int how) {
   return ::faccessat(AT_FDCWD, path.c_str(), how, AT_EACCESS) == 0
              ? std::string{}
              : path.string() + ": " + text_of(errno);
 }
 
-/// The directory in `base` that `path` is or is in, if it does not exist yet.
+/// Returns the child of `base` that is or contains `path`, if it is missing.
 std::optional<fs::path> missing_directory_in(const fs::path& base,
                                              const fs::path& path) {
   const auto below = path.lexically_normal().lexically_relative(base);
@@ -217,7 +217,7 @@ void check_directories(const settings& s, findings& found,
 std::string why_no_directory(const std::string& path) {
   std::error_code failed;
   auto at = fs::absolute(path, failed);
-  // What is there already, on the way to it.
+  // Find the nearest part of the path that exists.
   while (fs::symlink_status(at, failed).type() == fs::file_type::not_found
          && at.has_relative_path())
     at = at.parent_path();
@@ -232,7 +232,7 @@ std::string why_not_writable(const std::string& path) {
     return path + " is a directory";
   if (fs::exists(path, failed))
     return why_no_access(path, W_OK);
-  // Folders on the way to it are made.
+  // Missing parent directories are created.
   return why_no_directory(fs::absolute(path, failed).parent_path());
 }
 

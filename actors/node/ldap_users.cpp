@@ -18,10 +18,10 @@ namespace muster {
 
 namespace {
 
-/// How accounts name it (UserRecord in record.proto).
+/// The source name in user records (UserRecord in record.proto).
 constexpr std::string_view source = "ldap";
 
-/// A directory that comes and goes is not told of more often.
+/// A flapping directory is logged at most once per interval.
 constexpr milliseconds told_every{60'000};
 
 pb::UserAdopt adoption_of(const ldap::identity& who,
@@ -63,7 +63,8 @@ public:
   }
 
 private:
-  /// Why the directory is away is for the operator.
+  /// The cause of an outage is logged for the operator and hidden from the
+  /// client.
   result<pb::UserAdopt> told(result<ldap::identity> who) {
     const bool is_away = !who && who.error().code == errc::unavailable;
     if (!is_stopped_ && (who || who.error().code != errc::resource_exhausted))
@@ -76,7 +77,7 @@ private:
     return std::unexpected(std::move(who.error()));
   }
 
-  /// `problem`: empty if the directory has answered.
+  /// `problem` is empty if the directory responded.
   void note(const std::string& problem) {
     const std::lock_guard lock(mutex_);
     const auto now = time_.steady();
@@ -94,7 +95,7 @@ private:
   const std::set<std::string> managed_roles_;
   std::atomic<bool> is_stopped_{false};
   std::mutex mutex_;
-  bool is_told_ = false; ///< that the directory is away
+  bool is_told_ = false; ///< whether the outage has been logged
   steady_time quiet_until_{};
   ldap::directory directory_;
   ldap::log_in_queue queue_;
@@ -109,7 +110,7 @@ ldap_users_of(const settings& s, const clock& time) {
   const auto how = ldap::check(s.ldap);
   if (!how)
     return std::unexpected(how.error());
-  // What no log-in could be kept with is told now.
+  // Reject a role mapping now if no login could be stored with it.
   pb::Command sample;
   *sample.mutable_user_adopt() = adoption_of(
       {.name = "x", .dn = {}, .groups = {}, .roles = {}}, roles_in(*how));

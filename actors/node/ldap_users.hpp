@@ -9,9 +9,9 @@
 
 namespace muster {
 
-/// The directory of the settings, asked over LDAP; null if they name none.
-/// `invalid_argument`: names the setting at fault. Nothing is asked before
-/// somebody logs in. `time` has to outlive it.
+/// Returns the configured LDAP directory, or null if there is none. An
+/// `invalid_argument` error names the bad setting. The directory is not
+/// contacted until the first login. `time` must outlive the result.
 result<std::shared_ptr<common::company_directory>>
 ldap_users_of(const settings& s, const clock& time = system_clock());
 

@@ -20,7 +20,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-/// Of all doors, each once.
+/// Returns the distinct control points of HTTP and gRPC.
 std::vector<std::string_view> points() {
   std::vector<std::string_view> out;
   for (const auto& row : nacos::http_routes())
@@ -33,7 +33,7 @@ std::vector<std::string_view> points() {
   return out;
 }
 
-/// New files in the directory are seen by the directory itself.
+/// Watching the directory itself detects new files in it.
 std::vector<std::string> files_of(const fs::path& clients,
                                   const fs::path& by_point) {
   std::vector<std::string> out{clients, by_point};
@@ -42,12 +42,12 @@ std::vector<std::string> files_of(const fs::path& clients,
   return out;
 }
 
-/// What editors and copies leave behind is no rule.
+/// Temporary and backup files are not rules.
 bool is_left_over(std::string_view name) {
   return name.starts_with('.') || name.ends_with('~');
 }
 
-/// What `parse` makes of its text; an error names the file.
+/// Reads and parses a file. An error names the file.
 template <class Rule>
 result<Rule> read_file(const fs::path& file,
                        result<Rule> (*parse)(std::string_view)) {

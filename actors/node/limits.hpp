@@ -10,24 +10,24 @@
 #include "actors/node/settings/settings.hpp"
 #include "protocols/common/limits/traffic_control.hpp"
 
-/// How much each address and user may take, and all clients together.
+/// Traffic limits per address, per user and for all clients together.
 namespace muster {
 
-/// For both doors, with what the settings say.
+/// Creates the traffic control that HTTP and gRPC share.
 std::shared_ptr<common::traffic_control> traffic_control_of(const settings& s);
 
-/// Nacos' files of rules below the data directory: `connection/limitRule` and
-/// `tps/<point>`. A file that does not do is named in the log, and its rule
-/// stays as it was. Used by main's thread.
+/// Loads Nacos' rule files in the data directory: `connection/limitRule` and
+/// `tps/<point>`. An invalid file is logged and its rule keeps its previous
+/// value. Only the main thread uses this class.
 class limit_files {
 public:
-  /// Reads them.
+  /// Reads the files.
   limit_files(const std::string& data_directory,
               std::shared_ptr<common::traffic_control> into);
 
-  /// Reads them again, changed or not.
+  /// Reloads the files unconditionally.
   void read();
-  /// The same if somebody has changed them.
+  /// Reloads the files if they have changed.
   void look();
 
 private:
@@ -39,7 +39,7 @@ private:
   const std::filesystem::path clients_, points_;
   const std::shared_ptr<common::traffic_control> into_;
   file_watch watch_;
-  common::traffic_rules rules_; ///< as they count now
+  common::traffic_rules rules_; ///< the rules in effect
 };
 
 } // namespace muster

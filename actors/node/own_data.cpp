@@ -21,7 +21,7 @@ namespace {
 constexpr const char* age_note = "AGE";
 constexpr const char* known_note = "KNOWN";
 
-/// What `text`, if any, says as a message.
+/// Parses a note, if there is one, as a protobuf message.
 template <class Message>
 result<std::optional<Message>>
 parsed(const result<std::optional<std::string>>& text, const char* name) {
@@ -65,7 +65,7 @@ knowledge_in(const std::filesystem::path& directory) {
   return out;
 }
 
-/// Who is a member needs no list, and no server that might be away.
+/// A member needs no list, and must not depend on a server that may be down.
 bool needs_server(const settings& s,
                   const cluster::directory_knowledge& known) {
   return asks_address_server(s) && !known.members;
@@ -116,7 +116,7 @@ plan_joining(const settings& s, const cluster::directory_knowledge& known,
   return plan;
 }
 
-/// Makes it durable that this process has the directory, or still has it.
+/// Durably records that this process owns, or still owns, the directory.
 result<pb::DirectoryAge> grow_older(const storage::data_dir& directory,
                                     std::uint64_t process) {
   auto last = parsed<pb::DirectoryAge>(directory.load_note(age_note), age_note);
@@ -167,7 +167,7 @@ result<cluster::start_plan> plan_own_start(const settings& s) {
                     + s.storage.data_dir
                     + " is empty and the node would start standalone. Check "
                       "--data, or set --join to join a cluster");
-  // The settings were judged without knowing that.
+  // The settings were validated before it was known that this is a member.
   if (plan && plan->self && exposes_cluster_port(s))
     return fail(errc::failed_precondition,
                 "the data directory belongs to a cluster member, and other "
@@ -185,10 +185,10 @@ storage::data_dir_options data_of(const settings& s,
   storage::data_dir_options out;
   out.directory = s.storage.data_dir;
   out.expected_partitions = s.storage.partitions;
-  // Random: two nodes never take each other's directory for their own.
+  // Random IDs keep a node from mistaking another's directory for its own.
   out.fresh = {plan.self ? plan.self->id : node_id{any(device)},
                "muster-" + std::to_string(any(device)), s.storage.partitions};
-  // Else votes of one member could be given in the name of another.
+  // Otherwise one member's votes could be cast in another's name.
   if (plan.self)
     out.expected_node = plan.self->id;
   return out;
@@ -215,7 +215,7 @@ result<void> remember_in(const storage::data_dir& directory,
   if (!record)
     return std::unexpected(record.error());
   options.remembered = std::move(*record);
-  // It knows better how the others are reached.
+  // The stored record is authoritative for the other members' addresses.
   if (options.remembered)
     options.peers.clear();
   auto others =

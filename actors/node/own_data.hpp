@@ -8,10 +8,10 @@
 #include "actors/runtime/cluster/options.hpp"
 #include "storage/rocksdb/data_dir.hpp"
 
-/// Whose the data directory is, and what it knows of its cluster. Notes in it:
-/// CLUSTER, the cluster's record of its members; FOUNDERS, whom it was begun
-/// with before there was a record; AGE, of the directory; KNOWN, whose ages
-/// were heard.
+/// The data directory's owner and its knowledge of the cluster. It has these
+/// notes: CLUSTER is the membership record, FOUNDERS lists the initial members
+/// until that record exists, AGE is the directory's age, and KNOWN has the ages
+/// that other members reported.
 namespace muster {
 
 inline constexpr const char* record_note = "CLUSTER";
@@ -20,21 +20,21 @@ inline constexpr const char* founders_note = "FOUNDERS";
 /// cluster's ID on its first line, and then the report.
 inline constexpr const char* recovery_note = "RECOVERY";
 
-/// Whether the address server has to say who the members are: the settings name
-/// one, and the data directory does not know. Changes nothing.
+/// Whether the members must come from the address server, because one is
+/// configured and the data directory does not list them. It changes nothing.
 result<bool> needs_address_server(const settings& s);
 
-/// Whom the node lives with, by its data directory and its settings. Asks the
-/// address server if it needs one. Changes nothing. The error's text is for an
-/// operator.
+/// Determines the node's cluster from its data directory and settings, and
+/// queries the address server if needed. It changes nothing. Error messages are
+/// meant for an operator.
 result<cluster::start_plan> plan_own_start(const settings& s);
 
-/// What is written if the directory is new, and what it has to be if it is not.
+/// Returns the identity to write to a new directory or to expect in an old one.
 storage::data_dir_options data_of(const settings& s,
                                   const cluster::start_plan& plan);
 
-/// Has the node know what is in the notes, and keep them. The directory, which
-/// is older afterwards, has to outlive the node.
+/// Loads the notes into `options` and lets the node store them. It also
+/// advances the directory's age. The directory must outlive the node.
 result<void> remember_in(const storage::data_dir& directory,
                          runtime::cluster_options& options);
 

@@ -18,7 +18,7 @@ namespace {
 constexpr std::string_view peers_tls = "muster.cluster.tls.";
 constexpr std::string_view clients_tls = "muster.tls.";
 constexpr std::string_view sdk_port_tls = "muster.remote.server.rpc.tls.";
-/// Fixed at the start: listeners were told.
+/// This cannot be reloaded, because listeners read it at startup.
 constexpr std::string_view plain_too = ".compatibility";
 constexpr std::array<std::string_view, 9> changeable{
     "muster.log.level",
@@ -39,7 +39,7 @@ std::string joined(const std::vector<std::string>& names) {
 }
 
 void refuse(const loaded_settings& running, std::string why) {
-  // Who has moved the log's file away counts on a new one all the same.
+  // An operator who rotated the log file still expects a new one.
   (void)logging::reopen(running.values.log);
   for (std::size_t at = 0; (at = why.find('\n', at)) != std::string::npos;)
     why.replace(at, 1, "; ");
@@ -60,7 +60,7 @@ std::string report(const settings_difference& what, const settings& now,
   return out;
 }
 
-/// Which files are read from now on.
+/// Switches to the new certificate paths.
 void take_certificates(settings& running, const settings& fresh) {
   if (running.tls.is_on() == fresh.tls.is_on()
       && running.tls_of_sdk().is_on() == fresh.tls_of_sdk().is_on()) {
@@ -134,7 +134,7 @@ void reload(application& app, loaded_settings& running,
   const bool level_changed = logging::level() != log.level;
   const auto told =
       report(changes, fresh->values, app.uses_tls(), level_changed);
-  // Once, at whichever level shows it.
+  // Log the report once, under whichever of the two levels shows it.
   const bool shown = spdlog::should_log(spdlog::level::info);
   if (shown)
     spdlog::info("{}", told);

@@ -9,24 +9,22 @@
 
 namespace muster {
 
-/// Names of settings that were written another way than before.
+/// The names of the settings that have changed.
 struct settings_difference {
-  std::vector<std::string> taken;   ///< those a running node obeys
-  std::vector<std::string> waiting; ///< those it obeys after its next start
+  std::vector<std::string> taken;   ///< these apply to a running node
+  std::vector<std::string> waiting; ///< these apply after a restart
 };
 settings_difference difference(const loaded_settings& running,
                                const loaded_settings& fresh);
 
-/// Reads the files of TLS again, which somebody has changed; the log says what
-/// came of it.
+/// Reloads the changed TLS files and logs the outcome.
 void renew_certificates(application& app, const settings& running);
 
-/// What SIGHUP does: `fresh` are the settings as the process would read them if
-/// it were started now. Takes what can change while running (log, TLS between
-/// nodes, the time to end), opens the log's files and reads those of TLS again;
-/// the log says what changed, and what needs a restart. If anything is wrong,
-/// the log's files are opened again, nothing else changes, and the log says
-/// why. `running` is brought up to date.
+/// Handles SIGHUP. `fresh` has the settings that the process would read if it
+/// started now. Applies those that can change at runtime (logging, TLS between
+/// nodes, the drain timeout), reopens the log files, reloads the TLS files and
+/// updates `running`. It logs what changed and what needs a restart. On any
+/// error, it only reopens the log files and logs the cause.
 void reload(application& app, loaded_settings& running,
             const result<loaded_settings>& fresh);
 

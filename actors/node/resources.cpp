@@ -18,7 +18,7 @@ namespace muster {
 
 namespace {
 
-/// `variable` is tcmalloc's own way to set the property, and wins.
+/// `variable` is tcmalloc's own way to set the property, and takes precedence.
 void tune_allocator(const char* property, const char* variable,
                     std::size_t value) {
   if (&MallocExtension_SetNumericProperty != nullptr

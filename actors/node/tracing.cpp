@@ -62,7 +62,7 @@ struct prepared {
 
   std::vector<std::string> warnings;
   std::optional<otlp::configuration> how;
-  std::unique_ptr<otlp::transport> by; ///< null: traces are off
+  std::unique_ptr<otlp::transport> by; ///< null if tracing is off
 };
 
 } // namespace

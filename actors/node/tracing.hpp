@@ -9,14 +9,14 @@
 
 namespace muster {
 
-/// The process records spans for as long as the result lives, which has to be
-/// longer than any thread that makes them. Null: traces are off. What is wrong
-/// with their settings is logged, and keeps no node from starting. `host` is
-/// this node's, as members know it; empty for one that stands alone.
+/// Records spans as long as the result lives, so it must outlive every thread
+/// that creates them. Returns null if tracing is off. Invalid tracing settings
+/// are logged and do not prevent startup. `host` is the name by which members
+/// know this node, or empty for a standalone node.
 std::shared_ptr<prometheus::Collectable> start_tracing(const settings& s,
                                                        const std::string& host);
 
-/// What `start_tracing` would log.
+/// Returns the warnings that `start_tracing` would log.
 std::vector<std::string> tracing_warnings(const settings& s);
 
 } // namespace muster

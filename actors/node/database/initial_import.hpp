@@ -23,12 +23,13 @@ class node;
 /// starts.
 bool is_first_start(raft::log_store& logs, raft::state_store& tables);
 
-/// The steps of an import that a new cluster performs once: from an SQL
-/// database, or from the seed directory. Its progress is kept in markers, which
-/// are rows of partition 0 that can be written only once, so any node can
-/// continue after a failure.
+/// The steps of an import that a new cluster performs once, from an SQL
+/// database or from the seed directory. Its progress is kept in markers, which
+/// are write-once rows of partition 0, so any node can continue after a
+/// failure.
 ///
-/// For a thread that may block. Calls return early when `stop` is requested.
+/// Use it on a thread that can block. Calls return early when `stop` is
+/// requested.
 class initial_import {
 public:
   struct dependencies {
@@ -42,13 +43,13 @@ public:
 
   explicit initial_import(dependencies with);
 
-  /// The value as this node knows it; empty if there is none.
+  /// Returns the marker's value as this node knows it, or "".
   std::string marker(std::string_view name) const;
   /// Succeeds without a change if the marker exists.
   result<void> set_marker(const char* name, const std::string& value) const;
 
   result<bool> has_configs() const;
-  /// No configs, namespaces or accounts.
+  /// Whether there are no configs, namespaces or accounts.
   result<bool> is_empty() const;
 
   /// Waits until this node shows every acknowledged write, and returns the

@@ -25,7 +25,7 @@ namespace fs = std::filesystem;
 constexpr std::string_view nacos_pattern =
     R"(%h %l %u %t "%r" %s %b %D %{User-Agent}i %{Request-Source}i)";
 
-/// Names, addresses and switches.
+/// Only parameters with names, addresses and switches are logged.
 constexpr std::string_view shown_params[] = {
     // Nacos
     "app", "appName", "clientIP", "clusterName", "clusters", "dataId",
@@ -37,7 +37,7 @@ constexpr std::string_view shown_params[] = {
     "cached", "cas", "consistent", "dc", "format", "index", "keys", "near",
     "ns", "passing", "pretty", "raw", "recurse", "separator", "stale", "wait"};
 
-/// As Tomcat names them; they sort by their days.
+/// These are Tomcat's file names, which sort by date.
 std::string name_of(wall_time day) {
   constexpr std::size_t date_size = 10;
   return "access_log." + utc_text(to_unix_ms(day)).substr(0, date_size)
@@ -46,7 +46,7 @@ std::string name_of(wall_time day) {
 constexpr auto any_name =
     "access_log.[0-9][0-9][0-9][0-9]-[0-9][0-9]-[0-9][0-9].log";
 
-/// A file for each day in UTC. Used by one thread.
+/// Writes one file per UTC day. It is used by one thread.
 class daily_files {
 public:
   daily_files(fs::path directory, std::chrono::days kept)
@@ -78,7 +78,7 @@ private:
   }
 
   const fs::path directory_;
-  const std::chrono::days kept_; ///< 0: for ever
+  const std::chrono::days kept_; ///< 0 keeps files forever
   std::string name_;
   std::optional<storage::line_file> file_;
 };

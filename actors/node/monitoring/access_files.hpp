@@ -8,8 +8,8 @@
 
 namespace muster {
 
-/// Starts the access log, which is kept while what is returned lives; null if
-/// it is off. Files that cannot be written are a warning.
+/// Starts the access log, which runs as long as the result lives. Returns null
+/// if it is off. A file that cannot be written only causes a warning.
 std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s);
 
 } // namespace muster

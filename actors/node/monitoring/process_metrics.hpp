@@ -7,8 +7,8 @@
 
 namespace muster {
 
-/// What the process takes of its machine, and `api::tallies`. What the system
-/// does not tell is left out. Any thread.
+/// Exports the process's resource usage and `api::tallies`. Values that the
+/// system does not provide are omitted. The collector is thread-safe.
 std::shared_ptr<prometheus::Collectable> process_metrics(std::string data_dir);
 
 } // namespace muster

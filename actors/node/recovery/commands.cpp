@@ -34,7 +34,7 @@ struct survivor {
   std::unique_ptr<storage::engine> stores;
   pb::MembershipRecord record;
   std::vector<replica_survey> replicas;
-  /// Of the directory as it was before any attempt to recover it.
+  /// These describe the directory before any attempt to recover it.
   std::string cluster_id, report;
   bool is_interrupted = false;
 };
@@ -173,7 +173,7 @@ result<survivor> open_survivor(const settings& s) {
   return out;
 }
 
-/// With a new ID, by which it and the former members refuse each other.
+/// The new ID makes this cluster and the former members reject each other.
 pb::MembershipRecord new_cluster_of(const survivor& found) {
   std::random_device device;
   pb::MembershipRecord out;

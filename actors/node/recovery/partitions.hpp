@@ -27,7 +27,7 @@ struct replica_survey {
   raft::log_position last{};
   /// Entries after this one are only in the log.
   log_index applied{};
-  /// The highest term and index that the member has heard of.
+  /// The highest term and index that the member has seen.
   raft::log_position highest{};
 };
 

@@ -31,7 +31,7 @@ struct exposure_report {
   std::vector<std::string> warnings;
 };
 
-/// `is_member`: the node also listens on the cluster port.
+/// `is_member` means that the node also listens on the cluster port.
 exposure_report report_exposure(const settings& s, bool is_member);
 
 /// One line for the log and for `--check-config`.

@@ -45,7 +45,7 @@ public:
   bool try_lock() const { return ::flock(fd_, LOCK_EX | LOCK_NB) == 0; }
   bool clear() const { return ::ftruncate(fd_, 0) == 0; }
 
-  /// A regular file of this user that has not been unlinked.
+  /// Whether this is a regular file of this user that has not been unlinked.
   bool is_pending() const {
     struct stat found {};
     return ::fstat(fd_, &found) == 0 && S_ISREG(found.st_mode)

@@ -4,11 +4,11 @@
 
 #include <CLI/App.hpp>
 
-/// What a program's command line takes, told by its own definitions.
+/// Lists a program's command line interface from its own definitions.
 namespace muster {
 
-/// `command NAME …`, `flag NAME --…` and `argument NAME …`, one a line, of a
-/// program or command and of all commands below it.
+/// Returns one `command NAME …`, `flag NAME --…` or `argument NAME …` line for
+/// each element of a program or command and of all its subcommands.
 inline std::string list_commands(const CLI::App& app, const std::string& name) {
   std::string out;
   const auto add = [&](const char* kind, const std::string& what) {

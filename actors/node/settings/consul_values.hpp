@@ -6,14 +6,14 @@
 #include <string>
 #include <string_view>
 
-/// Values of the `consul.*` settings. Pure; nullopt = malformed.
+/// Pure parsers for the `consul.*` settings. They return nullopt for bad input.
 namespace muster::values {
 
-/// In lower case.
+/// Returns the UUID in lowercase.
 std::optional<std::string> uuid(std::string_view text);
 
-/// `key=value` or `key:value` between commas, within Consul's limits for node
-/// metadata.
+/// Parses comma-separated `key=value` or `key:value` pairs, within Consul's
+/// limits for node metadata.
 std::optional<std::map<std::string, std::string>>
 node_meta(std::string_view text);
 

@@ -7,18 +7,17 @@ namespace muster {
 
 namespace {
 
-/// Logs, outgoing calls, listening sockets; and what each core's threads wait
-/// on.
+/// These cover logs, outgoing calls, listeners and each core's event loops.
 constexpr std::uint64_t reserved_files = 48;
 constexpr std::uint64_t own_per_core = 10;
-/// Two ways to each of a few other nodes, and as many while they begin anew.
+/// Two connections to each of a few peers, and as many again for reconnects.
 constexpr std::uint64_t other_nodes = 32;
-/// Of both databases: logs, lists of files, what a flush and a compaction
-/// write; and all that the audit log has open.
+/// Both databases' logs, manifests and flush and compaction output, plus all
+/// open files of the audit log.
 constexpr std::uint64_t written_files = 40 + 28;
 constexpr std::uint64_t table_files_min = 20;
 constexpr std::uint64_t table_files_max = 256;
-/// With fewer clients a server is of no use.
+/// A server for fewer clients would be useless.
 constexpr std::uint64_t clients_min = 16;
 
 } // namespace

@@ -7,20 +7,21 @@
 
 namespace muster {
 
-/// Who gets how many of the process' file descriptors.
+/// How the process's file descriptors are divided.
 struct descriptor_shares {
   std::uint32_t http_connections = 0;
   std::uint32_t grpc_connections = 0;
   /// Table files that each of the two databases keeps open.
   int table_files = 0;
-  /// Not to be had by anybody but storage.
+  /// The descriptors reserved for storage.
   std::size_t reserved = 0;
   bool operator==(const descriptor_shares&) const = default;
 };
 
-/// Divides what the system allows: storage, other nodes and the process itself
-/// come first, clients share the rest in the ratio of what the settings grant
-/// them. `resource_exhausted`, with both numbers, if too few are left to work.
+/// Divides the allowed descriptors. Storage, peer connections and the process
+/// itself come first, and clients share the rest in the ratio of their
+/// configured limits. Fails with `resource_exhausted`, giving the allowed and
+/// required numbers, if there are too few.
 result<descriptor_shares> divide_descriptors(std::uint64_t allowed,
                                              unsigned cores,
                                              std::uint32_t http_wanted,

@@ -32,7 +32,7 @@ std::unexpected<error> cannot_open(std::string_view path) {
               "cannot open " + std::string(path) + ": " + why);
 }
 
-/// Owns a descriptor, and buffers nothing.
+/// An unbuffered sink that owns a descriptor.
 class descriptor_sink : public spdlog::sinks::base_sink<std::mutex> {
 public:
   ~descriptor_sink() override { replace(-1); }
@@ -54,8 +54,8 @@ private:
   int descriptor_ = -1;
 };
 
-/// Unlike spdlog's own it keeps the old file until it has a new one: the log
-/// matters most when room or descriptors are short.
+/// Unlike spdlog's sink, this keeps the old file open until it has a new one,
+/// because the log matters most when disk space or descriptors run out.
 class file_sink final : public descriptor_sink {
 public:
   file_sink(std::string path, std::uint64_t bytes_max, std::uint32_t files_max)
@@ -93,8 +93,8 @@ private:
 
   void rotate() {
     std::error_code ec;
-    // It is gone already if only the opening failed last time. A link, such as
-    // /dev/stdout, is not ours to move.
+    // The file is already gone if the last rotation failed only to reopen it. A
+    // link, such as /dev/stdout, must not be moved.
     if (fs::is_regular_file(fs::symlink_status(path_, ec))) {
       fs::remove(numbered(files_max_ - 1), ec);
       for (auto older = files_max_ - 1; older > 0; --older)
@@ -144,7 +144,7 @@ private:
       ++lost_;
   }
 
-  /// By address each time: the journal may have been started anew.
+  /// Sends to the address each time, because the journal may have restarted.
   bool send(const log_msg& line) {
     const auto fields = "SYSLOG_IDENTIFIER=musterd\nPRIORITY="
                         + std::to_string(priority_of(line.level))

@@ -41,8 +41,8 @@ std::string moved_below(const std::string& section, std::string_view key) {
   return section + "." + std::string(key);
 }
 
-/// Whether a name from a family of settings that are not obeyed, such as
-/// `consul.*`, is more likely a mistake than a setting of Nacos or Batata.
+/// Whether a name from a family of unsupported settings, such as `consul.*`, is
+/// more likely a mistake than a setting of Nacos or Batata.
 bool is_mistake(const keys::row& family, const keys::near_match& meant) {
   return meant.is_typo || keys::is_protection(*meant.key)
          || family.does == keys::effect::accepted;

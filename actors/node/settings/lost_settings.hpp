@@ -24,8 +24,8 @@ public:
     bool is_error = false;
   };
 
-  /// Call for every entry, with its row or null. True if the key is unknown or
-  /// a mistake for another one; `findings` then reports it.
+  /// Call this for every entry, with its row or null. Returns true if the key
+  /// is unknown or a mistake for another one; `findings` then reports it.
   bool take_unknown(const source::entry& each, const keys::row* key,
                     bool is_in_file);
 

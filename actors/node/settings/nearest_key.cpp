@@ -74,15 +74,15 @@ struct form_index {
     const auto count = levels.size();
     const auto add_form = [&](std::size_t from, std::size_t to) {
       auto flat = without_levels(levels, from, to);
-      // With more, other words would match: `cors.enabled` for `core.enabled`,
-      // or `server.host` for `server.port`.
+      // With more typos, other words would match: `cors.enabled` for
+      // `core.enabled`, or `server.host` for `server.port`.
       std::size_t typos = flat.size() < 10 || levels.back().size() < 5 ? 1 : 2;
       if (from > 0 || flat.size() < 5)
         typos = 0;
       forms.push_back({std::move(flat), &key, to - from, from > 0, typos});
     };
     add_form(0, 0);
-    // One word, such as `enabled`, says too little.
+    // A single word, such as `enabled`, is too ambiguous.
     const bool has_long_leaf = name.substr(name.rfind('.') + 1).contains('-');
     for (std::size_t from = 0; from < count; ++from)
       for (auto to = from + 1; to < count; ++to)
@@ -106,7 +106,7 @@ const form_index& all_forms() {
   return index;
 }
 
-/// The number of typos, or nothing if `written` is another name.
+/// Returns the number of typos, or nullopt if `written` is another name.
 std::optional<std::size_t> count_typos(std::string_view written,
                                        const name_form& form) {
   const auto limit = form.typos_max;

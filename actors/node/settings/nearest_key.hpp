@@ -6,7 +6,7 @@
 #include "actors/core/base/edit_distance.hpp"
 #include "actors/node/settings/keys.hpp"
 
-/// Finds the obeyed setting that an unknown name was probably meant to be.
+/// Finds the supported setting that an unknown name was probably meant to be.
 namespace muster::keys {
 
 using muster::edit_distance;
@@ -22,7 +22,7 @@ struct near_match {
 std::optional<near_match> nearest(std::string_view name,
                                   std::string_view value);
 
-/// Whether obeyed settings are nested below this name, as below `core.auth`.
+/// Whether supported settings are nested under this name, as under `core.auth`.
 bool is_section(std::string_view name);
 
 } // namespace muster::keys

@@ -28,7 +28,7 @@ bool is_secret_variable(const std::string& variable) {
   return !keys::is_in_family(name) || keys::flatten(name).ends_with("password");
 }
 
-/// NAME, if `variable` is NAME_FILE for a secret; else empty.
+/// Returns NAME if `variable` is NAME_FILE for a secret, or else "".
 std::string secret_named_by(const std::string& variable) {
   const bool is_setting =
       keys::find(variable) != nullptr && !keys::is_in_family(variable);

@@ -7,7 +7,7 @@
 namespace muster::keys {
 namespace {
 
-/// First names; one that ends in a dot stands for all names below it.
+/// Primary names. One that ends in a dot covers all names under it.
 constexpr std::string_view protection_names[] = {
     "security.",
     "core.auth.enabled",

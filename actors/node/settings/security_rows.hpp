@@ -7,7 +7,7 @@
 /// The settings for which a mistake stops the start instead of being a warning.
 namespace muster::keys {
 
-/// Whether the row is an obeyed setting of authentication, TLS or encryption.
+/// Whether the row is a supported setting of authentication, TLS or encryption.
 bool is_security(const row& key);
 
 /// Whether a node that misses this setting can be more open than intended.

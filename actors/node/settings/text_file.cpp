@@ -60,7 +60,7 @@ result<std::string> decode_bytes(std::string bytes) {
   const auto zero = text.find('\0');
   if (zero == text.npos)
     return bytes;
-  // Settings begin with a letter, a blank or a sign below 0x80: half of its two
+  // Settings start with an ASCII character, so in UTF-16 one of the first two
   // bytes is zero.
   if (zero <= 1 && text.size() % 2 == 0)
     return from_utf16(text, zero == 0 ? byte_order::big : byte_order::little);
