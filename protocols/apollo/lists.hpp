@@ -9,7 +9,7 @@
 
 namespace muster::apollo {
 
-/// What stands between commas, without blanks and empty ones.
+/// Splits a comma-separated list, trims the elements and drops empty ones.
 inline std::vector<std::string> words_in(std::string_view list) {
   std::vector<std::string> out;
   for (const auto one : std::views::split(list, ','))

@@ -83,7 +83,7 @@ metric_list::find(std::string_view name, const metric_labels& wanted) const {
 double metric_list::sum(std::string_view name,
                         const metric_labels& wanted) const {
   double out = 0;
-  // What is not of a series' type is 0.
+  // The fields for other metric types are 0.
   for (const auto& one : find(name, wanted))
     out += one.gauge.value + one.counter.value
            + static_cast<double>(one.summary.sample_count);

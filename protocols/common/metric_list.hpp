@@ -13,11 +13,12 @@ namespace muster::common {
 
 using metric_labels = std::vector<prometheus::ClientMetric::Label>;
 
-/// Empty if the series has no such label.
+/// Returns "" if the series has no such label.
 std::string_view label_of(const prometheus::ClientMetric& series,
                           std::string_view name) noexcept;
 
-/// The metrics of one scrape, to be added to and looked up. A value.
+/// The metrics of one scrape, which can be extended and searched. The scrape
+/// owns this value and uses it on one thread.
 class metric_list {
 public:
   using families = std::vector<prometheus::MetricFamily>;
@@ -31,21 +32,22 @@ public:
              metric_labels labels = {});
   void counter(std::string_view name, std::string_view help, double value,
                metric_labels labels = {});
-  /// `name_count`, `name_sum` and `name_max`, as Micrometer has them.
+  /// Adds `name_count`, `name_sum` and `name_max`, as Micrometer does.
   void timer(std::string_view name, std::string_view help,
              const api::timing::reading& value, metric_labels labels);
 
-  /// The series of that name that have all of these labels. A wanted value that
-  /// begins with `*` stands for all that end like it.
+  /// Returns the series with this name and all of these labels. A wanted value
+  /// that starts with `*` matches by suffix.
   std::vector<series> find(std::string_view name,
                            const metric_labels& wanted = {}) const;
-  /// Their values added up, of timers the counts; 0 if there are none.
+  /// Sums those series, using the counts of timers. Returns 0 if there are
+  /// none.
   double sum(std::string_view name, const metric_labels& wanted = {}) const;
-  /// Adds those of a timer to `total`.
+  /// Adds the matching series of a timer to `total`.
   void sum_timer(api::timing::reading& total, std::string_view name,
                  const metric_labels& wanted) const;
 
-  /// In Prometheus' text format (version 0.0.4).
+  /// Serializes to the Prometheus text format (version 0.0.4).
   std::string text() const;
   families take() noexcept { return std::move(all_); }
 

@@ -13,9 +13,9 @@ using common::json_kind;
 using common::json_value;
 using fields = std::vector<http::request::field>;
 
-/// What a listener takes of a whole head.
+/// This equals a listener's limit for a whole request head.
 constexpr std::size_t target_bytes_max = 64U << 10U;
-/// Who asks, and from where, is not the page's to say.
+/// The page must not set headers that claim an identity or an address.
 constexpr std::string_view headers_taken[] = {"casMd5", "betaIps"};
 
 auto wrong(std::string why) {

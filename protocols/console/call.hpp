@@ -8,7 +8,8 @@
 #include "protocols/common/requests/http_types.hpp"
 #include "protocols/common/text/json.hpp"
 
-/// Requests of the public APIs, as the page describes them. Pure, any thread.
+/// A request to a public API, as the page describes it. It is a plain value,
+/// and the functions below are pure and can run on any thread.
 namespace muster::console {
 
 struct call {
@@ -17,13 +18,13 @@ struct call {
   std::vector<std::pair<std::string, std::string>> headers = {};
   std::string body = {};
 
-  /// Makes these the body.
+  /// Sets the body to this form.
   void set_form(const std::vector<http::request::field>& form);
 };
 
-/// `invalid_argument` with the cause for what is no call.
+/// Fails with `invalid_argument` and the cause if the JSON is not a valid call.
 result<call> read_call(const common::json_value& from);
-/// The member `calls`.
+/// Reads the member `calls`.
 result<std::vector<call>> read_calls(const common::json_value& from,
                                      std::size_t count_max);
 

@@ -6,7 +6,7 @@
 namespace muster::console {
 
 struct embedded_file {
-  std::string_view name; ///< below `web/`
+  std::string_view name; ///< relative to `web/`
   std::string_view bytes;
 };
 

@@ -5,8 +5,9 @@
 
 namespace muster::console {
 
-/// Server-sent events with the answers to a page's calls, each when it has
-/// changed, and with its session. Ends when the client goes or its log-in does.
+/// Streams server-sent events with the page's session and with the responses to
+/// its calls, each when it changes. The stream ends when the client disconnects
+/// or its login ends.
 boost::asio::awaitable<http::response> watch(common::context& c,
                                              const common::json_value& body);
 

@@ -26,7 +26,7 @@ struct file {
   std::string tag;
 };
 
-/// Made when the first browser comes.
+/// The files are compressed on first use.
 const std::map<std::string_view, file>& files() {
   static const auto all = [] {
     std::map<std::string_view, file> out;
@@ -56,7 +56,8 @@ http::response serve_file(std::string_view name, const http::request& asked) {
         http::reply(404, "text/plain;charset=UTF-8", "no such file\n"));
   const auto& [bytes, packed, tag] = found->second;
   auto answer = http::reply(200, type_of(name), {});
-  // Asked for each time: after an upgrade old and new files must not mix.
+  // Browsers revalidate each time, so that an upgrade cannot mix old and new
+  // files.
   answer.headers = {{"ETag", tag},
                     {"Cache-Control", "no-cache"},
                     {"Vary", "Accept-Encoding"}};

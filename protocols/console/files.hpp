@@ -6,12 +6,13 @@
 
 namespace muster::console {
 
-/// One of the page's files, compressed if the client takes that; 304 if it has
-/// it, 404 if there is none. Any thread.
+/// Serves one of the page's files, compressed if the client accepts that.
+/// Returns 304 if the client has it and 404 if it is unknown. It is
+/// thread-safe.
 http::response serve_file(std::string_view name, const http::request& asked);
 
-/// Adds what keeps a browser from running, framing or guessing anything else
-/// than the page's own files.
+/// Adds security headers that let a browser run only the page's own files, and
+/// that forbid framing and content type sniffing.
 http::response confined(http::response answer);
 
 } // namespace muster::console

@@ -14,54 +14,55 @@
 
 namespace muster::console {
 
-/// The cookies: a token of the accounts, and one of Consul's ACLs.
+/// The cookies for the login token and for a Consul ACL token.
 inline constexpr std::string_view session_cookie = "muster_session",
                                   consul_cookie = "muster_consul";
 
-/// What the page needs for a row of another product; none: it has no way there.
+/// Returns the permission that the page needs for another product's route, or
+/// nullopt if the page cannot use the route.
 using reach = std::function<std::optional<common::permission>(
     const common::product&, const common::route&)>;
 
-/// What the page is told of an answer.
+/// The part of a response that the page receives.
 struct answer {
   unsigned status = 200;
   std::string body;
 };
 
-/// Makes requests of other products for the page, through the same checks as a
-/// listener does. If any of the APIs asks who somebody is, all do here: the
-/// console's port is often open to more people than the others.
+/// Sends the page's requests to other products, with the same checks as a
+/// listener. If any API requires authentication, all do here, because the
+/// console's port is often reachable by more people than the others.
 ///
-/// Immutable, any thread with an actor bridge. The node and the products' rows
-/// outlive it.
+/// It is immutable and can be used on any thread with an actor bridge. The node
+/// and the products' routes must outlive it.
 class relay {
 public:
-  /// `like` gives the switches, the limits and the audit log.
+  /// `like` supplies the switches, the limits and the audit log.
   relay(std::span<const common::product> products, const reach& reach_of,
         const http::server_settings& like, const api::node& node);
   relay(const relay&) = delete;
 
   enum class purpose : std::uint8_t {
     first,
-    /// What was asked before, to see whether it has changed: neither counted
-    /// against limits nor recorded.
+    /// A repeated request that checks for changes. It does not count against
+    /// limits and is not recorded.
     again,
   };
-  /// `page` is the request that brought the call.
+  /// `page` is the request that carried the call.
   boost::asio::awaitable<answer> make(common::context& page, const call& wanted,
                                       purpose why = purpose::first) const;
-  /// Whether its permission would be granted. Nothing is done or recorded.
+  /// Whether the call would be authorized. Nothing is executed or recorded.
   bool would_admit(const http::request& page, const call& wanted) const;
 
   bool asks_who() const noexcept { return asks_who_; }
-  /// Who is logged in; null: nobody.
+  /// Returns the logged-in user, or null.
   access::principal_ptr user_of(const http::request& page) const;
 
 private:
   struct tables {
     std::vector<std::vector<common::route>> rows;
     std::vector<common::product> products;
-    /// By `bound_route::index`: the row as its own product has it.
+    /// The routes as their own products define them, by `bound_route::index`.
     std::vector<common::bound_route> originals;
     std::vector<common::product> owners;
   };

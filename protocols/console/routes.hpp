@@ -12,15 +12,15 @@ namespace muster::console {
 
 struct parts;
 
-/// The page at `/`, and what it asks for below `/ui`.
+/// Serves the page at `/` and its resources under `/ui`.
 common::product page_product(std::shared_ptr<const parts> with);
 
 struct signpost_parts final : common::product_parts {
-  std::atomic<std::uint16_t> port{0}; ///< 0: there is no console
+  std::atomic<std::uint16_t> port{0}; ///< 0 if there is no console
   std::string context_path;
 };
 
-/// `/` of the main port, with a link to the page.
+/// Serves `/` on the main port, with a link to the page.
 common::product signpost_product(std::shared_ptr<const signpost_parts> with);
 
 } // namespace muster::console

@@ -20,11 +20,11 @@ using common::json_out;
 using common::json_value;
 using std::chrono::seconds;
 
-/// Browsers drop a cookie of over 4,096 bytes without a word.
+/// Browsers silently drop a cookie of more than 4,096 bytes.
 constexpr std::size_t consul_token_bytes_max = 1'024;
 
-/// Without a path it is that of the request as the browser sees it, whatever a
-/// proxy puts before. Without `lasts` it goes when the browser is closed.
+/// The cookie has no path, so the browser uses the request's, including any
+/// proxy prefix. Without `lasts`, it expires when the browser is closed.
 std::pair<std::string, std::string> cookie(const http::request& asked,
                                            std::string_view name,
                                            std::string_view value,
@@ -38,7 +38,7 @@ std::pair<std::string, std::string> cookie(const http::request& asked,
   return {"Set-Cookie", std::move(text)};
 }
 
-/// Consul's token goes, too: it may be that of who sat here before.
+/// Also clears the Consul token, which may belong to the previous user.
 http::response with_session(http::response answer, const http::request& asked,
                             std::string_view token, seconds lasts) {
   answer.headers.push_back(cookie(asked, session_cookie, token, lasts));
@@ -143,7 +143,7 @@ awaitable<http::response> keep_consul_token(context& c,
   const auto token = common::url_encode(text_in(body, "token"));
   if (token.empty() || token.size() > consul_token_bytes_max)
     co_return refuse(400, "token must be a string of 1 to 1,024 bytes");
-  // It asks for no right, and refuses a token that nobody has.
+  // This route needs no permission but rejects an unknown token.
   const call wanted{.verb = http::method::post,
                     .target = "/v1/internal/acl/authorize?token=" + token,
                     .body = "[]"};

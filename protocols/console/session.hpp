@@ -7,11 +7,11 @@
 #include "protocols/common/requests/route.hpp"
 #include "protocols/common/text/json.hpp"
 
-/// A session is the user's token in a cookie that no script reads and no other
-/// site sends. So it holds at every node, and nothing is kept for it.
+/// A session is the user's token in an HttpOnly, SameSite cookie. It is
+/// therefore valid on every node and needs no server state.
 namespace muster::console {
 
-/// `Session` of `web/lib/session.js`.
+/// Returns the `Session` of `web/lib/session.js`.
 std::string session_json(const common::context& c);
 
 boost::asio::awaitable<http::response> log_in(common::context& c,
@@ -23,7 +23,8 @@ keep_consul_token(common::context& c, const common::json_value& body);
 boost::asio::awaitable<http::response>
 forget_consul_token(common::context& c, const common::json_value& body);
 
-/// Sends a browser that got its token otherwise to the page below that path.
+/// Sets the cookie for a token that was obtained in another way, and redirects
+/// to the page under `context_path`.
 http::response enter(const http::request& asked, std::string_view context_path,
                      std::string_view token, std::chrono::seconds lasts);
 

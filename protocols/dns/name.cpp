@@ -12,7 +12,7 @@ std::size_t length_at(std::string_view wire, std::size_t at) {
   return static_cast<unsigned char>(wire[at]);
 }
 
-/// Appends the labels of a text; false if one is empty or too long.
+/// Appends the text's labels. Returns false if one is empty or too long.
 bool append(std::string& wire, std::string_view text) {
   if (text.ends_with('.'))
     text.remove_suffix(1);

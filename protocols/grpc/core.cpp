@@ -18,7 +18,7 @@ std::string code_text(errc code) {
   return std::to_string(static_cast<unsigned>(code));
 }
 
-/// gRPC's own fields and a product's.
+/// Combines gRPC's own header fields with a product's.
 class fields {
 public:
   explicit fields(std::span<const http2::field> own)
@@ -61,7 +61,7 @@ void refuse(http2::stream& to, const error& status,
                                           {"grpc-status", code},
                                           {"grpc-message", text},
                                           {"grpc-accept-encoding", "gzip"}}};
-  // What it understands is told to whoever sent something else.
+  // A client that sent an unsupported encoding gets the supported ones.
   const auto size = status.code == errc::unimplemented ? 5U : 4U;
   fields all(std::span<const http2::field>(head).first(size));
   if (more != nullptr)

@@ -14,8 +14,8 @@
 
 namespace muster::rpc {
 
-/// What all calls of a server share. They hold it: a product may answer after
-/// the server has gone.
+/// The state that all calls of a server share. The calls own it jointly,
+/// because a product can respond after the server is destroyed.
 struct server_core {
   server_core(server_settings s, method_table m)
       : settings(std::move(s)), methods(std::move(m)),
@@ -24,38 +24,38 @@ struct server_core {
 
   const server_settings settings;
   const method_table methods;
-  common::permits calls; ///< unary ones that a product has
-  common::permits bytes; ///< of messages that are being received
-  /// Of `bytes`. A compressed message is held in both forms.
+  common::permits calls; ///< unary calls that products are handling
+  common::permits bytes; ///< bytes of messages that are being received
+  /// The shares of `bytes`. A compressed message is held in both forms.
   common::receive_shares shares;
 };
 
-/// What every answered call begins with.
+/// The headers that start every response.
 inline constexpr std::array<http2::field, 2> good_head{
     {{":status", "200"}, {"content-type", "application/grpc"}}};
 
-/// What a product adds to an answer.
+/// The headers and trailers that a product adds to a response.
 struct answer_metadata {
   http2::field_list head;
   http2::field_list end;
 };
 
-/// Begins an answer. These are for the stream's own thread only.
+/// Starts a response. Call these three only on the stream's own thread.
 void respond(http2::stream& to, const http2::field_list& more);
 
 /// Ends a stream with a status.
 void finish_with(http2::stream& to, const error& status,
                  const http2::field_list& more);
 
-/// The same for one that was not answered yet, in a single frame.
+/// Ends a stream that has no response yet, in a single frame.
 void refuse(http2::stream& to, const error& status,
             std::string_view http_status = "200",
             const answer_metadata* more = nullptr);
 
 class stream_exchange;
 
-/// Streams that have something to send or to end, from any thread to theirs:
-/// one wake-up for many.
+/// Passes streams with pending output or a pending end from any thread to their
+/// own, with one wake-up per batch.
 class outbox : public std::enable_shared_from_this<outbox> {
 public:
   explicit outbox(net::executor thread) : thread_(thread) {}

@@ -13,13 +13,13 @@ namespace muster::rpc {
 
 namespace {
 
-/// grpc-java refuses answers with more than 8 KiB of headers, or closes the
+/// grpc-java rejects responses with more than 8 KiB of headers, or closes the
 /// connection.
 constexpr std::size_t status_text_max = 4 << 10;
 constexpr std::size_t inflate_step = 64 << 10;
 /// The messages of a stream are inflated on the I/O thread.
 constexpr std::size_t inflated_in_stream_max = std::size_t{4} << 20U;
-/// A short message must not become a very long one.
+/// The ratio is limited so that a short message cannot inflate to a huge one.
 constexpr std::size_t inflated_bytes_any_ratio = std::size_t{12} << 20U;
 constexpr std::size_t inflate_ratio_max = 16;
 
@@ -29,7 +29,7 @@ error too_large(std::size_t size, std::size_t max) {
                                         + std::to_string(size)};
 }
 
-/// Of `ipv4:1.2.3.4:5678` or `ipv6:%5B::1%5D:5678`.
+/// Extracts the address from `ipv4:1.2.3.4:5678` or `ipv6:%5B::1%5D:5678`.
 std::string_view address_in(std::string_view peer) {
   constexpr std::string_view bracket = "%5B";
   peer.remove_prefix(peer.find(':') + 1);
@@ -39,7 +39,7 @@ std::string_view address_in(std::string_view peer) {
   return peer.substr(0, peer.find('%'));
 }
 
-/// Inflates a whole gzip text of at most `max` bytes.
+/// Inflates complete gzip data to at most `max` bytes.
 result<void> inflate_all(std::string_view in, std::size_t max,
                          std::string& out) {
   z_stream z{};
@@ -94,7 +94,7 @@ void message_reader::forget() {
   given_ = false;
 }
 
-/// True if the head is whole.
+/// Returns true if the message header is complete.
 bool message_reader::read_head(std::string_view& in) {
   const auto size = std::min(head_bytes - head_size_, in.size());
   std::copy_n(in.data(), size, head_.data() + head_size_);
@@ -238,7 +238,7 @@ std::optional<milliseconds> parse_timeout(std::string_view text) noexcept {
 std::string encode_status_text(std::string_view text) {
   static constexpr std::string_view digits = "0123456789ABCDEF";
   std::string out;
-  std::size_t whole = 0; // characters are not cut
+  std::size_t whole = 0; // the size at the last character boundary
   for (const auto letter : text) {
     const auto byte = static_cast<std::uint8_t>(letter);
     if ((byte & 0xC0U) != 0x80U) {
@@ -263,7 +263,7 @@ std::optional<std::string> decode_binary(std::string_view text) {
   while (text.ends_with('='))
     text.remove_suffix(1);
   if (text.size() % 4 == 1)
-    return std::nullopt; // a letter alone says nothing
+    return std::nullopt; // a lone character encodes no byte
   const bool is_plain = text.find_first_of("-_") == text.npos;
   return decode(is_plain ? base64::plain : base64::url, text);
 }

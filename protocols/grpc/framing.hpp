@@ -14,18 +14,19 @@
 #include "protocols/grpc/call.hpp"
 #include "protocols/http2/byte_queue.hpp"
 
-/// How gRPC puts messages, times and texts into HTTP/2. Source:
+/// gRPC's encoding of messages, timeouts and texts in HTTP/2. See
 /// https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md
 namespace muster::rpc {
 
-/// How messages are coded that say so.
+/// The encoding of messages that are flagged as compressed.
 enum class coding : std::uint8_t { none, gzip, unknown };
 
-/// Of `grpc-encoding`; absent is `none`.
+/// Parses `grpc-encoding`. An absent header means `none`.
 coding coding_of(std::string_view name) noexcept;
 
-/// Finds the messages in a body that comes in pieces. What it holds of one
-/// counts in `memory`, which must outlive it. One thread at a time.
+/// Extracts messages from a body that arrives in pieces. Buffered bytes count
+/// against `memory`, which must outlive the reader. A call owns it and uses it
+/// on one thread at a time.
 class message_reader {
 public:
   message_reader(coding of, std::size_t bytes_max, common::permits& memory)
@@ -37,26 +38,26 @@ public:
   ~message_reader() { forget(); }
   message_reader(const message_reader&) = delete;
 
-  /// Takes bytes from the front of `in` until a message is whole or none are
-  /// left. The message is valid until the next call, or as long as `in`'s
-  /// bytes. After an error nothing more can be read.
+  /// Consumes `in` until a message is complete or `in` is empty. The message is
+  /// valid until the next call, or as long as the bytes of `in`. After an
+  /// error, nothing more can be read.
   result<std::optional<std::string_view>> next(std::string_view& in);
-  /// Makes a message that `next` just gave valid until `next` is called again.
+  /// Keeps the message that `next` just returned valid until its next call.
   result<std::string_view> keep(std::string_view message);
-  /// From now on `next` gives messages as they were sent.
+  /// Makes `next` return messages as they were sent, without decompression.
   void leave_compressed() noexcept { leaves_compressed_ = true; }
-  /// Of the message that `next` gave last.
+  /// Whether the message that `next` returned last is compressed.
   bool is_compressed() const noexcept { return head_[0] != 0; }
   /// Inflates that message if the result has at most `limit` bytes. After a
   /// failure it can be tried again.
   result<std::string_view> decompress(std::string_view whole,
                                       std::size_t limit);
-  /// Frees the message that `next` gave last, so an idle stream holds nothing.
+  /// Frees the last message, so that an idle stream holds no memory.
   void drop_message() {
     if (given_)
       forget();
   }
-  /// Whether the body may end here.
+  /// Whether the body can end here, between messages.
   bool at_border() const noexcept { return head_size_ == 0; }
 
 private:
@@ -75,25 +76,25 @@ private:
   const coding coding_;
   std::array<char, head_bytes> head_{};
   std::size_t head_size_ = 0;
-  std::size_t size_ = 0; ///< of the message, once its head is whole
-  std::string kept_;     ///< its first pieces
+  std::size_t size_ = 0; ///< the message's size, once its header is complete
+  std::string kept_;     ///< the pieces received so far
   std::string decoded_;
   std::size_t permits_ = 0; ///< held for `kept_` and `decoded_`
   bool leaves_compressed_ = false;
-  bool given_ = false; ///< a message in here was given out
+  bool given_ = false; ///< whether a buffered message was returned
 };
 
-/// Appends a message with its head.
+/// Appends a message with its length prefix.
 void write_message(http2::byte_queue& to, message one);
 
-/// Of `grpc-timeout`; nothing if it is none.
+/// Parses `grpc-timeout`. Returns nullopt if it is invalid.
 std::optional<milliseconds> parse_timeout(std::string_view text) noexcept;
 
-/// `grpc-message` of a text: percent-encoded, and cut so that strict clients
-/// take the trailers.
+/// Percent-encodes a text for `grpc-message`, and truncates it so that strict
+/// clients accept the trailers.
 std::string encode_status_text(std::string_view text);
 
-/// The bytes of a "-bin" header; nothing if it is no base64.
+/// Decodes a "-bin" header. Returns nullopt if it is not base64.
 std::optional<std::string> decode_binary(std::string_view text);
 
 } // namespace muster::rpc

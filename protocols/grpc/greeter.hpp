@@ -14,14 +14,14 @@
 
 namespace muster::rpc {
 
-/// One thread's part of a server: finds out how each new client speaks (by TLS
-/// or not), and gives it a session. Only for that thread.
+/// One thread's part of a server. It detects whether each new client uses TLS,
+/// and creates its session. Only that thread uses it.
 class greeter : public std::enable_shared_from_this<greeter> {
 public:
   greeter(std::shared_ptr<server_core> core, net::executor thread);
 
-  /// Takes a new connection. What is to be waited for is left to a coroutine,
-  /// which is given back; it may be empty.
+  /// Takes a new connection. Returns a coroutine for the steps that must wait,
+  /// or an empty function if there are none.
   std::function<boost::asio::awaitable<void>()>
   welcome(net::tcp_socket socket, net::admission::place place);
 
@@ -36,7 +36,7 @@ private:
 
   const std::shared_ptr<server_core> core_;
   const std::shared_ptr<http2::worker> sessions_;
-  std::unordered_set<guest*> guests_; ///< that have no session yet
+  std::unordered_set<guest*> guests_; ///< connections without a session yet
 };
 
 } // namespace muster::rpc

@@ -51,7 +51,8 @@ void unary_exchange::on_data(std::string_view bytes) {
   }
 }
 
-/// Not before: clients that are answered earlier reset some of their calls.
+/// Wait for the end of the request, because clients that get an earlier
+/// response reset some of their calls.
 void unary_exchange::on_end() {
   if (!to_)
     return;
@@ -92,7 +93,7 @@ boost::asio::awaitable<void> unary_exchange::handle_large() {
   std::function<boost::asio::awaitable<void>()> task =
       [this]() -> boost::asio::awaitable<void> {
     result<std::string_view> whole = request_;
-    // A write that its client has given up must not replace a later one.
+    // A write that its client has abandoned must not overwrite a later one.
     if (over_)
       whole = muster::fail(errc::deadline_exceeded, "deadline exceeded");
     else if (reader_.is_compressed())
@@ -111,7 +112,7 @@ void unary_exchange::on_expired() {
   stop_with({errc::deadline_exceeded, "deadline exceeded"});
 }
 
-/// Answers in place of the product, which may not even know of the call.
+/// Responds in place of the product, which may not have seen the call.
 void unary_exchange::stop_with(const error& status) {
   if (auto* to = std::exchange(to_, nullptr))
     refuse(*to, status);

@@ -13,10 +13,10 @@
 
 namespace muster::rpc {
 
-/// One unary call: reads its message, gives it to the product once the client
-/// has ended the request, and answers. The HTTP/2 stream holds it while that
-/// lives, and it holds itself while the product has it. The product gets a
-/// large message on a worker loop.
+/// One unary call. It reads the message, passes it to the product once the
+/// client has ended the request, and sends the response. The HTTP/2 stream owns
+/// it, and it keeps itself alive while the product handles it. The product
+/// receives a large message on a worker loop.
 class unary_exchange final
     : public unary_call,
       public http2::exchange,
@@ -65,22 +65,22 @@ private:
   void handle(const result<void>& is_ready);
   boost::asio::awaitable<void> handle_large();
   void stop_with(const error& status);
-  /// Runs `f(*to_)` on the connection's thread, if the stream is still there.
+  /// Runs `f(*to_)` on the connection's thread, if the stream still exists.
   template <class F>
   void answer(F f);
 
   const std::shared_ptr<server_core> core_;
   const unary_handler& handle_;
   const net::executor thread_;
-  http2::stream* to_; ///< that thread only; null once nothing can be sent
+  http2::stream* to_; ///< only for that thread; null once nothing can be sent
   const std::shared_ptr<const std::string> peer_;
   const http2::field_list head_;
   message_reader reader_;
   std::string_view request_; ///< in `reader_`
   bool has_request_ = false;
   const bool has_deadline_;
-  std::atomic<bool> over_{false};             ///< nobody waits for an answer
-  std::unique_ptr<answer_metadata> metadata_; ///< most answers have none
+  std::atomic<bool> over_{false};             ///< nobody waits for a response
+  std::unique_ptr<answer_metadata> metadata_; ///< most responses have none
   std::shared_ptr<unary_exchange> self_;
 };
 

@@ -13,7 +13,7 @@ namespace muster::http {
 namespace {
 
 constexpr std::size_t queue_bytes_max = std::size_t{8} << 20U;
-/// Lines gather for so long, so that many cost one write.
+/// Lines are collected for this long, so that one write covers many.
 constexpr milliseconds gather_time{50};
 
 } // namespace

@@ -17,26 +17,26 @@
 
 namespace muster::http {
 
-/// A line for each request to any HTTP server of the process, for as long as
-/// this lives. There is one at most, and it outlives the servers' threads.
+/// Logs a line for each request to any HTTP server of the process. There is at
+/// most one instance, and it must outlive the servers' threads.
 ///
-/// A thread of its own writes. No request waits for it: what the queue has no
-/// room for, or the file does not take, is dropped and counted.
+/// It writes on its own thread, so no request waits for it. Lines that do not
+/// fit into the queue or cannot be written are dropped and counted.
 class access_log final : public prometheus::Collectable {
 public:
-  /// Takes whole lines. At the start and in idle hours it is called with none.
+  /// Receives whole lines. At startup and in idle hours it is called with none.
   using writer = std::function<result<void>(std::string_view lines)>;
 
   access_log(access_pattern pattern, writer to);
-  /// Writes what is queued.
+  /// Flushes the queue.
   ~access_log() override;
 
-  /// Null: there is none.
+  /// Returns null if there is no access log.
   static access_log* current() noexcept {
     return current_.load(std::memory_order_acquire);
   }
 
-  /// Any thread.
+  /// This is thread-safe.
   void add(const access_entry& entry);
   std::vector<prometheus::MetricFamily> Collect() const override;
 
@@ -53,7 +53,7 @@ private:
   std::condition_variable changed_;
   std::string queue_;
   bool ends_ = false;
-  bool has_warned_ = false; ///< of the writing thread
+  bool has_warned_ = false; ///< used only by the writing thread
   std::thread thread_;
 };
 

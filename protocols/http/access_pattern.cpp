@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view hidden = "***";
 constexpr std::string_view plain_letters = "abBDhHIlLmpqrstTuUvx";
-/// Of one text of a client.
+/// The limit on each text from a client.
 constexpr std::size_t text_bytes_max = 2048;
 
 std::string_view spelled_out(std::string_view pattern) {
@@ -52,7 +52,8 @@ void append_escaped(std::string& out, std::string_view text) {
   }
 }
 
-/// Behind the first of `marks` there may be parameters that nobody looked at.
+/// Hides the text after the first of `marks`, which may have unchecked
+/// parameters.
 void append_up_to(std::string& out, std::string_view text,
                   std::string_view marks) {
   const auto at = text.find_first_of(marks);
@@ -71,7 +72,7 @@ void append_path(std::string& out, const request& asked) {
     append_escaped(out, common::loggable_path(asked.raw_path));
 }
 
-/// `[06/Nov/1994:08:49:37 +0000]`
+/// Appends a time like `[06/Nov/1994:08:49:37 +0000]`.
 void append_time(std::string& out, wall_time at) {
   const auto date = http_date(at); // Sun, 06 Nov 1994 08:49:37 GMT
   out.append("[").append(date, 5, 2).append("/").append(date, 8, 3);
@@ -124,7 +125,7 @@ void append_protocol(std::string& out, const request& asked) {
   out.append("HTTP/").append(asked.version == "2" ? "2.0" : asked.version);
 }
 
-/// The fields that are one text or number.
+/// Returns a field that is a single text or number.
 std::string simple_field(char letter, const access_entry& entry) {
   const auto& asked = entry.asked;
   switch (letter) {
@@ -198,7 +199,7 @@ void access_pattern::append_query(std::string& out,
     const auto one = query.substr(0, query.find('&'));
     query.remove_prefix(std::min(one.size() + 1, query.size()));
     out += mark;
-    // Not even the name: it may be a piece of a content that was not encoded.
+    // Hide the name too, because it may be part of an unencoded content.
     const auto name = one.substr(0, one.find('='));
     if (std::ranges::count(secrets_.shown_params, name) == 0)
       out += hidden;

@@ -14,7 +14,7 @@ namespace muster::http {
 class request;
 struct response;
 
-/// A request that has its answer.
+/// A completed request.
 struct access_entry {
   const request& asked;
   const response& answer;
@@ -24,29 +24,29 @@ struct access_entry {
   std::uint16_t port;
 };
 
-/// What the products' requests may show of themselves. Views of static data.
+/// Which parts of requests can be logged. The views refer to static data.
 struct access_secrets {
-  /// All other parameters are hidden: one that nobody thought of tells nothing.
+  /// All other parameters are hidden, so an overlooked one cannot leak.
   std::span<const std::string_view> shown_params;
-  /// Hidden beside the headers whose names sound like secrets.
+  /// This header is hidden in addition to those whose names suggest a secret.
   std::string hidden_header;
 };
 
-/// The form of the access log's lines, in the letters of Tomcat's
-/// AccessLogValve. Immutable, any thread.
+/// The access log's line format, in the syntax of Tomcat's AccessLogValve. The
+/// log owns it. It is immutable and thread-safe.
 class access_pattern {
 public:
   access_pattern(std::string_view text, access_secrets secrets);
 
-  /// The pattern's fields that are not known here; they are written as `-`.
+  /// The pattern's unknown fields, which are written as `-`.
   const std::string& unknown() const noexcept { return unknown_; }
-  /// One line with its end, whatever bytes the client has sent.
+  /// Appends exactly one terminated line, whatever bytes the client sent.
   void append_line(std::string& out, const access_entry& entry) const;
 
 private:
   struct part {
-    char letter;      ///< 0: `text` stands for itself
-    std::string text; ///< else what was between the braces
+    char letter;      ///< 0 if `text` is a literal
+    std::string text; ///< otherwise, the text between the braces
   };
   part field_of(char letter, std::string_view name);
   void append_field(std::string& out, const part& field,

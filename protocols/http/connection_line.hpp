@@ -4,7 +4,7 @@
 
 namespace muster::http {
 
-/// The `Connection` line of an answer, where one is needed (RFC 9112, 9.3).
+/// Returns a response's `Connection` line, if it needs one (RFC 9112, 9.3).
 inline std::string_view connection_line(bool keep, bool http_1_0) noexcept {
   if (!keep)
     return "Connection: close\r\n";

@@ -16,13 +16,13 @@ namespace {
 
 using shared_text = http2::byte_queue::shared_text;
 
-/// Fields that HTTP/2 has no use for (RFC 9113, 8.2.2).
+/// The connection-specific fields, which HTTP/2 forbids (RFC 9113, 8.2.2).
 constexpr std::array<std::string_view, 5> of_connections{
     "connection", "keep-alive", "proxy-connection", "transfer-encoding",
     "upgrade"};
 
-/// A handler may pass on what a client once stored; clients drop answers with
-/// control characters, or blanks at the ends, in their fields.
+/// A handler may echo stored client data, and clients drop responses whose
+/// fields have control characters or surrounding whitespace.
 void add_field(http2::field_list& head, std::string_view name,
                std::string_view value) {
   const auto is_control = [](char c) {
@@ -53,7 +53,7 @@ void add_own_fields(http2::field_list& head, const response& r) {
     add_field(head, name, value);
 }
 
-/// The lines behind status and date, which `render` put first.
+/// Adds the lines after the status and the date, which `render` writes first.
 void add_rendered_fields(http2::field_list& head, std::string_view lines) {
   for (int line = 0; !lines.empty(); ++line) {
     const auto end = std::min(lines.find("\r\n"), lines.size());
@@ -64,7 +64,7 @@ void add_rendered_fields(http2::field_list& head, std::string_view lines) {
   }
 }
 
-/// Long bodies are sent from where they are.
+/// Long bodies are sent without copying.
 void add_body(http2::byte_queue& to, response&& r) {
   if (const auto* shared = std::get_if<shared_text>(&r.body))
     to.add(*shared);

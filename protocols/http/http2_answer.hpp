@@ -5,15 +5,15 @@
 #include "protocols/common/requests/http_types.hpp"
 #include "protocols/http2/stream.hpp"
 
-/// Answers of handlers as HTTP/2 wants them: names in lower case, nothing about
-/// the connection, the same fields as over HTTP/1.1 otherwise.
+/// Sends handlers' responses over HTTP/2. The fields are as for HTTP/1.1, but
+/// with lowercase names and without connection-specific ones.
 namespace muster::http {
 
-/// Sends the whole answer; `head_only`: to HEAD. `date`: as in `framing`.
+/// Sends a whole response. `head_only` is for HEAD, and `date` as in `framing`.
 void send_answer(http2::stream& to, response r, std::string_view date,
                  bool head_only);
 
-/// Begins an answer whose body follows in parts.
+/// Starts a response whose body follows in parts.
 void send_live_head(http2::stream& to, const response& r, std::string_view date,
                     bool head_only);
 

@@ -5,8 +5,8 @@
 
 namespace muster::http {
 
-/// What a listener refuses before any handler runs. One that reads no forms
-/// looks at the query alone.
+/// The check that a listener makes before any handler runs. A listener that
+/// ignores forms checks only the query.
 inline result<void> check_all_params(const request& asked, bool reads_forms) {
   if (reads_forms)
     return asked.check_params();

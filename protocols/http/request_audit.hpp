@@ -8,8 +8,8 @@
 
 namespace muster::http {
 
-/// What the audit log keeps of a request that was answered, if anything. The
-/// request is well-formed and still there.
+/// Returns the audit record for a completed request, if it needs one. The
+/// request must be well-formed and still valid.
 std::optional<pb::AuditRecord> audit_record_of(const common::bound_route& to,
                                                const request& asked,
                                                const response& answer);

@@ -17,16 +17,15 @@
 #include "protocols/http/request_dispatcher.hpp"
 #include "protocols/http/worker.hpp"
 
-/// The way of a request from its head to its answer, which is the same for all
-/// versions of HTTP.
+/// The steps from a request's head to its response, for all HTTP versions.
 namespace muster::http {
 
-/// Fills path and query from the target as it was sent. `decoded` holds the
-/// path where it had to be decoded. False: bad target.
+/// Sets path and query from the raw target. `decoded` holds the path if it
+/// needed decoding. Returns false if the target is invalid.
 bool set_path(request& asked, std::string_view target, std::string& decoded);
 
-/// Values are stored and shown again: what is no UTF-8 becomes U+FFFD. `mended`
-/// holds such values.
+/// Replaces invalid UTF-8 in header values with U+FFFD, because values are
+/// stored and shown again. `mended` holds the replaced values.
 void mend_headers(request& asked, std::list<std::string>& mended);
 
 /// The next size of a full buffer. It grows with what has arrived, not with
@@ -37,16 +36,16 @@ constexpr std::size_t next_body_capacity(std::size_t received,
   return std::min(announced, std::max(first, 8 * received));
 }
 
-/// Whoever sent a request, as its handler's answer needs it.
+/// The sender of a request, as needed for responding to it.
 class requester : public client_link {
 public:
-  /// Sends an answer that is made while it is sent.
+  /// Sends a streamed response.
   virtual asio::awaitable<void> send_live(const response& r) = 0;
 };
 
-/// Finds the row for a request, accounts for its body, calls its handler or
-/// refuses it, and counts what became of it. Belongs to one connection or one
-/// stream, and to its thread.
+/// Finds a request's route, accounts for its body, calls its handler or rejects
+/// it, and records the outcome. One connection or stream owns it and uses it on
+/// its thread.
 class request_call {
 public:
   explicit request_call(worker& home)
@@ -54,41 +53,41 @@ public:
   ~request_call() { next(); }
   request_call(const request_call&) = delete;
 
-  /// False: refused at once. That there is no row is said only once the body
-  /// has been read.
+  /// Returns false if the request is rejected at once. A missing route is
+  /// reported only after the body has been read.
   bool find(request& asked);
-  /// Whether a form in the body holds parameters, by what was found.
+  /// Whether the route that was found reads parameters from a form body.
   bool reads_forms() const noexcept { return reads_forms_; }
-  /// How large a body may be, by what was found.
+  /// The body size limit for the route that was found.
   std::size_t body_bytes_max() const;
-  /// Whether a body of the announced size would fit now. Reserves nothing.
-  /// False: refused.
+  /// Whether a body of the announced size would fit now. It reserves nothing,
+  /// and false means that the request is rejected.
   bool expect_body(std::size_t bytes);
-  /// Accounts for the bytes of the body that have arrived so far. False:
-  /// refused, there are too many. `head` gives the request with valid views; it
-  /// is called only if the caller's share is used up.
+  /// Accounts for the body bytes received so far. Returns false, and rejects
+  /// the request, if there are too many. `head` returns the request with valid
+  /// views; it is called only if the caller's share is used up.
   bool hold_body(std::size_t bytes,
                  const std::function<const request&()>& head);
-  /// Gives false.
+  /// Always returns false.
   bool refuse(common::refusal_kind why, std::string detail);
 
-  /// The request is complete: what stands against calling the handler?
+  /// Checks the complete request before its handler is called.
   void check(request& asked);
-  /// Whether a handler is to be called that may wait for long.
+  /// Whether a handler will be called that can wait for a long time.
   bool will_hold() const noexcept { return !refusal_ && is_held(); }
   bool is_held() const noexcept {
     return route_ != nullptr && route_->row->long_poll;
   }
-  /// After `check`: the handler's answer, or the refusal.
+  /// Call this after `check`. Returns the handler's response or the rejection.
   asio::awaitable<response> answer(request& asked, requester& by);
-  /// The refusal, for a request that was not read to its end.
+  /// Returns the rejection for a request that was not read to its end.
   response reject(const request& asked);
-  /// After `answer`: whether it is a refusal that goes out late.
+  /// After `answer`, whether the response is a rejection that must be delayed.
   bool is_delayed() const noexcept { return is_delayed_; }
-  /// Waits until it may, or its client is gone.
+  /// Waits until the delay is over or the client is gone.
   asio::awaitable<void> delay(requester& by);
 
-  /// Ready for the next request.
+  /// Resets the state for the next request.
   void next() noexcept;
 
 private:
@@ -111,15 +110,15 @@ private:
   const common::product* owner_ = nullptr;
   std::optional<common::refusal> refusal_;
   bool reads_forms_ = false;
-  /// Whether the request was whole and well-formed.
+  /// Whether the request was complete and well-formed.
   bool is_checked_ = false;
-  /// Whose password has to be looked at before the handler is called.
+  /// Whether a password must be verified before the handler is called.
   bool needs_log_in_ = false;
   common::admitted who_;
   bool is_delayed_ = false;
   bool is_traced_ = false;
-  std::string id_; ///< empty: the client gave none, and no log needs one
-  /// Among the clients that stay, if it waits.
+  std::string id_; ///< empty if the client sent none and no log needs one
+  /// A held request's slot among the long-lived clients.
   std::optional<common::traffic_control::place> place_;
   std::size_t body_permits_ = 0;
   std::string_view peer_ip_; ///< owned by the connection

@@ -6,13 +6,13 @@
 
 namespace muster::http {
 
-/// A line of level debug: who asked for what with which program, and what
-/// became of it; the reason, too, if permissions or limits refused it. Neither
-/// query nor body of the request: contents and passwords may be there. Costs a
-/// comparison if nobody wants it.
+/// Logs the client, request, user agent and outcome at debug level, and the
+/// reason if permissions or limits rejected it. It omits query and body, which
+/// may have contents and passwords. If debug logging is off, it costs one
+/// comparison.
 void log_request(const request& asked, const response& answer, unsigned status);
 
-/// That an answer made while it was sent was not sent to its end.
+/// Logs that a streamed response was aborted.
 void log_cut_off(const request& asked, std::string_view why);
 
 } // namespace muster::http

@@ -6,8 +6,8 @@
 
 namespace muster::http2 {
 
-/// What libnghttp2 tells a session. It may be given something to send from in
-/// here, but neither bytes nor the order to go on.
+/// libnghttp2's callbacks into a session. They can submit frames, but must not
+/// feed libnghttp2 input or make it send.
 struct callbacks {
   static nghttp2_session* make_session(session& of);
 

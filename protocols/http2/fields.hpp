@@ -8,17 +8,17 @@
 
 namespace muster::http2 {
 
-/// A line of a head or of trailers. Names are in lower case; those that begin
-/// with ':' come first.
+/// A header or trailer field. Names are lowercase, and pseudo-headers, which
+/// start with ':', come first.
 struct field {
   std::string_view name;
   std::string_view value;
 };
 
-/// The fields of one head, all in one piece of memory. Value type.
+/// The fields of one header block, stored contiguously. It is a value type.
 class field_list {
 public:
-  /// Room for a head of usual size.
+  /// Reserves space for a typical header block.
   void expect_many() { text_.reserve(usual_size); }
 
   void add(std::string_view name, std::string_view value) {
@@ -29,7 +29,7 @@ public:
     ++count_;
   }
 
-  /// Calls `f(field)` for each, in order, until it gives false.
+  /// Calls `f(field)` for each field in order, until it returns false.
   template <class F>
   void each(F f) const {
     for (std::size_t at = 0; at < text_.size();) {
@@ -43,7 +43,7 @@ public:
     }
   }
 
-  /// The first value of that name; without data if there is none.
+  /// Returns the first value with this name, or a view with null data.
   std::string_view find(std::string_view name) const {
     std::string_view found;
     each([&](const field& one) {
@@ -55,7 +55,7 @@ public:
     return found;
   }
 
-  /// As HTTP/2 counts the size of a list (RFC 9113, 6.5.2).
+  /// The list's size as HTTP/2 counts it (RFC 9113, 6.5.2).
   std::size_t weight() const noexcept { return weight_; }
   std::size_t weight_with(const field& next) const noexcept {
     return weight_ + next.name.size() + next.value.size() + 32;
@@ -75,7 +75,7 @@ private:
     return bytes;
   }
 
-  std::string text_; ///< two sizes, the name and the value; and so on
+  std::string text_; ///< for each field: two sizes, the name and the value
   std::size_t weight_ = 0;
   std::size_t count_ = 0;
 };

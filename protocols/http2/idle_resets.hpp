@@ -8,19 +8,20 @@
 
 namespace muster::http2 {
 
-/// Takes the resets of streams that were never opened out of what a client
-/// sends. gRPC's own library sends one for a call whose deadline passes before
-/// its head has left. RFC 9113 and libnghttp2 end the connection for that, and
-/// with it the client's other calls and its registrations; gRPC's servers do
-/// not.
+/// Removes resets of never-opened streams from a client's input. The gRPC
+/// library sends one for a call whose deadline passes before its headers are
+/// sent. RFC 9113 and libnghttp2 then close the connection, which ends the
+/// client's other calls and its registrations; gRPC's servers do not. A session
+/// owns the filter and uses it on its thread.
 class idle_reset_filter {
 public:
-  /// Gives `pass` the other bytes, in their order and in as few pieces as it
-  /// can; the front of a frame's head waits for its rest. -> resets taken out
+  /// Calls `pass` with the remaining bytes, in order and in as few pieces as
+  /// possible. A partial frame header is held until it is complete. Returns the
+  /// number of removed resets.
   template <class Pass>
   std::size_t take(std::string_view bytes, Pass&& pass) {
     std::size_t dropped = 0;
-    std::size_t from = 0; // of what is not passed yet
+    std::size_t from = 0; // the first byte that has not been passed yet
     const auto pass_up_to = [&](std::size_t end) {
       if (end > from)
         pass(bytes.substr(from, end - from));
@@ -73,8 +74,8 @@ private:
     return is_dropping_;
   }
 
-  std::size_t left_ = preface_size; ///< of the preface, or of a payload
-  std::size_t held_ = 0;            ///< of `head_`
+  std::size_t left_ = preface_size; ///< bytes left in the preface or a payload
+  std::size_t held_ = 0;            ///< bytes in `head_`
   std::uint32_t last_opened_ = 0;
   std::array<char, 9> head_{};
   bool is_dropping_ = false;

@@ -11,8 +11,8 @@
 
 namespace muster::http2 {
 
-/// Fields as libnghttp2 takes them. It copies them; they need to live no longer
-/// than the call.
+/// Fields in libnghttp2's format. It copies them, so they only need to outlive
+/// the call.
 class name_values {
 public:
   explicit name_values(std::span<const field> fields) {

@@ -14,21 +14,21 @@ namespace muster::http2 {
 
 class session;
 
-/// Called when a request's head is there; gives whoever answers it. Null: the
-/// stream was answered or reset already.
+/// Called when a request's headers have arrived. Returns its handler, or null
+/// if the stream already has a response or was reset.
 using begin_exchange = std::function<std::shared_ptr<exchange>(stream&)>;
 
-/// What the sessions of one thread share. An idle connection has no buffers of
-/// its own: it reads and writes with these. Only for that thread; lives as long
-/// as its sessions.
+/// The state that one thread's sessions share. An idle connection has no
+/// buffers of its own, because it reads and writes with these. Only that thread
+/// uses it, and it lives as long as its sessions.
 class worker {
 public:
   worker(const session_settings& s, begin_exchange begin)
       : settings(s), begin_(std::move(begin)) {}
   worker(const worker&) = delete;
 
-  /// Tells all clients to open no more streams here; their connections are
-  /// closed when the last stream is over.
+  /// Asks all clients to open no more streams. Each connection is closed when
+  /// its last stream ends.
   void drain();
   /// Closes all connections now.
   void abort();

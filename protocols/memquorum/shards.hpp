@@ -9,8 +9,8 @@
 #include "muster/memory.pb.h"
 #include "protocols/common/calls/node_calls.hpp"
 
-/// The way to a shard, whether this node has a replica of it or not. Nothing
-/// here asks who may do it. On a thread with an actor bridge.
+/// Access to a shard, whether or not this node has a replica. Nothing here
+/// checks permissions. Use it on a thread with an actor bridge.
 namespace muster::memquorum {
 
 namespace stored = muster::pb::memory;
@@ -25,14 +25,15 @@ inline std::uint32_t shard_of(const api::node& node, std::string_view user) {
   return rules::shard_of(user, node.facts().partitions);
 }
 
-/// Done when a majority has it on disk. `unknown`: it may have been done.
-/// `what` is copied before the call returns.
+/// Completes when a majority has the change on disk. With the error `unknown`,
+/// it may or may not have been applied. `what` is copied before the call
+/// returns.
 awaitable<result<model::outcome>>
 change_shard(common::asker by, std::uint32_t shard, const stored::Change& what);
 
 enum class freshness : std::uint8_t {
   here,   ///< what this node has applied
-  latest, ///< all that was acknowledged anywhere before
+  latest, ///< everything that any node has acknowledged
 };
 
 awaitable<result<stored::Found>> read_shard(common::asker by,

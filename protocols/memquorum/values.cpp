@@ -8,12 +8,13 @@ namespace muster::memquorum {
 
 namespace {
 
-/// Of a list, with what stands around each key: gRPC's clients take 4 MiB.
+/// The limit on a list, including per-key overhead. gRPC clients accept 4 MiB.
 constexpr std::size_t list_bytes_max = std::size_t{3} << 20;
 constexpr std::size_t bytes_around_key = 4;
 
-/// A node that stands alone needs no barrier: it acknowledges a write when that
-/// is in its tables, and nobody else acknowledges any. False: ask the shard.
+/// A standalone node needs no read barrier, because it alone acknowledges
+/// writes, after they are in its tables. Returns false if the shard must be
+/// queried.
 bool peek(const api::node& node, const raft::quick_reader& tables,
           std::string_view user, std::string_view key,
           std::optional<std::string>& value) {

@@ -29,7 +29,7 @@ void admission::left(const std::string& address) {
   all_.give();
   if (all_.in_use() != 0)
     return;
-  // The lock keeps the wake-up from falling between test and wait.
+  // Taking the lock prevents a lost wake-up between the check and the wait.
   { const std::lock_guard lock(mutex_); }
   empty_.notify_all();
 }

@@ -13,11 +13,11 @@
 
 namespace muster::net {
 
-/// How many connections a listener has, in all and from one address, and how
-/// many it may have. Shared by the listener and its connections; any thread.
+/// Counts and limits a listener's connections, in total and per address. The
+/// listener and its connections share it, and it is thread-safe.
 class admission : public std::enable_shared_from_this<admission> {
 public:
-  /// One connection's place; given back when it is destroyed.
+  /// One connection's slot, which is released on destruction.
   class place {
   public:
     place(place&& other) noexcept = default;
@@ -29,21 +29,21 @@ public:
     friend admission;
     place(std::shared_ptr<admission> home, std::string address)
         : home_(std::move(home)), address_(std::move(address)) {}
-    std::shared_ptr<admission> home_; ///< null: moved from
+    std::shared_ptr<admission> home_; ///< null after a move
     std::string address_;
   };
 
-  /// `may_exceed`: whether an address may have more than the others. Asked
-  /// only when it matters; empty = none may.
+  /// `may_exceed` decides whether an address can exceed the per-address limit.
+  /// It is called only at that limit. If it is empty, no address can.
   admission(std::size_t connections_max, std::size_t per_address_max,
             std::function<bool(const std::string&)> may_exceed = {})
       : all_(connections_max), addresses_(per_address_max),
         may_exceed_(std::move(may_exceed)) {}
 
-  /// Nothing if there are too many, from there or in all.
+  /// Returns nullopt if there are too many, from this address or in total.
   std::optional<place> take(std::string address);
   std::size_t in_use() const noexcept { return all_.in_use(); }
-  /// Waits until no connection is left; false if that took longer.
+  /// Waits until no connection is left. Returns false on timeout.
   bool wait_empty(milliseconds at_most);
 
 private:

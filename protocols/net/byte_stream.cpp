@@ -14,7 +14,7 @@ namespace muster::net {
 
 namespace {
 
-/// What `recv` and the like say with -1.
+/// Interprets `errno` after `recv` or a similar call returned -1.
 io_step refused(io_step blocked) {
   return errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR
              ? blocked

@@ -17,14 +17,14 @@ namespace muster::net {
 
 class tls_context;
 
-/// What became of one step, and what the socket must be ready for before it is
-/// tried again.
+/// The outcome of one I/O step, or what the socket must be ready for before a
+/// retry.
 enum class io_step : std::uint8_t {
   done,
   wants_read,
   wants_write,
-  ended,  ///< the client sends no more
-  broken, ///< nothing comes or goes any more
+  ended,  ///< the client has stopped sending
+  broken, ///< the connection has failed
 };
 
 struct io_result {
@@ -32,11 +32,12 @@ struct io_result {
   std::size_t bytes = 0;
 };
 
-/// One client's connection, in the clear or by TLS; the same for whoever reads
-/// and writes. No call waits: after `wants_read` and `wants_write` the owner
-/// waits with `socket()`, which is also what it cancels and closes.
+/// One client connection, with the same interface for plain text and TLS. No
+/// call blocks. After `wants_read` or `wants_write`, the owner waits on
+/// `socket()`, which it also uses to cancel and close.
 ///
-/// One thread at a time. The process ignores SIGPIPE, which OpenSSL may cause.
+/// Use it on one thread at a time. The process must ignore SIGPIPE, which
+/// OpenSSL can cause.
 class byte_stream {
 public:
   explicit byte_stream(tcp_socket socket);
@@ -46,28 +47,26 @@ public:
 
   tcp_socket& socket() noexcept { return socket_; }
 
-  /// From now on by TLS. Nothing may have been read or written. False: no
-  /// memory.
+  /// Switches to TLS, before any read or write. Returns false if out of memory.
   bool begin_tls(const tls_context& with);
   bool is_tls() const noexcept { return ssl_ != nullptr; }
-  /// Goes on with the handshake until it is `done`; needed before all that
-  /// follows.
+  /// Continues the handshake. It must return `done` before the calls below.
   io_step shake();
-  /// What the client and the server agreed on by ALPN; empty if they did not.
+  /// Returns the protocol negotiated by ALPN, or "".
   std::string_view protocol() const;
-  /// The subject of the client's certificate, which is one of the CA; empty if
-  /// it showed none.
+  /// Returns the subject of the client's verified certificate, or "" without
+  /// one.
   std::string client_name() const;
 
   io_result read(char* into, std::size_t size);
-  /// Takes as much as goes now. After `wants_write` the same bytes have to come
-  /// first again, wherever they are then.
+  /// Writes as much as possible now. After `wants_write`, the next call must
+  /// start with the same bytes, although they can have moved in memory.
   io_result write(std::span<const iovec> parts);
-  /// Whether a byte is there, or the end; takes nothing.
+  /// Checks for a byte or the end of the stream, without consuming anything.
   io_step peek();
-  /// Whether a read brings something though the socket may have nothing.
+  /// Whether buffered data can be read even if the socket has none.
   bool has_pending() const;
-  /// Says that nothing more is sent. Reading goes on.
+  /// Shuts down the sending side. Reading is still possible.
   void end();
 
 private:

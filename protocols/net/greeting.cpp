@@ -14,7 +14,7 @@ namespace {
 /// First byte of a TLS record that begins a handshake (RFC 8446, 5.1).
 constexpr char tls_handshake = 0x16;
 
-/// The first byte, which stays where it is; nothing if the client has gone.
+/// Peeks at the first byte. Returns nullopt if the client is gone.
 asio::awaitable<std::optional<char>> first_byte(tcp_socket& socket) {
   char byte = 0;
   for (boost::system::error_code ec;;) {

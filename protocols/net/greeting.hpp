@@ -11,24 +11,23 @@
 
 namespace muster::net {
 
-/// How a listener takes TLS.
+/// A listener's TLS configuration.
 struct tls_door {
-  /// Null: it takes none.
+  /// Null if the listener does not accept TLS.
   std::shared_ptr<const tls_context> context;
-  /// Whether clients may also speak in the clear, as before there was a
-  /// certificate.
+  /// Whether plain text is still accepted when there is a certificate.
   bool plain_too = true;
 };
 
 enum class greeted : std::uint8_t {
   open,       ///< the stream can be read and written
   over,       ///< it ended, was cancelled, or the handshake failed
-  not_secure, ///< the client speaks in the clear, which it may not
+  not_secure, ///< the client uses plain text, which is not allowed
 };
 
-/// A connection's first steps: by its first byte the client tells whether it
-/// speaks TLS, which is then agreed on. Whoever calls it cancels the socket
-/// when that takes too long; `progress` is told that the first byte is there.
+/// Detects TLS from a connection's first byte and performs the handshake. The
+/// caller enforces a timeout by cancelling the socket. `progress` is called
+/// when the first byte has arrived.
 asio::awaitable<greeted> greet(byte_stream& with, const tls_door& door,
                                const std::function<void()>& progress);
 

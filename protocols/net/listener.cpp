@@ -20,9 +20,9 @@ namespace {
 using reuse_port =
     asio::detail::socket_option::boolean<SOL_SOCKET, SO_REUSEPORT>;
 
-/// How long accepting rests when the process has no file descriptors left.
+/// How long accepting pauses when the process has no file descriptors left.
 constexpr milliseconds accept_pause{100};
-/// How often, and how far apart, a port that is taken is tried.
+/// How often, and at what interval, binding a port in use is retried.
 constexpr int port_tries = 20;
 constexpr milliseconds port_retry{50};
 
@@ -33,9 +33,9 @@ error cannot_listen(const std::string& address, std::uint16_t port,
                                          + ec.message()};
 }
 
-/// SO_REUSEPORT would let a second process share the port unnoticed: see first
-/// whether it is free. On a context that no thread waits on: a socket that
-/// epoll is looking at outlives its closing until that thread next wakes.
+/// SO_REUSEPORT would let a second process share the port unnoticed, so check
+/// first that it is free. This uses an idle io_context, because a closed socket
+/// that epoll is waiting on stays open until that thread wakes up.
 boost::system::error_code probe(tcp::endpoint where) {
   boost::system::error_code ec;
   if (where.port() == 0)
@@ -57,14 +57,14 @@ boost::system::error_code listen(tcp_acceptor& acceptor, tcp::endpoint where) {
   return acceptor.listen(asio::socket_base::max_listen_connections, ec);
 }
 
-/// A socket for every thread of the pool, or none.
+/// Opens a socket for every thread of the pool, or none on error.
 boost::system::error_code listen_all(common::io_pool& pool, tcp::endpoint where,
                                      std::vector<tcp_acceptor>& out) {
   auto ec = probe(where);
   for (std::size_t i = 0; !ec && i < pool.size(); ++i) {
     auto& acceptor = out.emplace_back(pool.io(i));
     ec = listen(acceptor, where);
-    // Port 0: the first socket draws one, the others join it.
+    // With port 0, the first socket picks a port and the others share it.
     if (!ec)
       where.port(acceptor.local_endpoint().port());
   }
@@ -73,7 +73,7 @@ boost::system::error_code listen_all(common::io_pool& pool, tcp::endpoint where,
   return ec;
 }
 
-/// Connections of a predecessor that was killed may hold the port for a moment.
+/// Connections of a killed predecessor can hold the port for a moment.
 boost::system::error_code listen_patiently(common::io_pool& pool,
                                            tcp::endpoint where,
                                            std::vector<tcp_acceptor>& out) {
@@ -88,7 +88,7 @@ boost::system::error_code listen_patiently(common::io_pool& pool,
 
 } // namespace
 
-/// One thread's part. Lives as long as its coroutine.
+/// One thread's acceptor. It lives as long as its coroutine.
 class listener::door : public std::enable_shared_from_this<door> {
 public:
   door(common::io_pool& pool, std::size_t thread, tcp_acceptor acceptor,
@@ -130,7 +130,7 @@ private:
     boost::system::error_code ec;
     const auto peer = is_unix_ ? tcp::endpoint{} : socket.remote_endpoint(ec);
     if (ec || closed_)
-      return; // it has closed already
+      return; // the peer or the listener has closed
     try {
       if (auto place = guests_->take(is_unix_ ? std::string(unix_peer)
                                               : peer.address().to_string())) {
@@ -139,7 +139,7 @@ private:
         events_.welcome(thread_, std::move(socket), std::move(*place));
         return;
       }
-    } catch (const std::exception&) { // no memory for one more
+    } catch (const std::exception&) { // out of memory
     }
     events_.refuse(socket);
   }

@@ -15,24 +15,27 @@
 
 namespace muster::net {
 
-/// Called on the thread whose index is given; the socket belongs to its
-/// io_context.
+/// These are called on the thread with the given index, whose io_context owns
+/// the socket.
 struct listener_events {
   std::function<void(std::size_t thread, tcp_socket socket,
                      admission::place place)>
       welcome;
-  /// There are too many connections: the socket is closed afterwards.
+  /// Called when there are too many connections. The socket is closed
+  /// afterwards.
   std::function<void(tcp_socket& socket)> refuse;
 };
 
-/// The one accept loop of every port: a socket on each thread of the pool
-/// (SO_REUSEPORT). Goes on after a shortage of descriptors or memory.
+/// The accept loop that all ports use, with a socket on each thread of the pool
+/// (SO_REUSEPORT). It recovers from a shortage of descriptors or memory.
 ///
-/// `pool` must outlive it. `open`, `start`, `close` from one thread.
+/// `pool` must outlive it. The owner calls `open`, `start` and `close` from one
+/// thread.
 class listener {
 public:
-  /// Binds. `failed_precondition` if the address is taken or bad. An IPv4
-  /// address takes IPv4 only, "::" both.
+  /// Binds the port. Fails with `failed_precondition` if the address is in use
+  /// or invalid. An IPv4 address accepts only IPv4, and "::" accepts both
+  /// families.
   static result<std::unique_ptr<listener>>
   open(common::io_pool& pool, const std::string& address, std::uint16_t port,
        std::shared_ptr<admission> guests);
@@ -46,8 +49,7 @@ public:
 
   std::uint16_t port() const noexcept { return port_; }
   void start(listener_events events);
-  /// Accepts no more; what was being accepted may still be welcomed.
-  /// Idempotent.
+  /// Stops accepting; an accept in progress may still be delivered. Idempotent.
   void close();
 
 private:

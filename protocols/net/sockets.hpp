@@ -8,8 +8,8 @@
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 
-/// Asio's types with the executor of an io_context itself: its type-erased one
-/// costs an allocation for each operation.
+/// Asio types with the concrete io_context executor, because the type-erased
+/// one costs an allocation per operation.
 namespace muster::net {
 
 namespace asio = boost::asio;

@@ -17,8 +17,8 @@ using tls::wrong;
 
 constexpr std::string_view protocols = "\x02h2\x08http/1.1";
 
-/// ALPN: the first of ours that the client knows too; a client that knows none
-/// of them goes on without.
+/// Selects the server's first ALPN protocol that the client supports. If there
+/// is none, the handshake continues without ALPN.
 int choose_protocol(SSL*, const unsigned char** out, unsigned char* size,
                     const unsigned char* theirs, unsigned theirs_size, void*) {
   unsigned char* found = nullptr;
@@ -56,7 +56,7 @@ result<void> set_versions(SSL_CTX* of, const tls_settings& wanted) {
     highest = std::max(highest, found->second);
   }
   if (highest < lowest)
-    std::swap(lowest, highest); // none named: both
+    std::swap(lowest, highest); // an empty list allows both
   if (SSL_CTX_set_min_proto_version(of, lowest) != 1
       || SSL_CTX_set_max_proto_version(of, highest) != 1)
     return wrong(wanted.names.versions,
@@ -64,7 +64,7 @@ result<void> set_versions(SSL_CTX* of, const tls_settings& wanted) {
   return {};
 }
 
-/// Ciphers of TLS 1.3 have names of their own, and OpenSSL a list of its own.
+/// TLS 1.3 ciphers have their own names and a separate list in OpenSSL.
 bool is_of_tls13(std::string_view name) {
   return name.starts_with("TLS_") && name.find("_WITH_") == name.npos;
 }
@@ -113,7 +113,7 @@ void set_habits(SSL_CTX* of) {
   SSL_CTX_set_mode(of, SSL_MODE_ENABLE_PARTIAL_WRITE
                            | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER
                            | SSL_MODE_RELEASE_BUFFERS);
-  // One system call for the head of a record and what it holds.
+  // Read a record's header and payload with one system call.
   SSL_CTX_set_read_ahead(of, 1);
   static constexpr std::string_view sessions = "muster";
   SSL_CTX_set_session_id_context(

@@ -12,10 +12,10 @@
 
 namespace muster::net {
 
-/// Whether clients show a certificate, which is then to be one of the CA.
+/// Whether clients present a certificate, which the CA must have signed.
 enum class client_certificates : std::uint8_t { unasked, optional, required };
 
-/// What messages call the settings.
+/// The settings' names for error messages.
 struct tls_names : tls::pem_names {
   std::string_view versions, ciphers;
 };
@@ -24,22 +24,23 @@ struct tls_settings {
   tls::pem_files files;
   tls_names names;
   client_certificates clients = client_certificates::unasked;
-  /// "TLSv1.2,TLSv1.3"; empty = both.
+  /// A list such as "TLSv1.2,TLSv1.3". Empty means both.
   std::string versions;
-  /// OpenSSL's or the standard's (and Java's) names, between commas or colons;
-  /// empty = what OpenSSL holds for good.
+  /// OpenSSL or IANA (Java) cipher names, separated by commas or colons. Empty
+  /// means OpenSSL's defaults.
   std::string ciphers;
 };
 
-/// What a listener proves itself with to its clients, and whom of them it
-/// believes. Any thread; connections hold what they need of it.
+/// A listener's certificate and its policy for client certificates. It is
+/// thread-safe, and connections keep their own reference to the OpenSSL
+/// context.
 class tls_context {
 public:
-  /// Reads the files once. `failed_precondition`, with the setting at fault, if
-  /// a file does not do.
+  /// Reads the files once. An unusable file fails with `failed_precondition`
+  /// and the name of its setting.
   static result<std::shared_ptr<tls_context>> load(const tls_settings& wanted);
 
-  /// Connections begun from now on use what `fresh` has; others go on.
+  /// New connections use the context of `fresh`. Existing ones are unaffected.
   void renew(const tls_context& fresh) { context_ = fresh.current(); }
 
   std::shared_ptr<SSL_CTX> current() const { return context_.load(); }

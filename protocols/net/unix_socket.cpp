@@ -16,7 +16,7 @@ int open_unix_stream() {
   return ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 }
 
-/// 0 if a connection succeeds, or else the error number.
+/// Returns 0 if a connection succeeds, or else the error number.
 int try_to_connect(const sockaddr_un& to) {
   const int client = open_unix_stream();
   if (client < 0)
@@ -29,7 +29,7 @@ int try_to_connect(const sockaddr_un& to) {
   return out;
 }
 
-/// Why the path cannot be used; empty if it is free now.
+/// Returns why the path cannot be used, or "" if it is free now.
 std::string remove_stale_socket(const sockaddr_un& at) {
   struct stat file {};
   if (::lstat(at.sun_path, &file) != 0)

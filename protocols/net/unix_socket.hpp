@@ -13,7 +13,8 @@ namespace muster::net {
 /// records. It is not an IP address, so no rule for a network matches it.
 inline constexpr std::string_view unix_peer = "unix";
 
-/// A listening Unix stream socket. Removes its file when it is destroyed.
+/// A listening Unix stream socket, which removes its file on destruction. A
+/// listener owns it.
 class unix_socket {
 public:
   unix_socket() = default;

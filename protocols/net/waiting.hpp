@@ -8,9 +8,9 @@
 
 namespace muster::net {
 
-/// Waits in a coroutine for a socket. Bound to the socket's own executor, asio
-/// resumes it directly; the coroutine's type-erased one would cost an
-/// allocation and a detour each time.
+/// Awaits a socket. Binding to the socket's own executor lets Asio resume the
+/// coroutine directly. The coroutine's type-erased executor would cost an
+/// allocation and an extra dispatch each time.
 inline auto wait_for(tcp_socket& socket, tcp_socket::wait_type what,
                      boost::system::error_code& ec) {
   return socket.async_wait(

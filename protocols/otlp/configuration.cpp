@@ -27,7 +27,7 @@ std::string lower(std::string text) {
   return text;
 }
 
-/// Names are those behind `otel.`.
+/// Reads settings by their names without the `otel.` prefix.
 class reader {
 public:
   reader(const texts& given, std::vector<std::string>& warnings)
@@ -37,7 +37,7 @@ public:
     const auto found = given_.find("otel." + name);
     return std::string(found == given_.end() ? "" : trim(found->second));
   }
-  /// What is set for traces goes before what is set for all signals.
+  /// A setting for traces takes precedence over the one for all signals.
   std::string of_exporter(const std::string& name) const {
     const auto own = "exporter.otlp.traces." + name;
     return text(own).empty() ? "exporter.otlp." + name : own;
@@ -76,7 +76,7 @@ public:
            "ignored; expected a number from 1 to " + std::to_string(most));
   }
 
-  /// `a=b,c=d`, percent-encoded.
+  /// Parses percent-encoded pairs such as `a=b,c=d`.
   texts pairs(const std::string& name) const {
     texts out;
     const auto all = text(name);
@@ -108,14 +108,14 @@ bool is_wanted(const reader& in) {
   if (exporter == "none" || in.flag("sdk.disabled").value_or(false)
       || !in.flag("enabled").value_or(is_set_up))
     return false;
-  // Jaeger takes OTLP.
+  // Jaeger accepts OTLP.
   if (exporter.empty() || exporter.contains("otlp") || exporter == "jaeger")
     return true;
   in.warn("traces.exporter", "tracing is disabled; expected otlp or none");
   return false;
 }
 
-/// gRPC ends the process at a header that it cannot send.
+/// gRPC aborts the process on a header that it cannot send.
 texts headers_of(const reader& in) {
   constexpr std::string_view letters =
       "abcdefghijklmnopqrstuvwxyz0123456789-_.";
@@ -135,7 +135,7 @@ texts headers_of(const reader& in) {
 
 std::optional<receiver> receiver_of(const reader& in) {
   const auto setting = in.of_exporter("endpoint");
-  // Who takes JSON takes protobuf at the same address.
+  // A receiver that accepts JSON also accepts protobuf at the same address.
   const auto protocol = in.choice(in.of_exporter("protocol"),
                                   {"grpc", "http/protobuf", "http/json"});
   receiver out{.ca = in.text(in.of_exporter("certificate")),

@@ -21,8 +21,8 @@ struct receiver {
   bool is_gzipped = false;
   std::string host = {}; ///< without brackets
   std::uint16_t port = 0;
-  std::string target = {}; ///< of HTTP: path and query
-  texts headers = {};      ///< names in lower case; may be secrets
+  std::string target = {}; ///< the HTTP path and query
+  texts headers = {};      ///< lowercase names; values may be secrets
   std::string ca = {}, certificate = {}, key = {}; ///< PEM files
 
   std::string authority() const;
@@ -32,11 +32,11 @@ struct receiver {
 struct batching {
   std::size_t queue_max = 2048;
   std::size_t batch_max = 512;
-  milliseconds delay{5'000};          ///< of a batch that is not full
-  milliseconds try_timeout{10'000};   ///< of one request
-  milliseconds batch_timeout{30'000}; ///< of all tries together
-  milliseconds first_pause{250};      ///< between two; it doubles
-  milliseconds stop_timeout{2'000};   ///< for what is left at the end
+  milliseconds delay{5'000};          ///< the wait for a batch that is not full
+  milliseconds try_timeout{10'000};   ///< for one request
+  milliseconds batch_timeout{30'000}; ///< for all attempts together
+  milliseconds first_pause{250};      ///< between attempts; it doubles
+  milliseconds stop_timeout{2'000};   ///< for flushing at shutdown
 };
 
 struct configuration {
@@ -46,9 +46,9 @@ struct configuration {
   texts resource;
 };
 
-/// `given`: settings by their usual names; an empty one is not set. A wrong
-/// value is a warning, which shows no secret, and its default counts. None:
-/// traces are off, or it is not clear where they would go.
+/// `given` has the settings under their standard names, and an empty value is
+/// unset. An invalid value causes a warning, without secrets, and its default
+/// applies. Returns nullopt if tracing is off or its destination is unclear.
 std::optional<configuration> configure(const texts& given,
                                        std::vector<std::string>& warnings);
 

@@ -21,7 +21,7 @@ steady_time now() {
   return system_clock().steady();
 }
 
-/// Nodes that failed together do not come back together.
+/// Jitter keeps nodes that failed together from retrying together.
 milliseconds jittered(milliseconds pause) {
   std::random_device source;
   return milliseconds(
@@ -95,7 +95,7 @@ delivery exporter::deliver(const std::string& request,
     if (done.said != delivery::verdict::try_again)
       return done;
     complain(done.text);
-    // Also if this batch is given up then: the next one has to wait as well.
+    // Wait even if this batch is then dropped, because the next one must too.
     const auto wait =
         std::min(std::max(done.wait, jittered(pause)), rules_.batch_timeout);
     std::unique_lock lock(mutex_);

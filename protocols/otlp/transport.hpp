@@ -9,16 +9,16 @@
 
 namespace muster::otlp {
 
-/// What came of one request.
+/// The outcome of one request.
 struct delivery {
   enum class verdict : std::uint8_t { taken, try_again, refused };
   verdict said = verdict::taken;
-  /// The receiver's answer if it was taken, else the reason.
+  /// The receiver's response if it accepted the request, or else the reason.
   std::string text = {};
-  milliseconds wait{}; ///< that the receiver asks for
+  milliseconds wait{}; ///< the retry delay that the receiver requests
 };
 
-/// Blocks. One thread.
+/// Sends requests and blocks. The exporter owns it and uses it on its thread.
 class transport {
 public:
   virtual ~transport() = default;
@@ -26,10 +26,11 @@ public:
                         const std::stop_token& stop) = 0;
 };
 
-/// `failed_precondition`: a file of `to` is no certificate, or not its key.
+/// Fails with `failed_precondition` if a file of `to` is not a certificate or
+/// not the matching key.
 result<std::unique_ptr<transport>> open_transport(const receiver& to);
 
-/// Part of that, once the files were checked.
+/// Used by `open_transport` once the files are checked.
 std::unique_ptr<transport> grpc_transport(const receiver& to);
 
 } // namespace muster::otlp

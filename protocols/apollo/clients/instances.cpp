@@ -21,14 +21,14 @@ namespace instance_api {
 constexpr std::uint32_t usual_page_size = 20;
 constexpr int release_ids_max = 1'000;
 
-/// The same in all namespaces, and small enough for JavaScript.
+/// A client's id is the same in all namespaces and fits a JavaScript number.
 std::uint64_t id_of(const cl::Client& client) {
   const auto names = model::apollo::lower(client.app() + "+" + client.cluster()
                                           + "+" + client.data_center());
   return stable_hash(client.ip(), stable_hash(names)) >> 11U;
 }
 
-/// With the release that it has, if that is among `found`'s and wanted.
+/// Includes the client's release if `found` is given and contains it.
 json::object instance_view(const cl::Visit& row, const cl::Found* found) {
   json::object config{{"releaseDeliveryTime", date_text(row.delivered_ms())},
                       {"dataChangeLastModifiedTime", date_text(row.seen_ms())}};
@@ -217,7 +217,7 @@ step remove_expired_clients(call& in) {
   });
 }
 
-/// Leaves out the namespaces whose instances the caller cannot list.
+/// Omits the namespaces whose instances the caller cannot list.
 json::array clients_view(const call& in, const cl::Found& found) {
   struct summary {
     const cl::Client* client = nullptr;

@@ -6,14 +6,14 @@
 
 namespace muster::apollo {
 
-/// Where the config service is, and what it is.
+/// The routes that locate and describe the config service.
 std::span<const common::route> meta_routes();
-/// `/health`, for a port on which no other product has it.
+/// `/health`, for a port on which no other product serves it.
 std::span<const common::route> health_routes();
 /// `/configs` and `/configfiles`.
 std::span<const common::route> config_routes();
 std::span<const common::route> notification_routes();
-/// Of the Open API.
+/// The Open API's instance routes.
 std::span<const common::route> instance_routes();
 
 } // namespace muster::apollo

@@ -37,7 +37,7 @@ void visit_log::add(visit one, bool had_another) {
     ++dropped;
     return;
   }
-  // Those that still run are then proposed once more than they need be.
+  // Clearing costs only one redundant write for each client that still runs.
   if (recent_.size() >= recent_max)
     recent_.clear();
   recent_[key] = {one.release(), one.seen_ms()};

@@ -10,7 +10,7 @@
 
 namespace muster::apollo {
 
-/// Reads of this node's clients that have yet to be written. Any thread.
+/// Buffers this node's client visits until they are written. It is thread-safe.
 class visit_log {
 public:
   using visit = pb::apollo::clients::Visit;
@@ -19,12 +19,12 @@ public:
   static constexpr std::size_t waiting_max = 20'000;
   static constexpr std::size_t recent_max = 200'000;
 
-  /// One that says nothing new is left out. `had_another`: the client came with
-  /// another release's key, which it may have from another node.
+  /// Skips a visit with no new information. `had_another` means that the client
+  /// sent another release's key, which it may have received from another node.
   void add(visit one, bool had_another);
-  /// As many as one command takes.
+  /// Takes as many visits as fit into one command.
   batch take();
-  /// They may not have been written.
+  /// Requeues visits that may not have been written.
   void give_back(const batch& taken);
 
   std::size_t waiting() const;
@@ -36,7 +36,7 @@ private:
   };
 
   mutable std::mutex lock_;
-  /// Keys: a hash of client and namespace.
+  /// The keys are hashes of client and namespace.
   std::unordered_map<std::uint64_t, visit> waiting_;
   std::unordered_map<std::uint64_t, sighting> recent_;
 };

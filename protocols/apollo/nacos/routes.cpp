@@ -35,7 +35,7 @@ json::object link_view(const nx::Linked& link) {
   return out;
 }
 
-/// Other clusters fall back to the default one, so that has the link.
+/// The default cluster holds the link, because the others fall back to it.
 ap::Place linked_place(const call& in) {
   auto place = in.place;
   place.set_cluster(model::apollo::default_cluster);
@@ -61,8 +61,8 @@ ap::Link config_in(call& in) {
   return config;
 }
 
-/// By Nacos' accounts, which know no consumers; and the scope of a user's token
-/// is of Apollo only.
+/// Checks against the Nacos accounts. They do not include consumers, and the
+/// scope of a user's token applies only to Apollo.
 void need_to_read(call& in, const ap::Link& config) {
   if (!in.shared.auth.open)
     return;
@@ -78,7 +78,7 @@ void need_to_read(call& in, const ap::Link& config) {
                                       + resource + " in Nacos can link it"});
 }
 
-/// By its suffix, else by its type; empty if neither says.
+/// Returns the format from the config's suffix or else its type, or "".
 std::string_view format_in_nacos(const ap::Link& config,
                                  const nx::Version& version) {
   const auto named = nacos_type(format_of(config.data_id()));
@@ -91,7 +91,7 @@ std::string_view format_in_nacos(const ap::Link& config,
   return {};
 }
 
-/// Any text reads as properties, so a wrong name would go unnoticed.
+/// Any text parses as properties, so a wrong name would go unnoticed.
 result<void> check_format(const nx::Change::MakeLink& link,
                           const nx::Version& version) {
   const auto ours = format_of(link.place().name());

@@ -6,8 +6,7 @@
 
 namespace muster::apollo {
 
-/// Muster's own operations of the Open API: configs of Nacos that are linked as
-/// public namespaces.
+/// Muster's Open API extensions for linking Nacos configs as public namespaces.
 std::span<const common::route> link_routes();
 
 } // namespace muster::apollo

@@ -5,16 +5,16 @@
 
 #include "protocols/apollo/answers.hpp"
 
-/// Records as the Open API shows them. What Apollo would have as null is left
-/// out.
+/// Records in the Open API's format. Fields that are null in Apollo are
+/// omitted.
 namespace muster::apollo {
 
-/// dataChangeCreatedBy and the other three.
+/// Adds `dataChangeCreatedBy` and the three related fields.
 void add_stamps(json::object& to, const ap::Stamps& stamps);
 
 json::object view_of(const ap::Item& row);
 json::object view_of(const ap::Release& row);
-/// Without `items`. `kind` is its application's definition or the public one.
+/// Omits `items`. `kind` is the application's own definition or the public one.
 json::object view_of(const ap::Namespace& row, const ap::Definition& kind);
 
 template <class Rows>

@@ -10,7 +10,7 @@ namespace muster::apollo {
 std::span<const common::route> app_routes();
 /// Definitions and namespaces.
 std::span<const common::route> namespace_routes();
-/// Environments, organisations, stored settings and members.
+/// Environments, organizations, stored settings and members.
 std::span<const common::route> server_routes();
 
 } // namespace muster::apollo

@@ -10,13 +10,13 @@
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/limits/limits.hpp"
 
-/// Computing that would hold up the other connections of an io thread.
+/// Offloads computation that would block an I/O thread's other connections.
 namespace muster::common {
 
 namespace detail {
 
-/// One for each io_context, from its first job on. As a service it ends before
-/// that context does, so that no job answers into one that is gone.
+/// Each io_context gets one with its first job. As an Asio service, it ends
+/// before the context does, so that no job posts to a destroyed context.
 class side_thread final : public boost::asio::execution_context::service {
 public:
   using key_type = side_thread;
@@ -34,8 +34,8 @@ private:
 
 } // namespace detail
 
-/// Runs `job` on a thread beside the caller's, and goes on with its result.
-/// `resource_exhausted` if too many wait there.
+/// Runs `job` on the caller's worker thread and resumes with its result. Fails
+/// with `resource_exhausted` if too many jobs are waiting.
 template <class T>
 boost::asio::awaitable<result<T>> aside(std::function<result<T>()> job) {
   namespace asio = boost::asio;

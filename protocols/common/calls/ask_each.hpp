@@ -9,9 +9,9 @@
 
 namespace muster::common {
 
-/// Asks all targets at once and waits for the last answer; the answers come in
-/// the order of the targets. `make(i)` builds the message for the i-th one.
-/// Otherwise as `ask`.
+/// Asks all targets at once and waits for all responses, which are returned in
+/// the order of the targets. `make(i)` builds the message for target i. It
+/// otherwise behaves like `ask`.
 template <class Handle, class Make>
 auto ask_each(std::vector<Handle> targets, Make make)
     -> boost::asio::awaitable<std::vector<result<typename detail::answer_of<
@@ -25,7 +25,7 @@ auto ask_each(std::vector<Handle> targets, Make make)
       co_await boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
                                            void(answers)>(
           [](auto done, std::vector<Handle> whom, Make what) {
-            // All of it happens on this thread.
+            // Only this thread accesses the state.
             struct gathering {
               gathering(decltype(done) at_end, std::size_t count)
                   : then(std::move(at_end)), all(count), left(count) {}

@@ -8,14 +8,14 @@
 
 #include "protocols/common/calls/node_calls.hpp"
 
-/// All that the cluster has, for figures. As of node_calls.hpp.
+/// Cluster-wide data for metrics. The rules in node_calls.hpp apply.
 namespace muster::common {
 
-/// The services of one namespace; of all, if `only` is empty.
+/// Returns the services of the namespace `only`, or of all if it is empty.
 awaitable<result<std::vector<naming::service_view_ptr>>>
 service_views(asker by, std::string_view only = {});
 
-/// Formal configs by namespace, over all partitions.
+/// Counts the formal configs per namespace, over all partitions.
 awaitable<result<std::map<std::string, std::uint64_t>>> count_configs(asker by);
 
 } // namespace muster::common

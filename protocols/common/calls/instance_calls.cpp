@@ -50,8 +50,8 @@ awaitable<result<void>> remove_instance(asker by, service_key key,
                                         std::string client, instance_at where) {
   const bool shown = by.node.services().find(key.view()) != nullptr;
   if (where.ephemeral) {
-    // Nothing is made for the sake of removing what is not there. Other members
-    // may know services that this node has not heard of yet.
+    // Do not create a service just to remove nothing from it. In a cluster,
+    // other members may have services that this node has not received yet.
     if (!shown && by.node.facts().standalone)
       co_return result<void>{};
     const auto make = [&] { return api::retract_instances{by.meta, client}; };
@@ -65,7 +65,7 @@ awaitable<result<void>> remove_instance(asker by, service_key key,
   set_key(*remove.mutable_key(), key);
   remove.set_ip(std::string{where.ip});
   remove.set_port(where.port);
-  // Its actor, if there is one, answers once readers see that it is gone.
+  // The service's actor, if any, responds once readers see the removal.
   auto changing = shown ? change_service(by, key, command)
                         : propose(by, partition_id{0}, command);
   const auto done = co_await std::move(changing);

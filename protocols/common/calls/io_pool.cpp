@@ -25,7 +25,7 @@ namespace asio = boost::asio;
 
 namespace {
 
-/// The worker loops of a pool, which are a second pool. Any thread.
+/// A pool's worker loops, which form a second pool. It is thread-safe.
 class worker_loops {
 public:
   struct load {
@@ -42,7 +42,7 @@ public:
       loads_.emplace_back();
   }
 
-  /// Null after `stop`, and while threads or file descriptors are used up.
+  /// Returns null after `stop`, and while threads or descriptors are exhausted.
   io_pool* started() {
     const std::lock_guard lock(mutex_);
     if (is_stopped_ || pool_)
@@ -75,7 +75,8 @@ public:
     if (pool_)
       pool_->stop(grace);
   }
-  /// After `stop`. Unfinished tasks refer to their callers, so they go first.
+  /// Call this after `stop`. Unfinished tasks refer to their callers, so they
+  /// are destroyed first.
   void destroy_tasks() { pool_.reset(); }
 
 private:
@@ -164,9 +165,9 @@ struct io_pool::worker {
   }
 
   io_pool& pool;
-  /// The same for all workers. Outlives `io`, whose frames hold its permits.
+  /// Shared by all workers. It outlives `io`, whose frames hold its permits.
   const std::shared_ptr<worker_loops> loops;
-  /// One thread runs it: asio keeps to its cheaper paths.
+  /// The hint that one thread runs it lets Asio use cheaper code paths.
   asio::io_context io{1};
   actor_bridge bridge; ///< destroyed before `io`, whose frames may wait in it
   std::optional<guard> work;

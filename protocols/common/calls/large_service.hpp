@@ -32,7 +32,7 @@ bool is_large_list(const Rows& rows, const Measure& bytes_of,
   return is_large;
 }
 
-/// False for null.
+/// Returns false for null.
 inline bool is_large_service(const naming::service_view* view) {
   const auto bytes_of = [](const naming::hosted_ptr& host) {
     const auto& one = *host->shown;

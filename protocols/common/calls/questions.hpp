@@ -8,12 +8,12 @@
 
 #include "actors/api/clients.hpp"
 
-/// Several front-ends share the one way by which members ask each other's
-/// (`api::ask_front_ends`).
+/// Multiplexes the front ends' queries between members over the single channel
+/// `api::ask_front_ends`.
 namespace muster::common {
 
-/// No protobuf message begins with a zero, so a member that knows no topics
-/// says that it does not understand.
+/// No protobuf message starts with a zero byte, so a member without topic
+/// support rejects the query instead of misreading it.
 inline std::string question_about(std::string_view topic,
                                   std::string_view body = {}) {
   return (std::string(1, '\0').append(topic) + '\0').append(body);
@@ -22,8 +22,8 @@ inline std::string question_about(std::string_view topic,
 using topic_handlers =
     std::map<std::string, api::question_handler, std::less<>>;
 
-/// Gives each handler the bodies of its topic, and `otherwise` all that has
-/// none of them.
+/// Dispatches a query's body to the handler of its topic. A query without a
+/// known topic goes to `otherwise`.
 inline api::question_handler by_topic(topic_handlers topics,
                                       api::question_handler otherwise) {
   return [topics = std::move(topics), otherwise = std::move(otherwise)](

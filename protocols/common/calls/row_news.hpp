@@ -5,17 +5,18 @@
 
 #include "actors/core/model/apply.hpp"
 
-/// How a front-end hears of rows that change.
+/// Lets a front end subscribe to row changes.
 namespace muster::common {
 
-/// Called on an actor's thread, one call after the other, once this node has
-/// applied the change; must not block. A row without a key says that changes
-/// may have gone untold: read anew. `record` may be null.
+/// Called serially on an actor's thread, after this node has applied the
+/// change. It must not block. A row without a key means that changes may have
+/// been missed, so the listener must reload. `record` may be null.
 using row_listener =
     std::function<void(partition_id, const model::row_changed&)>;
 
-/// For one of a domain's `told_tables`. The listener is told while the value
-/// that comes back lives, and maybe a moment longer: it owns what it uses.
+/// Subscribes to one of a domain's `told_tables`. The listener is called while
+/// the returned value lives and possibly a moment longer, so it must own what
+/// it uses.
 using listen_to_rows =
     std::function<std::shared_ptr<const void>(table_id, row_listener)>;
 

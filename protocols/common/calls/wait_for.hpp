@@ -13,8 +13,8 @@
 
 namespace muster::common {
 
-/// Starts work on another thread, waits for its end, and goes on on the thread
-/// of who asks. `start` is given what to call with the result.
+/// Starts work on another thread and resumes on the caller's thread when it
+/// ends. `start` receives the callback for the result.
 template <class T, class Start>
 boost::asio::awaitable<result<T>> wait_for(Start start) {
   const auto here = co_await boost::asio::this_coro::executor;

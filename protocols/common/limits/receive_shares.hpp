@@ -20,11 +20,12 @@ class receive_shares {
 public:
   static constexpr std::size_t small_bytes_max = std::size_t{16} << 10U;
 
-  /// `budget` outlives this. A share is never less than `body_bytes_max`.
+  /// `budget` must outlive this. A share is never less than `body_bytes_max`.
   receive_shares(const permits& budget, std::size_t body_bytes_max)
       : budget_(budget), body_bytes_max_(body_bytes_max) {}
 
-  /// The part of its address's share that one body holds. For one thread.
+  /// The part of its address's share that one body holds. The reader of the
+  /// body owns it and uses it on one thread.
   class claim {
   public:
     explicit claim(receive_shares& of) : of_(of) {}
@@ -32,8 +33,8 @@ public:
     claim& operator=(const claim&) = delete;
     ~claim() { release(); }
 
-    /// Call it before taking `added` bytes from the budget, which bring the
-    /// body to `total`. False: the share is used up.
+    /// Call this before taking `added` bytes from the budget, which bring the
+    /// body to `total`. Returns false if the share is used up.
     bool grow(std::string_view address, std::size_t added, std::size_t total);
     void release() noexcept;
 

@@ -25,87 +25,87 @@
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/common/requests/route.hpp"
 
-/// How much of a node one address or user may take, and everybody together.
+/// Limits a node's traffic per address, per user and in total.
 namespace muster::common {
 
-/// For each address and user the same, fixed while the node runs. 0 = any
-/// number.
+/// The limits for every address and user, fixed at startup. 0 means unlimited.
 struct traffic_limits {
-  std::uint32_t address_requests = 0; ///< a second
-  std::uint32_t user_requests = 0;    ///< a second
+  std::uint32_t address_requests = 0; ///< per second
+  std::uint32_t user_requests = 0;    ///< per second
   std::uint32_t address_connections = 0;
-  /// So long a refusal keeps its client, which would else ask again at once.
+  /// Rejections are delayed this long, or the client would retry at once.
   milliseconds refusal_delay{1000};
-  /// Refusals that wait at a time, and how large their requests may be, which
-  /// stay in memory meanwhile. Others go out at once.
+  /// The limits on the number of delayed rejections and on the size of their
+  /// requests, which stay in memory meanwhile. Others are sent at once.
   std::size_t delayed_max = 2'000;
   std::size_t delayed_bytes_max = 64U << 10U;
 };
 
-/// For all requests of one point together.
+/// A limit on all requests of one control point together.
 struct point_rule {
   rate limit;
-  bool only_counts = false; ///< refuses nothing
+  bool only_counts = false; ///< rejects nothing
   bool operator==(const point_rule&) const = default;
 };
 
-/// What operators may change while the node runs.
+/// The rules that operators can change at runtime.
 struct traffic_rules {
   std::map<std::string, point_rule, std::less<>> points;
-  /// Clients with a stream or a request that waits.
+  /// The limit on clients with a stream or a held request.
   std::optional<std::size_t> clients_max;
-  /// Addresses that may have more connections than others; these are counted.
+  /// The addresses that can exceed the connection limit. Excesses are counted.
   std::set<std::string, std::less<>> watched;
   bool operator==(const traffic_rules&) const = default;
 };
 
-/// Why a request is refused.
+/// Why a request is rejected.
 struct overload {
   std::string message;
-  milliseconds wait; ///< until one is taken again
+  milliseconds wait; ///< until a request is accepted again
 };
 
-/// What all doors ask. Any thread. Routes and messages say under which point
-/// they count; those that need no permission ever (log-in, state, health) count
-/// for their point only, since probes must not fail by what others do.
+/// The traffic limits that all APIs share. It is thread-safe. Each route and
+/// message names its control point. Those that never need a permission (login,
+/// state, health) count only toward their point, so that other traffic cannot
+/// make probes fail.
 class traffic_control final
     : public prometheus::Collectable,
       public std::enable_shared_from_this<traffic_control> {
 public:
-  /// A client's place among those that stay; given back when it is destroyed.
+  /// A slot for a long-lived client, which is released on destruction.
   class place;
 
-  /// `points`: the names that rules may have. `time` outlives it.
+  /// `points` has the names that rules can use. `time` must outlive the object.
   traffic_control(const traffic_limits& limits,
                   std::span<const std::string_view> points, const clock& time);
   ~traffic_control() override;
 
-  /// From now on. What a rule has counted stays with it if it is the same.
+  /// Replaces the rules. An unchanged rule keeps its counts.
   void apply(traffic_rules rules);
   bool has_point(std::string_view name) const;
 
-  /// False: no request is limited, and the next two need not be asked.
+  /// If false, no request is limited, and the next two calls can be skipped.
   bool limits_requests() const noexcept {
     return on_.load(std::memory_order_relaxed);
   }
-  /// A request has come, before anybody asks whose it is.
+  /// Call this when a request arrives, before authentication.
   std::optional<overload> arrive(std::string_view point,
                                  const permission& needs,
                                  std::string_view address);
-  /// Its caller is known, and may do that.
+  /// Call this once the caller is authenticated and authorized.
   std::optional<overload> go_on(std::string_view point, const permission& needs,
                                 const access::caller& who);
 
-  /// For a client with a stream. `resource_exhausted`: there are too many, from
-  /// there or in all.
+  /// Admits a client with a stream. Fails with `resource_exhausted` if there
+  /// are too many, from this address or in total.
   result<place> connect(std::string_view address);
-  /// For a request that waits: only their number in all counts.
+  /// Admits a held request. Only the total limit applies.
   result<place> hold();
-  /// Whether that address may have more connections than others; counts one.
+  /// Whether the address can exceed the connection limit. Counts the excess.
   bool lets_exceed(std::string_view address);
 
   const traffic_limits& limits() const noexcept { return limits_; }
-  /// Refusals that wait.
+  /// The permits for delayed rejections.
   permits& delayed() noexcept { return delayed_; }
 
   std::vector<prometheus::MetricFamily> Collect() const override;
@@ -125,14 +125,15 @@ private:
   const clock& time_;
   rate_limiter by_key_;
   permits delayed_;
-  /// By name; the one without has all that is under no point.
+  /// Keyed by name. The empty name collects the requests without a point.
   text_map<std::unique_ptr<counted_point>> points_;
   std::atomic<bool> on_;
 
   keyed_permits connections_;
   std::atomic<std::size_t> clients_{0};
   std::atomic<std::size_t> clients_max_;
-  /// In all, of one address; and those that were only counted.
+  /// Connections over the total limit, over an address's limit, and only
+  /// counted.
   std::array<std::atomic<std::uint64_t>, 3> connections_over_{};
   mutable std::mutex watched_lock_;
   std::set<std::string, std::less<>> watched_; ///< networks
@@ -148,8 +149,8 @@ private:
   friend traffic_control;
   place(std::shared_ptr<traffic_control> home, std::string key)
       : home_(std::move(home)), key_(std::move(key)) {}
-  std::shared_ptr<traffic_control> home_; ///< null: moved from
-  std::string key_; ///< of its address; empty: that is not counted
+  std::shared_ptr<traffic_control> home_; ///< null after a move
+  std::string key_; ///< the address's key, or empty if it is not counted
 };
 
 } // namespace muster::common

@@ -8,8 +8,8 @@
 
 namespace muster::http {
 
-/// Empty if there is none. HTTP/2 may bring each cookie in a header of its own
-/// (RFC 9113, 8.2.3).
+/// Returns the cookie's value, or "". HTTP/2 can send each cookie in a separate
+/// header (RFC 9113, 8.2.3).
 inline std::string_view cookie_of(const request& asked, std::string_view name) {
   for (const auto& [header, value] : asked.headers) {
     if (!equal_ignoring_case(header, "Cookie"))

@@ -4,8 +4,8 @@
 
 namespace muster::common {
 
-/// The HTTP status that says the same. A product whose clients know another one
-/// for a code says so in a table of its own.
+/// Maps an error code to its HTTP status. A product whose clients expect
+/// another status overrides it in its own table.
 constexpr unsigned http_status_of(errc code) noexcept {
   switch (code) {
   case errc::ok:

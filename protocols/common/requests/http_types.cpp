@@ -60,7 +60,8 @@ request::form request::form_kind() const noexcept {
 result<void> request::check_params() const {
   const auto kind = form_kind();
   if (kind == form::multipart) {
-    // Such forms are rare: read twice rather than kept while buffers move.
+    // Such forms are rare, so parse twice rather than keep views while buffers
+    // move.
     common::params trial;
     return read_params(trial);
   }
@@ -89,7 +90,7 @@ result<void> request::read_params(common::params& into) const {
 const common::params& request::params() const {
   if (!params_parsed_) {
     params_parsed_ = true;
-    // A listener that reads no forms has refused nothing.
+    // A listener that ignores forms has not validated this one.
     if (!read_params(params_))
       params_.clear();
   }

@@ -19,7 +19,7 @@ std::unexpected<error> broken(std::string_view why) {
               "multipart/form-data: " + std::string{why});
 }
 
-/// Takes a quoted text off the front, its first quote is gone already.
+/// Consumes a quoted string whose opening quote is already removed.
 std::string take_quoted(std::string_view& text) {
   std::string out;
   std::size_t i = 0;
@@ -32,7 +32,7 @@ std::string take_quoted(std::string_view& text) {
   return out;
 }
 
-/// The value of a header's parameter (`; name="value"`), unquoted.
+/// Returns the unquoted value of a header parameter (`; name="value"`).
 std::optional<std::string> parameter(std::string_view header,
                                      std::string_view wanted) {
   header.remove_prefix(std::min(header.find(';'), header.size()));
@@ -60,11 +60,11 @@ std::optional<std::string> parameter(std::string_view header,
   return std::nullopt;
 }
 
-/// The value of a part's header, folded lines included; empty if absent.
+/// Returns the value of a part's header, including folded lines, or "".
 std::string_view header_of(std::string_view head, std::string_view wanted) {
   while (!head.empty()) {
     auto end = head.find(line_end);
-    // A line that begins with a blank belongs to the one before.
+    // A line that starts with whitespace continues the previous one.
     while (end != head.npos && end + 2 < head.size()
            && blanks.contains(head[end + 2]))
       end = head.find(line_end, end + 2);
@@ -79,7 +79,7 @@ std::string_view header_of(std::string_view head, std::string_view wanted) {
   return {};
 }
 
-/// The name of a text part; nothing for files and parts without one.
+/// Returns a text part's name, or nullopt for files and unnamed parts.
 std::optional<std::string> text_name(std::string_view head) {
   const auto what = header_of(head, "Content-Disposition");
   if (!same_letters(trim(what.substr(0, what.find(';'))), "form-data")
@@ -88,14 +88,14 @@ std::optional<std::string> text_name(std::string_view head) {
   return parameter(what, "name");
 }
 
-/// Goes through the parts of a body.
+/// Iterates over the parts of a body.
 class part_reader {
 public:
   part_reader(std::string_view body, std::string_view boundary)
       : delimiter_(std::string{line_end} + "--" + std::string{boundary}),
         rest_(body) {}
 
-  /// To the first part; false if there is no boundary at all.
+  /// Moves to the first part. Returns false if there is no boundary.
   bool begin() {
     const auto first = std::string_view{delimiter_}.substr(line_end.size());
     if (rest_.starts_with(first)) {
@@ -105,10 +105,10 @@ public:
     return skip_to_delimiter().has_value();
   }
 
-  /// What stands behind a boundary: `--` after the last part.
+  /// The boundary after the last part is followed by `--`.
   bool ended() const { return rest_.starts_with("--"); }
 
-  /// Takes the next part; what is wrong with it, or an empty text.
+  /// Reads the next part. Returns an error message, or "" on success.
   std::string_view next() {
     rest_.remove_prefix(
         std::min(rest_.find_first_not_of(blanks), rest_.size()));
@@ -117,10 +117,10 @@ public:
     const auto end = rest_.substr(0, part_head_bytes_max).find(head_end);
     if (end == rest_.npos)
       return "the headers of a part are unterminated or too long";
-    // With no headers the line of the boundary is followed by an empty one.
+    // Without headers, an empty line directly follows the boundary line.
     head = end == 0 ? std::string_view{}
                     : rest_.substr(line_end.size(), end - line_end.size());
-    // The empty line's end may be that before the next boundary as well.
+    // The empty line's CRLF can also be the one before the next boundary.
     rest_.remove_prefix(end + line_end.size());
     const auto found = skip_to_delimiter();
     if (!found)
@@ -133,7 +133,7 @@ public:
   std::string_view content;
 
 private:
-  /// What stands before the next boundary, which is taken off as well.
+  /// Returns the text before the next boundary, and consumes both.
   std::optional<std::string_view> skip_to_delimiter() {
     const auto at = rest_.find(delimiter_);
     if (at == rest_.npos)

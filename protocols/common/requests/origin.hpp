@@ -5,7 +5,7 @@
 
 namespace muster::common {
 
-/// Browsers let any page post a form or open a WebSocket, and say whose it is.
+/// Browsers let any page post a form or open a WebSocket, but send its origin.
 inline bool is_from_other_site(const http::request& request) {
   if (const auto site = request.header("Sec-Fetch-Site"); !site.empty())
     return site != "same-origin" && site != "none";

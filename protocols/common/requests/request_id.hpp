@@ -3,15 +3,15 @@
 #include <string>
 #include <string_view>
 
-/// By what a client, the access log and the audit log know one request.
+/// The ID that identifies a request for the client, access log and audit log.
 namespace muster::common {
 
 inline constexpr std::string_view request_id_header = "X-Request-Id";
 
-/// Whether a client's own is taken: 1 to 128 visible characters of ASCII.
+/// Whether a client's ID is acceptable: 1 to 128 visible ASCII characters.
 bool is_request_id(std::string_view text) noexcept;
 
-/// 32 hexadecimal digits; unique, but no secret. Any thread.
+/// Generates 32 hex digits, which are unique but not secret. It is thread-safe.
 std::string draw_request_id();
 
 } // namespace muster::common

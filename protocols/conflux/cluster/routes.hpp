@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// Members and leader, health and metrics. `shared` is null where routes are
-/// only listed.
+/// The routes for members, leader, health and metrics. `shared` is null when
+/// the routes are only listed.
 std::vector<common::product>
 cluster_products(const std::shared_ptr<const door>& shared);
 

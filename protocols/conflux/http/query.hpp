@@ -6,11 +6,11 @@
 
 namespace muster::conflux {
 
-/// In place of `request.params()`, which takes the body of `curl -d` for a
-/// form.
+/// Use this instead of `request.params()`, which treats the body of `curl -d`
+/// as a form.
 inline common::params query_of(const http::request& request) {
   common::params out;
-  // The listener has refused what would fail.
+  // The listener has already rejected queries that would fail.
   std::ignore = out.parse(request.query);
   return out;
 }

@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// Fetch, configs, versions, releases and proposals. `shared` is null where
-/// routes are only listed.
+/// The routes for fetch, configs, versions, releases and proposals. `shared` is
+/// null when the routes are only listed.
 std::vector<common::product>
 config_products(const std::shared_ptr<const door>& shared);
 

@@ -70,7 +70,7 @@ json::object nacos_view(const pb::Config& config) {
                            : json::value(config.mirror_note())}};
 }
 
-/// For who may read the config that `what` names.
+/// Checks that the caller is allowed to read the config that `what` names.
 awaitable<result<pb::Found>> read_config(const call& by, pb::Read what) {
   auto found =
       co_await read(by.node, by.meta, std::move(what), freshness::latest);
@@ -98,7 +98,7 @@ awaitable<result<answer>> collect(const call& by, json::object all) {
 awaitable<result<answer>> status(const call& by, json::object /*all*/) {
   if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
     co_return std::unexpected(let_in.error());
-  // First, so that IDLE never comes with the run before.
+  // Read this first, so that IDLE is never reported with an outdated last run.
   const bool is_running = by.shared.chores->is_collecting();
   pb::Read what;
   what.set_collected(true);

@@ -6,8 +6,8 @@
 
 namespace muster::conflux {
 
-/// The collection of old versions, and what Nacos shows of a config. `shared`
-/// is null where routes are only listed.
+/// The routes for garbage collection of old versions and for a config's Nacos
+/// view. `shared` is null when the routes are only listed.
 common::product keeper_product(const std::shared_ptr<const door>& shared);
 
 } // namespace muster::conflux

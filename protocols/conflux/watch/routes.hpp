@@ -6,8 +6,8 @@
 
 namespace muster::conflux {
 
-/// `/api/v1/watch`, by server-sent events and by WebSocket. `shared` is null
-/// where routes are only listed.
+/// `/api/v1/watch`, over server-sent events and WebSocket. `shared` is null
+/// when the routes are only listed.
 common::product watch_product(std::shared_ptr<const door> shared);
 
 } // namespace muster::conflux

@@ -225,9 +225,9 @@ constexpr common::route rows[] = {{.verb = http::method::post,
                                    .needs = gated,
                                    .call = &serve<remove_webhook>}};
 
-// -- decisions of outside systems ---------------------------------------------
+// -- decisions of external systems --------------------------------------------
 
-/// One text for all causes: who cannot sign learns nothing about proposals.
+/// All causes share one message, so callers without the secret learn nothing.
 std::unexpected<error> not_signed() {
   return fail(
       errc::unauthenticated,
@@ -235,7 +235,7 @@ std::unexpected<error> not_signed() {
       "secret of a webhook that was notified of this proposal");
 }
 
-/// Those that only hear of outcomes have no say.
+/// Webhooks that are notified only of outcomes cannot decide.
 bool was_asked(const pb::Webhook& hook, const pb::Proposal& about) {
   const auto& events = hook.event_types();
   return (hook.tenant().empty() || hook.tenant() == about.name().tenant())
@@ -267,7 +267,7 @@ awaitable<result<std::uint64_t>> signer_of(const call& by,
   co_return not_signed();
 }
 
-/// Only the body is signed, so it has to say all that the path says.
+/// Only the body is signed, so it must repeat everything in the path.
 result<pb::Change> signed_decision(std::string_view body, std::uint64_t signer,
                                    const pb::Proposal& about, bool approves) {
   const auto said = read_json(body);
@@ -309,7 +309,7 @@ awaitable<result<answer>> decide_signed(const call& by,
     co_return std::unexpected(asked.error());
   asked->set_idempotency_key(by.idempotency_key);
   asked->set_request_hash(given::sha256_hex(request.body));
-  // For the audit log; it has no rights.
+  // This principal is only for the audit log and has no permissions.
   auto named = std::make_shared<access::principal>();
   named->name = asked->actor();
   auto caller = by.caller;
@@ -344,7 +344,7 @@ awaitable<http::response> decide(common::context& request, bool approves) {
   if (!found)
     co_return respond(found.error());
   const bool is_there = !found->proposals().empty();
-  // Without accounts everybody decides, unless the config names who does.
+  // Without accounts anyone can decide, unless the config names a webhook.
   if (!has_signature && (!is_there || found->proposals(0).webhook() == 0))
     co_return co_await run(for_accounts, request);
   if (!is_there || asked.body.size() > body_bytes_max)

@@ -28,7 +28,7 @@ constexpr milliseconds look_within{3'000};
 constexpr milliseconds short_for{5'000};
 constexpr int lines_a_minute = 20;
 
-/// What the order of records and their single effect rest on.
+/// Ordering and exactly-once processing depend on these properties.
 const properties& fixed() {
   static const properties all{
       {"enable.auto.commit", "false"},
@@ -36,7 +36,7 @@ const properties& fixed() {
       {"auto.offset.reset", "earliest"},
       {"enable.partition.eof", "false"},
       {"partition.assignment.strategy", "range,roundrobin"},
-      // A failed fetch shows as a silence: see `progress::silence`.
+      // A failed fetch appears as silence; see `progress::silence`.
       {"fetch.error.backoff.ms", "1000"}};
   return all;
 }
@@ -80,13 +80,13 @@ void log_line(const rd_kafka_t* handle, int level, const char* facility,
               const char* text) {
   constexpr int warning = 4;
   auto* told = static_cast<complaints*>(rd_kafka_opaque(handle));
-  // Failed connections come as events, too.
+  // Failed connections are also reported as events.
   if (told != nullptr && level <= warning
       && std::string_view(facility) != "FAIL")
     told->add(text);
 }
 
-/// Later layers go before earlier ones.
+/// Later layers override earlier ones.
 result<rd_kafka_t*> make_handle(std::initializer_list<const properties*> layers,
                                 complaints* told) {
   conf_ptr conf(rd_kafka_conf_new());
@@ -135,8 +135,8 @@ record record_of(const rd_kafka_message_t& message) {
   return out;
 }
 
-/// The offset after the last record or marker that was taken from the queue;
-/// negative if there was none.
+/// Returns the offset after the last record or marker that was taken from the
+/// queue, or a negative value if there was none.
 std::int64_t position_of(rd_kafka_t* handle, const std::string& topic,
                          std::int32_t partition) {
   const auto list = list_of(topic, {{partition, RD_KAFKA_OFFSET_INVALID}});
@@ -258,7 +258,7 @@ consumer::consumer(rd_kafka_s* handle, std::string topic,
       topic_(std::move(topic)), told_(std::move(told)) {}
 
 consumer::~consumer() {
-  // The blocking way to close waits for brokers that may be gone.
+  // A blocking close would wait for brokers that may be gone.
   auto* last = rd_kafka_queue_new(handle_);
   auto* refusal = rd_kafka_consumer_close_queue(handle_, last);
   const auto end = steady_clock::now() + leave_within;
@@ -319,11 +319,11 @@ void consumer::hear(rd_kafka_op_s* event, news& into) {
 
 result<void> consumer::assign(const offsets& from) {
   polled_.clear();
-  // An empty list is no answer to that: the whole group would wait for ever.
+  // A revocation needs null; with an empty list the whole group waits forever.
   if (is_revoked_)
     return checked(rd_kafka_assign(handle_, nullptr));
   auto starts = from;
-  // Asked for by its number, a beginning that retention has taken is an error.
+  // An explicit offset 0 is an error once retention has removed that record.
   for (auto& [partition, offset] : starts)
     if (offset == 0)
       offset = RD_KAFKA_OFFSET_BEGINNING;
@@ -343,7 +343,7 @@ result<void> consumer::rewind(std::int32_t partition) {
 }
 
 void consumer::commit(const offsets& next) {
-  // Only with a queue named does the answer come as an event.
+  // The response arrives as an event only if a queue is named.
   rd_kafka_commit_queue(handle_, list_of(topic_, next).get(), queue_, nullptr,
                         nullptr);
 }
@@ -375,7 +375,7 @@ result<std::unique_ptr<prober>> prober::open(const properties& given,
                        {"fetch.min.bytes", "1"},
                        {"fetch.error.backoff.ms", "100"},
                        {"max.partition.fetch.bytes", "16384"},
-                       // A full queue costs the next look a second.
+                       // A full queue would delay the next probe by a second.
                        {"queued.min.messages", "100000"}};
   const auto handle =
       make_handle({&defaults(), &outside, &fixed(), &own}, nullptr);
@@ -411,7 +411,7 @@ result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
     if (!is_end && found->err != RD_KAFKA_RESP_ERR_NO_ERROR) {
       verdict = fail(errc::unavailable, rd_kafka_message_errstr(found.get()));
     } else if (found->offset != offset) {
-      // Who asks beyond the end is sent to the beginning.
+      // A fetch beyond the end restarts at the beginning.
       verdict = found->offset < offset;
       is_skipped = found->offset > offset;
       break;
@@ -419,7 +419,8 @@ result<bool> prober::is_another(std::int32_t partition, std::int64_t offset,
       verdict = record_of(*found).mark() != mark;
       break;
     } else {
-      // One record short. So is a new leader, until its followers have spoken.
+      // The partition is one record short. A new leader looks the same until
+      // its followers have caught up, so keep waiting.
       verdict = true;
       end = steady_clock::now() + short_for;
     }

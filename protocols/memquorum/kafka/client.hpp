@@ -21,25 +21,25 @@ struct rd_kafka_queue_s;
 struct rd_kafka_topic_s;
 struct rd_kafka_op_s;
 
-/// All that speaks to librdkafka. It blocks: for a thread of its own.
+/// All code that uses librdkafka. It blocks, so it needs its own thread.
 namespace muster::memquorum::kafka {
 
 using properties = std::map<std::string, std::string>;
 /// An offset for each partition.
 using offsets = std::map<std::int32_t, std::int64_t>;
 
-/// Those of the text of a `.properties` file. Errors name the line, and no
+/// Parses the text of a `.properties` file. Errors name the line, but no
 /// secret.
 result<properties> checked_properties(std::string_view text);
 
 /// Logs a warning for each property that this librdkafka cannot honor.
 void warn_about_limitations(const properties& given);
 
-/// Writes to the log, but not more than a few lines a minute. Any thread.
+/// A thread-safe warning log that is limited to a few lines per minute.
 class complaints {
 public:
   void add(std::string_view what);
-  /// For good: the log is about to go.
+  /// Stops logging permanently, because the log is about to be destroyed.
   void silence();
   std::uint64_t count() const noexcept { return count_; }
 
@@ -52,16 +52,17 @@ private:
   bool is_silent_ = false;
 };
 
-/// A member of the consumer group. Leaves it when it is destroyed.
+/// A member of the consumer group, which leaves it on destruction. The Kafka
+/// thread owns and uses it.
 class consumer {
 public:
   struct news {
     std::vector<record> records;
-    /// The group was divided anew: these partitions are this member's from now
-    /// on. To be answered by `assign`, after the records.
+    /// After a rebalance, this member's new partitions. The caller must call
+    /// `assign` after processing the records.
     std::optional<std::vector<std::int32_t>> share;
     bool commit_failed = false;
-    bool is_broken = false; ///< for good
+    bool is_broken = false; ///< a fatal error
   };
 
   static result<std::unique_ptr<consumer>>
@@ -69,16 +70,16 @@ public:
        std::shared_ptr<complaints> told);
   ~consumer();
 
-  /// Waits for the first thing only, and takes a bounded amount.
+  /// Waits only for the first event, and returns a limited batch.
   news poll(milliseconds wait);
   result<void> assign(const offsets& from);
   result<void> rewind(std::int32_t partition);
-  /// Does not wait for the answer.
+  /// Does not wait for the broker's response.
   void commit(const offsets& next);
-  /// Behind its last record, as last heard.
+  /// Returns the offset after the partition's last record, as last reported.
   std::optional<std::int64_t> end_of(std::int32_t partition) const;
-  /// `next`, moved past the transaction markers and aborted records that follow
-  /// it. They have offsets, but `poll` never returns them.
+  /// Returns `next`, moved past the transaction markers and aborted records
+  /// that follow it. They have offsets, but `poll` never returns them.
   std::int64_t skip_markers(std::int32_t partition, std::int64_t next) const;
 
 private:
@@ -90,22 +91,24 @@ private:
   rd_kafka_queue_s* const queue_;
   const std::string topic_;
   const std::shared_ptr<complaints> told_;
-  offsets polled_;          ///< of the last record that `poll` returned
-  bool is_revoked_ = false; ///< what the last `share` was
+  offsets polled_; ///< offsets of the last records that `poll` returned
+  bool is_revoked_ = false; ///< whether the last `share` was a revocation
 };
 
-/// Looks at single records, outside of the group.
+/// Fetches single records outside the consumer group. The Kafka thread owns and
+/// uses it.
 class prober {
 public:
   static result<std::unique_ptr<prober>> open(const properties& given,
                                               const std::string& topic);
   ~prober();
 
-  /// Whether the partition is not the one that had a record with this mark at
-  /// this offset. No, if retention or compaction have taken what was there.
+  /// Whether the partition differs from the one that had a record with this
+  /// mark at this offset. It is false if retention or compaction removed the
+  /// record.
   result<bool> is_another(std::int32_t partition, std::int64_t offset,
                           std::uint64_t mark, const std::stop_token& stop);
-  /// Drops what librdkafka has to say: the consumer says the same.
+  /// Discards librdkafka's events, because the consumer reports the same ones.
   void tidy();
 
 private:

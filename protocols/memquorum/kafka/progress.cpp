@@ -78,7 +78,7 @@ void progress::begin_anew() {
   newest_.set_offset(-1);
   newest_.clear_mark();
   done_ = newest_;
-  // Before even that: none has heard of the epoch.
+  // This is below -1, because no shard has seen the new epoch yet.
   std::ranges::fill(shards_, -2);
 }
 

@@ -17,57 +17,59 @@ struct shard_change {
   pb::memory::Change what;
 };
 
-/// How far one partition of the topic was read into the shards. Pure.
+/// Tracks how far one topic partition has been applied to the shards. It does
+/// no I/O, and the Kafka thread owns and uses it.
 ///
-/// Reading begins behind what all shards have, and no batch is proposed before
-/// the last is applied. So whatever reaches a shard, however late and from
-/// whichever node, leaves no gap, and the shard only has to pass over what it
-/// has.
+/// Reading starts after the offset that all shards have, and no batch is
+/// proposed before the previous one is applied. A batch therefore never leaves
+/// a gap, however late it arrives and from whichever node, and a shard only has
+/// to skip the records that it already has.
 class progress {
 public:
   using position = pb::memory::Position;
 
-  /// After so long without a record the topic may be another one: a fetch that
-  /// fails is not repeated sooner.
+  /// After this long without a record, the topic may have been recreated. A
+  /// failed fetch is not retried sooner.
   static constexpr milliseconds silence{500};
-  /// Another topic need not bring a record that looks new.
+  /// Checks are periodic, as a recreated topic may deliver no new-looking
+  /// record.
   static constexpr milliseconds check_every{15'000};
 
   struct plan {
     std::vector<shard_change> changes;
-    std::vector<std::string> refusals; ///< of records that are passed over
+    std::vector<std::string> refusals; ///< one message per skipped record
     position through;
   };
 
-  /// `stored`: what each shard answered to `positions_of`.
+  /// `stored` has each shard's response to `positions_of`.
   progress(const std::string& topic, std::int32_t partition,
            std::span<const pb::memory::Found> stored);
 
-  /// All shards have all before this offset.
+  /// All shards have every record before this offset.
   std::int64_t next() const { return done_.offset() + 1; }
-  /// The furthest that any shard has.
+  /// The highest position that any shard has.
   const position& newest() const { return newest_; }
 
-  /// Whether `newest` has to be compared with the broker's before a batch that
-  /// begins at this offset is applied.
+  /// Whether `newest` must be verified with the broker before a batch that
+  /// starts at this offset is applied.
   bool doubts(std::int64_t offset, steady_time now) const;
   bool is_check_due(steady_time now) const;
   void checked(steady_time now, bool is_answered);
-  /// The broker has another topic: all of it is new.
+  /// Starts over because the topic was recreated, so all its records are new.
   void begin_anew();
 
-  /// Of records in their order; not empty.
+  /// `records` must be in order and not empty.
   plan plan_for(std::span<const record> records) const;
-  /// Moves on the shards that had no records lately, so that who takes over
-  /// does not begin far back.
+  /// Advances the shards that had no recent records, so that a node that takes
+  /// over does not start far back.
   plan plan_to_level() const;
-  /// All its changes were.
+  /// Records that all changes of the plan were applied.
   void applied(const plan& what);
   void heard(steady_time now) { checked(now, true); }
 
 private:
   position done_, newest_;
-  std::vector<std::int64_t> shards_; ///< the offset of each; -1: none
+  std::vector<std::int64_t> shards_; ///< each shard's offset, or -1
   steady_time sure_until_{}, check_at_{};
 };
 
