@@ -18,8 +18,7 @@ public:
   virtual std::string not_ready_reason() const = 0;
 };
 
-/// Returns "" if the node is ready. An API that needs a leader checks that
-/// itself.
+/// Returns "" if the node is ready. APIs that need a leader check that too.
 inline std::string not_ready_reason(const node& of) {
   if (const auto* detailed = dynamic_cast<const readiness*>(&of))
     return detailed->not_ready_reason();

@@ -63,8 +63,7 @@ public:
   }
 
 private:
-  /// The cause of an outage is logged for the operator and hidden from the
-  /// client.
+  /// The cause of an outage is logged for the operator but not returned.
   result<pb::UserAdopt> told(result<ldap::identity> who) {
     const bool is_away = !who && who.error().code == errc::unavailable;
     if (!is_stopped_ && (who || who.error().code != errc::resource_exhausted))

@@ -1,2 +1,2 @@
-# Free of actors: the settings, the server and musterctl use it.
+# It does not depend on actors: the settings, the server and musterctl use it.
 muster_library(muster_resolver DEPS muster_core Threads::Threads)

@@ -59,8 +59,7 @@ result<ip_addresses> ask_system(const std::string& host) {
               "cannot resolve " + host + ": " + why(found.error()));
 }
 
-/// The thread blocks all signals, which belong to the thread that waits for
-/// them.
+/// The thread blocks all signals, because another thread waits for them.
 template <class F>
 void run_apart(F f) {
   sigset_t all;
@@ -92,8 +91,7 @@ struct name_look_up::flight {
   }
 };
 
-/// The running lookups by host. Never destroyed, as a thread may outlive
-/// `main`.
+/// The running lookups by host. It is leaked, as a thread may outlive `main`.
 struct name_look_up::flights {
   std::mutex mutex;
   std::map<std::string, std::shared_ptr<flight>> by_host;

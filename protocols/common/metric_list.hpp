@@ -40,8 +40,7 @@ public:
   /// that starts with `*` matches by suffix.
   std::vector<series> find(std::string_view name,
                            const metric_labels& wanted = {}) const;
-  /// Sums those series, using the counts of timers. Returns 0 if there are
-  /// none.
+  /// Sums those series, using the counts of timers. With none, it returns 0.
   double sum(std::string_view name, const metric_labels& wanted = {}) const;
   /// Adds the matching series of a timer to `total`.
   void sum_timer(api::timing::reading& total, std::string_view name,

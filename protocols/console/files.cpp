@@ -56,8 +56,7 @@ http::response serve_file(std::string_view name, const http::request& asked) {
         http::reply(404, "text/plain;charset=UTF-8", "no such file\n"));
   const auto& [bytes, packed, tag] = found->second;
   auto answer = http::reply(200, type_of(name), {});
-  // Browsers revalidate each time, so that an upgrade cannot mix old and new
-  // files.
+  // Browsers always revalidate, so an upgrade cannot mix old and new files.
   answer.headers = {{"ETag", tag},
                     {"Cache-Control", "no-cache"},
                     {"Vary", "Accept-Encoding"}};

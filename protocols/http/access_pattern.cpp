@@ -52,8 +52,7 @@ void append_escaped(std::string& out, std::string_view text) {
   }
 }
 
-/// Hides the text after the first of `marks`, which may have unchecked
-/// parameters.
+/// Hides the text after the first of `marks`, as it may have parameters.
 void append_up_to(std::string& out, std::string_view text,
                   std::string_view marks) {
   const auto at = text.find_first_of(marks);

@@ -38,8 +38,7 @@ std::vector<std::uint32_t> shards_of(const api::node& node,
                                      const api::member& one);
 std::string_view role_of(const api::node& node, node_id member);
 
-/// Returns the leader of a partition with a local replica, or 0 if it is
-/// unknown.
+/// Returns the leader of a partition with a local replica, or 0 if unknown.
 node_id leader_of(const api::node& node, partition_id group);
 /// Does the same for any shard.
 awaitable<node_id> find_leader(common::asker by, std::uint32_t shard);

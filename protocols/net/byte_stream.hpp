@@ -17,8 +17,7 @@ namespace muster::net {
 
 class tls_context;
 
-/// The outcome of one I/O step, or what the socket must be ready for before a
-/// retry.
+/// The outcome of an I/O step, or what the socket must be ready for to retry.
 enum class io_step : std::uint8_t {
   done,
   wants_read,
@@ -54,8 +53,7 @@ public:
   io_step shake();
   /// Returns the protocol negotiated by ALPN, or "".
   std::string_view protocol() const;
-  /// Returns the subject of the client's verified certificate, or "" without
-  /// one.
+  /// Returns the subject of the client's verified certificate, or "" if none.
   std::string client_name() const;
 
   io_result read(char* into, std::size_t size);

@@ -21,8 +21,7 @@ struct listener_events {
   std::function<void(std::size_t thread, tcp_socket socket,
                      admission::place place)>
       welcome;
-  /// Called when there are too many connections. The socket is closed
-  /// afterwards.
+  /// Called if there are too many connections. The socket is then closed.
   std::function<void(tcp_socket& socket)> refuse;
 };
 

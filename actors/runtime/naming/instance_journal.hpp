@@ -69,8 +69,7 @@ public:
 
   const journal_settings settings;
   api::handle_cell<journal_actor> writer;
-  /// The views that are already in the file. The first journal actor takes
-  /// them.
+  /// The views already in the file. The first journal actor takes them.
   std::vector<naming::service_view_ptr> restored;
 
 private:
@@ -82,8 +81,7 @@ private:
   std::unordered_set<std::shared_ptr<api::service_slot>> changed_;
 };
 
-/// Reads the previous process's journal, unless it is too old. This call
-/// blocks.
+/// Reads the previous process's journal, unless it is too old. It blocks.
 distro::remembered recall_instances(const journal_settings& settings,
                                     wall_time now);
 

@@ -12,8 +12,7 @@ namespace muster::runtime {
 
 /// Times and limits of the naming and watch actors. Fixed while the node runs.
 struct naming_settings {
-  /// The delay from a service's first change to the push. Later changes are
-  /// merged.
+  /// The delay from a service's first change to the push. Changes are merged.
   milliseconds push_merge{50};
   /// Heartbeats, expiry and batch size.
   naming::service_rules service{};
@@ -23,15 +22,13 @@ struct naming_settings {
   milliseconds request_timeout{5'000};
   /// The timeout at startup for a namespace to load its stored data.
   milliseconds open_timeout{60'000};
-  /// The limit on one connection's publications, and separately its
-  /// subscriptions.
+  /// The limit for one connection's publications, and for its subscriptions.
   std::size_t per_connection_max = 10'000;
   /// A connection with more unacknowledged pushes than this is closed.
   std::size_t pushes_per_connection_max = 100'000;
   /// How many configs one connection can listen to.
   std::size_t listens_per_connection_max = 100'000;
-  /// The limits on namespaces in use, and on services and config groups in
-  /// each.
+  /// The limits on namespaces in use, and on services and groups in each.
   std::size_t spaces_max = 10'000;
   std::size_t services_per_space_max = 1'000'000;
   std::size_t groups_per_space_max = 100'000;

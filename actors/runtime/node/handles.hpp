@@ -39,8 +39,7 @@ struct node_handles {
   api::handle_cell<caf::actor> joiner;
   api::handle_cell<log_writer_actor> writer;
   std::vector<api::handle_cell<state_worker_actor>> workers;
-  /// This and the next five are indexed by partition, 0…P. Absent actors are
-  /// null.
+  /// This and the next five are indexed by partition, 0…P. Null means absent.
   std::vector<api::handle_cell<member_actor>> replicas;
   /// Null for partition 0 and on a standalone node.
   std::vector<api::handle_cell<partition_proxy_actor>> proxies;
@@ -73,8 +72,7 @@ struct node_handles {
   state_worker_actor worker_of(partition_id p) const {
     return workers[p.value % workers.size()].load();
   }
-  /// Returns the actor that forwards applied changes, or null if no node
-  /// follows.
+  /// Returns the actor that forwards applied changes, or null if unfollowed.
   partition_server_actor follower_of(partition_id p) const {
     return followed[p.value].load() ? partition_server.load()
                                     : partition_server_actor{};

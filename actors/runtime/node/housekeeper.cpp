@@ -224,8 +224,7 @@ void housekeeper_state::prune_later(partition_id partition, bool from_start) {
   self_->delayed_send(self_, parts_->settings.look_every, prune{partition});
 }
 
-/// Prunes one batch per call, on the leader. A new pass starts only after a
-/// change.
+/// Prunes one batch per call, on the leader. Only a change starts a new pass.
 void housekeeper_state::prune_history(partition_id partition) {
   auto& pass = passes_[partition.value];
   const auto worker = parts_->handles.worker_of(partition);

@@ -18,8 +18,7 @@ struct rebuild_group {
   partition_id partition;
   std::string reason; ///< for the log
 };
-/// Reports a Raft message from another node for a group without a local
-/// replica.
+/// Reports a peer's Raft message for a group without a local replica.
 struct group_called {
   partition_id partition;
   raft_in said;

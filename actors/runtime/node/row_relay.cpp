@@ -14,8 +14,7 @@ namespace {
 
 using listener = std::function<void(partition_id, const model::row_changed&)>;
 
-/// Polling can be slow: readers are rarely replaced, and they are also
-/// monitored.
+/// Polling can be slow, because readers are monitored and rarely replaced.
 constexpr milliseconds relay_interval{500};
 
 class relay final : public caf::event_based_actor {

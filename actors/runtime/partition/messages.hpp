@@ -21,8 +21,7 @@ struct tables_advanced {
   partition_id partition;
   log_index upto;
 };
-/// A proxy notifies the supervisor that this node can read and write its
-/// partition.
+/// A proxy reports to the supervisor that its partition is usable here.
 struct partition_usable {
   partition_id partition;
 };

@@ -5,8 +5,7 @@
 
 #include "protocols/apollo/answers.hpp"
 
-/// Records in the Open API's format. Fields that are null in Apollo are
-/// omitted.
+/// Records in the Open API's format. Apollo's null fields are omitted.
 namespace muster::apollo {
 
 /// Adds `dataChangeCreatedBy` and the three related fields.

@@ -132,8 +132,7 @@ private:
   keyed_permits connections_;
   std::atomic<std::size_t> clients_{0};
   std::atomic<std::size_t> clients_max_;
-  /// Connections over the total limit, over an address's limit, and only
-  /// counted.
+  /// Connections over the total limit, over an address's, and only counted.
   std::array<std::atomic<std::uint64_t>, 3> connections_over_{};
   mutable std::mutex watched_lock_;
   std::set<std::string, std::less<>> watched_; ///< networks

@@ -60,8 +60,7 @@ request::form request::form_kind() const noexcept {
 result<void> request::check_params() const {
   const auto kind = form_kind();
   if (kind == form::multipart) {
-    // Such forms are rare, so parse twice rather than keep views while buffers
-    // move.
+    // Such forms are rare, so parse twice and keep no views as buffers move.
     common::params trial;
     return read_params(trial);
   }

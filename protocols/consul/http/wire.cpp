@@ -15,8 +15,7 @@ constexpr std::string_view keys = "/v1/kv/";
 /// A smaller body fits into one packet without compression.
 constexpr std::size_t gzip_bytes_min = 1'400;
 
-/// Removes empty segments, `.` and `..` as Go does, and percent-encodes the
-/// rest.
+/// Removes empty segments, `.` and `..` as Go does, and encodes the rest.
 std::string cleaned(std::string_view path) {
   std::string out;
   for (auto rest = path; !rest.empty();) {

@@ -10,8 +10,7 @@
 /// The steps of Consul's HTTP server before and after its handlers.
 namespace muster::consul {
 
-/// Returns the token from `?token=`, `X-Consul-Token` or `Authorization`, or
-/// "".
+/// Returns the token in `?token=`, `X-Consul-Token` or `Authorization`, or "".
 std::string_view secret_of(const http::request& request,
                            const common::params& query);
 

@@ -7,8 +7,7 @@ namespace muster::consul::v1 {
 /// Returns all endpoints of the API.
 endpoint_list endpoints();
 
-/// Authenticates the caller, checks the endpoint's requirements and runs its
-/// handler.
+/// Authenticates the caller, checks the endpoint's needs and runs its handler.
 reply dispatch(const endpoint& to, call& c);
 
 } // namespace muster::consul::v1

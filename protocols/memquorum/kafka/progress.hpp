@@ -31,8 +31,7 @@ public:
   /// After this long without a record, the topic may have been recreated. A
   /// failed fetch is not retried sooner.
   static constexpr milliseconds silence{500};
-  /// Checks are periodic, as a recreated topic may deliver no new-looking
-  /// record.
+  /// Checks are periodic, as a recreated topic's records may all look old.
   static constexpr milliseconds check_every{15'000};
 
   struct plan {

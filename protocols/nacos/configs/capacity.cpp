@@ -165,8 +165,7 @@ awaitable<result<bool>> has_room(common::asker by,
                                  const std::vector<bound>& bounds,
                                  const newcomer& who) {
   for (const auto& each : bounds) {
-    // Counting the queue first ensures that a config stored meanwhile is not
-    // missed.
+    // The queue is counted first, so a config stored meanwhile is not missed.
     const auto ahead = who.count_ahead(each.of);
     const auto usage = co_await usage_of(by, each.of);
     // A member of an older version cannot count a group, and enforces nothing.

@@ -6,8 +6,7 @@
 
 #include "protocols/nacos/http/handlers.hpp"
 
-/// Handlers for ../core/routes.cpp that are defined next to their older
-/// versions.
+/// Handlers for ../core/routes.cpp that are defined with their older versions.
 namespace muster::nacos {
 
 awaitable<response> namespace_create_admin(context& c);

@@ -23,8 +23,7 @@ awaitable<http::response> service_update_console(context& c);
 awaitable<http::response> service_remove_admin(context& c);
 awaitable<http::response> service_get_admin(context& c);
 
-/// Returns the 400 error for a change that only Consul's API can make to
-/// `host`.
+/// Returns the 400 error for a change that only Consul's API can make.
 api_error belongs_to_consul(const naming::hosted_instance& host);
 
 /// Returns the clusters that are in the definition or have instances.

@@ -27,8 +27,7 @@ namespace {
 using common::metric_list;
 using service_views = std::vector<naming::service_view_ptr>;
 
-/// A scrape of a troubled node still succeeds, without the counts that time
-/// out.
+/// A troubled node can still be scraped, without the counts that time out.
 constexpr milliseconds count_wait{1'000};
 
 // -- metrics ------------------------------------------------------------------

@@ -16,8 +16,7 @@ namespace muster::model {
 
 namespace {
 
-/// Scanning for expired rows costs more than most changes, so it is done
-/// rarely.
+/// Scanning for expired rows costs more than most changes, so it is rare.
 constexpr std::uint64_t forget_every = 16;
 
 applied apply_change(const apply_step& step, const pb::CatalogChange& change);

@@ -16,8 +16,7 @@ using failure = std::optional<op_failure>;
 
 /// Consul's clients rely on tombstones lasting this long.
 constexpr std::uint64_t tombstone_ms = 15ULL * 60 * 1'000;
-/// This exceeds what the commands between two purges leave, so rows do not pile
-/// up.
+/// This exceeds what accumulates between two purges, so rows do not pile up.
 constexpr std::size_t forgotten_at_once = 4'096;
 
 std::string quoted(std::string_view text) {
@@ -172,8 +171,7 @@ void show_tree(const apply_step& step, const std::string& prefix,
               });
 }
 
-/// Returns why a `check-index` or `check-session` fails, or nullopt if it
-/// passes.
+/// Returns why a `check-index` or `check-session` fails, or else nullopt.
 failure check(const pb::KvOp& op, const stored& was) {
   const auto key = quoted(op.key());
   const bool by_index = op.verb() == pb::KvOp::CHECK_INDEX;

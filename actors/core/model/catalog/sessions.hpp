@@ -20,8 +20,7 @@ applied renew_session(const apply_step& step, const pb::SessionRenew& what);
 /// or has been renewed.
 applied end_session(const apply_step& step, const pb::SessionEnd& what);
 
-/// Ends all sessions that depend on the check, or on the host if `check` is
-/// empty.
+/// Ends the sessions that need the check, or the host if `check` is empty.
 void end_sessions_with(const apply_step& step, std::string_view host,
                        std::string_view check);
 

@@ -9,8 +9,7 @@
 /// `state_error`.
 namespace muster::model {
 
-/// Returns the membership record, or nullopt before the first member has
-/// entered.
+/// Returns the membership record, or nullopt before any member has entered.
 std::optional<pb::MembershipRecord> membership(const state_reader& state);
 
 } // namespace muster::model

@@ -219,8 +219,7 @@ public:
     });
   }
 
-  /// Scans only move toward older rows, so this searches spans of doubling
-  /// size.
+  /// Scans only move toward older rows, so this searches doubling spans.
   template <class Wanted>
   void find_next(const Wanted& is_wanted) {
     std::optional<pb::HistoryRecord> oldest;

@@ -6,8 +6,7 @@
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/row_differences.hpp"
 
-/// Finds the configs that changed when a snapshot was installed in place of
-/// commands.
+/// Finds the configs that changed when a snapshot replaced commands.
 namespace muster::model {
 
 namespace {

@@ -15,8 +15,7 @@ inline constexpr table_id managed_config_table{157};
 struct config_manager {
   const char* mark;
   const char* name;
-  /// All its configs have this description, so updates of others need no
-  /// lookup.
+  /// All its configs have this description, so other updates need no lookup.
   const char* description;
   const char* refusal;
 };

@@ -24,11 +24,9 @@ public:
 
   const std::string& key() const noexcept { return key_; }
 
-  /// Whether a greater revision was already applied, as after a slow former
-  /// leader.
+  /// Whether a greater revision was applied, as after a slow former leader.
   bool is_late(std::uint64_t revision) const;
-  /// Whether the name is taken by another owner's config, which must not
-  /// change.
+  /// Whether another owner's config, which must not change, has this name.
   bool is_foreign() const;
   /// Stores the revision. It outlasts the config, so that a late command cannot
   /// bring the config back.

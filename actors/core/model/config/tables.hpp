@@ -31,16 +31,14 @@ using history_table = table<
     table_id::history, pb::HistoryRecord,
     lookup_index<table_id::history_by_time, change_time, config_of_history>>;
 
-/// Returns a config's key, which is also the prefix of its gray and history
-/// rows.
+/// Returns a config's key, which also prefixes its gray and history rows.
 std::string key_of(const config_key& key);
 std::string key_of(const pb::ConfigKey& key);
 
 /// Returns a gray version's key. `config` is the config's key.
 std::string gray_key(std::string_view config, std::string_view name);
 
-/// Returns a history row's key. It has ~nid, so scans find the newest row
-/// first.
+/// Returns a history row's key. It has ~nid, so the newest row sorts first.
 std::string history_key(std::string_view config, std::uint64_t nid);
 
 config_key to_config_key(const pb::ConfigKey& key);

@@ -5,8 +5,7 @@
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/core/model/row_differences.hpp"
 
-/// Finds the services that changed when a snapshot was installed in place of
-/// commands.
+/// Finds the services that changed when a snapshot replaced commands.
 namespace muster::model {
 
 namespace {

@@ -23,7 +23,7 @@ inline constexpr field echoed_fields{
     "Hash|CreateIndex|ModifyIndex|CreateTime|Namespace|Partition",
     as::anything};
 
-/// Resolves links to IDs and rejects unknown ones. `holder` is `token` or
+/// Resolves links to IDs, rejecting unknown ones. `holder` is `token` or
 /// `role`.
 void settle_grants(const call& c, json::object& of, const std::string& holder);
 

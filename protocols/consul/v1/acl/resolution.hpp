@@ -44,8 +44,7 @@ bool has_expired(const call& c, const json::object& one);
 /// Returns the policy that a template yields for this name.
 json::object synthetic_policy(std::string_view template_name,
                               std::string_view name);
-/// Returns the policies that a token and its roles link, and those of their
-/// identities.
+/// Returns the policies of a token, its roles and their identities.
 std::vector<json::object> policies_of(const call& c,
                                       const json::object& holder);
 

@@ -16,8 +16,7 @@ using catalog::digits_of;
 using catalog::is_stamp;
 
 constexpr milliseconds wait_default = 5min, wait_max = 10min;
-/// A client with a greater stamp may have seen a change that is about to
-/// arrive.
+/// A client with a greater stamp may have seen a change that is on its way.
 constexpr milliseconds catching_up = 1s;
 
 std::size_t sum_of(const reply& one) {

@@ -90,8 +90,7 @@ json::object without_empty(json::object given);
 std::string pretty(std::string_view text);
 
 reply answer(const json::value& with, unsigned status = 200);
-/// Adds the query metadata of the headers, for responses that have it in the
-/// body.
+/// Adds the headers' query metadata, for responses that have it in the body.
 json::object with_query_meta(const call& c, json::object given,
                              std::uint64_t index = 1);
 

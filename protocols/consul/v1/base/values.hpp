@@ -16,8 +16,7 @@ namespace muster::consul::v1 {
 using filter::quote;
 using std::chrono::nanoseconds;
 
-/// Parses durations such as `1h30m`, `-1.5s` and `300ms`. Errors have Go's
-/// text.
+/// Parses durations such as `1h30m`, `-1.5s` or `300ms`, with Go's errors.
 result<nanoseconds> read_duration(std::string_view text);
 std::string duration_text(nanoseconds span);
 

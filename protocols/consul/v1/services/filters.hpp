@@ -4,8 +4,7 @@
 
 #include "protocols/consul/v1/base/call.hpp"
 
-/// These compile `?filter=` for each response format. They reject an invalid
-/// expression.
+/// These compile `?filter=` for each response format, or reject it.
 namespace muster::consul::v1 {
 
 template <class Thing>

@@ -176,8 +176,7 @@ array front_ends(const object& spec, const array& behind,
   return out;
 }
 
-/// Lists only endpoints that speak MCP, which `http` and `dubbo` backends do
-/// not.
+/// Lists only endpoints that speak MCP, unlike `http` and `dubbo` backends.
 array remotes_of(const object& shown) {
   const bool has_front = !front_ends_of(shown).empty();
   const auto protocol =

@@ -107,8 +107,7 @@ std::vector<std::string> read_list(const context& c, std::string_view name) {
       config::all_elements(list, ",", [&out](std::string_view one) {
         if (!blank(one))
           out.emplace_back(trim(one));
-        // One element over the limit is enough for the caller to reject the
-        // list.
+        // One element over the limit is enough for the caller to reject it.
         return out.size() <= rows_max;
       });
   return out;

@@ -65,8 +65,7 @@ api_error coded_error(unsigned status, int code, std::string_view message,
 api_error write_error(const error& why);
 
 std::string json_text(std::string_view text);
-/// `data` is JSON. v1 sends it without an envelope, and no data as an empty
-/// body.
+/// `data` is JSON. v1 has no envelope, and sends no data as an empty body.
 response data_answer(const context& c, std::string data);
 /// Like `data_answer`, but v1 uses its own envelope.
 response wrapped_answer(const context& c, std::string_view data,

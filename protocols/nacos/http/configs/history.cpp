@@ -46,8 +46,7 @@ std::string rule_text(const change_row& row) {
   return out;
 }
 
-/// `author` wrote the content. The row's own user may be the one who replaced
-/// it.
+/// `author` wrote the content. The row's own user may have replaced it.
 std::string ext_info(const change_row& row, std::string_view author) {
   std::string out;
   json_out json(out);

@@ -19,8 +19,7 @@ void write_remarks(json_out& json, const context& c,
   text_or_null(json, "createIp", record.source_ip());
   text_or_null(json, "desc", record.description());
   text_or_null(json, "configTags", record.tags());
-  // A client that edits a config must resend these, so v3 shows those that are
-  // set.
+  // Editing a config must resend these, so v3 shows those that are set.
   for (const auto& [name, text] : {std::pair{"use", &record.usage()},
                                    {"effect", &record.effect()},
                                    {"schema", &record.schema()}})
