@@ -36,8 +36,8 @@ std::optional<http_url> endpoint_of(const json::object& in,
   return parsed->is_secure || may_be_plain ? parsed : std::nullopt;
 }
 
-/// Which of the two ways to show our secret it knows; without a list the
-/// header.
+/// Chooses how to send the client secret. If the provider lists no methods, it
+/// is sent in the header.
 std::optional<bool> takes_basic(const json::object& in) {
   const auto* methods = in.if_contains("token_endpoint_auth_methods_supported");
   if (!methods || !methods->is_array())
@@ -69,7 +69,7 @@ result<provider_metadata> read_metadata(std::string_view text,
   if (broken || !parsed.is_object())
     return invalid_metadata("not a JSON object");
   const auto& in = parsed.get_object();
-  // Else one provider could speak for another.
+  // Otherwise one provider could impersonate another.
   if (metadata_text(in, "issuer") != of.values.issuer)
     return invalid_metadata(
         "`issuer` does not exactly match core.auth.plugin.oidc.issuer-uri");

@@ -15,7 +15,7 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 
-/// Log-in by a company's provider (OpenID Connect): authorization code flow.
+/// OpenID Connect login with the authorization code flow.
 namespace muster::oidc {
 
 /// What the browser brings back from the provider.

@@ -15,8 +15,9 @@
 
 namespace muster {
 
-/// Things that are found by their member `name`, in the order of their names.
-/// If they have a function `changed_at`, the greatest of any front is known.
+/// A set of objects that is ordered and searched by their member `name`. If
+/// they have a function `changed_at`, it also tracks the maximum for any name
+/// prefix.
 ///
 /// Never changes: `with` makes another one in O(log n) for each change, which
 /// shares the rest (`shared_list`). Readers take no lock. Any thread.
@@ -24,19 +25,19 @@ template <class T>
 class named_set {
 public:
   using pointer = std::shared_ptr<const T>;
-  /// What is there from now on, by name; null: nothing.
+  /// The new objects by name. Null removes the name.
   using changes = std::map<std::string, pointer, std::less<>>;
 
   bool empty() const noexcept { return all_.empty(); }
   std::size_t size() const noexcept { return all_.size(); }
 
-  /// Null: nothing has that name.
+  /// Returns null if there is no such name.
   pointer find(std::string_view name) const {
     const auto at = lower_bound(name);
     return at != all_.end() && (*at)->name == name ? *at : nullptr;
   }
 
-  /// Calls `visit(const T&)` from that name on, for as long as it returns true.
+  /// Calls `visit(const T&)` from that name on, while it returns true.
   template <class Visit>
   void visit(std::string_view from, Visit&& visit) const {
     for (auto at = lower_bound(from); at != all_.end(); ++at)

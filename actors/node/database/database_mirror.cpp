@@ -21,7 +21,7 @@ namespace {
 
 using prometheus::MetricFamily;
 
-/// Changes that come within one pause share a transaction.
+/// Changes within one pause share a transaction.
 constexpr milliseconds round_pause{100};
 /// A node that leads nothing only checks that the database is still there.
 constexpr milliseconds follower_pause{1'000};

@@ -25,8 +25,8 @@ public:
   virtual void stop() = 0;
 };
 
-/// Before the node starts, which stays closed until it is known that nothing is
-/// left to take over. Null if no PostgreSQL is named.
+/// Call it before the node starts. The node then stays closed until nothing is
+/// left to take over. Returns null if no PostgreSQL database is configured.
 std::shared_ptr<database_mirror>
 make_database_mirror(const settings& chosen, runtime::node& node,
                      raft::log_store& logs, raft::state_store& tables);

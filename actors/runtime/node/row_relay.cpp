@@ -14,7 +14,7 @@ namespace {
 
 using listener = std::function<void(partition_id, const model::row_changed&)>;
 
-/// Readers are replaced seldom, and those that end say so at once.
+/// Polling can be slow, because readers are monitored and rarely replaced.
 constexpr milliseconds relay_interval{500};
 
 class relay final : public caf::event_based_actor {

@@ -24,7 +24,8 @@ namespace json = boost::json;
 
 constexpr std::size_t read_bytes_max = std::size_t{64} << 10U;
 constexpr std::size_t wrapped_bytes_max = 2'048;
-/// One file may also serve encryption at rest: the keys derived differ.
+/// The same file can also serve encryption at rest, because the derived keys
+/// differ.
 constexpr std::string_view purpose = "conflux data keys";
 
 result<sealing::key_ring> read_keys(const std::string& path) {

@@ -23,13 +23,13 @@ class key_file {
 public:
   static result<key_file> open(std::string path);
 
-  /// That of the first line.
+  /// The name of the key in the first line.
   std::string newest();
   result<std::string> wrap(std::string_view name, std::string_view data_key);
   result<std::string> unwrap(std::string_view name, std::string_view wrapped);
 
 private:
-  /// While the file is being edited or is away, the keys of before hold.
+  /// While the file is missing or invalid, the previous keys stay in use.
   const sealing::key_ring& keys();
 
   std::string path_;

@@ -39,7 +39,7 @@ std::string_view name_in(std::string_view kek) {
   return kek.substr(kek.find(':') + 1);
 }
 
-/// It becomes a segment of the KMS' URL.
+/// The name becomes a path segment of the KMS URL.
 bool is_key_name(std::string_view name) {
   return !name.empty() && name.size() <= key_name_bytes_max
          && name.find_first_not_of('.') != name.npos
@@ -52,7 +52,7 @@ sealing::sealing_key cipher_of(std::string data_key) {
   return {{{}, std::move(data_key)}, "conflux versions"};
 }
 
-/// No part has a slash.
+/// No part can contain a slash.
 std::string place_of(const pb::Name& of) {
   return of.tenant() + '/' + of.app() + '/' + of.env() + '/' + of.name();
 }
@@ -66,7 +66,7 @@ std::string hash_of(std::string_view text) {
   return out;
 }
 
-/// Vault's texts begin with the key's version, as `vault:v2:`.
+/// Vault's ciphertexts start with the key's version, as in `vault:v2:`.
 bool is_same_key(const pb::Envelope& a, const pb::Envelope& b) {
   const auto version = [](std::string_view wrapped) {
     return wrapped.substr(0, wrapped.rfind(':'));
@@ -127,7 +127,7 @@ public:
       return {};
     }
     const auto kek = kek_named(from.default_kek);
-    // No thread has been given the file yet.
+    // No other thread uses the file yet.
     const auto known = kek && file_ && kek->starts_with(of_file)
                            ? file_->wrap(name_in(*kek), {})
                            : kek;
@@ -138,7 +138,8 @@ public:
     return {};
   }
 
-  /// With its holder in front; `file:` alone is the file's first key.
+  /// Returns the key's name with its source prefix. `file:` alone means the
+  /// file's first key.
   result<std::string> kek_named(std::string_view said) const {
     if (!file_ && !kms_)
       return fail(errc::invalid_argument,
