@@ -21,16 +21,15 @@ void route(node_context& node, const model::event& event,
       caf::anon_send(to, event);
 }
 
-/// Subscribers to the service table get the key of a service whenever its
+/// Watchers of the service table get the key of a service whenever its
 /// definition, instances or overrides change.
 void notify_service_subscribers(node_context& node, const model::event& event,
                                 const model::service_changed& change) {
-  for (const auto& to : node.owners.keepers(table_id::service))
-    caf::anon_send(to,
-                   model::event{event.partition, event.index,
-                                model::row_changed{table_id::service,
-                                                   model::key_of(change.key),
-                                                   change.removed}});
+  if (node.watches == nullptr)
+    return;
+  const model::row_changed row{table_id::service, model::key_of(change.key),
+                               change.removed};
+  node.watches->publish({event.partition, event.index, row}, row);
 }
 
 void route(node_context& node, const model::event& event,

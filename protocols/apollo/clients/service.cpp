@@ -110,8 +110,8 @@ private:
 
 } // namespace
 
-result<void> config_service::start(api::node& node,
-                                   const settings& chosen, door& shared) {
+result<void> config_service::start(api::node& node, const settings& chosen,
+                                   door& shared) {
   auto urls = urls_in(chosen.urls);
   if (!urls)
     return std::unexpected(urls.error());

@@ -21,8 +21,7 @@ public:
   };
 
   /// Gives `shared` what the routes of this folder need.
-  result<void> start(api::node& node,
-                     const settings& chosen, door& shared);
+  result<void> start(api::node& node, const settings& chosen, door& shared);
   /// Call it after `start`.
   void start_job(frontend::job_context context, const door& shared);
   void stop();
