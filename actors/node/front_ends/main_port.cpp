@@ -123,7 +123,7 @@ public:
     parts_.metrics->add(pushes_->metrics());
     const auto switches = std::make_shared<nacos::naming_switches>();
     auto checks = nacos::instance_checks::start(
-        parts_.jobs(), row_news_of(parts_.node), switches,
+        parts_.jobs(), parts_.node.watches(), switches,
         {s.naming.checks_enabled, s.naming.check_networks});
     if (!checks)
       return std::unexpected(checks.error());

@@ -14,9 +14,11 @@
 #include "actors/core/distro/ring_of.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
+#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/metric_list.hpp"
 #include "protocols/frontend/checks/check_runner.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/nacos/checks/probe.hpp"
 #include "protocols/nacos/codec/health_checker.hpp"
 #include "protocols/nacos/naming/stored.hpp"
@@ -101,31 +103,23 @@ void turn_health(const check_target& target, pb::HealthVerdict& out) {
 class instance_check_runner final : public instance_checks,
                                     public frontend::check_runner {
 public:
-  instance_check_runner(frontend::job_context jobs,
+  instance_check_runner(frontend::job_context jobs, api::row_watches& watches,
                         std::shared_ptr<naming_switches> switches, bool probes,
                         probing::networks allowed)
       : check_runner(jobs, "nacos-checks",
                      {model::checks_domain::switches_table_id}),
         switches_(std::move(switches)), probes_(probes),
         allowed_(std::move(allowed)),
+        watchers_(std::make_shared<frontend::watch_group>(watches)),
         schedule_({.running_max = running_probes_max()},
                   to_unix_ms(node().time().wall())) {}
 
-  /// Subscribes before the first read, so that no change is missed.
-  void start_with(const common::listen_to_rows& listen) {
-    const auto on_row = [this, post = poster()](partition_id partition,
-                                                const model::row_changed& row) {
-      if (partition == naming_partition)
-        post([this, row] { note(row); });
-    };
-    if (probes_)
-      subscription_ = listen(table_id::service, on_row);
-    check_runner::start();
-  }
+  void begin() { check_runner::start(); }
 
   void shut_down() override {
-    subscription_.reset();
     stop();
+    watchers_->stop();
+    watchers_->wait_empty(milliseconds{1'000});
   }
 
   void find_last_probe(naming::instance_address of,
@@ -176,6 +170,10 @@ private:
 
   step_result step(step_input input) override {
     const auto at = now();
+    if (probes_ && !std::exchange(is_watching_, true))
+      common::io_pool::spawn_here(
+          [self = std::static_pointer_cast<instance_check_runner>(
+               shared_from_this())] { return watch_services(self); });
     are_switches_stale_ = are_switches_stale_ || input.rows_changed;
     follow_members();
     step_result out{.next_due = reload_if_due(at)};
@@ -201,11 +199,38 @@ private:
     are_services_stale_ = true;
   }
 
-  void note(const model::row_changed& row) {
-    if (row.key.empty())
+  /// Marks changed services as stale, on the runner's thread.
+  class service_watcher final : public frontend::watcher {
+  public:
+    explicit service_watcher(instance_check_runner& runner)
+        : watcher(runner.watchers_), runner_(runner) {}
+
+  private:
+    void on_change(const frontend::row_change& change,
+                   std::size_t /*tag*/) override {
+      runner_.mark_stale(change.row);
+    }
+
+    instance_check_runner& runner_;
+  };
+
+  static awaitable<void>
+  watch_services(std::shared_ptr<instance_check_runner> self) {
+    service_watcher changes(*self);
+    changes.watch(frontend::row_selector::whole_table(naming_partition,
+                                                      table_id::service));
+    // Services may have changed before the watch was in place.
+    self->mark_stale(nullptr);
+    while (!changes.group().is_stopped())
+      co_await changes.wait(changes.now() + std::chrono::hours{1});
+  }
+
+  /// Null stands for all services.
+  void mark_stale(const model::row_changed* row) {
+    if (row == nullptr)
       are_services_stale_ = true;
     else
-      stale_.insert(model::parse_service_key(row.key));
+      stale_.insert(model::parse_service_key(row->key));
     wake();
   }
 
@@ -330,7 +355,7 @@ private:
   const std::shared_ptr<naming_switches> switches_;
   const bool probes_;
   const probing::networks allowed_;
-  std::shared_ptr<const void> subscription_; ///< used by the owner's thread
+  const std::shared_ptr<frontend::watch_group> watchers_;
 
   std::shared_ptr<const distro::ring> owners_;
   std::uint64_t members_version_ = 0;
@@ -340,6 +365,7 @@ private:
   bool are_switches_stale_ = true;
   bool has_read_tables_ = false;
   bool is_reloading_ = false;
+  bool is_watching_ = false;
   steady_time reloads_at_{};
 
   naming::check_schedule schedule_;
@@ -354,15 +380,16 @@ private:
 
 } // namespace
 
-result<std::shared_ptr<instance_checks>> instance_checks::start(
-    frontend::job_context jobs, const common::listen_to_rows& listen,
-    std::shared_ptr<naming_switches> switches, const settings& with) {
+result<std::shared_ptr<instance_checks>>
+instance_checks::start(frontend::job_context jobs, api::row_watches& watches,
+                       std::shared_ptr<naming_switches> switches,
+                       const settings& with) {
   auto allowed = probing::networks::parse(with.networks);
   if (!allowed)
     return std::unexpected(allowed.error());
   auto out = std::make_shared<instance_check_runner>(
-      jobs, std::move(switches), with.probes, std::move(*allowed));
-  out->start_with(listen);
+      jobs, watches, std::move(switches), with.probes, std::move(*allowed));
+  out->begin();
   return out;
 }
 

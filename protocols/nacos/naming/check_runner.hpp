@@ -10,8 +10,8 @@
 #include <boost/asio/awaitable.hpp>
 #include <prometheus/collectable.h>
 
+#include "actors/api/row_watches.hpp"
 #include "actors/core/naming/check_schedule.hpp"
-#include "protocols/common/calls/row_news.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/nacos/http/naming_switches.hpp"
 
@@ -31,7 +31,7 @@ public:
 
   /// Fails with `invalid_argument` if a network is invalid.
   static result<std::shared_ptr<instance_checks>>
-  start(frontend::job_context jobs, const common::listen_to_rows& listen,
+  start(frontend::job_context jobs, api::row_watches& watches,
         std::shared_ptr<naming_switches> switches, const settings& with);
 
   /// Calls `done` on the job's thread, with nothing if this node does not probe
