@@ -163,55 +163,39 @@ void schedule::follow(const cluster::member_list& members) {
     assign(one);
 }
 
-/// A host that did not change costs a comparison of pointers.
+/// Visits only the hosts and checks that have changed.
 void schedule::follow(book_ptr book) {
   if (book == book_)
     return;
-  std::vector<const host*> hosts;
-  hosts.reserve(hosts_.size());
-  auto old = hosts_.begin();
-  const auto meet = [&](const host& one) {
-    hosts.push_back(&one);
-    while (old != hosts_.end() && *old != &one && (*old)->name < one.name)
-      compare(*old++, nullptr);
-    const bool is_known =
-        old != hosts_.end() && (*old == &one || (*old)->name == one.name);
-    compare(is_known ? *old++ : nullptr, &one);
-    return true;
-  };
-  if (book)
-    book->hosts().visit({}, meet);
-  while (old != hosts_.end())
-    compare(*old++, nullptr);
-  hosts_ = std::move(hosts);
+  const named_set<host> none;
+  (book ? book->hosts() : none)
+      .compare_with(
+          book_ ? book_->hosts() : none,
+          [this](const host* was, const host* is) { compare(was, is); });
   book_ = std::move(book);
 }
 
 void schedule::compare(const host* was, const host* is) {
-  if (was == is)
-    return;
   const host none;
   const auto& name = (is ? is : was)->name;
   const auto& before = was ? *was : none;
   const auto& after = is ? *is : none;
-  // Renewals, the most frequent change, are nothing to aliases.
-  bool shows = before.record != after.record
-               || before.services != after.services
-               || before.checks.size() != after.checks.size();
-  auto old = before.checks.begin();
-  const auto end = before.checks.end();
-  for (const auto& [id, record] : after.checks) {
-    for (; old != end && old->first < id; ++old)
-      remove({name, old->first});
-    const auto* known =
-        old != end && old->first == id ? (old++)->second.get() : nullptr;
-    if (known == record.get())
-      continue;
-    shows = shows || !known || !shows_alike(*known, *record);
-    note({name, id}, record);
-  }
-  for (; old != end; ++old)
-    remove({name, old->first});
+  // Renewals, the most frequent change, do not affect aliases.
+  bool shows = before.record != after.record;
+  after.services.compare_with(
+      before.services, [&shows](const auto* old, const auto* now) {
+        shows = shows || !old || !now || old->second != now->second;
+      });
+  after.checks.compare_with(
+      before.checks, [&](const auto* old, const auto* now) {
+        if (!now) {
+          shows = true;
+          remove({name, old->first});
+        } else if (!old || old->second != now->second) {
+          shows = shows || !old || !shows_alike(*old->second, *now->second);
+          note({name, now->first}, now->second);
+        }
+      });
   if (!shows)
     return;
   for (auto at = aliases_.lower_bound({name, 0});

@@ -83,7 +83,6 @@ private:
   node_id self_;
   std::vector<node_id> live_;
   muster::catalog::book_ptr book_;
-  std::vector<const host*> hosts_; ///< of `book_`, in its order
 
   muster::checks::schedule shared_{{running_max, running_max}, 0};
   std::unordered_map<std::uint64_t, entry> entries_; ///< by ticket
