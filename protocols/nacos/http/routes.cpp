@@ -395,6 +395,9 @@ constexpr auto table = [] {
         row.point = one.point;
         row.traits |= one.traits;
       }
+    // Every SDK logs in, and password hashes are computed on other threads.
+    if (row.call == &login)
+      row.traits |= io_thread;
     if (row.pattern == "/v1/cs/configs")
       row.bulk_params = v1_bulk_params;
   }
