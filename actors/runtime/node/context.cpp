@@ -1,9 +1,13 @@
 #include "actors/runtime/node/context.hpp"
 
+#include <memory>
+#include <string>
 #include <variant>
+#include <vector>
 
 #include <caf/send.hpp>
 
+#include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/runtime/watch/row_hub.hpp"
 
@@ -21,20 +25,37 @@ void route(node_context& node, const model::event& event,
       caf::anon_send(to, event);
 }
 
-/// Watchers of the service table get the key of a service whenever its
-/// definition, instances or overrides change.
-void notify_service_subscribers(node_context& node, const model::event& event,
-                                const model::service_changed& change) {
+/// One row of the instance table for each address that has changed, keyed
+/// without its cluster. If those are not known, the service's own row.
+std::vector<model::row_changed>
+changed_rows_of(const model::service_changed& change) {
+  const auto service = model::key_of(change.key);
+  if (!change.delta)
+    return {{table_id::service, service, change.removed}};
+  std::vector<model::row_changed> out;
+  for (const auto& [ip, port, instances] : change.delta->endpoints) {
+    auto& row = out.emplace_back();
+    row.table = table_id::instance;
+    row.key = model::endpoint_prefix(service, ip, port);
+    row.removed = instances.empty();
+    if (!row.removed)
+      row.record = std::make_shared<const std::string>(
+          instances.back().SerializeAsString());
+  }
+  return out;
+}
+
+void notify_service_watchers(node_context& node, const model::event& event,
+                             const model::service_changed& change) {
   if (node.watches == nullptr)
     return;
-  const model::row_changed row{table_id::service, model::key_of(change.key),
-                               change.removed};
-  node.watches->publish({event.partition, event.index, row}, row);
+  for (const auto& row : changed_rows_of(change))
+    node.watches->publish({event.partition, event.index, row}, row);
 }
 
 void route(node_context& node, const model::event& event,
            const model::service_changed& change) {
-  notify_service_subscribers(node, event, change);
+  notify_service_watchers(node, event, change);
   const auto slot = node.services.find(change.key.view());
   // Made through another node: this one has to show it, too.
   if (!slot) {

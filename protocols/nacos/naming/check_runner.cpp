@@ -217,8 +217,9 @@ private:
   static awaitable<void>
   watch_services(std::shared_ptr<instance_check_runner> self) {
     service_watcher changes(*self);
-    changes.watch(frontend::row_selector::whole_table(naming_partition,
-                                                      table_id::service));
+    for (const auto table : {table_id::service, table_id::instance})
+      changes.watch(
+          frontend::row_selector::whole_table(naming_partition, table));
     // Services may have changed before the watch was in place.
     self->mark_stale(nullptr);
     while (!changes.group().is_stopped())
@@ -229,9 +230,36 @@ private:
   void mark_stale(const model::row_changed* row) {
     if (row == nullptr)
       are_services_stale_ = true;
+    else if (row->table == table_id::instance)
+      note_instance(*row);
     else
       stale_.insert(model::parse_service_key(row->key));
     wake();
+  }
+
+  /// Changes one target without reading its service again.
+  void note_instance(const model::row_changed& row) {
+    naming::instance_address at;
+    auto& key = at.service;
+    std::uint64_t port = 0;
+    if (!key_codec::decode(row.key, key.space, key.group, key.service, at.ip,
+                           port))
+      return;
+    at.port = static_cast<std::uint16_t>(port);
+    const auto known = services_.find(key);
+    // The response to a read that is under way may be older than this change.
+    if (known == services_.end() || loading_ == key) {
+      stale_.insert(key);
+      return;
+    }
+    std::optional<check_target> target;
+    if (!row.removed)
+      target = known->second.target_of(
+          key, model::instance_table::parse(*row.record));
+    if (target && is_mine(*target))
+      schedule_.put(std::move(*target), now());
+    else
+      schedule_.remove(at);
   }
 
   /// Returns when it has to be called again.
@@ -254,6 +282,7 @@ private:
     auto batch = std::exchange(stale_, {});
     while (succeeded && !batch.empty() && !is_stopped()) {
       const auto& key = *batch.begin();
+      loading_ = key;
       api::load_service wanted{{}, key};
       const auto stored = co_await common::ask(node().tables(naming_partition),
                                                std::move(wanted));
@@ -262,6 +291,7 @@ private:
       take_share(key, *stored);
       batch.erase(batch.begin());
     }
+    loading_.reset();
     stale_.merge(batch);
     is_reloading_ = false;
     reloads_at_ = now() + (has_read_tables_ ? reload_spacing : milliseconds{0});
@@ -361,6 +391,7 @@ private:
   std::uint64_t members_version_ = 0;
   std::map<service_key, service_checkers> services_; ///< the persistent ones
   std::set<service_key> stale_;
+  std::optional<service_key> loading_;
   bool are_services_stale_ = true;
   bool are_switches_stale_ = true;
   bool has_read_tables_ = false;
