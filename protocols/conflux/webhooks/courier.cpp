@@ -16,6 +16,7 @@
 #include "actors/breakers/breaker.hpp"
 #include "actors/core/base/http_url.hpp"
 #include "actors/core/model/releases/numbers.hpp"
+#include "protocols/common/calls/io_pool.hpp"
 #include "protocols/conflux/webhooks/messages.hpp"
 #include "protocols/outbound/client.hpp"
 #include "protocols/probing/networks.hpp"
