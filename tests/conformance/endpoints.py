@@ -6,6 +6,7 @@ import functools
 import http.client
 import os
 import re
+import socket
 import subprocess
 from collections.abc import Iterator, Mapping
 
@@ -14,7 +15,19 @@ from support.grpc_curl import framed
 from support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
 from support.shared_doors import PATIENCE_S
 
-HOST = "::1"
+
+def loopback_address() -> str:
+    """IPv6 shows faults in reading a peer's address, but some kernels lack it."""
+    try:
+        socket.create_server(("::1", 0), family=socket.AF_INET6).close()
+    except OSError:
+        print("note: this machine has no IPv6, so the peers are on 127.0.0.1")
+        return "127.0.0.1"
+    return "::1"
+
+
+HOST = loopback_address()
+URL_HOST = f"[{HOST}]" if ":" in HOST else HOST
 PROGRAM = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 PATH_VALUES = {"env": "DEV", "cluster": "default", "namespace": "application"}
 QUERY = ("?appId=a&cluster=default&notifications="
@@ -77,10 +90,10 @@ def assert_none(faults: list[str]) -> None:
     assert not faults, "\n  ".join([f"{len(faults)} endpoints", *faults[:30]])
 
 
-class Ipv6Server(Server):
+class LoopbackServer(Server):
     @property
     def address(self) -> str:
-        return f"[{self.host}]:{self.port}"
+        return f"{URL_HOST}:{self.port}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -120,7 +133,7 @@ class Node:
         frames = subprocess.run(
             ["nghttp", "--null-out", "--verbose", f"--timeout={PATIENCE_S}", "--data=-",
              f"--multiply={times}", *(f"--header={name}: {text}" for name, text in fields.items()),
-             f"http://[{HOST}]:{self.ports[to.listener]}{to.path}"],
+             f"http://{URL_HOST}:{self.ports[to.listener]}{to.path}"],
             input=framed(b""), capture_output=True, check=False).stdout.decode()
         codes = re.findall(r"\) grpc-status: (\d+)", frames)
         assert codes, f"{to}: no gRPC status in:\n{frames}"
@@ -145,8 +158,8 @@ def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iter
                  "console": second.port + SDK_OFFSET}
         products = {each.product for each in all_endpoints()
                     if each.listener not in ("main", "sdk", "console")}
-        members = f"[{HOST}]:{main.port},[{HOST}]:{absent.port}"
-        server = stack.enter_context(contextlib.closing(Ipv6Server(
+        members = f"{URL_HOST}:{main.port},{URL_HOST}:{absent.port}"
+        server = stack.enter_context(contextlib.closing(LoopbackServer(
             name="conformance", host=HOST, port=main.port, ready_s=PATIENCE_S,
             args=[] if has_majority else ["--members", members, "--cluster.plaintext=true"],
             settings={**{f"{product}.enabled": "true" for product in products},
