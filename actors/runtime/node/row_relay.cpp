@@ -41,11 +41,11 @@ private:
   void look() {
     for (std::uint32_t at = 0; at < readers_.size(); ++at) {
       const partition_id partition{at};
-      const auto now = node_->tables(partition).address();
-      if (!now || now == readers_[at])
+      const auto now = node_->tables(partition);
+      if (!now || now.address() == readers_[at])
         continue;
       monitor(now);
-      if (std::exchange(readers_[at], now))
+      if (std::exchange(readers_[at], now.address()))
         tell_(partition, {.table = table_, .key = {}});
     }
   }

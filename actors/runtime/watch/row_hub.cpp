@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include <caf/actor_cast.hpp>
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
 #include <caf/send.hpp>
@@ -69,8 +70,9 @@ public:
 
   caf::behavior make_behavior() override {
     set_down_handler([this](const caf::down_msg&) { check_readers(); });
-    for (const auto& reader : readers_)
-      if (reader)
+    // An address does not keep its actor alive, so only handles are monitored.
+    for (const auto& address : readers_)
+      if (const auto reader = caf::actor_cast<caf::actor>(address))
         monitor(reader);
     send(this, caf::tick_atom::value);
     return {[this](const model::event& e) {
@@ -141,11 +143,11 @@ private:
   void check_readers() {
     for (std::size_t at = 0; at < readers_.size(); ++at) {
       const partition_id partition{at};
-      const auto now = node_->tables(partition).address();
-      if (!now || now == readers_[at])
+      const auto now = node_->tables(partition);
+      if (!now || now.address() == readers_[at])
         continue;
       monitor(now);
-      readers_[at] = now;
+      readers_[at] = now.address();
       report_unknown(row_event_kind::partition_unknown, partition);
     }
   }
