@@ -95,14 +95,14 @@ public:
 
 private:
   void on_add(const add_row_watches& m) {
-    std::vector<std::string> names;
-    names.reserve(m.all.size());
+    std::vector<std::string> watch_names;
+    watch_names.reserve(m.all.size());
     for (const auto& rows : m.all) {
-      names.push_back(row_watch_name(rows));
+      watch_names.push_back(row_watch_name(rows));
       if (rows.is_prefix)
         prefix_sizes_.emplace(rows.table, rows.key.size());
     }
-    (void)watches_.watch({m.who, 0}, names);
+    (void)watches_.watch({m.who, 0}, watch_names);
   }
 
   void on_row(partition_id partition, const model::row_changed& row) {
