@@ -110,6 +110,7 @@ private:
   comparable(const std::vector<node_id>& members) const;
   std::vector<compare::running_member>
   running(const std::vector<node_id>& members) const;
+  bool runs_own_version(node_id member) const;
   void add_later(milliseconds wait);
   void added_up(job done);
   void review(partition_id p);
@@ -236,6 +237,16 @@ comparer_state::comparable(const std::vector<node_id>& members) const {
   return there;
 }
 
+/// Versions may compute checksums differently. A comparison is requested only
+/// among equal versions, but a node that restarts after an upgrade applies the
+/// requests in its log again, so checksums are filtered too.
+bool comparer_state::runs_own_version(node_id member) const {
+  const auto list = parts_->context.members.load();
+  const auto* own = list->find(parts_->self);
+  const auto* other = list->find(member);
+  return own != nullptr && other != nullptr && other->version == own->version;
+}
+
 // -- checksums ----------------------------------------------------------------
 
 void comparer_state::take(const compare_tables& m) {
@@ -297,7 +308,7 @@ void comparer_state::added_up(job done) {
     auto out = std::make_shared<pb::TablesSum>();
     encode_sum(done.partition, sum, *out);
     for (const auto node : all_of(done.asked))
-      if (node != parts_->self)
+      if (node != parts_->self && runs_own_version(node))
         self_->send(peer_sender, sum_out{node, out});
   }
   g.known.added_up(parts_->self, sum, std::move(done.asked),
@@ -306,7 +317,7 @@ void comparer_state::added_up(job done) {
 }
 
 void comparer_state::heard(const sum_heard& m) {
-  if (m.sum->group() >= groups_.size())
+  if (m.sum->group() >= groups_.size() || !runs_own_version(m.from))
     return;
   groups_[m.sum->group()].known.heard(m.from, decoded(*m.sum));
   review(partition_id{m.sum->group()});
