@@ -2,6 +2,7 @@
 #include <array>
 #include <cstring>
 #include <new>
+#include <string>
 #include <vector>
 
 #include <google/protobuf/unknown_field_set.h>
@@ -60,10 +61,12 @@ public:
       else if (*size == 0)
         done = link.failed(failure::kind::closed, "end of stream");
       else if (received > http2_bytes_max)
-        done = link.failed(failure::kind::too_large, "the answer is too long");
+        done = link.failed(failure::kind::too_large,
+                           "the response is larger than "
+                               + std::to_string(http2_bytes_max) + " bytes");
       else if (!receive(bytes))
         done = link.failed(failure::kind::malformed,
-                           "the target does not go on with HTTP/2");
+                           "the response is not valid HTTP/2");
     }
     if (!found_)
       found_.emplace().error = done.error();
