@@ -96,7 +96,8 @@ std::size_t take_records(std::string_view data, std::string_view mark,
                                  == number_at(rest, sum_at);
     if (is_whole)
       each(rest.substr(head_size, size));
-    at = found + (is_whole ? head_size + size : 1);
+    // The next mark may have supplied the missing last bytes of a torn record.
+    at = found + 1 + (is_whole ? head_size + size - mark.size() : 0);
   }
 }
 

@@ -165,6 +165,8 @@ TEST_CASE("records: a process that died while it started over left the old") {
 TEST_CASE("records: cut off anywhere, all before the cut are there") {
   const test::temporary_directory place;
   const auto all = some_records();
+  // A fixed mark, because a random one may complete the torn record below.
+  put(place.path() / "instances-1-123456789abcdef0", "");
   write(*open(place.path()), all);
   const auto file = only_file(place.path());
   const auto whole = content(file);
@@ -184,6 +186,22 @@ TEST_CASE("records: cut off anywhere, all before the cut are there") {
   const auto found = records(place.path());
   REQUIRE(found.size() == all.size());
   CHECK(found.back() == "later");
+}
+
+TEST_CASE("records: a mark that completes a torn record still starts one") {
+  const std::string mark = "abcdefgh";
+  for (std::size_t torn = 1; torn < mark.size(); ++torn) {
+    CAPTURE(torn);
+    const test::temporary_directory place;
+    const auto file = place.path() / "instances-1-6867666564636261";
+    put(file, "");
+    const auto first = "ends with " + mark.substr(0, torn);
+    write(*open(place.path()), {first});
+    REQUIRE(content(file).starts_with(mark));
+    fs::resize_file(file, fs::file_size(file) - torn);
+    write(*open(place.path()), {"later"});
+    CHECK(records(place.path()) == texts{first, "later"});
+  }
 }
 
 TEST_CASE("records: one wrong byte anywhere costs one record") {
