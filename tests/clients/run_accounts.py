@@ -20,7 +20,7 @@ from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
 from clients.run import Results, chosen
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.server import Server
 

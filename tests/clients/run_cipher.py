@@ -15,7 +15,7 @@ from clients.harness.accounts import ask
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
 from support.server import Server

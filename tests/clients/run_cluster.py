@@ -20,7 +20,7 @@ from clients.harness import cluster_probe  # noqa: E402
 from clients.harness.cluster_sdk import ClusterSdk  # noqa: E402
 from clients.harness.install import INSTALLERS  # noqa: E402
 from clients.harness.workdir import workdir  # noqa: E402
-from cluster.cluster import Cluster  # noqa: E402
+from support.cluster import Cluster  # noqa: E402
 from cluster.network import (  # noqa: E402
     Loopback, Namespaces, enter_own_network, missing_for_namespaces)
 from cluster.scenarios import expect_few_late  # noqa: E402

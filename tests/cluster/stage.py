@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 
 from cluster.client import HttpClient
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.history import OK, History
 from cluster.load import Load
 from cluster.pace import SURGE_S

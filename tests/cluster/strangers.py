@@ -6,7 +6,7 @@ import time
 import urllib.request
 
 from cluster.client import HttpClient
-from cluster.cluster import READY_S
+from support.cluster import READY_S
 from cluster.history import OK, History
 from support.server import Server, wait_until
 

@@ -8,7 +8,7 @@ from functools import partial
 from typing import Any
 
 from clients.harness.accounts import ask
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.consul_door import PATIENCE_S, Api, Door
 from support.consul_tally import becomes, same

@@ -14,7 +14,7 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 from clients.harness.accounts import ask
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from database.nodes import (
     CONFIGS,

@@ -6,7 +6,7 @@ from contextlib import ExitStack
 from functools import cached_property
 from pathlib import Path
 
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from ldap.slapd import BASE, PATIENCE_S, SERVICE, SERVICE_PASSWORD, Slapd
 from support.connection import Connection

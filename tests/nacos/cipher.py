@@ -15,7 +15,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from backup.shell import PATIENCE_S, Shell
 from clients.harness.accounts import ask
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
 from support.connection import Connection

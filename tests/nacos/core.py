@@ -16,7 +16,7 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from clients.harness.accounts import Admin, User, log_in
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
 from support.connection import Connection

@@ -11,7 +11,7 @@ from typing import Any
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-from cluster.cluster import Cluster  # noqa: E402
+from support.cluster import Cluster  # noqa: E402
 from cluster.network import Loopback  # noqa: E402
 from monitoring.asking import PASSWORD, admin_token  # noqa: E402
 from support.checks import run_checks  # noqa: E402

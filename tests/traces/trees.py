@@ -11,7 +11,7 @@ from consul.trio import register, three_nodes
 from traces.callers import ON_DEMAND, PARENT, Trace, traced
 from traces.receivers import Backend, Span, backend
 
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.consul_door import PATIENCE_S, consul_node, receive
 from support.consul_tally import same

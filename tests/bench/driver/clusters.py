@@ -8,7 +8,7 @@ import time
 import urllib.request
 from contextlib import ExitStack
 
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.server import ROOT, wait_until
 

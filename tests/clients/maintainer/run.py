@@ -10,7 +10,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from clients.harness import java_apps
 from clients.harness.accounts import READING, Admin, User
-from cluster.cluster import Cluster
+from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
 from support.server import Server
