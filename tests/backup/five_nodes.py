@@ -9,6 +9,7 @@ from functools import partial
 from typing import Any
 
 from backup.shell import PATIENCE_S, Node, Shell
+from support.cluster import Cluster
 from support.consul_door import Api
 from support.server import wait_until
 from upgrade import contents
@@ -77,11 +78,7 @@ def shows(node: Node, wanted: dict[str, Any]) -> None:
 
 def cluster_with_data(shell: Shell) -> list[Node]:
     nodes = [shell.node() for _ in range(5)]
-    for node in nodes:
-        node.args += ["--members", ",".join(each.address for each in nodes)]
-        node.start(wait=False)
-    for node in nodes:
-        node.wait_ready()
+    Cluster(nodes).start()
     first = nodes[0]
     wait_until(lambda: sum(each["state"] == "UP" and each["entered"] and 0 < each["held"] < 17
                            for each in members(first).values()) == 5,
@@ -112,13 +109,13 @@ def back_up_under_load(shell: Shell, nodes: list[Node], chains: list[Chain],
 def restore_to_three(shell: Shell, archive: str, ports: list[int]) -> list[Node]:
     shell.does("restore", archive, "--data", "first")
     first = shell.node(data="first", port=ports[0])
-    first.args += ["--members", first.address]
-    first.start()
+    cluster = Cluster([first])
+    cluster.start()
     wait_until(lambda: any(each["entered"] for each in members(first).values()), PATIENCE_S,
                "the list of members shows the first")
     others = [shell.node(port=port) for port in ports[1:]]
     for node in others:
-        node.args += ["--members", f"{first.address},{node.address}"]
+        cluster.add_spare(node)
         node.start(wait=False)
     for node in others:
         shell.does("member", "add", node.address, "--node", first.address, "--wait")

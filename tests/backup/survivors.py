@@ -7,6 +7,7 @@ import subprocess
 
 from backup.five_nodes import members
 from backup.shell import MUSTERD, PATIENCE_S, Node, Shell
+from support.cluster import Cluster, member_arguments
 from support.server import wait_until
 
 REFUSED_EXIT_CODE = 2
@@ -45,11 +46,7 @@ def wipe(node: Node) -> None:
 def cluster_with_configs(shell: Shell, size: int, *args: str) -> list[Node]:
     """The first node has acknowledged every write, and knows every member's directory."""
     nodes = [shell.node(*args) for _ in range(size)]
-    for node in nodes:
-        node.args += ["--members", ",".join(each.address for each in nodes)]
-        node.start(wait=False)
-    for node in nodes:
-        node.wait_ready()
+    Cluster(nodes).start()
     record = nodes[0].data / "CLUSTER"
     ids = [(node.data / "IDENTITY").read_bytes().split(b"cluster ")[1].split()[0] for node in nodes]
     wait_until(lambda: record.exists() and all(each in record.read_bytes() for each in ids),
@@ -192,7 +189,7 @@ def founding_can_be_forbidden() -> None:
         offline(node, "--recovery-report", code=REFUSED_EXIT_CODE)
         assert "would start standalone" in offline(node, code=REFUSED_EXIT_CODE)
         assert not any(node.data.iterdir())
-        node.args += ["--members", node.address]
+        node.args += member_arguments([node.address])
         node.start(wait=False)
         logs(node, "waits to join")
         logs(node, "data in")
@@ -202,7 +199,7 @@ def founding_can_be_forbidden() -> None:
         node = shell.node("--storage.partitions=1").start()
         assert node.stop(PATIENCE_S) == 0
         assert "standalone" in offline(node, "--recovery-report", code=REFUSED_EXIT_CODE)
-        node.args += [EXISTING, "--members", node.address]
+        node.args += [EXISTING, *member_arguments([node.address])]
         node.start()
 
 

@@ -20,8 +20,8 @@ from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
 from clients.run import Results, chosen
-from support.cluster import Cluster
 from cluster.network import Loopback
+from support.cluster import Cluster
 from support.server import Server
 
 WITH_ACCOUNTS = {"core.auth.enabled": "true"}
@@ -89,7 +89,7 @@ class Suite:
     def on_three_nodes(self) -> None:
         network = Loopback(3)
         self._stack.callback(network.close)
-        cluster = Cluster(network, "accounts")
+        cluster = Cluster.on_network(network, "accounts")
         self._stack.callback(cluster.close)
         for node in cluster.nodes:
             node.args += [f"--{name}={value}" for name, value in WITH_ACCOUNTS.items()]

@@ -15,9 +15,9 @@ from clients.harness.accounts import ask
 from clients.harness.adapter import Adapter
 from clients.harness.install import INSTALLERS
 from clients.harness.workdir import workdir
-from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
+from support.cluster import Cluster
 from support.server import Server
 from support.stored_bytes import files_with
 from upgrade import contents
@@ -85,7 +85,7 @@ def one_node() -> None:
 
 def three_nodes() -> None:
     with (contextlib.closing(Loopback(3)) as network,
-          contextlib.closing(Cluster(network, "cipher")) as cluster):
+          contextlib.closing(Cluster.on_network(network, "cipher")) as cluster):
         cluster.start()
         exchange(cluster.nodes, "java3", "java2")
 

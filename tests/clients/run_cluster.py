@@ -43,7 +43,7 @@ class Stage:
         self.rng, self._minutes = random.Random(options.seed), options.minutes
         self._commands, self._workdir = sdks, workdir
         self._stack = ExitStack()
-        self.cluster = Cluster(network, f"sdks-{name}")
+        self.cluster = Cluster.on_network(network, f"sdks-{name}")
         self._stack.callback(self.cluster.close)
         self._pool = self._stack.enter_context(ThreadPoolExecutor(len(sdks)))
         self.sdks, self.faults = [], 0

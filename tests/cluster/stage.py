@@ -39,7 +39,7 @@ class Stage:
         self.network = network
         self.rng = random.Random(seed)
         self.history = History()
-        self.cluster = Cluster(network, name, binary, tls, spares, knob)
+        self.cluster = Cluster.on_network(network, name, binary, tls, spares, knob)
         self.load = Load(self.cluster.nodes, self.history, self.rng.random(),
                          paced=not minutes, **(load or {}))
         if self.load.pace.limited and not big_tables:

@@ -6,7 +6,7 @@ import time
 import urllib.request
 
 from cluster.client import HttpClient
-from support.cluster import READY_S
+from support.cluster import READY_S, Cluster
 from cluster.history import OK, History
 from support.server import Server, wait_until
 
@@ -16,13 +16,12 @@ KEY_OURS, KEY_THEIRS = "strangers/ours", "strangers/theirs"
 
 def other_cluster(stage):
     """Nodes of another cluster at the same addresses, with data of their own."""
-    members = ",".join(node.address for node in stage.nodes)
     strangers = [Server(host=node.host, port=node.port, binary=node.binary, ready_s=READY_S,
-                        name=f"cluster-{stage.name}-stranger-{node.name}",
-                        args=["--members", members]) for node in stage.nodes]
+                        name=f"cluster-{stage.name}-stranger-{node.name}")
+                 for node in stage.nodes]
     for each, node in zip(strangers, stage.nodes):
         each.name = f"stranger-{node.name}"
-    return strangers
+    return Cluster(strangers)
 
 
 def written(node, key):
@@ -73,12 +72,10 @@ def take_address(stage):
     client.close()
     wait_for_memory(stage.nodes)
     stage.cluster.kill9(stage.nodes)
-    strangers = other_cluster(stage)
+    other = other_cluster(stage)
+    strangers = other.nodes
     try:
-        for each in strangers:
-            each.start(wait=False)
-        for each in strangers:
-            each.wait_ready()
+        other.start()
         written(strangers[-1], KEY_THEIRS)
         wait_for_memory(strangers)
         for each in strangers:
@@ -87,8 +84,7 @@ def take_address(stage):
         for number in stage.rounds(1):
             play_beside(stage, members, absent, intruder, is_first=number == 0)
     finally:
-        for each in strangers:
-            each.close()
+        other.close()
 
 
 def play_beside(stage, members, absent, intruder, is_first):

@@ -8,6 +8,7 @@ import urllib.request
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from support import cluster as harness
 from support.consul_door import Api, Door
 from support.server import CLUSTER_OFFSET, Server, wait_until
 from support.stopping import stop_cleanly
@@ -126,11 +127,7 @@ def running(is_guarded: bool, size: int = 3,
     settings = {"storage.partitions": 2, **(GUARDED if is_guarded else {}), **(more or {})}
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(contextlib.closing(Node(settings))) for _ in range(size)]
-        for node in nodes:
-            node.args += ["--members", ",".join(each.address for each in nodes)] * (size > 1)
-            node.start(wait=False)
-        for node in nodes:
-            node.wait_ready()
+        harness.Cluster(nodes, standalone=size == 1).start()
         cluster = Cluster(nodes, settings)
         if is_guarded:
             first = ("POST", "/nacos/v3/auth/user/admin", {"password": PASSWORD})

@@ -8,8 +8,8 @@ from functools import partial
 from typing import Any
 
 from clients.harness.accounts import ask
-from support.cluster import Cluster
 from cluster.network import Loopback
+from support.cluster import Cluster
 from support.consul_door import PATIENCE_S, Api, Door
 from support.consul_tally import becomes, same
 from support.server import CLUSTER_OFFSET, Server, wait_until
@@ -89,7 +89,8 @@ def three_nodes(label: str, settings: Mapping[str, object], token: str = "",
     with contextlib.ExitStack() as stack:
         network = stack.enter_context(contextlib.closing(Loopback(3)))
         doors = [stack.enter_context(contextlib.closing(Door())) for _ in range(3)]
-        cluster = stack.enter_context(contextlib.closing(Cluster(network, f"consul-{label}")))
+        cluster = Cluster.on_network(network, f"consul-{label}")
+        stack.callback(cluster.close)
         for node, door in zip(cluster.nodes, doors, strict=True):
             named = {**door.settings, **SETTINGS, **settings}
             node.args += [f"--{name}={value}" for name, value in named.items()]

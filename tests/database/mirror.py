@@ -14,7 +14,6 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 
 from clients.harness.accounts import ask
-from support.cluster import Cluster
 from cluster.network import Loopback
 from database.nodes import (
     CONFIGS,
@@ -33,6 +32,7 @@ from database.nodes import (
     same,
 )
 from database.servers import PASSWORD, PATIENCE_S, Database, postgres
+from support.cluster import Cluster
 from support.server import PortFamily, Server, wait_until
 
 CONTENTS = "SELECT data_id, content FROM config_info ORDER BY 1, 2"
@@ -52,7 +52,7 @@ def stands(node: Server, state: str) -> None:
 @contextlib.contextmanager
 def three_nodes(settings: dict[str, str]) -> Iterator[Cluster]:
     with (contextlib.closing(Loopback(3)) as network,
-          contextlib.closing(Cluster(network, "database")) as cluster):
+          contextlib.closing(Cluster.on_network(network, "database")) as cluster):
         for node in cluster.nodes:
             node.args += ["--storage.partitions=3", *(f"--{k}={v}" for k, v in settings.items())]
             node.ready_s = PATIENCE_S

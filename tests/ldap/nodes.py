@@ -6,9 +6,9 @@ from contextlib import ExitStack
 from functools import cached_property
 from pathlib import Path
 
-from support.cluster import Cluster
 from cluster.network import Loopback
 from ldap.slapd import BASE, PATIENCE_S, SERVICE, SERVICE_PASSWORD, Slapd
+from support.cluster import Cluster
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
@@ -42,7 +42,7 @@ class Nodes:
     def _nodes(self) -> list[Server]:
         network = Loopback(2)
         self._at_the_end.callback(network.close)
-        cluster = Cluster(network, "ldap")
+        cluster = Cluster.on_network(network, "ldap")
         self._at_the_end.callback(cluster.close)
         settings = {**AUTH, "core.auth.ldap.url": self._directory.plain,
                     "core.auth.ldap.basedc": f"ou=people,{BASE}",

@@ -1,10 +1,11 @@
 """Readiness follows storage, leaders and signals; liveness none of them."""
 
 import socket
-from contextlib import ExitStack, closing
+from contextlib import closing
 
 from monitoring.asking import ALL_METRICS, CONFIG, DEADLINE_S, ask, expect_metrics, value_in
-from support.server import PortFamily, Server, wait_until
+from support.cluster import Cluster
+from support.server import Server, wait_until
 from support.volume import SmallVolume
 
 
@@ -23,16 +24,9 @@ def expect_down(node: Server, *components: str) -> None:
 
 
 def lives_without_majority() -> None:
-    with ExitStack() as stack:
-        families = [PortFamily() for _ in range(3)]
-        settings = {"member.list": ",".join(f"127.0.0.1:{each.port}" for each in families),
-                    "storage.partitions": 1}
-        nodes = [stack.enter_context(closing(Server(
-            port=each.port, name="health", settings=settings))) for each in families]
-        for node in nodes:
-            node.start(wait=False)
-        for node in nodes:
-            node.wait_ready(DEADLINE_S)
+    with Cluster.on_loopback(3, name="health", ready_s=DEADLINE_S,
+                             settings={"storage.partitions": 1}) as cluster:
+        nodes = cluster.nodes
         left, *others = nodes
         expect_down(left)
         wait_until(lambda: sum(ask(node.port, "/v3/console/health").json()["cluster"]["isLeader"]

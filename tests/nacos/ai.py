@@ -16,11 +16,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from clients.harness.accounts import Admin, User, log_in
 from support.archives import MULTIPART, multipart, unzipped, zipped
 from support.checks import run_checks
+from support.cluster import three_nodes
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
 from support.stopping import CheckedServer
-from support.trio import three_nodes
 
 PATIENCE_S = 60
 OWN_ID = "e64cd534-6565-4f75-a870-aedeb2204738"

@@ -15,9 +15,9 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from backup.shell import PATIENCE_S, Shell
 from clients.harness.accounts import ask
-from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
+from support.cluster import Cluster
 from support.connection import Connection
 from support.server import Server, wait_until
 from support.stored_bytes import files_with
@@ -217,7 +217,7 @@ def an_archive_is_restored_with_any_key_or_none() -> None:
 
 def members_have_their_own_keys_or_none() -> None:
     with (Shell() as shell, contextlib.closing(Loopback(3)) as network,
-          contextlib.closing(Cluster(network, "sealed")) as cluster):
+          contextlib.closing(Cluster.on_network(network, "sealed")) as cluster):
         sealed, plain, behind = cluster.nodes
         keys = KeyFile(shell, "one")
         sealed.args.append(keys.argument)

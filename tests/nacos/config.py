@@ -15,6 +15,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from clients.harness.accounts import Admin, User, log_in
 from support.checks import run_checks
+from support.cluster import Cluster
 from support.connection import Connection
 from support.grpc_pushes import PushedConnection
 from support.server import Server, wait_until
@@ -88,12 +89,7 @@ def running(count: int, settings: dict[str, str]) -> Iterator[list[Server]]:
         nodes = [stack.enter_context(contextlib.closing(Server(
             name="config", ready_s=PATIENCE_S, settings={"storage.partitions": "3", **settings})))
             for _ in range(count)]
-        for node in nodes:
-            if count > 1:
-                node.args += ["--members", ",".join(each.address for each in nodes)]
-            node.start(wait=False)
-        for node in nodes:
-            node.wait_ready()
+        Cluster(nodes, standalone=count == 1).start()
         if count > 1:
             # New kinds of commands wait until all members were heard of.
             becomes(lambda: {Operator(node, "unused").code("POST", CAPACITY, quota=1)

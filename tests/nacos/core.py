@@ -16,9 +16,9 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from clients.harness.accounts import Admin, User, log_in
-from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
+from support.cluster import Cluster
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
 from support.server import CLUSTER_OFFSET, Server, wait_until
@@ -71,7 +71,7 @@ def leads(node: Server) -> bool:
 @contextlib.contextmanager
 def three_nodes() -> Iterator[Cluster]:
     with (contextlib.closing(Loopback(3)) as network,
-          contextlib.closing(Cluster(network, "core")) as cluster):
+          contextlib.closing(Cluster.on_network(network, "core")) as cluster):
         cluster.start()
         for node in cluster.nodes:
             wait_until(lambda at=node: len(data(at, "GET", f"{CORE}/cluster/node/list",

@@ -11,10 +11,10 @@ from typing import Any
 
 sys.path[0] = str(Path(__file__).resolve().parents[1])
 
-from support.cluster import Cluster  # noqa: E402
 from cluster.network import Loopback  # noqa: E402
 from monitoring.asking import PASSWORD, admin_token  # noqa: E402
 from support.checks import run_checks  # noqa: E402
+from support.cluster import Cluster  # noqa: E402
 from support.consul_door import consul_node  # noqa: E402
 from support.naming_admin import HERE, PATIENCE_S, Operator, Port, web_server  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
@@ -261,7 +261,7 @@ def accounts_see_and_change_only_their_own() -> None:
 
 def three_nodes_share_the_checks() -> None:
     count = 60
-    with (closing(Loopback(3)) as network, closing(Cluster(network, "naming")) as trio,
+    with (closing(Loopback(3)) as network, closing(Cluster.on_network(network, "naming")) as trio,
           Port() as port):
         trio.start()
         first, *others = everybody = [Operator(node) for node in trio.nodes]

@@ -16,10 +16,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from clients.harness.accounts import FORM, Admin, User, ask, log_in
 from support.archives import MULTIPART, multipart, unzipped, zipped
 from support.checks import run_checks
+from support.cluster import three_nodes
 from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
 from support.stopping import CheckedServer
-from support.trio import three_nodes
 
 PATIENCE_S = 120
 V1, ADMIN, CONSOLE = "/v1/cs/configs", "/v3/admin/cs/config", "/v3/console/cs/config"

@@ -13,11 +13,11 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from clients.harness.accounts import Admin, User, ask, log_in
 from support.checks import run_checks
+from support.cluster import three_nodes
 from support.connection import Connection
 from support.grpc_pushes import PushedConnection
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 from support.stopping import CheckedServer
-from support.trio import three_nodes
 
 PATIENCE_S = 60
 MD5 = hashlib.md5(b"one").hexdigest()

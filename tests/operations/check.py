@@ -25,6 +25,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
 from support.checks import run_checks  # noqa: E402
+from support.cluster import Cluster  # noqa: E402
 from support.server import PortFamily, Server, wait_until  # noqa: E402
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
@@ -363,15 +364,10 @@ def metric(node: Server, name: str) -> float:
 
 def shows_who_is_missing() -> None:
     """Two of three are gone: the third says so, in musterctl, log and metrics."""
-    families = [PortFamily() for _ in range(3)]
-    members = ",".join(f"127.0.0.1:{each.port}" for each in families)
-    nodes = [Server(port=each.port, ready_s=60, name=f"operations-n{number}",
-                    args=["--members", members]) for number, each in enumerate(families, 1)]
+    nodes = [Server(ready_s=60, name=f"operations-n{number}") for number in (1, 2, 3)]
+    cluster = Cluster(nodes)
     try:
-        for node in nodes:
-            node.start(wait=False)
-        for node in nodes:
-            node.wait_ready()
+        cluster.start()
         left, *gone = nodes
 
         def all_well() -> bool:
@@ -396,10 +392,7 @@ def shows_who_is_missing() -> None:
         said_after(left, begin, "a leader again, after")
         wait_until(lambda: metric(left, leaderless) == 0, SAID_S, "the metric is 0 again", 0.1)
     finally:
-        for node in nodes:
-            node.close()
-        for family in families:
-            family.release()
+        cluster.close()
 
 
 # -- limits ---------------------------------------------------------------------

@@ -20,7 +20,8 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from operations import usability  # noqa: E402
 from support.checks import run_checks  # noqa: E402
-from support.server import PortFamily, Server, wait_until  # noqa: E402
+from support.cluster import Cluster
+from support.server import Server, wait_until  # noqa: E402
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 MUSTERCTL = str(Path(MUSTERD).with_name("musterctl"))
@@ -68,12 +69,9 @@ class Operator:
 @contextlib.contextmanager
 def operator(*arguments: str) -> Iterator[Operator]:
     """Of a cluster of one node, in which there is no account yet."""
-    family = PortFamily()
     with (tempfile.TemporaryDirectory(prefix="muster-home-") as home,
-          Server(port=family.port, name="command-line",
-                 args=["--members", f"127.0.0.1:{family.port}", *arguments]) as node):
-        yield Operator(Path(home), node)
-    family.release()
+          Cluster([Server(name="command-line", args=arguments)]) as cluster):
+        yield Operator(Path(home), cluster.nodes[0])
 
 
 def publishes(node: Server, namespace: str, user: str, password: str) -> int:

@@ -18,6 +18,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 from ldap.certificates import Authority  # noqa: E402
 from operations.usability import MUSTERD, TIMEOUT_S, ctl  # noqa: E402
 from support.checks import run_checks  # noqa: E402
+from support.cluster import Cluster
 from support.server import Server, wait_until  # noqa: E402
 
 APP = "public/DEFAULT_GROUP/app.yml"
@@ -109,9 +110,7 @@ def a_killed_import_is_completed() -> None:
 
 
 def start_cluster(nodes: list[Server]) -> None:
-    for node in nodes:
-        node.args += ["--members", ",".join(each.address for each in nodes)]
-    first = nodes[0].start(wait=False)
+    first = Cluster(nodes).nodes[0].start(wait=False)
     wait_until(lambda: "is not ready: the node is starting: waiting" in ctl(
         f"health --node {first.address}", 1).stderr, TIMEOUT_S, "a reason", 0.1)
     first.kill9()
@@ -131,10 +130,8 @@ def three_nodes_share_a_seed() -> None:
 def a_node_that_joins_seeds_nothing() -> None:
     with folder_with({APP: "a: 1"}) as seed, contextlib.ExitStack() as stack:
         first, late = new_node(stack), new_node(stack, seed)
-        first.args += ["--members", first.address]
-        first.start()
+        Cluster([first], spares=[late]).start()
         ctl(f"member add {late.address} --node {first.address}")
-        late.args += ["--members", f"{first.address},{late.address}"]
         assert config(late.start(), APP) is None
         assert "ignored, because the cluster is not new" in late.log_text()
 

@@ -13,8 +13,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from ldap.certificates import Authority
+from support.cluster import Cluster
 from support.consul_door import Door
-from support.server import ROOT, PortFamily, Server, wait_until
+from support.server import ROOT, Server, wait_until
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 MUSTERCTL = Path(MUSTERD).with_name("musterctl")
@@ -129,17 +130,10 @@ def one_login_for_a_cluster() -> None:
     password = "some-Password"
     with contextlib.ExitStack() as stack:
         home = {"HOME": stack.enter_context(tempfile.TemporaryDirectory(prefix="muster-home-"))}
-        families = [PortFamily() for _ in range(2)]
-        first, second = (f"127.0.0.1:{each.port}" for each in families)
-        nodes = [Server(port=each.port, ready_s=TIMEOUT_S, name=f"usability-n{number}",
-                        args=["--members", f"{first},{second}", "--core.auth.enabled=true"])
-                 for number, each in enumerate(families, 1)]
-        for family, node in zip(families, nodes, strict=True):
-            stack.callback(family.release)
-            stack.callback(node.close)
-            node.start(wait=False)
-        for node in nodes:
-            node.wait_ready()
+        nodes = stack.enter_context(Cluster([
+            Server(ready_s=TIMEOUT_S, name=f"usability-n{number}",
+                   args=["--core.auth.enabled=true"]) for number in (1, 2)])).nodes
+        first, second = (node.address for node in nodes)
 
         def has_administrator() -> bool:
             done = ctl(f"--node {first} user add --first-admin --ask-password", None, password)

@@ -21,6 +21,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
+from support.cluster import Cluster
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
@@ -41,39 +42,6 @@ REST_S = 0 if os.environ.get("MUSTER_TEST_LONG") == "1" else 0.1
 AGAIN_S = 0.003
 
 
-class Nodes:
-    """One that stands alone, or a cluster; they start and end together."""
-
-    def __init__(self, count: int):
-        self.all = [Server(name=f"restart-{count}-{n}", ready_s=60) for n in range(count)]
-        if count > 1:
-            members = ",".join(node.address for node in self.all)
-            for node in self.all:
-                node.args += ["--members", members]
-
-    def start(self) -> None:
-        for node in self.all:
-            node.start(wait=False)
-        for node in self.all:
-            node.wait_ready()
-
-    def kill9(self) -> None:
-        for node in self.all:
-            node.process.kill()
-        for node in self.all:
-            node.kill9()
-
-    def stop(self) -> None:
-        for node in self.all:
-            node.process.terminate()
-        for node in self.all:
-            node.stop()
-
-    def close(self) -> None:
-        for node in self.all:
-            node.close()
-
-
 def service_name(number: int) -> str:
     return f"restart-{number}"
 
@@ -81,9 +49,9 @@ def service_name(number: int) -> str:
 class Client(threading.Thread):
     """One instance. Ends by `end`, without a word to the server."""
 
-    def __init__(self, nodes: Nodes, service: int, ip: str, beats: bool, seed: float):
+    def __init__(self, cluster: Cluster, service: int, ip: str, beats: bool, seed: float):
         super().__init__(name=ip, daemon=True)
-        self.nodes, self.service, self.ip, self.beats = nodes, service, ip, beats
+        self.cluster, self.service, self.ip, self.beats = cluster, service, ip, beats
         self.rng = random.Random(seed)
         self.registered = threading.Event()
         self.ended = threading.Event()
@@ -97,7 +65,7 @@ class Client(threading.Thread):
                 self.ended.wait(self.rng.uniform(*BACK_AFTER_S))
 
     def _live_by_beats(self) -> None:
-        connection = Connection(self.rng.choice(self.nodes.all).address, 5)
+        connection = Connection(self.rng.choice(self.cluster.nodes).address, 5)
         beat = {"ip": self.ip, "port": 80, "cluster": "DEFAULT", "weight": 1,
                 "serviceName": f"DEFAULT_GROUP@@{service_name(self.service)}",
                 "metadata": METADATA, "scheduled": True}
@@ -114,7 +82,7 @@ class Client(threading.Thread):
             connection.close()
 
     def _live_by_connection(self) -> None:
-        node = self.rng.choice(self.nodes.all)
+        node = self.rng.choice(self.cluster.nodes)
         connection = GrpcConnection(node.host, node.sdk_port, 5, "naming")
         try:
             _, answer = connection.call("InstanceRequest", {
@@ -185,15 +153,15 @@ def hosts_of(connection: Connection, service: int) -> list[dict] | None:
 
 
 class Run:
-    def __init__(self, nodes: Nodes, rng: random.Random):
-        self.rng, self.nodes = rng, nodes
+    def __init__(self, cluster: Cluster, rng: random.Random):
+        self.rng, self.cluster = rng, cluster
         self.living = [self._client(service, "1" if beats else "2", beats)
                        for service in range(SERVICES) for beats in (True, False)]
-        self.pollers = [Poller(node, self.living) for node in nodes.all]
+        self.pollers = [Poller(node, self.living) for node in cluster.nodes]
         self.away: list[float] = []
 
     def _client(self, service: int, net: str, beats: bool) -> Client:
-        return Client(self.nodes, service, f"10.{net}.0.{service}", beats, self.rng.random())
+        return Client(self.cluster, service, f"10.{net}.0.{service}", beats, self.rng.random())
 
     def wrong(self) -> list[str]:
         """Since the last call."""
@@ -204,12 +172,12 @@ class Run:
         return found
 
     def begin(self) -> None:
-        self.nodes.start()
+        self.cluster.start()
         for client in self.living:
             client.start()
         for client in self.living:
             assert client.registered.wait(10), f"{client.ip} is not registered"
-        for node in self.nodes.all:
+        for node in self.cluster.nodes:
             connection = Connection(node.address)
             for service in range(SERVICES):
                 wait_until(lambda at=service, by=connection: len(hosts_of(by, at) or []) == 2,
@@ -234,14 +202,14 @@ class Run:
         for client in dying:
             client.ended.set()
         lists = [poller.lists for poller in self.pollers]
-        self.nodes.start()
+        self.cluster.start()
         wait_until(lambda: all(poller.lists > before + LISTS_AFTER for poller, before
                                in zip(self.pollers, lists, strict=True)), 20,
                    "lists are answered again")
         self.away.append(time.monotonic() - begun)
 
     def _written(self, clients: list[Client]) -> bool:
-        for node in self.nodes.all:
+        for node in self.cluster.nodes:
             try:
                 records = b"".join(file.read_bytes() for file in node.data.glob("ephemeral/*"))
             except FileNotFoundError:  # another one took its place
@@ -252,7 +220,7 @@ class Run:
 
     def dead_are_gone(self) -> None:
         begun = time.monotonic()
-        for node in self.nodes.all:
+        for node in self.cluster.nodes:
             connection = Connection(node.address)
 
             def is_gone(ip: str, service: int, by: Connection = connection) -> bool:
@@ -270,13 +238,14 @@ class Run:
             poller.ended.set()
         for client in self.living:
             client.ended.set()
-        self.nodes.close()
+        self.cluster.close()
 
 
 def play(count: int, cycles: int, seed: int) -> tuple[int, int]:
     """How many restarts passed and failed."""
-    run = Run(Nodes(count), random.Random(seed))
-    kinds = {"kill -9": run.nodes.kill9, "SIGTERM": run.nodes.stop}
+    servers = [Server(name=f"restart-{count}-{n}", ready_s=60) for n in range(count)]
+    run = Run(Cluster(servers, standalone=count == 1), random.Random(seed))
+    kinds = {"kill -9": run.cluster.kill9, "SIGTERM": run.cluster.stop}
     passed = failed = wrong_lists = 0
 
     def judge(what: str) -> None:

@@ -7,10 +7,10 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from support.cluster import Cluster
 from support.consul_door import Answer
-from support.server import SDK_OFFSET, PortFamily, Server, wait_until
+from support.server import SDK_OFFSET, PortFamily, Server
 from support.stopping import stop_cleanly
-from support.trio import sees_all_up
 
 # For whatever has to happen soon; only a failure lasts that long.
 PATIENCE_S = 60
@@ -55,15 +55,10 @@ def nodes(count: int, settings: Settings, env: Mapping[str, str] | None = None,
                 settings={"shared.http-port": ports.port,
                           "shared.grpc-port": ports.port + SDK_OFFSET, **settings})))
             made.append(Node(server, ports.port, ports.port + SDK_OFFSET))
-        for node in made:
-            if count > 1:
-                node.server.args += ["--members", ",".join(each.server.address for each in made)]
-            node.server.start(wait=False)
-        for node in made:
-            node.server.wait_ready()
+        cluster = Cluster([node.server for node in made], standalone=count == 1)
+        cluster.start()
         if count > 1 and "core.auth.enabled" not in settings:
-            wait_until(lambda: all(sees_all_up(node.server) for node in made), PATIENCE_S,
-                       "all see each other up")
+            cluster.wait_all_up()
         yield made
 
 

@@ -11,8 +11,8 @@ from consul.trio import register, three_nodes
 from traces.callers import ON_DEMAND, PARENT, Trace, traced
 from traces.receivers import Backend, Span, backend
 
-from support.cluster import Cluster
 from cluster.network import Loopback
+from support.cluster import Cluster
 from support.consul_door import PATIENCE_S, consul_node, receive
 from support.consul_tally import same
 from support.consul_target import Target
@@ -144,7 +144,7 @@ def a_change_is_followed_to_the_other_door() -> None:
 
 def nodes_without_a_replica_are_in_it() -> None:
     with (backend() as to, contextlib.closing(Loopback(4)) as network,
-          contextlib.closing(Cluster(network, "traces")) as cluster):
+          contextlib.closing(Cluster.on_network(network, "traces")) as cluster):
         for node in cluster.nodes:
             node.args += [f"--{name}={value}" for name, value in towards(to).items()]
             node.args.append("--storage.partitions=1")

@@ -21,6 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
 from cluster import clocks  # noqa: E402
+from support.cluster import Cluster, start_all  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
 from upgrade import RELEASES, contents, every_api  # noqa: E402
 from upgrade.exchanges import Json, Read, port  # noqa: E402
@@ -108,7 +109,6 @@ def servers(fixture: Fixture, directory: Path, binary: Path = TODAY,
     environment = {"TZ": "UTC"}
     if fixture.every_api and not real_clock:
         environment |= recorded_clock(fixture, directory)
-    members = ",".join(f"127.0.0.1:{port('nacos', number)}" for number in range(fixture.size))
     out = []
     for number in range(fixture.size):
         data = node_directory(directory, number)
@@ -120,19 +120,15 @@ def servers(fixture: Fixture, directory: Path, binary: Path = TODAY,
             settings["config.encryption.key-file"] = key_file(directory, data.name)
         out.append(Server(port=port("nacos", number), data=data, binary=binary, ready_s=READY_S,
                           name=f"upgrade-{fixture.release}-{fixture.name}-{data.name}",
-                          args=["--members", members] if fixture.size > 1 else [],
                           settings=settings, env=environment))
-    return out
+    return Cluster(out, standalone=fixture.size == 1).nodes
 
 
 @contextlib.contextmanager
 def serving(nodes: list[Server]) -> Iterator[list[Server]]:
     """They are killed at the end, unless they have been stopped."""
     try:
-        for node in nodes:
-            node.start(wait=False)
-        for node in nodes:
-            node.wait_ready()
+        start_all(nodes)
         yield nodes
     finally:
         for node in nodes:

@@ -46,9 +46,12 @@ class ClusterOf:
 class MusterCluster(Cluster):
     name = "muster"
 
-    def __init__(self, nodes=NODES, spares=0):
-        self._network = Loopback(nodes + spares)
-        super().__init__(self._network, "bench", spares=spares)
+    @classmethod
+    def of(cls, nodes=NODES, spares=0):
+        network = Loopback(nodes + spares)
+        cluster = cls.on_network(network, "bench", spares=spares)
+        cluster._network = network
+        return cluster
 
     def start(self):
         super().start()
@@ -138,7 +141,7 @@ class RnacosCluster(ClusterOf):
 
 
 def _started(stack, nodes=NODES, spares=0):
-    cluster = MusterCluster(nodes, spares)
+    cluster = MusterCluster.of(nodes, spares)
     stack.callback(cluster.close)
     return cluster.start()
 

@@ -87,7 +87,8 @@ def _start(stack, rate, against=None):
     """Muster and the peers that this work is compared with, as far as they are there."""
     kinds = ((Muster, "muster"), (Rnacos, "r-nacos"), (Etcd, "etcd"))
     if rate.nodes > 1:
-        kinds = ((MusterCluster, "muster"), (RnacosCluster, "r-nacos"), (EtcdCluster, "etcd"))
+        kinds = ((MusterCluster.of, "muster"), (RnacosCluster, "r-nacos"),
+                 (EtcdCluster, "etcd"))
     settings = rate.settings
     if settings is TRACES:
         receiver = stack.enter_context(Target(body=b""))

@@ -10,9 +10,9 @@ sys.path.insert(0, str(ROOT / "tests"))
 
 from clients.harness import java_apps
 from clients.harness.accounts import READING, Admin, User
-from support.cluster import Cluster
 from cluster.network import Loopback
 from support.checks import run_checks
+from support.cluster import Cluster
 from support.server import Server
 
 
@@ -31,7 +31,8 @@ def one_node_with_accounts() -> None:
 
 
 def three_nodes() -> None:
-    with closing(Loopback(3)) as network, closing(Cluster(network, "maintainer")) as cluster:
+    with (closing(Loopback(3)) as network,
+          closing(Cluster.on_network(network, "maintainer")) as cluster):
         cluster.start()
         maintain(cluster.nodes)
 
