@@ -10,6 +10,7 @@ import socket
 import subprocess
 from collections.abc import Iterator, Mapping
 
+from support.cluster import member_arguments
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
 from support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
@@ -158,10 +159,10 @@ def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iter
                  "console": second.port + SDK_OFFSET}
         products = {each.product for each in all_endpoints()
                     if each.listener not in ("main", "sdk", "console")}
-        members = f"{URL_HOST}:{main.port},{URL_HOST}:{absent.port}"
+        members = member_arguments(f"{URL_HOST}:{each.port}" for each in (main, absent))
         server = stack.enter_context(contextlib.closing(LoopbackServer(
             name="conformance", host=HOST, port=main.port, ready_s=PATIENCE_S,
-            args=[] if has_majority else ["--members", members, "--cluster.plaintext=true"],
+            args=[] if has_majority else [*members, "--cluster.plaintext=true"],
             settings={**{f"{product}.enabled": "true" for product in products},
                       "storage.partitions": 2, "prometheus.metrics.enabled": "true",
                       "server.ip": HOST, "consul.address": HOST, "shared.address": HOST,
