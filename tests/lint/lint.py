@@ -392,6 +392,21 @@ def settings_are_obeyed(tree):
                       "read by nothing in actors/node; say not_yet"))
 
 
+MEMBERS_FLAG = r"""["'](?:--members["'=]|(?:--)?member\.list["'=])"""
+# The harness, and the tests of the flag itself and of messages that name it.
+MEMBERS_FLAG_ALLOWED = ("tests/support/cluster.py", "tests/lint/", "tests/cluster/growing.py",
+                        "tests/cluster/joining.py", "tests/cluster/mistakes.py",
+                        "tests/conflux/members.py", "tests/operations/check.py",
+                        "tests/strict/startup.py")
+
+
+def one_cluster_harness(tree):
+    for name in tree.of(".py", under="tests/"):
+        if not name.startswith(MEMBERS_FLAG_ALLOWED):
+            for line, what in lines_with(tree.text(name), MEMBERS_FLAG):
+                yield f"{name}:{line}: {what}: use Cluster from tests/support/cluster.py"
+
+
 def markers(tree):
     for name in tree.own_text_files():
         for line, what in lines_with(tree.text(name), MARKERS):
@@ -514,7 +529,7 @@ def missing_readmes(tree):
 RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_asks, pure_core,
          awaits_in_returned_conditions,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
-         settings_are_obeyed, shell_syntax, self_check]
+         settings_are_obeyed, one_cluster_harness, shell_syntax, self_check]
 
 
 def main():
