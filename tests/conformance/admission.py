@@ -9,23 +9,23 @@ import uuid
 from collections.abc import Iterator
 
 from conformance.endpoints import (
+    CONSUL_ACLS,
+    DENIED,
     HOST,
+    PASSWORD,
+    STRICT,
     Endpoint,
     Node,
     all_endpoints,
     assert_none,
     node_with,
-    one_per_api,
     receive,
 )
 
 from support.server import wait_until
 from support.shared_doors import PATIENCE_S
 
-PASSWORD = "Initial-pass-1"
-CONSUL_ACLS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
-               "consul.acl.tokens.initial-management": "5f0c8a52-3d0b-4f5e-9c55-0d6f1b7e2a41"}
-UNAUTHENTICATED, RESOURCE_EXHAUSTED = 16, 8
+RESOURCE_EXHAUSTED = 8
 AT_ONCE = 150
 
 
@@ -50,18 +50,22 @@ def span_collector() -> Iterator[tuple[int, bytearray]]:
         server.shutdown()
 
 
-def needs_credentials(endpoint: Endpoint) -> bool:
-    """In strict mode. The `strict` suite checks the other endpoints against a list."""
-    if endpoint.action != "none":
-        return True
-    return endpoint.scope == "product" and not endpoint.has("checked-in-handler")
-
-
 def audit_records(node: Node) -> dict[str, dict[str, object]]:
     """By trace ID."""
     file = node.server.data / "audit/audit.log"
     lines = file.read_text().split("\n")[:-1] if file.exists() else []
     return {record.get("traceId", ""): record for record in map(json.loads, lines)}
+
+
+def unrecorded(traces: dict[Endpoint, str], records: dict[str, dict[str, object]]) -> list[str]:
+    """Repeated denials of a route are folded into the last one, which a stop writes at the latest.
+    So a route that several listeners serve is expected once, for the last of them."""
+    faults = []
+    for each in {(each.method, each.path): each for each in traces}.values():
+        record = records.get(traces[each], {})
+        if (record.get("address"), record.get("outcome")) != (HOST, "denied"):
+            faults.append(f"{each}: audit record {record}")
+    return faults
 
 
 def scrape(node: Node) -> str:
@@ -84,39 +88,27 @@ def uncounted(endpoints: list[Endpoint], metrics: str) -> list[str]:
 
 
 def anonymous_calls_are_denied_and_recorded() -> None:
-    guarded = [each for each in all_endpoints() if needs_credentials(each)]
+    guarded = [each for each in all_endpoints() if each.needs_credentials]
     traces = {each: uuid.uuid4().hex for each in guarded}
-    # The audit log limits the denials that it keeps of one address, so these go first.
-    audited = one_per_api(guarded)
     with span_collector() as (port, spans), node_with({
-            "security.mode": "strict", "security.initial-admin-password": PASSWORD, **CONSUL_ACLS,
-            "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{port}/v1/traces",
+            **STRICT, "otel.exporter.otlp.endpoint": f"http://127.0.0.1:{port}/v1/traces",
             "otel.exporter.otlp.protocol": "http/protobuf", "otel.bsp.schedule.delay": 50,
             "otel.bsp.max.queue.size": 20000}) as node:
         faults = []
-        for each in dict.fromkeys([*audited, *guarded]):
+        for each in guarded:
             response = node.call(each, {"traceparent": f"00-{traces[each]}-00f067aa0ba902b7-01"})
-            if response.code not in (401, 403, UNAUTHENTICATED):
+            if response.code not in DENIED:
                 faults.append(f"{each}: {response}")
         assert_none(faults)
 
         def without_span() -> list[str]:
             return [str(each) for each in guarded if bytes.fromhex(traces[each]) not in spans]
 
-        def without_record() -> list[str]:
-            records = audit_records(node)
-            return [str(each) for each in audited if traces[each] not in records]
-
         wait_until(lambda: not without_span(), PATIENCE_S,
                    lambda: f"spans of {without_span()[:30]}", pause_s=0.2)
-        wait_until(lambda: not without_record(), PATIENCE_S,
-                   lambda: f"audit records of {without_record()}", pause_s=0.2)
-        records = audit_records(node)
-        for each in audited:
-            record = records[traces[each]]
-            assert (record["address"], record["outcome"]) == (HOST, "denied"), f"{each}: {record}"
         assert_none(uncounted(guarded, scrape(node)))
         assert node.server.stop(PATIENCE_S) == 0
+        assert_none(unrecorded(traces, audit_records(node)))
 
 
 def not_limited(node: Node, endpoints: list[Endpoint], first: Endpoint) -> list[Endpoint]:

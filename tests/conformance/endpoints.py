@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
+from support.nacos_payload import encode
 from support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
 from support.shared_doors import PATIENCE_S
 
@@ -32,6 +33,11 @@ PROGRAM = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
 PATH_VALUES = {"env": "DEV", "cluster": "default", "namespace": "application"}
 QUERY = ("?appId=a&cluster=default&notifications="
          "%5B%7B%22namespaceName%22:%22application%22,%22notificationId%22:-1%7D%5D")
+PASSWORD = "Initial-pass-1"
+CONSUL_ACLS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
+               "consul.acl.tokens.initial-management": "5f0c8a52-3d0b-4f5e-9c55-0d6f1b7e2a41"}
+STRICT = {"security.mode": "strict", "security.initial-admin-password": PASSWORD, **CONSUL_ACLS}
+DENIED = (401, 403, 16)  # the last is gRPC's UNAUTHENTICATED
 
 
 @dataclasses.dataclass(frozen=True)
@@ -59,6 +65,20 @@ class Endpoint:
     @property
     def is_http(self) -> bool:
         return self.method != "gRPC"
+
+    @property
+    def needs_credentials(self) -> bool:
+        """In strict mode. The `strict` suite checks the other endpoints against a list."""
+        if self.action != "none":
+            return True
+        return self.scope == "product" and not self.has("checked-in-handler")
+
+    @property
+    def grpc_request(self) -> tuple[str, bytes]:
+        """The path and an empty message. All Nacos messages use one method."""
+        if self.listener == "sdk":
+            return "/Request/request", encode(self.path, {}, HOST, b"{}")
+        return self.path, b""
 
     @property
     def target(self) -> str:

@@ -1,12 +1,26 @@
 """Every API while its node is starting, and while it is draining."""
 
+import contextlib
 import signal
 import socket
 
-from conformance.endpoints import HOST, all_endpoints, assert_none, node_with, one_per_api, receive
+from conformance.endpoints import (
+    HOST,
+    STRICT,
+    Endpoint,
+    Node,
+    all_endpoints,
+    assert_none,
+    node_with,
+    one_per_api,
+    receive,
+)
 
+from support import grpc_connection as h2
+from support.grpc_curl import framed
 from support.server import wait_until
 from support.shared_doors import PATIENCE_S
+from support.slow_reader import frame
 
 UNAVAILABLE = 14
 
@@ -36,28 +50,62 @@ def is_listening(port: int) -> bool:
     return True
 
 
+class HttpRequest:
+    """The node has accepted its head, and waits for the body."""
+
+    def __init__(self, node: Node, to: Endpoint) -> None:
+        self.link = node.connect(to.listener)
+        self.link.putrequest(to.method, to.target)
+        self.link.putheader("Content-Length", "2")
+        self.link.putheader("Expect", "100-continue")
+        self.link.endheaders()
+        assert b" 100 " in self.link.sock.recv(1024), f"{to}: its head was not accepted"
+
+    def finish(self) -> bool:
+        self.link.send(b"{}")
+        return receive(self.link).code in (200, 401, 403)
+
+
+class GrpcCall:
+    """The node has accepted its headers, and waits for the message."""
+
+    def __init__(self, node: Node, to: Endpoint) -> None:
+        path, self.message = to.grpc_request
+        self.link = socket.create_connection((HOST, node.ports[to.listener]), PATIENCE_S)
+        self.incoming = self.link.makefile("rb")
+        self.link.sendall(h2.PREFACE + frame(h2.SETTINGS, 0, 0) + frame(h2.SETTINGS, h2.ACK, 0)
+                          + frame(h2.HEADERS, h2.END_HEADERS, 1, h2.request_headers(path))
+                          + frame(h2.PING, 0, 0, bytes(8)))
+        assert self.receives(h2.PING, h2.ACK), f"{to}: its headers were not accepted"
+
+    def receives(self, kind: int, flag: int) -> bool:
+        """False if the connection or the stream ends before such a frame."""
+        while len(head := self.incoming.read(9)) == 9 and head[3] != h2.RESET:
+            self.incoming.read(int.from_bytes(head[:3], "big"))
+            if head[3] == kind and head[4] & flag:
+                return True
+        return False
+
+    def finish(self) -> bool:
+        with self.link, self.incoming, contextlib.suppress(ConnectionError):
+            self.link.sendall(frame(h2.DATA, h2.END_STREAM, 1, framed(self.message)))
+            return self.receives(h2.HEADERS, h2.END_STREAM)
+        return False
+
+
 def a_draining_node_finishes_accepted_requests() -> None:
     """The requests are anonymous in strict mode, so they change nothing."""
-    with node_with({"security.mode": "strict", "security.initial-admin-password": "Initial-pass-1",
-                    "server.shutdown.drain-timeout": 10 * PATIENCE_S}) as node:
-        pending = {}
-        for each in one_per_api([each for each in all_endpoints()
-                                 if each.method in ("POST", "PUT") and each.has("rate-limited")]):
-            link = node.connect(each.listener)
-            link.putrequest(each.method, each.target)
-            link.putheader("Content-Length", "2")
-            link.putheader("Expect", "100-continue")
-            link.endheaders()
-            assert b" 100 " in link.sock.recv(1024), f"{each}: its head was not accepted"
-            pending[each] = link
+    with node_with({**STRICT, "server.shutdown.drain-timeout": 10 * PATIENCE_S}) as node:
+        with_body = [each for each in all_endpoints() if each.method in ("POST", "PUT", "gRPC")
+                     and each.has("rate-limited") and (each.is_http or not each.has("held"))]
+        pending = {each: HttpRequest(node, each) if each.is_http else GrpcCall(node, each)
+                   for each in one_per_api(with_body)}
         node.server.process.send_signal(signal.SIGTERM)
 
         def all_have_finished() -> bool:
             # The ports close one after the other, each when its requests have ended.
             for each in [each for each in pending if not is_listening(node.ports[each.listener])]:
-                link = pending.pop(each)
-                link.send(b"{}")
-                assert receive(link).code in (200, 401, 403), each
+                assert pending.pop(each).finish(), f"{each}: no response while draining"
             return not pending
 
         wait_until(all_have_finished, PATIENCE_S, lambda: f"the ports of {list(pending)} close")

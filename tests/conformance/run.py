@@ -3,8 +3,8 @@
     run.py [MODULE or CHECK]...     those that are named, or all
 
 The requests come from `musterd --list-permissions`, so a new product, route or gRPC method is
-checked without a change here. A new property, such as the behavior toward a slow reader, is a
-new module with a list CHECKS that goes through `endpoints.all_endpoints()`.
+checked without a change here. A new property is a new module with a list CHECKS that
+goes through `endpoints.all_endpoints()`.
 """
 
 import sys

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# about: limits, authentication, audit, traces, metrics and draining on every route and gRPC method
+# about: limits, authentication, audit, traces, metrics, draining and slow readers on every API
 # lane: full
 # needs: release
 # cpu: 0.2
