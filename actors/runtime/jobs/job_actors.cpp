@@ -13,9 +13,9 @@
 #include <caf/event_based_actor.hpp>
 #include <spdlog/spdlog.h>
 
+#include "actors/api/row_events.hpp"
 #include "actors/core/base/backoff.hpp"
 #include "actors/runtime/base/exit_text.hpp"
-#include "actors/runtime/node/row_relay.hpp"
 
 namespace muster::runtime {
 
@@ -27,7 +27,7 @@ constexpr milliseconds job_state_poll_interval{25};
 
 struct job_dependencies {
   api::node& node;
-  event_directory& subscribers;
+  api::row_watches& watches;
 };
 
 /// Feeds the events of a job's slot into its schedule, and launches the rounds.
@@ -46,13 +46,9 @@ public:
     else
       quit();
     // Subscribing before the first round leaves no gap.
-    for (const auto table : slot_->spec().tables)
-      subscriptions_.push_back(
-          relay_rows(with_.node, with_.subscribers, table,
-                     [slot = slot_](partition_id, const model::row_changed&) {
-                       slot->rows_changed();
-                     }));
+    subscribe();
     return {[this](caf::update_atom) { advance(); },
+            [this](const api::row_event& event) { on_rows(event); },
             [this](caf::tick_atom) {
               if (timer_ && *timer_ <= with_.node.time().steady())
                 timer_.reset();
@@ -60,9 +56,53 @@ public:
             }};
   }
 
-  void on_exit() override { subscriptions_.clear(); }
+  void on_exit() override {
+    for (const auto& rows : selectors_)
+      with_.watches.remove(subscriber_, rows);
+    selectors_.clear();
+    subscriber_.reset(); // it holds this actor
+  }
 
 private:
+  void subscribe() {
+    if (slot_->spec().tables.empty())
+      return;
+    subscriber_ =
+        std::make_shared<api::row_subscriber>(caf::actor{this}, nullptr);
+    with_.watches.attach(subscriber_);
+    const std::uint64_t last = with_.node.facts().partitions;
+    for (const auto table : slot_->spec().tables)
+      for (std::uint64_t at = 0; at <= last; ++at)
+        selectors_.push_back(
+            api::row_selector::whole_table(partition_id{at}, table));
+    for (const auto& rows : selectors_)
+      with_.watches.add(subscriber_, rows);
+  }
+
+  void on_rows(const api::row_event& event) {
+    using kind = api::row_event::kind;
+    switch (event.what) {
+    case kind::changed:
+      --subscriber_->backlog;
+      break;
+    case kind::table_unknown:
+      if (std::ranges::find(selectors_, event.rows) == selectors_.end())
+        return;
+      break;
+    case kind::partition_unknown:
+      break;
+    case kind::overflowed:
+      subscriber_->has_overflowed = false;
+      break;
+    case kind::restarted:
+      with_.watches.restore(subscriber_, selectors_);
+      break;
+    case kind::interrupted:
+      return;
+    }
+    slot_->rows_changed();
+  }
+
   void advance() {
     auto events = slot_->take_events(generation_);
     if (events.must_quit)
@@ -114,7 +154,8 @@ private:
   const std::shared_ptr<job_slot> slot_;
   const std::uint64_t generation_;
   const caf::actor_addr parent_;
-  std::vector<std::shared_ptr<const void>> subscriptions_;
+  api::row_subscriber_ptr subscriber_; ///< null if the job watches no table
+  std::vector<api::row_selector> selectors_;
   std::optional<jobs::schedule> schedule_;
   std::optional<steady_time> timer_; ///< the earliest tick that is pending
 };
@@ -189,10 +230,10 @@ private:
 
 } // namespace
 
-caf::actor spawn_job_supervisor(api::node& node, event_directory& subscribers,
+caf::actor spawn_job_supervisor(api::node& node, api::row_watches& watches,
                                 job_registry& registry) {
-  return node.system().spawn<job_supervisor>(
-      job_dependencies{node, subscribers}, &registry);
+  return node.system().spawn<job_supervisor>(job_dependencies{node, watches},
+                                             &registry);
 }
 
 } // namespace muster::runtime

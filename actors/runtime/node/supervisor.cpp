@@ -107,7 +107,7 @@ void supervisor_state::add_worker(std::size_t index) {
 
 void supervisor_state::add_jobs() {
   add("job_supervisor", parts_->jobs.supervisor, [this] {
-    return spawn_job_supervisor(parts_->node, parts_->context.owners,
+    return spawn_job_supervisor(parts_->node, *parts_->context.watches,
                                 parts_->jobs);
   });
 }

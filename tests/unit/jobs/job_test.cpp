@@ -217,6 +217,24 @@ TEST_CASE("killing a job's actors loses no wake-up, and rounds never overlap") {
   }
 }
 
+TEST_CASE("killing the watch actor loses no wake-up of a job") {
+  whole_node n;
+  running_job j(n, {.name = "test",
+                    .scope = jobs::scope::leader,
+                    .tables = {table_id::name_space}});
+  j.start();
+  n.wait([&] { return j.seen->ended > 0; });
+  // Each even step shows that the job has subscribed to the new actor.
+  for (int step = 1; step <= 4; ++step) {
+    if (step % 2 == 1)
+      kill_actors(*n.node, "row_watch");
+    j.seen->work = step;
+    REQUIRE(propose_in(*n.node, j.seen->term, "n" + std::to_string(step)));
+    n.wait([&] { return j.seen->work_done == step; });
+  }
+  CHECK(j.seen->overlaps.load() == 0);
+}
+
 TEST_CASE("a restarted actor waits for the round that is in progress") {
   whole_node n;
   running_job j(n, {.name = "test"});
