@@ -1,6 +1,4 @@
 # Pure: std and protobuf messages only. No CAF, no I/O, no clock.
 muster_check_closely()
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS "*.cpp")
-list(FILTER sources EXCLUDE REGEX "/core/checks/")
-add_subdirectory(checks)
-muster_library(muster_core SOURCES ${sources} DEPS muster_proto muster_core_checks PCH model BATCH 26)
+muster_library(muster_core SOURCES ${sources} DEPS muster_proto PCH model BATCH 26)

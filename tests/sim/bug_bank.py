@@ -33,7 +33,6 @@ BUILT = ("actors/core/cluster", "actors/core/raft", "tests/sim/groups", "tests/s
          "tests/sim/raft", "tests/sim/tool")
 # All the rest. Their unity batches also define what is built here; the first definition wins.
 LIBRARIES = (RELEASE / "actors/core/libmuster_core.a",
-             RELEASE / "actors/core/checks/libmuster_core_checks.a",
              RELEASE / "proto/libmuster_proto.a")
 # What would be undefined behaviour in a container ends the program instead.
 FLAGS = ("-std=c++23", "-O1", "-D_GLIBCXX_ASSERTIONS", "-w")

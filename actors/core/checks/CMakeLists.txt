@@ -1,1 +1,0 @@
-muster_library(muster_core_checks)
