@@ -18,7 +18,7 @@ endforeach()
 # All of the runtime would be built for one file.
 target_sources(fuzz_peer PRIVATE
   "${PROJECT_SOURCE_DIR}/actors/runtime/partition/partition_wire.cpp")
-target_link_libraries(fuzz_acl_rules PRIVATE muster_protocols_consul_acl)
+target_link_libraries(fuzz_acl_rules PRIVATE muster_core_consul_acl)
 # It needs none of the other front-ends.
 set_property(TARGET fuzz_consul_api PROPERTY LINK_LIBRARIES
   muster_protocols_consul_v1 muster_options)

@@ -1,1 +1,1 @@
-muster_test(consul_acl_test DEPS muster_protocols_consul_acl LABELS fast)
+muster_test(consul_acl_test DEPS muster_core_consul_acl LABELS fast)

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/consul/acl/builtin.hpp"
-#include "protocols/consul/acl/refusal.hpp"
-#include "protocols/consul/acl/rights.hpp"
+#include "actors/core/consul_acl/builtin.hpp"
+#include "actors/core/consul_acl/refusal.hpp"
+#include "actors/core/consul_acl/rights.hpp"
 
 using namespace muster::consul::acl;
 using muster::access::action;

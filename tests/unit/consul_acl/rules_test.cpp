@@ -5,8 +5,8 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/consul/acl/hcl_reader.hpp"
-#include "protocols/consul/acl/rules.hpp"
+#include "actors/core/consul_acl/hcl_reader.hpp"
+#include "actors/core/consul_acl/rules.hpp"
 
 using namespace muster::consul::acl;
 

@@ -6,9 +6,9 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/text.hpp"
+#include "actors/core/consul_acl/builtin.hpp"
+#include "actors/core/consul_acl/refusal.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/consul/acl/builtin.hpp"
-#include "protocols/consul/acl/refusal.hpp"
 #include "protocols/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 

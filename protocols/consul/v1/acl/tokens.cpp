@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "protocols/consul/acl/builtin.hpp"
-#include "protocols/consul/acl/refusal.hpp"
+#include "actors/core/consul_acl/builtin.hpp"
+#include "actors/core/consul_acl/refusal.hpp"
 #include "protocols/consul/v1/acl/grants.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"

@@ -4,7 +4,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
-#include "protocols/consul/acl/refusal.hpp"
+#include "actors/core/consul_acl/refusal.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 
 namespace muster::consul::v1 {

@@ -8,7 +8,7 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
-#include "protocols/consul/acl/rights.hpp"
+#include "actors/core/consul_acl/rights.hpp"
 
 namespace muster::consul::v1 {
 

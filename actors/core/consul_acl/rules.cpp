@@ -1,4 +1,4 @@
-#include "protocols/consul/acl/rules.hpp"
+#include "actors/core/consul_acl/rules.hpp"
 
 #include <algorithm>
 #include <array>
@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/words.hpp"
-#include "protocols/consul/acl/hcl_reader.hpp"
+#include "actors/core/consul_acl/hcl_reader.hpp"
+#include "actors/core/model/catalog/groups.hpp"
 
 namespace muster::consul::acl {
 
@@ -27,14 +27,8 @@ std::string word_of(const block& what) {
          + std::string(what.is_prefix ? prefix_ending : std::string_view{});
 }
 
-std::string lower(std::string_view word) {
-  std::string out(word);
-  std::ranges::transform(out, out.begin(), common::to_lower);
-  return out;
-}
-
 std::optional<block> find_block(std::string_view called) {
-  const auto word = lower(called);
+  const auto word = model::catalog::lower(called);
   std::string_view rest = word;
   const auto is_prefix = rest.ends_with(prefix_ending);
   if (is_prefix)
@@ -176,7 +170,7 @@ void rule_reader::read_bodies(const block& what,
 
 void rule_reader::read_member(written_rule& of,
                               std::span<const std::string> names) {
-  const auto member = lower(names.front());
+  const auto member = model::catalog::lower(names.front());
   if (names.size() == 1 && member == "policy")
     of.policy = read_text(member);
   else if (names.size() == 1 && member == "intentions"

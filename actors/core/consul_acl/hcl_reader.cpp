@@ -1,4 +1,4 @@
-#include "protocols/consul/acl/hcl_reader.hpp"
+#include "actors/core/consul_acl/hcl_reader.hpp"
 
 #include <algorithm>
 #include <array>

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/consul/acl/rules.hpp"
+#include "actors/core/consul_acl/rules.hpp"
 
 /// Built-in policies and policy templates.
 namespace muster::consul::acl {

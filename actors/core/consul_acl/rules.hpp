@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/consul/acl/resources.hpp"
+#include "actors/core/consul_acl/resources.hpp"
 
 /// The rules of policies.
 namespace muster::consul::acl {

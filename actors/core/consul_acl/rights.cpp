@@ -1,4 +1,4 @@
-#include "protocols/consul/acl/rights.hpp"
+#include "actors/core/consul_acl/rights.hpp"
 
 #include <algorithm>
 #include <map>

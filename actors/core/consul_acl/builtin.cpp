@@ -1,4 +1,4 @@
-#include "protocols/consul/acl/builtin.hpp"
+#include "actors/core/consul_acl/builtin.hpp"
 
 #include <algorithm>
 #include <array>

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/core/access/caller.hpp"
-#include "protocols/consul/acl/rules.hpp"
+#include "actors/core/consul_acl/rules.hpp"
 
 /// The permissions of a token.
 namespace muster::consul::acl {

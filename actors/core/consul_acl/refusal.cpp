@@ -1,4 +1,4 @@
-#include "protocols/consul/acl/refusal.hpp"
+#include "actors/core/consul_acl/refusal.hpp"
 
 namespace muster::consul::acl {
 

@@ -5,7 +5,7 @@
 
 #include "actors/core/access/caller.hpp"
 #include "actors/core/base/result.hpp"
-#include "protocols/consul/acl/resources.hpp"
+#include "actors/core/consul_acl/resources.hpp"
 
 /// Permission checks with Consul's error texts.
 namespace muster::consul::acl {

@@ -1,10 +1,10 @@
-#include "protocols/consul/acl/resources.hpp"
+#include "actors/core/consul_acl/resources.hpp"
 
 #include <algorithm>
 #include <array>
 #include <cstddef>
 
-#include "protocols/common/text/words.hpp"
+#include "actors/core/model/catalog/groups.hpp"
 
 namespace muster::consul::acl {
 
@@ -45,9 +45,9 @@ std::string_view to_string(level what) noexcept {
   return level_names[static_cast<std::size_t>(what)];
 }
 
-std::optional<level> find_level(std::string_view word) noexcept {
+std::optional<level> find_level(std::string_view word) {
   for (std::size_t i = 1; i < level_names.size(); ++i)
-    if (std::ranges::equal(word, level_names[i], {}, common::to_lower))
+    if (model::catalog::lower(word) == level_names[i])
       return static_cast<level>(i);
   return std::nullopt;
 }

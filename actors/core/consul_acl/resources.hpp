@@ -49,7 +49,7 @@ enum class level : std::uint8_t { none, read, list, write, deny };
 
 std::string_view to_string(level what) noexcept;
 /// The lookup is case-insensitive.
-std::optional<level> find_level(std::string_view word) noexcept;
+std::optional<level> find_level(std::string_view word);
 
 /// Write implies list and read, and list implies read.
 constexpr access::action_set actions(level what) noexcept {

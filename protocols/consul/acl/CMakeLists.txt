@@ -1,2 +1,0 @@
-muster_check_closely()
-muster_library(muster_protocols_consul_acl DEPS muster_core)
