@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <initializer_list>
 #include <map>
+#include <memory>
+#include <optional>
 #include <set>
 
 #include "protocols/consul/v1/base/documents.hpp"
@@ -137,17 +139,49 @@ reply match(call& c) {
   return answer(out).of_documents(c, entries());
 }
 
+/// Whether each source of one destination is allowed.
+using source_verdicts = std::map<std::string, bool, std::less<>>;
+
+/// Parses a large entry only once after each change. Small ones are not cached,
+/// so that they do not evict the permissions of tokens.
+std::shared_ptr<const source_verdicts>
+verdicts_of(const call& c,
+            const std::shared_ptr<const catalog::document>& entry) {
+  constexpr std::size_t cached_bytes_min = 4'096;
+  if (const auto known = entry->derived.load())
+    return std::static_pointer_cast<const source_verdicts>(known);
+  auto out = std::make_shared<source_verdicts>();
+  for (const auto& source : objects_of(shown(*entry), "Sources"))
+    out->emplace(text_of(source, "Name"), text_of(source, "Action") == "allow");
+  if (entry->record.body().size() >= cached_bytes_min)
+    c.stored->keep_derived(entry, out);
+  return out;
+}
+
+/// An exact destination takes precedence over an exact source.
+std::optional<bool> verdict_for(const call& c, std::string_view source,
+                                std::string_view destination) {
+  for (const auto to : {destination, any}) {
+    const auto entry =
+        c.stored->documents().find(groups::document_key(entries(), to));
+    if (!entry)
+      continue;
+    const auto verdicts = verdicts_of(c, entry);
+    for (const auto from : {source, any})
+      if (const auto found = verdicts->find(from); found != verdicts->end())
+        return found->second;
+  }
+  return std::nullopt;
+}
+
 reply check(call& c) {
   const auto source = required(c, "source");
   const auto destination = required(c, "destination");
   c.require(action::read, kind::service, destination);
-  for (const auto& each : intentions_in(entries_to(c, {destination, any})))
-    if (covers(each, "SourceName", source)
-        && covers(each, "DestinationName", destination))
-      return answer({{"Allowed", text_of(each, "Action") == "allow"}});
+  const bool by_default =
+      !c.at.acl_enabled || c.at.otherwise == acl::default_policy::allow;
   return answer(
-      {{"Allowed",
-        !c.at.acl_enabled || c.at.otherwise == acl::default_policy::allow}});
+      {{"Allowed", verdict_for(c, source, destination).value_or(by_default)}});
 }
 
 /// By the path's id, or else by the parameters. Consul reports a malformed id

@@ -302,7 +302,8 @@ json::object complete_sidecar(json::object given, const json::object& service,
   out["ID"] = id;
   out.emplace("Kind", proxy_kind);
   out.emplace("Name", name + "-sidecar-proxy");
-  out.emplace("Port", std::int64_t{sidecar_port(on, id)});
+  if (!out.contains("Port")) // finding a free port scans the node's services
+    out.emplace("Port", std::int64_t{sidecar_port(on, id)});
   for (const auto* inherited : {"Address", "Tags", "Meta"})
     if (service.contains(inherited))
       out.emplace(inherited, service.at(inherited));
