@@ -1,8 +1,10 @@
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "protocols/consul/v1/endpoints.hpp"
 #include "tests/support/logged_catalog.hpp"
@@ -16,6 +18,9 @@ struct consul_door : logged_catalog {
   consul::v1::door door;
   std::string from = "127.0.0.1";
   std::string secret;
+  /// Runs once between a handler's decision and its change, like a request
+  /// through another node. A change that it aborts is not retried.
+  std::function<void()> meanwhile;
 
   /// `pattern` is the front of a route's; `target` what fills it, and a query.
   reply ask(std::string_view method, std::string_view pattern,
@@ -47,6 +52,8 @@ struct consul_door : logged_catalog {
           cluster::alone({.id = self, .host = "127.0.0.1"}), self, {self}};
     };
     auto said = dispatch(to, c);
+    if (const auto other = std::exchange(meanwhile, nullptr))
+      other();
     while (said.then) {
       const auto done = carry_out(said);
       c.stored = c.merged = book;

@@ -230,3 +230,125 @@ TEST_CASE_FIXTURE(consul_door,
   ask("PUT", "/v1/agent/service/deregister/", "web");
   CHECK(book->services().empty());
 }
+
+namespace {
+
+struct racing_requests : guarded_door {
+  struct write {
+    std::string method, pattern, target = {}, body = {};
+  };
+  reply send(const write& one) {
+    return ask(one.method, one.pattern, one.target, one.body);
+  }
+  std::string create(const write& one) {
+    const auto made = send(one);
+    REQUIRE(made.status == 200);
+    return text_of(parse_object(made.body), "ID");
+  }
+  /// Whether `slow` has to be retried when `fast` overtakes it.
+  bool conflicts(const write& slow, const write& fast) {
+    meanwhile = [&] { REQUIRE(send(fast).status == 200); };
+    const auto said = send(slow);
+    const bool is_aborted = said.body.contains("modified concurrently");
+    REQUIRE_MESSAGE((is_aborted || said.status == 200), said.body);
+    return is_aborted;
+  }
+  static write auth_method(const std::string& name) {
+    return {"PUT", "/v1/acl/auth-method", "",
+            R"({"Type":"jwt","Config":{"JWKSURL":"https://127.0.0.1:1/k"},)"
+            R"("Name":")"
+                + name + "\"}"};
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(racing_requests, "an accessor never races into a secret") {
+  const auto with = [](const std::string& member, char digit) {
+    return write{"PUT", "/v1/acl/token", "",
+                 "{\"" + member + R"(":"11111111-2222-3333-4444-55555555555)"
+                     + digit + "\"}"};
+  };
+  CHECK(conflicts(with("AccessorID", '1'), with("SecretID", '1')));
+  CHECK(conflicts(with("SecretID", '2'), with("AccessorID", '2')));
+  CHECK(conflicts(with("SecretID", '3'), with("SecretID", '3')));
+  CHECK_FALSE(conflicts(with("SecretID", '4'), with("SecretID", '5')));
+}
+
+TEST_CASE_FIXTURE(racing_requests,
+                  "only taking a name conflicts with other names") {
+  for (const std::string path :
+       {"/v1/acl/policy", "/v1/acl/role", "/v1/query"}) {
+    CAPTURE(path);
+    const bool is_query = path == "/v1/query";
+    const auto named = [&](const std::string& name,
+                           const std::string& id = "") {
+      return write{
+          is_query && id.empty() ? "POST" : "PUT",
+          id.empty() ? path : path + '/', id,
+          R"({"Name":")" + name
+              + (is_query ? R"(","Service":{"Service":"s"}})" : "\"}")};
+    };
+    const auto id = create(named("a"));
+    CHECK(conflicts(named("b"), named("B")));
+    CHECK(conflicts(named("c", id), named("c")));
+    CHECK_FALSE(conflicts(named("a", id), named("d")));
+    CHECK(conflicts(named("a", id), named("e", id)));
+    CHECK_FALSE(conflicts(named("f"), auth_method("m" + id)));
+  }
+}
+
+TEST_CASE_FIXTURE(racing_requests,
+                  "a binding rule conflicts only with its own method") {
+  const write rule{"PUT", "/v1/acl/binding-rule", "",
+                   R"({"AuthMethod":"m","BindType":"service","BindName":"s"})"};
+  const write erase_method{"DELETE", "/v1/acl/auth-method/", "m"};
+  CHECK_FALSE(conflicts(auth_method("m"), auth_method("n")));
+  CHECK_FALSE(conflicts(rule, rule));
+  CHECK_FALSE(conflicts(rule, auth_method("o")));
+  CHECK(conflicts(erase_method, rule));
+  CHECK(conflicts(rule, erase_method));
+  CHECK(book->documents_of("acl-binding").empty());
+}
+
+TEST_CASE_FIXTURE(racing_requests,
+                  "a query without a name needs only its session") {
+  from = "10.0.0.7";
+  const auto session = create({"PUT", "/v1/session/create"});
+  const write query{"POST", "/v1/query", "",
+                    R"({"Service":{"Service":"s"},"Session":")" + session
+                        + "\"}"};
+  CHECK_FALSE(conflicts(query, query));
+  meanwhile = [&] { ask("PUT", "/v1/session/destroy/", session); };
+  CHECK(send(query).body.contains("invalid session"));
+  CHECK(book->documents_of("query").empty());
+}
+
+TEST_CASE_FIXTURE(consul_door,
+                  "an intention check follows precedence and changes") {
+  const auto set = [&](const std::string& pair, const std::string& verdict) {
+    REQUIRE(ask("PUT", "/v1/connect/intentions/exact", '?' + pair,
+                R"({"Action":")" + verdict + R"(","Description":")"
+                    + std::string(5'000, 'x') + "\"}")
+                .status
+            == 200);
+  };
+  const auto is_allowed = [&] {
+    return flag_of(parse_object(ask("GET", "/v1/connect/intentions/check",
+                                    "?source=a&destination=b")
+                                    .body),
+                   "Allowed");
+  };
+  CHECK(is_allowed());
+  bool allows = false;
+  for (const auto* pair : {"source=*&destination=*", "source=a&destination=*",
+                           "source=*&destination=b", "source=a&destination=b",
+                           "source=a&destination=b"}) {
+    CAPTURE(pair);
+    set(pair, allows ? "allow" : "deny");
+    CHECK(is_allowed() == allows);
+    CHECK(is_allowed() == allows); // from the cache
+    allows = !allows;
+  }
+  CHECK(book->find_document("config:service-intentions", "b")->derived.load());
+}

@@ -100,15 +100,10 @@ json::object acl_resource::to_delete(const call& c) const {
   return std::move(*one);
 }
 
-reply acl_resource::store(const call& c, const std::string& id,
-                          json::object one) const {
-  // Names are unique per type, and binding rules are deleted with their method.
+reply acl_resource::store(const std::string& id, json::object one,
+                          edit with) const {
   return after(
-      edit(c)
-          .relies_on(sort)
-          .relies_on(acl_methods)
-          .put(sort, id, std::move(one))
-          .take(),
+      with.put(sort, id, std::move(one)).take(),
       [*this, id](call& next) { return show(next, find_acl(next, sort, id)); });
 }
 

@@ -43,7 +43,7 @@ struct acl_resource {
   /// Returns the document that the path names, and rejects an unknown one.
   json::object to_delete(const call& c) const;
   /// Stores the document and responds with it.
-  reply store(const call& c, const std::string& id, json::object one) const;
+  reply store(const std::string& id, json::object one, edit with) const;
   /// Sets `ID` to the one in the path, which must exist, or else to a new one.
   std::string identify(const call& c, json::object& one,
                        const std::string& title) const;

@@ -166,7 +166,7 @@ reply put_method(call& c) {
     one["MaxTokenTTL"] = duration_text(ttl);
   }
   one["Config"] = read_jwt_config(one["Config"]);
-  return methods.store(c, name, std::move(one));
+  return methods.store(name, std::move(one), edit(c));
 }
 
 /// With its rules and the tokens that came of it.
@@ -206,7 +206,10 @@ reply put_binding(call& c) {
   bind(c, one, anybody, trial);
   settle_grants(c, trial, "binding rule");
   one.insert({{"Description", ""}, {"Selector", ""}});
-  return bindings.store(c, id, std::move(one));
+  // A rule must not outlive its method.
+  return bindings.store(
+      id, std::move(one),
+      edit(c).relies_on(acl_methods, text_of(*method, "Name")));
 }
 
 reply erase_binding(call& c) {

@@ -67,7 +67,9 @@ reply put_policy(call& c) {
   if (const auto rules = acl::read_rules(text_of(one, "Rules")); !rules)
     refuse(500, rules.error().message);
   one.insert({{"Description", ""}, {"Rules", ""}});
-  return policies.store(c, id, with_hash(std::move(one)));
+  return policies.store(
+      id, with_hash(std::move(one)),
+      edit(c).claims(acl_policies, id, catalog::document_field::name, name));
 }
 
 reply put_role(call& c) {
@@ -78,7 +80,9 @@ reply put_role(call& c) {
     refuse(500, "Invalid Role: invalid Name. Only alphanumeric characters, '-' "
                 "and '_' are allowed");
   settle_grants(c, one, "role");
-  return roles.store(c, id, with_hash(std::move(one)));
+  return roles.store(
+      id, with_hash(std::move(one)),
+      edit(c).claims(acl_roles, id, catalog::document_field::name, name));
 }
 
 template <const acl_resource& Of>

@@ -70,7 +70,7 @@ json::object for_reader(const call& c, json::object one) {
 }
 
 void check_new_id(const call& c, const json::object& one,
-                  const std::string& which) {
+                  const std::string& which, edit& with) {
   const auto id = text_of(one, which);
   const auto invalid = "Invalid Token: " + which;
   if (id.empty())
@@ -83,6 +83,8 @@ void check_new_id(const call& c, const json::object& one,
   if (c.stored->find_document(acl_tokens, id)
       || c.stored->find_document(acl_secrets, link_of(id)))
     refuse(500, invalid + " is already in use");
+  // Accessors are public, so none may become another token's secret.
+  with.relies_on(acl_tokens, id).relies_on(acl_secrets, link_of(id));
 }
 
 void settle_expiry(const call& c, json::object& one) {
@@ -111,12 +113,13 @@ void settle_expiry(const call& c, json::object& one) {
 
 reply create(call& c) {
   auto one = without_empty(read_body(c, token_fields, failed));
-  check_new_id(c, one, "AccessorID");
-  check_new_id(c, one, "SecretID");
+  edit change(c);
+  check_new_id(c, one, "AccessorID", change);
+  check_new_id(c, one, "SecretID", change);
   if (one.contains("AuthMethod"))
     refuse(500, "AuthMethod field is disallowed outside of login");
   settle_expiry(c, one);
-  return store_token(c, std::move(one), edit(c));
+  return store_token(c, std::move(one), std::move(change));
 }
 
 reply update(call& c) {

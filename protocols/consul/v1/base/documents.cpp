@@ -80,6 +80,14 @@ edit& edit::relies_on(std::string_view sort) {
   return *this;
 }
 
+edit& edit::claims(std::string_view sort, std::string_view name,
+                   std::string_view field, std::string_view value) {
+  for (const auto* owner : seen_.documents_with(sort, field, value))
+    if (owner->own_name() == name)
+      return relies_on(sort, name);
+  return relies_on(sort);
+}
+
 bool cas_holds(const call& c, std::string_view sort, std::string_view name) {
   const auto wanted = c.number("cas");
   const auto* one = c.stored->find_document(sort, name);

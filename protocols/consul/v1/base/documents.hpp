@@ -34,6 +34,10 @@ public:
   /// It was decided by that one, or by all of that sort.
   edit& relies_on(std::string_view sort, std::string_view name);
   edit& relies_on(std::string_view sort);
+  /// The document takes a value that must be unique in an indexed `field`. This
+  /// conflicts with other writes of its sort only if it lacks the value now.
+  edit& claims(std::string_view sort, std::string_view name,
+               std::string_view field, std::string_view value);
 
   pb::CatalogChange take() { return std::move(change_); }
 

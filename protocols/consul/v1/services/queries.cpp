@@ -189,10 +189,13 @@ reply store(call& c, std::string_view id, reply said) {
   else
     c.count_as_checked(); // its ID is the credential
   validate(c, query);
-  return after(edit(c)
-                   .relies_on(queries)
-                   .put(queries, id, query, text_of(query, "Session"))
-                   .take(),
+  edit change(c);
+  if (has_name(query))
+    change.claims(queries, id,
+                  is_template(query) ? catalog::document_field::template_name
+                                     : catalog::document_field::name,
+                  text_of(query, "Name"));
+  return after(change.put(queries, id, query, text_of(query, "Session")).take(),
                std::move(said), not_applied);
 }
 
