@@ -10,3 +10,4 @@ foreach(part common frontend/pipeline frontend/watch frontend/jobs net http2 htt
   endif()
 endforeach()
 add_subdirectory(frontend/checks)
+add_subdirectory(frontend/store)

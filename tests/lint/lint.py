@@ -137,6 +137,9 @@ DIRECTIONS = {
 DIRECTIONS["protocols/frontend/pipeline/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/grpc/",
      "protocols/frontend/pipeline/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
+DIRECTIONS["protocols/frontend/store/"] = (
+    ("actors/core/", "actors/api/", "protocols/common/", "protocols/frontend/jobs/",
+     "protocols/frontend/store/"), CAF + GRPC + DISK + ("boost/beast",))
 
 BANNED = {
     r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\b": "nothing may block",

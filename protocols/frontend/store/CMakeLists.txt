@@ -1,0 +1,1 @@
+muster_library(muster_frontend_store DEPS muster_frontend_jobs PCH net)

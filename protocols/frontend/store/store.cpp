@@ -1,0 +1,99 @@
+#include "protocols/frontend/store/store.hpp"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "actors/api/node.hpp"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+
+namespace muster::frontend {
+
+namespace {
+
+store::async<model::outcome> propose_to_replica(api::replica_actor replica,
+                                                api::propose message) {
+  auto done = co_await common::ask(std::move(replica), std::move(message));
+  if (done && done->code != errc::ok)
+    co_return fail(done->code, std::move(done->message));
+  co_return done;
+}
+
+} // namespace
+
+store::store(const job_round& round, partition_id partition)
+    : node_(&round.node()), partition_(partition), round_(&round) {}
+
+api::request_meta store::step_meta() const {
+  auto meta = meta_;
+  if (meta.deadline == steady_time{})
+    meta.deadline = node_->time().steady() + store_timeout;
+  return meta;
+}
+
+store::async<void> store::barrier() const {
+  return run_barrier(*this);
+}
+
+store::async<void> store::run_barrier(store client) {
+  const api::read_barrier message{client.step_meta()};
+  const auto index =
+      co_await common::ask(client.node_->replica(client.partition_), message);
+  if (!index)
+    co_return std::unexpected(index.error());
+  co_return result<void>{};
+}
+
+store::async<std::string> store::read_bytes(std::uint32_t domain,
+                                            std::string query,
+                                            consistency level) const {
+  return run_query(*this, domain, std::move(query), level);
+}
+
+store::async<std::string> store::run_query(store client, std::uint32_t domain,
+                                           std::string body,
+                                           consistency level) {
+  if (level == consistency::linearizable) {
+    const auto current = co_await client.barrier();
+    if (!current)
+      co_return std::unexpected(current.error());
+  }
+  api::query query{client.step_meta(), client.partition_, {}};
+  query.what.mutable_packed()->set_domain(domain);
+  query.what.mutable_packed()->set_body(std::move(body));
+  const auto response = co_await common::ask(
+      client.node_->tables(client.partition_), std::move(query));
+  if (!response)
+    co_return std::unexpected(response.error());
+  if (response->what->packed().domain() != domain)
+    co_return fail(errc::internal, "cannot decode the result of the read");
+  co_return response->what->packed().body();
+}
+
+store::async<model::outcome> store::write_bytes(std::uint32_t domain,
+                                                std::string command) const {
+  auto envelope = std::make_shared<pb::Command>();
+  envelope->set_time_ms(to_unix_ms(node_->time().wall()));
+  envelope->mutable_packed()->set_domain(domain);
+  envelope->mutable_packed()->set_body(std::move(command));
+  if (round_ != nullptr)
+    return round_->propose({partition_, std::move(envelope)});
+  return propose_to_replica(node_->replica(partition_),
+                            {step_meta(), std::move(envelope)});
+}
+
+bool all_members_apply(const api::node& node, std::uint32_t command_set) {
+  return cluster::check_all_apply(*node.members(), command_set).has_value();
+}
+
+// The refusal can come from a leader of a released version, which sends only a
+// code and the text of `cluster::check_all_apply`.
+bool is_refused_for_version(const error& failure) {
+  if (failure.code == errc::failed_precondition)
+    return failure.message.ends_with(": update it first");
+  return failure.code == errc::unavailable
+         && failure.message.ends_with("its version yet; try again");
+}
+
+} // namespace muster::frontend

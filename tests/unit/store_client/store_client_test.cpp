@@ -1,0 +1,90 @@
+#include <atomic>
+
+#include <doctest/doctest.h>
+
+#include "actors/core/model/lock/domain.hpp"
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/frontend/jobs/job.hpp"
+#include "protocols/frontend/store/store.hpp"
+#include "tests/unit/runtime/whole_cluster.hpp"
+
+using namespace muster;
+using namespace muster::test;
+using model::lock_domain;
+
+namespace {
+
+/// Acquires a lock and reads it back. Returns whether all results were right.
+boost::asio::awaitable<bool> round_trip(frontend::store client,
+                                        const char* key) {
+  pb::LockChange change;
+  change.set_space("public");
+  change.set_key(key);
+  change.set_owner("alice");
+  change.set_ttl_ms(60'000);
+  const auto done = co_await client.write<lock_domain>(change);
+  const auto holder = frontend::decode_outcome<pb::LockRecord>(done);
+  pb::LocksRead query;
+  query.set_space("public");
+  query.set_key(key);
+  query.set_limit(1);
+  const auto found = co_await client.read<lock_domain>(
+      query, frontend::consistency::linearizable);
+  const auto unknown =
+      co_await client.read_bytes(9'999, {}, frontend::consistency::local);
+  co_return holder && holder->owner() == "alice" && found
+      && found->rows_size() == 1 && found->rows(0).fence() == done->id
+      && !unknown;
+}
+
+struct round_trips {
+  std::atomic<bool> as_request{false}, as_job{false}, ended{false};
+
+  boost::asio::awaitable<bool> run(frontend::job_round& round) {
+    if (ended)
+      co_return true;
+    const api::request_meta meta{{}, round.node().time().steady() + deadline};
+    const frontend::store plain(round.node(), meta, partition_id{0});
+    const frontend::store fenced(round, partition_id{0});
+    as_request = co_await round_trip(plain, "request");
+    as_job = co_await round_trip(fenced, "job");
+    ended = true;
+    co_return true;
+  }
+};
+
+} // namespace
+
+TEST_CASE("requests and jobs read what they have written") {
+  round_trips seen;
+  whole_node n;
+  common::io_pool pool({.threads = 1}, n.node->system(), n.node->time());
+  frontend::job job({*n.node, n.node->job_host(), pool},
+                    {.name = "test", .scope = jobs::scope::leader});
+  pool.start();
+  job.start([&seen](frontend::job_round& round) { return seen.run(round); });
+  n.wait([&] { return seen.ended.load(); });
+  CHECK(job.stop_within(deadline));
+  CHECK(seen.as_request.load());
+  CHECK(seen.as_job.load());
+  CHECK(frontend::all_members_apply(*n.node, lock_domain::command_set));
+}
+
+TEST_CASE("refusals because of a member's version are recognized") {
+  cluster::member_list members;
+  auto& other = members.all.emplace_back();
+  other.id = node_id{2};
+  other.state = cluster::member_state::starting;
+  for (const unsigned boot : {0U, 1U}) {
+    other.boot = boot;
+    const auto checked = cluster::check_all_apply(members, 2);
+    REQUIRE_FALSE(checked.has_value());
+    CHECK(frontend::is_refused_for_version(checked.error()));
+  }
+  // The text of the previous release.
+  CHECK(frontend::is_refused_for_version(
+      {errc::failed_precondition,
+       "a:1 runs version 1, which cannot keep this: update it first"}));
+  CHECK_FALSE(frontend::is_refused_for_version(
+      {errc::failed_precondition, "member a is the last voter"}));
+}
