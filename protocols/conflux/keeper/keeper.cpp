@@ -10,6 +10,7 @@
 #include "actors/core/model/releases/mirror.hpp"
 #include "actors/core/model/releases/rules.hpp"
 #include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::conflux {
 
@@ -46,12 +47,7 @@ awaitable<result<pb::Changed>> change_now(const job_round& round,
                                           pb::Change what) {
   auto one = own_change(round.node(), std::move(what));
   const auto done = co_await round.propose(std::move(one));
-  if (!done)
-    co_return std::unexpected(done.error());
-  pb::Changed out;
-  if (!out.ParseFromString(done->data))
-    co_return fail(errc::internal, "cannot decode the result of the write");
-  co_return out;
+  co_return frontend::decode_outcome<pb::Changed>(done);
 }
 
 // -- mirrors ------------------------------------------------------------------
@@ -59,17 +55,8 @@ awaitable<result<pb::Changed>> change_now(const job_round& round,
 awaitable<result<pb::Mirrors>> read_owed(api::node& node, std::string from) {
   pb::MirrorsRead what;
   what.set_from(std::move(from));
-  api::query query{soon(node), releases::home, {}};
-  model::pack(mirror_domain::number, what, query.what);
-  const auto answer =
-      co_await common::ask(node.tables(releases::home), std::move(query));
-  if (!answer)
-    co_return std::unexpected(answer.error());
-  auto owed = model::unpack<pb::Mirrors>(mirror_domain::number, *answer->what);
-  if (!owed)
-    co_return fail(errc::internal,
-                   "cannot decode the list of pending Nacos mirror updates");
-  co_return std::move(*owed);
+  return frontend::store(node, {}, releases::home)
+      .read<mirror_domain>(what, frontend::consistency::local);
 }
 
 frontend::proposal command_of(const api::node& node, const pb::Mirror& mirror) {
