@@ -6,70 +6,14 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/node/settings/settings.hpp"
 #include "protocols/console/routes.hpp"
 #include "protocols/consul/http/routes.hpp"
-#include "protocols/muster/health.hpp"
-#include "protocols/muster/import.hpp"
-#include "protocols/muster/routes.hpp"
-#include "protocols/muster/status.hpp"
-#include "protocols/nacos/ai/http/routes.hpp"
-#include "protocols/nacos/clients/routes.hpp"
-#include "protocols/nacos/core/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
-#include "protocols/nacos/http/audit.hpp"
-#include "protocols/nacos/http/configs/routes.hpp"
-#include "protocols/nacos/http/oauth.hpp"
-#include "protocols/nacos/http/parts.hpp"
-#include "protocols/nacos/http/prometheus.hpp"
-#include "protocols/nacos/http/routes.hpp"
-#include "protocols/nacos/http/topology.hpp"
-#include "protocols/nacos/http/transfer/routes.hpp"
-#include "protocols/nacos/naming/probe_routes.hpp"
-#include "protocols/nacos/naming/routes.hpp"
 
 namespace muster {
 
-std::vector<common::product>
-http_products(std::shared_ptr<const nacos::http_parts> nacos,
-              std::shared_ptr<const nacos::topology_parts> topology,
-              std::shared_ptr<const nacos::audit_parts> audit,
-              std::shared_ptr<const nacos::oauth_parts> oauth,
-              std::shared_ptr<const admin::backup_parts> backup,
-              const std::string& nacos_path) {
-  return {nacos::http_product(nacos, nacos_path),
-          nacos::clients::listeners_product(nacos, nacos_path),
-          nacos::clients::naming_product(nacos, nacos_path),
-          nacos::transfer::product(nacos, nacos_path),
-          nacos::topology_product(std::move(topology), nacos_path),
-          nacos::configs::admin_product(nacos, nacos_path),
-          nacos::naming_admin_product(nacos, nacos_path),
-          nacos::audit_product(std::move(audit), nacos_path),
-          nacos::oauth_product(std::move(oauth), nacos_path),
-          nacos::ai_product(nacos, nacos_path),
-          nacos::mcp_registry_product(),
-          admin::import_product(),
-          admin::http_product(),
-          admin::backup_product(std::move(backup))};
-}
-
 namespace {
-
-std::vector<common::product> main_port_tables() {
-  const settings defaults;
-  const auto& path = defaults.server.context_path;
-  auto products =
-      http_products(nullptr, nullptr, nullptr, nullptr, nullptr, path);
-  products.push_back(nacos::prometheus_product(path, true));
-  nacos::add_core(products, nullptr, path);
-  products.push_back(nacos::probes_product(nullptr, nullptr, path));
-  admin::add_health(products, {}, path);
-  products.push_back(admin::status_product({}));
-  products.push_back(admin::exposure_product({}));
-  products.push_back(console::signpost_product(nullptr));
-  return products;
-}
 
 std::vector<api_tables> shared_port_tables() {
   return {conflux_tables(), memquorum_tables(), apollo_tables()};

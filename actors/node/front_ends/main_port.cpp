@@ -1,3 +1,4 @@
+#include <functional>
 #include <memory>
 #include <string>
 #include <utility>
@@ -22,19 +23,26 @@
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/http/server.hpp"
 #include "protocols/muster/health.hpp"
+#include "protocols/muster/import.hpp"
 #include "protocols/muster/lock_jobs.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/muster/status.hpp"
+#include "protocols/nacos/ai/http/routes.hpp"
+#include "protocols/nacos/clients/routes.hpp"
 #include "protocols/nacos/clients/survey.hpp"
 #include "protocols/nacos/core/routes.hpp"
 #include "protocols/nacos/http/audit.hpp"
+#include "protocols/nacos/http/configs/routes.hpp"
 #include "protocols/nacos/http/oauth.hpp"
+#include "protocols/nacos/http/parts.hpp"
 #include "protocols/nacos/http/prometheus.hpp"
 #include "protocols/nacos/http/routes.hpp"
 #include "protocols/nacos/http/topology.hpp"
+#include "protocols/nacos/http/transfer/routes.hpp"
 #include "protocols/nacos/http/watchers.hpp"
 #include "protocols/nacos/naming/check_runner.hpp"
 #include "protocols/nacos/naming/probe_routes.hpp"
+#include "protocols/nacos/naming/routes.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
 
 namespace muster {
@@ -51,11 +59,23 @@ topology_of(const front_end_parts& from) {
   return parts;
 }
 
-std::vector<common::product>
-products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
-            std::shared_ptr<nacos::naming_switches> switches,
-            const std::shared_ptr<nacos::instance_checks>& probes,
-            std::shared_ptr<const admin::backup_parts> backup) {
+/// What the main port's handlers use. All are null when routes are only listed.
+struct main_port_dependencies {
+  const front_end_parts* process = nullptr; ///< outlives the routes
+  std::shared_ptr<nacos::http_parts> api = {};
+  std::shared_ptr<const nacos::topology_parts> topology = {};
+  std::shared_ptr<const nacos::audit_parts> audit_log = {};
+  std::shared_ptr<const nacos::oauth_parts> oauth = {};
+  std::shared_ptr<nacos::instance_checks> probes = {};
+  std::shared_ptr<const admin::backup_parts> backup = {};
+  std::shared_ptr<console::signpost_parts> console_address = {};
+};
+
+main_port_dependencies
+dependencies_of(const front_end_parts& from, nacos::udp::pusher& pushes,
+                std::shared_ptr<nacos::naming_switches> switches,
+                const std::shared_ptr<nacos::instance_checks>& probes,
+                std::shared_ptr<const admin::backup_parts> backup) {
   const auto& s = from.chosen;
   auto parts = std::make_shared<nacos::http_parts>();
   parts->pushes = &pushes;
@@ -86,26 +106,52 @@ products_of(const front_end_parts& from, nacos::udp::pusher& pushes,
             admin::status_teller(from.node, from.pool, from.metrics)},
            {std::string(nacos::probes_topic), nacos::tells_of_probes(probes)}},
           nacos::clients::surveyed(from.node, from.pool, parts))));
-  auto all =
-      http_products(parts, topology_of(from), std::move(audit),
-                    std::move(oauth), std::move(backup), s.server.context_path);
-  all.push_back(nacos::probes_product(parts, probes, s.server.context_path));
-  nacos::add_core(all, std::move(parts), s.server.context_path);
-  return all;
+  auto console_address = std::make_shared<console::signpost_parts>();
+  console_address->context_path = s.console.context_path;
+  return {.process = &from,
+          .api = std::move(parts),
+          .topology = topology_of(from),
+          .audit_log = std::move(audit),
+          .oauth = std::move(oauth),
+          .probes = probes,
+          .backup = std::move(backup),
+          .console_address = std::move(console_address)};
 }
 
-void add_monitoring(std::vector<common::product>& to,
-                    const front_end_parts& from) {
-  const auto& s = from.chosen;
-  to.push_back(nacos::prometheus_product(s.server.context_path,
-                                         s.metrics.service_discovery));
-  const auto leaderless = [&node = from.node](milliseconds at_least) {
-    return count_leaderless(node, at_least);
+/// The one list of the main port's routes, for both serving and listing.
+std::vector<common::product>
+main_port_products(const settings& s, const main_port_dependencies& with) {
+  const auto& path = s.server.context_path;
+  std::vector<common::product> all{
+      nacos::http_product(with.api, path),
+      nacos::clients::listeners_product(with.api, path),
+      nacos::clients::naming_product(with.api, path),
+      nacos::transfer::product(with.api, path),
+      nacos::topology_product(with.topology, path),
+      nacos::configs::admin_product(with.api, path),
+      nacos::naming_admin_product(with.api, path),
+      nacos::audit_product(with.audit_log, path),
+      nacos::oauth_product(with.oauth, path),
+      nacos::ai_product(with.api, path),
+      nacos::mcp_registry_product(),
+      admin::import_product(),
+      admin::http_product(),
+      admin::backup_product(with.backup),
+      nacos::prometheus_product(path, s.metrics.service_discovery)};
+  nacos::add_core(all, with.api, path);
+  all.push_back(nacos::probes_product(with.api, with.probes, path));
+  const auto* from = with.process;
+  const auto leaderless = [from](milliseconds at_least) {
+    return count_leaderless(from->node, at_least);
   };
-  admin::add_health(to, {&from.pool, leaderless}, s.server.context_path);
-  to.push_back(
-      admin::status_product([&node = from.node] { return node.balancer(); }));
-  to.push_back(admin::exposure_product(from.exposure));
+  admin::add_health(all, {from != nullptr ? &from->pool : nullptr, leaderless},
+                    path);
+  all.push_back(
+      admin::status_product([from] { return from->node.balancer(); }));
+  all.push_back(admin::exposure_product(
+      from != nullptr ? from->exposure : std::function<std::string()>()));
+  all.push_back(console::signpost_product(with.console_address));
+  return all;
 }
 
 class main_port final : public front_end {
@@ -129,11 +175,9 @@ public:
       return std::unexpected(checks.error());
     checks_ = std::move(*checks);
     parts_.metrics->add(checks_);
-    products_ = products_of(parts_, *pushes_, switches, checks_, backup_);
-    add_monitoring(products_, parts_);
-    const auto signpost = std::make_shared<console::signpost_parts>();
-    signpost->context_path = s.console.context_path;
-    products_.push_back(console::signpost_product(signpost));
+    const auto dependencies =
+        dependencies_of(parts_, *pushes_, switches, checks_, backup_);
+    products_ = main_port_products(s, dependencies);
     if (s.security.is_strict())
       strict_routes_.apply(products_);
     http_ = std::make_unique<http::server>(
@@ -142,7 +186,7 @@ public:
       return started;
     if (s.console.has_page) {
       console_.open(parts_, products_, console_page(parts_, products_));
-      signpost->port = console_.port();
+      dependencies.console_address->port = console_.port();
     } else {
       console_.open(parts_, products_);
     }
@@ -211,6 +255,12 @@ private:
 };
 
 } // namespace
+
+std::vector<common::product> main_port_tables() {
+  settings with_all_routes;
+  with_all_routes.metrics.service_discovery = true;
+  return main_port_products(with_all_routes, {});
+}
 
 std::shared_ptr<common::send_budget>
 make_send_budget(const front_end_parts& parts) {
