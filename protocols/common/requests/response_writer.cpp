@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cstdint>
+#include <cstring>
 #include <span>
 
 #include "protocols/common/requests/status_text.hpp"
@@ -67,9 +69,25 @@ void append_number(std::string& out, std::size_t n) {
   out.append(digits.data(), static_cast<std::size_t>(end - digits.data()));
 }
 
+/// Returns the size of a prefix that has no byte below 14. It tests eight bytes
+/// at a time, because every header of every response passes through here.
+std::size_t harmless_prefix(std::string_view text) {
+  constexpr std::uint64_t ones = 0x0101'0101'0101'0101;
+  constexpr std::uint64_t limits = ones * ('\r' + 1);
+  constexpr std::uint64_t high_bits = ones * 0x80;
+  std::size_t size = 0;
+  for (std::uint64_t word = 0; text.size() - size >= sizeof word;
+       size += sizeof word) {
+    std::memcpy(&word, text.data() + size, sizeof word);
+    if (((word - limits) & ~word & high_bits) != 0)
+      break;
+  }
+  return size;
+}
+
 /// A handler may pass on what a client once stored: it must not end a line.
 void append_value(std::string& out, std::string_view value) {
-  const auto from = out.size();
+  const auto from = out.size() + harmless_prefix(value);
   out += value;
   for (char& c : std::span{out}.subspan(from))
     if (c <= '\r') [[unlikely]]
