@@ -111,8 +111,7 @@ asio::awaitable<bool> session::send_parts(const response& r) {
     co_return keep;
   // Else the client would take a part for the whole.
   cut_off_ = true;
-  boost::system::error_code ignored;
-  stream_.socket().set_option(asio::socket_base::linger(true, 0), ignored);
+  stream_.reset_on_close();
   co_return false;
 }
 

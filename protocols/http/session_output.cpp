@@ -7,7 +7,6 @@
 #include <variant>
 
 #include <poll.h>
-#include <sys/socket.h>
 
 #include <boost/asio/post.hpp>
 
@@ -108,14 +107,10 @@ void session::on_evicted() {
     if (!me)
       return;
     me->cut_off_ = true;
-    auto& socket = me->stream_.socket();
-    // A reset also frees the socket's buffer. Asio's destructor would undo
-    // this option if it were set through Asio.
-    const ::linger reset{1, 0};
-    ::setsockopt(socket.native_handle(), SOL_SOCKET, SO_LINGER, &reset,
-                 sizeof reset);
+    // A reset also frees the socket's buffer.
+    me->stream_.reset_on_close();
     boost::system::error_code ignored;
-    socket.shutdown(tcp_socket::shutdown_both, ignored);
+    me->stream_.socket().shutdown(tcp_socket::shutdown_both, ignored);
   });
 }
 

@@ -284,8 +284,7 @@ void session::on_evicted() {
     if (!me)
       return;
     // A reset also frees the socket's buffer.
-    boost::system::error_code ignored;
-    me->to_.socket().set_option(asio::socket_base::linger(true, 0), ignored);
+    me->to_.reset_on_close();
     me->abort();
   });
 }

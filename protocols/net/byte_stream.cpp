@@ -6,7 +6,6 @@
 
 #include <openssl/err.h>
 #include <openssl/ssl.h>
-#include <openssl/x509.h>
 
 #include "protocols/net/tls_context.hpp"
 
@@ -69,20 +68,11 @@ std::string_view byte_stream::protocol() const {
   return {reinterpret_cast<const char*>(name), size};
 }
 
-std::string byte_stream::client_name() const {
-  const auto* shown = ssl_ ? SSL_get0_peer_certificate(ssl_.get()) : nullptr;
-  if (shown == nullptr)
-    return {};
-  const std::unique_ptr<BIO, decltype(&BIO_free)> text{BIO_new(BIO_s_mem()),
-                                                       BIO_free};
-  char* bytes = nullptr;
-  if (!text
-      || X509_NAME_print_ex(text.get(), X509_get_subject_name(shown), 0,
-                            XN_FLAG_RFC2253)
-             < 0)
-    return {};
-  const auto size = BIO_get_mem_data(text.get(), &bytes);
-  return {bytes, static_cast<std::size_t>(size)};
+void byte_stream::reset_on_close() {
+  // Asio's destructor would undo this option if it were set through Asio.
+  const ::linger reset{1, 0};
+  ::setsockopt(socket_.native_handle(), SOL_SOCKET, SO_LINGER, &reset,
+               sizeof reset);
 }
 
 io_result byte_stream::read(char* into, std::size_t size) {

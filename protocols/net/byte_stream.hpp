@@ -53,8 +53,6 @@ public:
   io_step shake();
   /// Returns the protocol negotiated by ALPN, or "".
   std::string_view protocol() const;
-  /// Returns the subject of the client's verified certificate, or "" if none.
-  std::string client_name() const;
 
   io_result read(char* into, std::size_t size);
   /// Writes as much as possible now. After `wants_write`, the next call must
@@ -66,6 +64,8 @@ public:
   bool has_pending() const;
   /// Shuts down the sending side. Reading is still possible.
   void end();
+  /// Makes closing the socket send a reset and discard what is still unsent.
+  void reset_on_close();
 
 private:
   struct freed {
