@@ -25,6 +25,7 @@ void permits::give(std::size_t n) noexcept {
 struct keyed_permits::impl {
   explicit impl(std::size_t m) : max(m) {}
   const std::size_t max;
+  /// Every I/O thread accepts connections, and must decide without waiting.
   mutable std::mutex mutex;
   std::unordered_map<std::string, std::size_t> used;
 };
@@ -37,14 +38,19 @@ keyed_permits::keyed_permits(std::size_t max_per_key)
 keyed_permits::~keyed_permits() = default;
 
 bool keyed_permits::take(std::string_view key) {
+  return take_up_to(key, 1, impl_->max);
+}
+
+bool keyed_permits::take_up_to(std::string_view key, std::size_t n,
+                               std::size_t limit) {
   const std::lock_guard lock(impl_->mutex);
-  if (impl_->max == 0)
-    return false;
-  auto& n = impl_->used[std::string(key)];
-  if (n >= impl_->max)
-    return false;
-  ++n;
-  return true;
+  const auto it = impl_->used.try_emplace(std::string(key)).first;
+  const bool fits = it->second + n <= limit;
+  if (fits)
+    it->second += n;
+  if (it->second == 0)
+    impl_->used.erase(it);
+  return fits;
 }
 
 void keyed_permits::take_beyond(std::string_view key) {
@@ -52,11 +58,13 @@ void keyed_permits::take_beyond(std::string_view key) {
   ++impl_->used[std::string(key)];
 }
 
-void keyed_permits::give(std::string_view key) {
+void keyed_permits::give(std::string_view key, std::size_t n) {
   const std::lock_guard lock(impl_->mutex);
   const auto it = impl_->used.find(std::string(key));
-  MUSTER_INVARIANT(it != impl_->used.end(), "a permit nobody took");
-  if (--it->second == 0)
+  MUSTER_INVARIANT(it != impl_->used.end() && it->second >= n,
+                   "a permit nobody took");
+  it->second -= n;
+  if (it->second == 0)
     impl_->used.erase(it);
 }
 

@@ -91,7 +91,9 @@ public:
   bool take(std::string_view key);
   /// Whatever the bound is.
   void take_beyond(std::string_view key);
-  void give(std::string_view key);
+  /// Takes `n` permits if the key then holds at most `limit`.
+  bool take_up_to(std::string_view key, std::size_t n, std::size_t limit);
+  void give(std::string_view key, std::size_t n = 1);
   /// Keys that hold at least one.
   std::size_t keys() const;
 

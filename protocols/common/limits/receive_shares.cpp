@@ -20,25 +20,15 @@ bool receive_shares::claim::grow(std::string_view address, std::size_t added,
   const auto share = std::max((is_small ? 4 : 2) * eighth, of_.body_bytes_max_);
   if (bytes_ == 0)
     network_ = network_of(address);
-  const std::lock_guard lock(of_.mutex_);
-  auto& all = of_.bytes_by_network_;
-  const auto found = all.find(network_);
-  if ((found != all.end() ? found->second : 0) + added > share)
+  if (!of_.bytes_by_network_.take_up_to(network_, added, share))
     return false;
-  if (added != 0)
-    all[network_] += added;
   bytes_ += added;
   return true;
 }
 
 void receive_shares::claim::release() noexcept {
-  if (bytes_ == 0)
-    return;
-  const std::lock_guard lock(of_.mutex_);
-  const auto found = of_.bytes_by_network_.find(network_);
-  found->second -= std::exchange(bytes_, 0);
-  if (found->second == 0)
-    of_.bytes_by_network_.erase(found);
+  if (bytes_ != 0)
+    of_.bytes_by_network_.give(network_, std::exchange(bytes_, 0));
 }
 
 } // namespace muster::common

@@ -1,10 +1,8 @@
 #pragma once
 
 #include <cstddef>
-#include <mutex>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 #include "protocols/common/limits/limits.hpp"
 
@@ -47,8 +45,7 @@ public:
 private:
   const permits& budget_;
   const std::size_t body_bytes_max_;
-  std::mutex mutex_;
-  std::unordered_map<std::string, std::size_t> bytes_by_network_;
+  keyed_permits bytes_by_network_{0}; ///< each claim states its limit
 };
 
 } // namespace muster::common
