@@ -1,3 +1,4 @@
+#include <array>
 #include <cstdint>
 #include <memory>
 #include <string>
@@ -122,6 +123,18 @@ TEST_CASE("an answer that fails in the middle is not taken for a whole one") {
   c.send("GET /parts/2?fails=1 HTTP/1.1\r\nHost: t\r\n\r\n");
   CHECK(c.closed());
   CHECK(c.unread().find("\r\n0\r\n") == std::string::npos);
+}
+
+TEST_CASE("a failed stream resets an HTTP/1.0 connection") {
+  running_server s;
+  auto c = s.client();
+  c.send("GET /parts/2?fails=1 HTTP/1.0\r\n\r\n");
+  boost::system::error_code ended;
+  for (std::array<char, 256> bytes{}; !ended;) {
+    REQUIRE(c.readable(milliseconds{20'000}));
+    c.socket().read_some(boost::asio::buffer(bytes), ended);
+  }
+  CHECK(ended == boost::asio::error::connection_reset);
 }
 
 TEST_CASE("a part is with the client before the next one is made") {

@@ -220,3 +220,19 @@ TEST_CASE("a rendered response is sent as the plain one is") {
   CHECK(http::append_response(out, large, {date, "", false}).size() == 1 << 20);
   CHECK(out.size() < 200);
 }
+
+TEST_CASE("a header value cannot end a line at any position") {
+  const std::string date = "Sun, 06 Nov 1994 08:49:37 GMT";
+  for (const char bad : {'\r', '\n', '\0'})
+    for (const char filler : {'x', '\t', '\xe4'})
+      for (std::size_t at = 0; at < 20; ++at) {
+        std::string value(20, filler);
+        value[at] = bad;
+        auto r = http::reply(200, "text/plain", "");
+        r.headers.emplace_back("X-Name", value);
+        std::string out;
+        http::append_response(out, r, {date, "", false});
+        value[at] = ' ';
+        CHECK(out.find("X-Name: " + value + "\r\n") != std::string::npos);
+      }
+}
