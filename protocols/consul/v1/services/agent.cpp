@@ -95,8 +95,7 @@ pb::HostRecord host_of(const call& c, const pb::HostedServiceRecord& one) {
 reply put_service(call& c) {
   auto what = on_agent(agent_host(c));
   const auto given_from = what.checks_size();
-  read_service_definition(c, what);
-  keep_on_known_host(c, what);
+  const auto reservation = read_service_definition(c, what);
   const auto replaces = c.query.find("replace-existing-checks");
   what.set_replaces_checks(replaces
                            && (replaces->empty() || replaces == "true"));
@@ -108,7 +107,8 @@ reply put_service(call& c) {
     what.mutable_checks(at)->set_host(what.host().name());
     vet_check(c, what.checks(at));
   }
-  return register_all(c, std::move(what), text_reply(), complete_registration);
+  return register_all(c, std::move(what), text_reply(), complete_registration,
+                      reservation);
 }
 
 reply erase_service(call& c) {

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <set>
 
+#include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
+#include "protocols/consul/v1/services/agent_state.hpp"
 #include "protocols/consul/v1/services/records.hpp"
 #include "protocols/dns/address.hpp"
 
@@ -20,6 +22,8 @@ constexpr std::int64_t output_bytes_max = 65'536;
 constexpr std::size_t check_headers_max = 256;
 constexpr std::size_t header_name_length_max = 256;
 constexpr std::uint32_t first_sidecar_port = 21'000;
+/// The kind of the documents that change whenever a sidecar is given a port.
+constexpr std::string_view port_choices = "sidecar-port";
 
 constexpr field probe_fields[] = {
     {"CheckID|ID"},
@@ -292,11 +296,20 @@ std::uint32_t sidecar_port(const catalog::host* on, const std::string& id) {
   return port;
 }
 
+/// Makes two concurrent choices of a port on one host conflict. Hosts share 256
+/// documents, so that none has to be removed with its host.
+pb::CatalogChange reserve_sidecar_port(const call& c, std::string_view host) {
+  const auto name = hex(sha256(groups::lower(host)).substr(0, 1));
+  const auto* last = c.stored->find_document(port_choices, name);
+  // Only a different body advances the document's index.
+  const std::uint64_t previous = last ? last->record.modify_index() : 0;
+  return edit(c).put(port_choices, name, {{"Previous", previous}}).take();
+}
+
 /// What it does not say follows from its service.
-json::object complete_sidecar(json::object given, const json::object& service,
+json::object complete_sidecar(json::object out, const json::object& service,
                               const std::string& service_id,
                               const catalog::host* on) {
-  auto out = without_empty(std::move(given));
   const auto name = text_of(service, "Name");
   const auto id = service_id + "-sidecar-proxy";
   out["ID"] = id;
@@ -325,18 +338,20 @@ json::object complete_sidecar(json::object given, const json::object& service,
 
 } // namespace
 
-void read_service_definition(const call& c, pb::Registration& into) {
+pb::CatalogChange read_service_definition(const call& c,
+                                          pb::Registration& into) {
   const auto given = read_body(c, agent_service_fields);
   const auto id = add_service(c, given, into).id();
-  if (const auto* sidecar =
-          object_of(given, "Connect").if_contains("SidecarService")) {
-    const auto on = c.stored->find_host(into.host().name());
-    add_service(c,
-                complete_sidecar(read_object(*sidecar, agent_service_fields),
-                                 given, id, on.get()),
-                into)
-        .set_sidecar_of(id);
-  }
+  keep_on_known_host(c, into);
+  const auto* sent = object_of(given, "Connect").if_contains("SidecarService");
+  if (!sent)
+    return {};
+  const auto sidecar = without_empty(read_object(*sent, agent_service_fields));
+  const auto on = c.stored->find_host(into.host().name());
+  add_service(c, complete_sidecar(sidecar, given, id, on.get()), into)
+      .set_sidecar_of(id);
+  return sidecar.contains("Port") ? pb::CatalogChange{}
+                                  : reserve_sidecar_port(c, into.host().name());
 }
 
 pb::CheckRecord read_check_definition(const call& c) {

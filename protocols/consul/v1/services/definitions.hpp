@@ -10,8 +10,11 @@ namespace muster::consul::v1 {
 /// The limit on a check's output, unless its definition sets another.
 inline constexpr std::uint32_t output_bytes_default = 4'096;
 
-/// Adds the body's service with its checks, and then its sidecar.
-void read_service_definition(const call& c, pb::Registration& into);
+/// Adds the body's service with its checks, and then its sidecar, and settles
+/// which host they are on. If it chooses the sidecar's port, it returns the
+/// change that reserves it, which must be applied with the registration.
+pb::CatalogChange read_service_definition(const call& c,
+                                          pb::Registration& into);
 
 pb::CheckRecord read_check_definition(const call& c);
 

@@ -109,11 +109,14 @@ pb::CatalogChange give_virtual_ips(const call& c, pb::Registration& what) {
 }
 
 reply propose(const call& c, pb::Registration what, reply said,
-              registration_hook complete) {
+              registration_hook complete,
+              const pb::CatalogChange& reservation) {
   pb::CatalogBatch afterwards;
   if (complete)
     complete(c, what, afterwards);
   pb::CatalogChange change;
+  if (reservation.has_documents())
+    *change.mutable_batch()->add_changes() = reservation;
   if (auto first = give_virtual_ips(c, what); first.has_documents())
     *change.mutable_batch()->add_changes() = std::move(first);
   auto* registers = &change;
@@ -292,25 +295,26 @@ std::string mesh_name(const pb::HostedServiceRecord& one) {
 }
 
 reply register_all(call& c, pb::Registration what, reply said,
-                   registration_hook complete) {
+                   registration_hook complete,
+                   const pb::CatalogChange& reservation) {
   const auto name =
       what.services().empty() ? std::string{} : what.services(0).address();
   if (name.empty() || !c.at.resolve || dns::ip_address::parse(name))
-    return propose(c, std::move(what), std::move(said), complete);
+    return propose(c, std::move(what), std::move(said), complete, reservation);
   if (const auto on = c.stored->find_host(what.host().name()))
     if (const auto was = on->services.find(what.services(0).id());
         was != on->services.end() && was->second->address() == name)
       what.mutable_services(0)->set_resolved_address(
           was->second->resolved_address());
-  return {
-      .effect =
-          slow_work([resolve = c.at.resolve, name] { return resolve(name); }),
-      .then = [what, said, complete](call& next, const outcome& found) mutable {
-        // Without an answer it is what it was, or else its host's address.
-        if (found.code == errc::ok)
-          what.mutable_services(0)->set_resolved_address(found.data);
-        return propose(next, what, said, complete);
-      }};
+  return {.effect = slow_work(
+              [resolve = c.at.resolve, name] { return resolve(name); }),
+          .then = [what, said, complete,
+                   reservation](call& next, const outcome& found) mutable {
+            // Without an answer it is what it was, or else its host's address.
+            if (found.code == errc::ok)
+              what.mutable_services(0)->set_resolved_address(found.data);
+            return propose(next, what, said, complete, reservation);
+          }};
 }
 
 } // namespace muster::consul::v1

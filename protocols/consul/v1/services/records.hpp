@@ -149,8 +149,10 @@ inline constexpr std::string_view virtual_tag = "consul-virtual";
 using registration_hook = void (*)(const call& c, pb::Registration& what,
                                    pb::CatalogBatch& afterwards);
 
-/// Proposes the registration after resolving the services' host names.
+/// Proposes the registration after resolving the services' host names. It
+/// succeeds only together with `reservation`, if that changes documents.
 reply register_all(call& c, pb::Registration what, reply said,
-                   registration_hook complete = nullptr);
+                   registration_hook complete = nullptr,
+                   const pb::CatalogChange& reservation = {});
 
 } // namespace muster::consul::v1
