@@ -14,6 +14,7 @@ from consul.data_set import CONFIGS, Ends, instance
 from consul.trio import SETTINGS, three_nodes
 
 from clients.consul import programs
+from clients.consul.concurrent_writes import concurrent_writes
 from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch
 from support.consul_door import PATIENCE_S, Api, consul_node
 from support.consul_tally import Tally, at_once, becomes, same
@@ -121,7 +122,7 @@ def victoria_metrics(ends: Ends) -> None:
 
 
 def libraries(tally: Tally) -> None:
-    if not tally.chosen([py_consul, npm_consul, go_api]):
+    if not tally.chosen([py_consul, npm_consul, go_api, concurrent_writes]):
         return
     with consul_node("clients-consul", {**SETTINGS, **rights.SETTINGS}) as (server, door):
         api = door.api.but(token=rights.MANAGEMENT)
@@ -129,6 +130,7 @@ def libraries(tally: Tally) -> None:
         tally.together([py_consul, npm_consul], api)
         if tally.chosen([go_api]):
             go_api(api, tally)
+        tally.in_turn([concurrent_writes], api)
         same(server.stop(PATIENCE_S), 0)
 
 

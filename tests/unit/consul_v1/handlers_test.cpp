@@ -1,7 +1,9 @@
 // What recorded exchanges cannot show: other hosts, other times, other doors.
 #include <doctest/doctest.h>
 
+#include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/json.hpp"
+#include "protocols/consul/v1/base/write_ticket.hpp"
 #include "tests/support/consul_door.hpp"
 
 using namespace muster::consul::v1;
@@ -351,4 +353,105 @@ TEST_CASE_FIXTURE(consul_door,
     allows = !allows;
   }
   CHECK(book->find_document("config:service-intentions", "b")->derived.load());
+}
+
+TEST_CASE_FIXTURE(racing_requests, "racing sidecars get different ports") {
+  const auto web = [](const std::string& id, const std::string& sidecar = "") {
+    return write{"PUT", std::string(register_service), "",
+                 R"({"Name":"web","Address":"web.test","ID":")" + id
+                     + R"(","Connect":{"SidecarService":{)" + sidecar + "}}}"};
+  };
+  SUBCASE("decided at once") {}
+  SUBCASE("decided before a name lookup") {
+    door.resolve = [](const auto&) { return std::string("127.0.0.9"); };
+  }
+  from = "10.0.0.7";
+  REQUIRE(send(web("a")).status == 200);
+  CHECK(conflicts(web("b"), web("c")));
+  REQUIRE(send(web("b")).status == 200);
+  CHECK_FALSE(conflicts(web("d", R"("Port":1)"), web("a")));
+  const auto on = book->find_host("10-0-0-7");
+  CHECK(on->services.at("a-sidecar-proxy")->port() == 21'000);
+  CHECK(on->services.at("c-sidecar-proxy")->port() == 21'001);
+  CHECK(on->services.at("b-sidecar-proxy")->port() == 21'002);
+
+  meanwhile = [&] {
+    from = "10.0.0.8";
+    REQUIRE(send(web("f")).status == 200);
+  };
+  CHECK(send(web("e")).status == 200); // the other host has its own ports
+}
+
+namespace {
+
+struct queued_writes : consul_door {
+  /// Adds a document if nothing of its kind has changed, like taking a name.
+  muster::pb::CatalogChange claim(const std::string& name,
+                                  std::string_view sort = "thing") {
+    const muster::common::params none;
+    call c{door, none};
+    c.stored = book;
+    return edit(c).relies_on(sort).put(sort, name, {}).take();
+  }
+  bool succeeds(const muster::pb::CatalogChange& what) {
+    return change(what).code == muster::errc::ok;
+  }
+  void enqueue(write_ticket& ticket, const muster::pb::CatalogChange& aborted) {
+    const auto entry = ticket.enqueue(*book, aborted);
+    REQUIRE((entry && succeeds(*entry)));
+  }
+  bool waits(const write_ticket& ticket, std::string_view sort = "thing") {
+    return !ticket.blocker(*book, claim("any", sort)).empty();
+  }
+};
+
+} // namespace
+
+TEST_CASE_FIXTURE(queued_writes, "aborted writes go first, oldest first") {
+  write_ticket oldest(now);
+  write_ticket second(now + 1ms);
+  const write_ticket newcomer(now + 2ms);
+  const auto outdated = claim("a");
+  CHECK_FALSE(waits(newcomer));
+  REQUIRE(succeeds(claim("winner")));
+  REQUIRE_FALSE(succeeds(outdated));
+  enqueue(second, outdated);
+  enqueue(oldest, outdated);
+  CHECK_FALSE(oldest.enqueue(*book, outdated).has_value());
+  CHECK_FALSE(waits(oldest));
+  CHECK(waits(second));
+  CHECK_FALSE(waits(newcomer, "things"));
+
+  auto failing = outdated;
+  oldest.release_with(failing);
+  REQUIRE_FALSE(succeeds(failing));
+  CHECK(waits(second)); // another conflict does not cost the place
+
+  muster::pb::CatalogChange batch;
+  *batch.mutable_batch()->add_changes() = claim("a");
+  CHECK(has_guards(batch));
+  CHECK_FALSE(newcomer.blocker(*book, batch).empty());
+  oldest.release_with(batch);
+  REQUIRE(succeeds(batch));
+  CHECK_FALSE(oldest.release(*book).has_value());
+  CHECK_FALSE(waits(second));
+  CHECK(waits(newcomer));
+
+  const auto unused = second.release(*book);
+  REQUIRE((unused && succeeds(*unused)));
+  CHECK_FALSE(has_guards(*unused));
+  CHECK(book->documents_of(write_tickets).empty());
+}
+
+TEST_CASE_FIXTURE(queued_writes, "abandoned tickets are evicted") {
+  write_ticket abandoned(now);
+  write_ticket waiting(now + 1ms);
+  write_ticket younger(now + 2ms);
+  for (auto* each : {&abandoned, &waiting, &younger})
+    enqueue(*each, claim("a"));
+  REQUIRE(succeeds(waiting.evict_older(*book, claim("a"))));
+  CHECK_FALSE(waits(waiting));
+  CHECK(book->documents_of(write_tickets).size() == 2);
+  enqueue(abandoned, claim("a")); // it was only slow, and regains its place
+  CHECK(waits(waiting));
 }
