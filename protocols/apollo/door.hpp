@@ -14,6 +14,7 @@
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::frontend {
 class watch_group;
@@ -52,29 +53,34 @@ inline const door& door_of(const common::context& request) {
   return static_cast<const door&>(*request.parts);
 }
 
-/// Waits until this node has applied all that was acknowledged anywhere.
-awaitable<result<void>> catch_up(api::node& node,
-                                 const api::request_meta& meta);
+using frontend::consistency;
 
-/// A domain's message to partition 0 and its answer, both serialised. Neither
-/// asks who may do it; a read sees what this node has applied.
-awaitable<result<std::string>> read(api::node& node,
-                                    const api::request_meta& meta,
-                                    std::uint32_t domain, std::string what);
-awaitable<result<std::string>> change(api::node& node,
-                                      const api::request_meta& meta,
-                                      std::uint32_t domain, std::string what);
+inline constexpr const char* parse_error = "the tables' answer does not parse";
 
-/// What one of those gave.
+/// A client of the partition that holds Apollo's data.
+frontend::store store_of(api::node& node, const api::request_meta& meta);
+
+/// Checks no permissions.
+template <class Domain>
+awaitable<result<typename Domain::found>>
+read(api::node& node, const api::request_meta& meta,
+     const typename Domain::read& what, consistency level) {
+  return store_of(node, meta).read<Domain>(what, level, parse_error);
+}
+
+/// Decodes a domain's serialized response.
 template <class Message>
 result<Message> parsed(const result<std::string>& bytes) {
   if (!bytes)
     return std::unexpected(bytes.error());
   Message out;
   if (!out.ParseFromString(*bytes))
-    return fail(errc::internal, "the tables' answer does not parse");
+    return fail(errc::internal, parse_error);
   return out;
 }
+
+/// The data that a domain returned with the outcome of a write.
+result<std::string> data_of(result<model::outcome> done);
 
 /// With a nonce of its own.
 ap::Author author_named(std::string user);

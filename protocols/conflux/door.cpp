@@ -1,21 +1,16 @@
 #include "protocols/conflux/door.hpp"
 
 #include "actors/core/model/releases/domain.hpp"
-#include "protocols/frontend/store/store.hpp"
 
 namespace muster::conflux {
 
-using frontend::consistency;
 using model::releases_domain;
 using model::releases::home;
 
 awaitable<result<pb::Found>> read(api::node& node,
                                   const api::request_meta& meta, pb::Read what,
-                                  freshness how) {
-  return frontend::store(node, meta, home)
-      .read<releases_domain>(what, how == freshness::latest
-                                       ? consistency::linearizable
-                                       : consistency::local);
+                                  consistency how) {
+  return frontend::store(node, meta, home).read<releases_domain>(what, how);
 }
 
 awaitable<result<pb::Changed>>

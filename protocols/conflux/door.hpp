@@ -14,6 +14,7 @@
 #include "muster/conflux.pb.h"
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/common/requests/route.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::frontend {
 class watch_group;
@@ -66,15 +67,12 @@ struct call {
   }
 };
 
-enum class freshness : std::uint8_t {
-  here,   ///< what this node has applied
-  latest, ///< all that was acknowledged anywhere before
-};
+using frontend::consistency;
 
 /// Neither asks who may do it.
 awaitable<result<pb::Found>> read(api::node& node,
                                   const api::request_meta& meta, pb::Read what,
-                                  freshness how = freshness::here);
+                                  consistency how = consistency::local);
 awaitable<result<pb::Changed>>
 change(api::node& node, const api::request_meta& meta, pb::Change what);
 

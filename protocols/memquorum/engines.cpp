@@ -6,6 +6,7 @@
 #include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/calls/leadership.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::memquorum {
 
@@ -112,10 +113,10 @@ awaitable<node_id> find_leader(common::asker by, std::uint32_t shard) {
   if (by.node.facts().standalone
       || std::ranges::binary_search(members->own().shows, group.value))
     co_return leader_of(by.node, group);
-  api::query query{by.meta, group, {}};
-  query.what.mutable_feed();
-  const auto told =
-      co_await common::ask(by.node.tables(group), std::move(query));
+  const frontend::store client(by.node, by.meta, group);
+  muster::pb::Query query;
+  query.mutable_feed();
+  const auto told = co_await client.read_local(std::move(query));
   co_return node_id{told ? told->what->feed().leader() : 0};
 }
 

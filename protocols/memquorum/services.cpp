@@ -116,7 +116,8 @@ awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
   what.mutable_entries()->set_count(
       asked.count() == 0 ? model::memory_domain::page_entries_max
                          : static_cast<std::uint32_t>(asked.count()));
-  auto found = co_await read_shard(by, *shard, std::move(what));
+  auto found = co_await read_shard(by, *shard, std::move(what),
+                                   consistency::linearizable);
   if (!found)
     co_return std::unexpected(std::move(found.error()));
   if (const auto first = found->stream().first(); from < first)

@@ -1,7 +1,6 @@
 #include "protocols/memquorum/shards.hpp"
 
 #include "actors/core/model/memory/domain.hpp"
-#include "protocols/frontend/store/store.hpp"
 
 namespace muster::memquorum {
 
@@ -14,12 +13,10 @@ awaitable<result<model::outcome>> change_shard(common::asker by,
 
 awaitable<result<stored::Found>> read_shard(common::asker by,
                                             std::uint32_t shard,
-                                            stored::Read what, freshness how) {
-  using frontend::consistency;
+                                            stored::Read what,
+                                            consistency how) {
   return frontend::store(by.node, by.meta, rules::partition_of_shard(shard))
-      .read<model::memory_domain>(what, how == freshness::latest
-                                            ? consistency::linearizable
-                                            : consistency::local);
+      .read<model::memory_domain>(what, how);
 }
 
 } // namespace muster::memquorum

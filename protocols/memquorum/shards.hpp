@@ -8,6 +8,7 @@
 #include "actors/core/model/memory/rules.hpp"
 #include "muster/memory.pb.h"
 #include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 /// Access to a shard, whether or not this node has a replica. Nothing here
 /// checks permissions. Use it on a thread with an actor bridge.
@@ -31,14 +32,10 @@ inline std::uint32_t shard_of(const api::node& node, std::string_view user) {
 awaitable<result<model::outcome>>
 change_shard(common::asker by, std::uint32_t shard, const stored::Change& what);
 
-enum class freshness : std::uint8_t {
-  here,   ///< what this node has applied
-  latest, ///< everything that any node has acknowledged
-};
+using frontend::consistency;
 
 awaitable<result<stored::Found>> read_shard(common::asker by,
                                             std::uint32_t shard,
-                                            stored::Read what,
-                                            freshness how = freshness::latest);
+                                            stored::Read what, consistency how);
 
 } // namespace muster::memquorum

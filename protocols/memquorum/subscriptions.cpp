@@ -19,7 +19,6 @@ namespace {
 using model::memory_domain;
 
 constexpr std::uint32_t entries_at_once = 256;
-constexpr milliseconds ask_timeout{5'000};
 constexpr milliseconds keep_turn_every{memory_domain::turn_ms / 3};
 /// For a free turn, and after a failure.
 constexpr milliseconds look_every{500};
@@ -98,7 +97,7 @@ private:
     co_await frontend::pump(me.changes_, *me.to_, std::move(source));
     if (!me.has_turn_)
       co_return;
-    const api::request_meta meta{{}, me.now() + ask_timeout};
+    const auto meta = frontend::with_timeout(me.node_);
     const common::asker by{me.node_, meta};
     me.turn().set_leaves(true);
     co_await change_shard(by, me.shard_, me.change_);
@@ -107,7 +106,7 @@ private:
   awaitable<frontend::next_call> step(frontend::stream_sink& sink) {
     if (!goes_on())
       co_return std::nullopt;
-    const api::request_meta meta{{}, now() + ask_timeout};
+    const auto meta = frontend::with_timeout(node_);
     const common::asker by{node_, meta};
     auto work = has_turn_ ? send_some(by, sink) : try_for_turn(by);
     const auto next = co_await std::move(work);
@@ -148,7 +147,7 @@ private:
     what.mutable_group()->set_topic(turn().topic());
     what.mutable_group()->set_group(turn().group());
     const auto found =
-        co_await read_shard(by, shard_, std::move(what), freshness::here);
+        co_await read_shard(by, shard_, std::move(what), consistency::local);
     const auto now_ms = to_unix_ms(node_.time().wall());
     if (found && !is_over_
         && (found->group().member() == turn().member()
@@ -166,7 +165,7 @@ private:
     what.mutable_entries()->set_from(turn().next());
     what.mutable_entries()->set_count(entries_at_once);
     auto found =
-        co_await read_shard(by, shard_, std::move(what), freshness::here);
+        co_await read_shard(by, shard_, std::move(what), consistency::local);
     if (!found)
       co_return now() + look_every;
     // What was read now may be newer than a right that was taken away.

@@ -66,8 +66,8 @@ read_value(common::asker by, std::string_view user, std::string_view key,
   stored::Read what;
   what.mutable_value()->mutable_user()->assign(user);
   what.mutable_value()->mutable_key()->assign(key);
-  auto found =
-      co_await read_shard(by, shard_of(by.node, user), std::move(what));
+  auto found = co_await read_shard(by, shard_of(by.node, user), std::move(what),
+                                   consistency::linearizable);
   if (!found)
     co_return std::unexpected(std::move(found.error()));
   if (found->has_value())
@@ -90,7 +90,7 @@ list_keys(common::asker by, std::string_view user, std::string_view pattern) {
   wanted.mutable_pattern()->assign(pattern);
   std::vector<std::string> keys;
   std::size_t bytes = 0;
-  auto how = freshness::latest;
+  auto how = consistency::linearizable;
   while (by.node.time().steady() < by.meta.deadline) {
     auto page = co_await read_shard(by, shard_of(by.node, user), what, how);
     if (!page)
@@ -105,7 +105,7 @@ list_keys(common::asker by, std::string_view user, std::string_view pattern) {
     if (page->next_key().empty())
       co_return keys;
     wanted.set_from(page->next_key());
-    how = freshness::here;
+    how = consistency::local;
   }
   co_return fail(
       errc::deadline_exceeded,

@@ -1,2 +1,2 @@
 muster_optimize_less()
-muster_library(muster_protocols_muster DEPS muster_breakers muster_protocols_common muster_frontend_jobs PCH net)
+muster_library(muster_protocols_muster DEPS muster_breakers muster_protocols_common muster_frontend_store PCH net)

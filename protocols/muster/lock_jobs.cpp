@@ -6,8 +6,9 @@
 #include <utility>
 
 #include "actors/core/model/lock/timers.hpp"
-#include "protocols/common/calls/lock_calls.hpp"
+#include "protocols/common/calls/node_calls.hpp"
 #include "protocols/common/metrics.hpp"
+#include "protocols/frontend/store/locks.hpp"
 
 namespace muster::admin {
 
@@ -18,13 +19,11 @@ using shared_lock_count = std::shared_ptr<std::atomic<std::uint64_t>>;
 
 /// How late a lock may expire. Also batches the reads of new locks.
 constexpr milliseconds lock_resolution{100};
-constexpr milliseconds lock_read_timeout{5'000};
 
 common::awaitable<result<pb::Locks>> read_lock_rows(api::node& node,
-                                                    pb::LocksRead what) {
-  const api::request_meta meta{{}, node.time().steady() + lock_read_timeout};
-  const common::asker by{node, meta};
-  co_return co_await common::read_locks(by, std::move(what));
+                                                    const pb::LocksRead& what) {
+  const auto meta = frontend::with_timeout(node);
+  return frontend::read_locks({node, meta}, what, frontend::consistency::local);
 }
 
 class lock_expiry {
@@ -39,7 +38,7 @@ public:
       pb::LocksRead what;
       what.set_limit(lock_domain::rows_max);
       what.set_after_version(timers_.heard_up_to());
-      const auto page = co_await read_lock_rows(node, std::move(what));
+      const auto page = co_await read_lock_rows(node, what);
       if (!page)
         co_return false;
       timers_.hear(*page, node.time().steady());
@@ -67,7 +66,7 @@ private:
     const auto sweep = timers_.due(node.time().steady());
     if (!sweep)
       return std::nullopt;
-    return frontend::packed(node, common::lock_partition, lock_domain::number,
+    return frontend::packed(node, frontend::lock_partition, lock_domain::number,
                             *sweep);
   }
 
@@ -77,8 +76,8 @@ private:
 };
 
 common::awaitable<bool> count_locks(api::node& node, shared_lock_count held) {
-  pb::LocksRead what;
-  const auto found = co_await read_lock_rows(node, std::move(what));
+  const pb::LocksRead what;
+  const auto found = co_await read_lock_rows(node, what);
   if (found)
     *held = found->held();
   co_return found.has_value();
@@ -87,7 +86,7 @@ common::awaitable<bool> count_locks(api::node& node, shared_lock_count held) {
 api::job_spec lock_job_spec(const char* name, jobs::scope scope) {
   return {.name = name,
           .scope = scope,
-          .partition = common::lock_partition,
+          .partition = frontend::lock_partition,
           .tables = {lock_domain::locks},
           // Longer pauses between retries would count as an outage.
           .timing = {.spacing = lock_resolution,
@@ -110,7 +109,7 @@ std::shared_ptr<const void> start_lock_jobs(frontend::job_context context,
   const auto held = std::make_shared<std::atomic<std::uint64_t>>(0);
   metrics.add_value("muster_locks", "Locks currently held in the cluster",
                     "gauge", [held] { return static_cast<double>(*held); });
-  common::add_lock_metrics(metrics);
+  frontend::add_lock_metrics(metrics);
   auto out = std::make_shared<lock_jobs>(context);
   out->expiry.start(
       [state = std::make_shared<lock_expiry>()](frontend::job_round& round) {

@@ -134,16 +134,11 @@ bool counts(const common::context& request, const acc::Standing& who) {
 
 awaitable<result<acc::Standing>> load_standing(const common::context& request,
                                                who_asks who) {
-  const auto& meta = request.request.meta;
-  const auto caught_up = co_await catch_up(request.node, meta);
-  if (!caught_up)
-    co_return std::unexpected(caught_up.error());
   standing_domain::read what;
   *what.mutable_who() = std::move(who);
   *what.mutable_who()->mutable_about() = place_in(request.request);
-  const auto bytes = co_await read(request.node, meta, standing_domain::number,
-                                   what.SerializeAsString());
-  auto found = parsed<standing_domain::found>(bytes);
+  auto found = co_await read<standing_domain>(
+      request.node, request.request.meta, what, consistency::linearizable);
   if (!found)
     co_return std::unexpected(found.error());
   if (!found->has_standing() || !counts(request, found->standing()))
@@ -168,10 +163,8 @@ read_structure(const common::context& request, ap::structure::Read::Kind kind,
   ap::structure::Read what;
   what.set_kind(kind);
   what.mutable_place()->set_app(std::move(app));
-  const auto bytes = co_await read(request.node, request.request.meta,
-                                   model::apollo_structure_domain::number,
-                                   what.SerializeAsString());
-  co_return parsed<ap::structure::Found>(bytes);
+  return read<model::apollo_structure_domain>(
+      request.node, request.request.meta, what, consistency::local);
 }
 
 /// Accounts are shared with the other APIs, so having one must not be enough to

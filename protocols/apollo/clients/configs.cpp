@@ -155,9 +155,9 @@ awaitable<http::response> serve_config(common::context& c, form wanted) {
     const bool may_lag =
         found->served().sources().empty() && !c.node.facts().standalone;
     if (is_first && (lags || may_lag)) {
-      const auto meta = within(c.node, lags ? lag_patience : miss_patience,
-                               request.meta.trace);
-      const auto caught_up = co_await catch_up(c.node, meta);
+      const auto meta = frontend::with_timeout(
+          c.node, lags ? lag_patience : miss_patience, request.meta.trace);
+      const auto caught_up = co_await store_of(c.node, meta).barrier();
       if (caught_up)
         continue;
       if (lags)

@@ -69,6 +69,11 @@ void log_observed(const http::request& request, std::string_view fault,
         audit::clip(request.raw_path), request.peer_ip, fault);
 }
 
+awaitable<result<cl::Found>> refuse_while_closed() {
+  co_return fail(errc::unavailable, "this server is starting or cannot write "
+                                    "to its storage; retry on another node");
+}
+
 } // namespace
 
 unless_refused<std::string> env_of(const common::context& c) {
@@ -108,15 +113,13 @@ std::string_view without_suffix(std::string_view name) {
                                                          : name;
 }
 
+// Not a coroutine, because every read of a config would allocate its frame.
 awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
                                      trace_context trace) {
   if (api::is_closed(node))
-    co_return fail(errc::unavailable, "this server is starting or cannot write "
-                                      "to its storage; retry on another node");
-  const auto meta = within(node, usual_patience, trace);
-  const auto bytes = co_await read(node, meta, clients_domain::number,
-                                   what.SerializeAsString());
-  co_return parsed<cl::Found>(bytes);
+    return refuse_while_closed();
+  const auto meta = frontend::with_timeout(node, usual_patience, trace);
+  return read<clients_domain>(node, meta, what, consistency::local);
 }
 
 std::optional<http::response> turn_away(const common::context& c,

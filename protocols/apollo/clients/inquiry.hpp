@@ -22,11 +22,6 @@ inline constexpr std::string_view json_type = "application/json;charset=UTF-8";
 /// Java's client waits for five seconds.
 inline constexpr milliseconds usual_patience{4'000};
 
-inline api::request_meta within(const api::node& node, milliseconds patience,
-                                const trace_context& trace = {}) {
-  return {trace, node.time().steady() + patience};
-}
-
 /// The path's, else the first.
 unless_refused<std::string> env_of(const common::context& c);
 

@@ -36,10 +36,11 @@ awaitable<std::vector<std::string>> find_urls(const common::context& c) {
     co_return urls;
   cl::Read what;
   what.set_doors(true);
-  const auto meta = within(c.node, doors_patience, c.request.meta.trace);
-  const auto bytes = co_await read(c.node, meta, clients_domain::number,
-                                   what.SerializeAsString());
-  const auto found = parsed<cl::Found>(bytes).value_or(cl::Found{});
+  const auto meta =
+      frontend::with_timeout(c.node, doors_patience, c.request.meta.trace);
+  auto stored =
+      co_await read<clients_domain>(c.node, meta, what, consistency::local);
+  const auto found = std::move(stored).value_or(cl::Found{});
   const auto members = c.node.members();
   for (const auto& member : members->all)
     for (const auto& one : found.doors())

@@ -31,10 +31,9 @@ result<std::vector<std::string>> urls_in(std::string_view list) {
 }
 
 awaitable<result<cl::Changed>> write(api::node& node, const cl::Change& what) {
-  const auto meta = within(node, usual_patience);
-  const auto bytes = co_await change(node, meta, clients_domain::number,
-                                     what.SerializeAsString());
-  co_return parsed<cl::Changed>(bytes);
+  const auto meta = frontend::with_timeout(node, usual_patience);
+  auto done = co_await store_of(node, meta).write<clients_domain>(what);
+  co_return parsed<cl::Changed>(data_of(std::move(done)));
 }
 
 /// False: the tables may not say where this run of the node is.

@@ -7,8 +7,9 @@
 
 #include "actors/core/model/lock/domain.hpp"
 #include "protocols/apollo/items/steps.hpp"
-#include "protocols/common/calls/lock_calls.hpp"
+#include "protocols/common/calls/node_calls.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/frontend/store/locks.hpp"
 
 namespace muster::apollo::namespace_locks {
 
@@ -83,7 +84,8 @@ awaitable<step> read_advisory(call& in, Found found) {
   what.set_space(lock_space);
   what.set_key(lock_key(in.place));
   const common::asker by{in.node, in.request.meta};
-  const auto locks = co_await common::read_locks(by, std::move(what));
+  const auto locks =
+      co_await frontend::read_locks(by, what, frontend::consistency::local);
   if (!locks)
     co_return std::unexpected(locks.error());
   const bool is_held = !locks->rows().empty() && !locks->rows(0).is_expired();
@@ -92,11 +94,11 @@ awaitable<step> read_advisory(call& in, Found found) {
 
 awaitable<step> acquire_advisory(call& in, Found found, pb::LockChange what) {
   const common::asker by{in.node, in.request.meta};
-  auto done = co_await common::change_lock(by, what);
+  auto done = co_await frontend::change_lock(by, what);
   if (done && !done->is_done && done->holder
       && done->holder->owner() == what.owner()) {
     what.set_kind(pb::LockChange::RENEW);
-    done = co_await common::change_lock(by, what);
+    done = co_await frontend::change_lock(by, what);
   }
   if (!done)
     co_return std::unexpected(done.error());
@@ -110,7 +112,7 @@ awaitable<step> acquire_advisory(call& in, Found found, pb::LockChange what) {
 
 awaitable<step> release_advisory(call& in, pb::LockChange what) {
   const common::asker by{in.node, in.request.meta};
-  const auto done = co_await common::change_lock(by, std::move(what));
+  const auto done = co_await frontend::change_lock(by, std::move(what));
   if (!done)
     co_return std::unexpected(done.error());
   if (!done->is_done && done->holder)
@@ -138,7 +140,7 @@ step acquire(call& in) {
   in.require(std::cmp_less_equal(ttl, lock_domain::ttl_ms_max),
              "ttlMs is " + std::to_string(ttl) + "; the maximum is "
                  + std::to_string(lock_domain::ttl_ms_max));
-  what.set_ttl_ms(common::lock_ttl_ms(ttl > 0 ? ttl : default_ttl_ms));
+  what.set_ttl_ms(frontend::lock_ttl_ms(ttl > 0 ? ttl : default_ttl_ms));
   return itemwork::look(
       lock_query(in), [what](call& now, const Found& found) -> step {
         if (!found.locked_by().empty() && found.locked_by() != what.owner())

@@ -7,7 +7,6 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/editing.hpp"
 #include "protocols/common/calls/aside.hpp"
-#include "protocols/common/calls/ask.hpp"
 #include "protocols/common/formats/syntax.hpp"
 
 namespace muster::apollo {
@@ -16,7 +15,6 @@ namespace {
 
 using links_domain = model::apollo_nacos_domain;
 
-constexpr milliseconds ask_timeout{5'000};
 /// A longer text would hold up the other connections of the thread.
 constexpr std::size_t read_here_bytes_max = std::size_t{16} << 10U;
 
@@ -71,11 +69,14 @@ nx::Version with_values(nx::Version version, std::string_view format) {
   return version;
 }
 
-} // namespace
-
-api::request_meta soon(const api::node& node) {
-  return {{}, node.time().steady() + ask_timeout};
+awaitable<result<nx::Changed>> write_links(frontend::store client,
+                                           nx::Change what) {
+  *what.mutable_by() = author_named("nacos");
+  auto done = co_await client.write<links_domain>(what);
+  co_return parsed<nx::Changed>(data_of(std::move(done)));
 }
+
+} // namespace
 
 partition_id partition_of(const api::node& node, const ap::Link& config) {
   return model::config_partition(config.namespace_id(), config.group(),
@@ -83,46 +84,25 @@ partition_id partition_of(const api::node& node, const ap::Link& config) {
 }
 
 awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read what) {
-  const auto meta = soon(node);
-  co_return parsed<nx::Found>(co_await read(node, meta, links_domain::number,
-                                            what.SerializeAsString()));
+  return read<links_domain>(node, {}, what, consistency::local);
 }
 
 awaitable<result<nx::Changed>> change_nacos(api::node& node, nx::Change what) {
-  const auto meta = soon(node);
-  *what.mutable_by() = author_named("nacos");
-  co_return parsed<nx::Changed>(co_await change(
-      node, meta, links_domain::number, what.SerializeAsString()));
+  return write_links(store_of(node, {}), std::move(what));
 }
 
 awaitable<result<nx::Changed>> change_nacos(const frontend::job_round& round,
                                             nx::Change what) {
-  *what.mutable_by() = author_named("nacos");
-  auto change = frontend::packed(round.node(), model::apollo::home,
-                                 links_domain::number, what);
-  const auto done = co_await round.propose(std::move(change));
-  if (!done)
-    co_return std::unexpected(done.error());
-  co_return parsed<nx::Changed>(done->data);
+  return write_links({round, model::apollo::home}, std::move(what));
 }
 
 awaitable<result<nx::Found>> read_versions(api::node& node,
                                            nx::Read::Versions what) {
-  const auto partition = partition_of(node, what.config());
-  api::read_barrier barrier{soon(node)};
-  const auto caught_up =
-      co_await common::ask(node.replica(partition), std::move(barrier));
-  if (!caught_up)
-    co_return std::unexpected(caught_up.error());
+  const frontend::store client(node, {}, partition_of(node, what.config()));
   nx::Read whole;
   *whole.mutable_versions() = std::move(what);
-  api::query query{soon(node), partition, {}};
-  model::pack(links_domain::number, whole, query.what);
-  const auto answer =
-      co_await common::ask(node.tables(partition), std::move(query));
-  if (!answer)
-    co_return std::unexpected(answer.error());
-  co_return parsed<nx::Found>(answer->what->packed().body());
+  return client.read<links_domain>(whole, consistency::linearizable,
+                                   parse_error);
 }
 
 awaitable<result<nx::Version>> as_release(nx::Version version,

@@ -12,9 +12,6 @@ namespace muster::apollo {
 
 namespace nx = muster::pb::apollo::nacos;
 
-/// For one question to a partition.
-api::request_meta soon(const api::node& node);
-
 partition_id partition_of(const api::node& node, const ap::Link& config);
 
 /// Of partition 0, as this node has it.

@@ -73,8 +73,8 @@ awaitable<bool> follower::do_round(const frontend::job_round& round) {
 }
 
 awaitable<bool> follower::read_links(const frontend::job_round& round) {
-  const auto meta = soon(node_);
-  if (!co_await catch_up(node_, meta))
+  const auto client = store_of(node_, frontend::with_timeout(node_));
+  if (!co_await client.barrier())
     co_return false;
   nx::Read what;
   what.mutable_links();
@@ -108,7 +108,7 @@ awaitable<bool> follower::watch(link& one) {
   if (!news)
     co_return false;
   const auto config = key_of(one.stored.row().link());
-  const auto meta = soon(node_);
+  const auto meta = frontend::with_timeout(node_);
   const common::asker by{node_, meta};
   const auto done =
       co_await common::watch_configs(by, *news, std::span(&config, 1));

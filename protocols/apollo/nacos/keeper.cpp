@@ -49,7 +49,7 @@ result<nx::Rules> rules_of(const door& shared, const std::string& space) {
 
 /// Nacos also serves configs of namespaces that are not in its list.
 awaitable<result<bool>> has_configs(api::node& node, std::string space) {
-  const auto meta = soon(node);
+  const auto meta = frontend::with_timeout(node);
   const common::asker by{node, meta};
   muster::pb::Query what;
   what.set_config_counts(true);

@@ -23,18 +23,26 @@ std::optional<bool> parse_flag(std::string_view text) {
   return std::nullopt;
 }
 
-awaitable<step> go(call& in, decltype(&read) there, std::uint32_t domain,
-                   std::string what, sequel then) {
+awaitable<step> run_read(call& in, std::uint32_t domain, std::string what,
+                         sequel then) {
+  const auto client = store_of(in.node, in.request.meta);
   const auto bytes =
-      co_await there(in.node, in.request.meta, domain, std::move(what));
+      co_await client.read_bytes(domain, std::move(what), consistency::local);
   co_return then(in, bytes);
 }
 
-step trip(decltype(&read) there, std::uint32_t domain, std::string what,
+awaitable<step> run_write(call& in, std::uint32_t domain, std::string what,
+                          sequel then) {
+  const auto client = store_of(in.node, in.request.meta);
+  auto done = co_await client.write_bytes(domain, std::move(what));
+  co_return then(in, data_of(std::move(done)));
+}
+
+step trip(decltype(&run_read) there, std::uint32_t domain, std::string what,
           sequel then) {
   return step::later([there, domain, bytes = std::move(what),
                       go_on = std::move(then)](call& in) mutable {
-    return go(in, there, domain, std::move(bytes), std::move(go_on));
+    return there(in, domain, std::move(bytes), std::move(go_on));
   });
 }
 
@@ -185,11 +193,11 @@ ap::Author call::author(std::string_view named) {
 }
 
 step read_step(std::uint32_t domain, std::string what, sequel then) {
-  return trip(&read, domain, std::move(what), std::move(then));
+  return trip(&run_read, domain, std::move(what), std::move(then));
 }
 
 step change_step(std::uint32_t domain, std::string what, sequel then) {
-  return trip(&change, domain, std::move(what), std::move(then));
+  return trip(&run_write, domain, std::move(what), std::move(then));
 }
 
 awaitable<http::response> run(operation& what, common::context& request,

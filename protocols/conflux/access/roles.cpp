@@ -510,9 +510,8 @@ awaitable<result<answer>> reload_permissions(const call& by,
                                              json::object /*given*/) {
   if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
     co_return std::unexpected(let_in.error());
-  api::read_barrier barrier{by.meta};
-  const auto caught_up = co_await common::ask(
-      by.node.replica(model::releases::home), std::move(barrier));
+  const frontend::store client(by.node, by.meta, model::releases::home);
+  const auto caught_up = co_await client.barrier();
   if (!caught_up)
     co_return std::unexpected(caught_up.error());
   co_return verdict(true,

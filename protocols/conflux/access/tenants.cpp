@@ -115,8 +115,8 @@ result<void> admit_to_door(const call& by) {
 awaitable<result<pb::Tenant>> find_tenant(const call& by, std::string name) {
   pb::Read what;
   what.set_tenant(name);
-  auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
   if (!found)
     co_return std::unexpected(found.error());
   if (found->tenants().empty())
@@ -313,8 +313,8 @@ awaitable<result<answer>> list_tenants(const call& by, json::object given) {
   what.set_tenants(true);
   what.set_limit(static_cast<std::uint32_t>(*size));
   what.set_from(std::move(*from));
-  const auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  const auto found = co_await read(by.node, by.meta, std::move(what),
+                                   consistency::linearizable);
   if (!found)
     co_return std::unexpected(found.error());
   json::array all;

@@ -15,7 +15,6 @@ namespace {
 namespace guard_api {
 
 constexpr milliseconds work_for{2'000};
-constexpr milliseconds ask_timeout{5'000};
 
 /// The position at which the next call continues.
 struct mark {
@@ -91,8 +90,8 @@ public:
       list.set_from(at.from);
       list.set_limit(1);
       const auto asks = meta();
-      const auto page =
-          co_await read(by_.node, asks, std::move(list), freshness::latest);
+      const auto page = co_await read(by_.node, asks, std::move(list),
+                                      consistency::linearizable);
       if (!page)
         co_return std::unexpected(page.error());
       if (!page->configs().empty()) {
@@ -128,9 +127,8 @@ public:
 
 private:
   api::request_meta meta() const {
-    auto out = by_.meta;
-    out.deadline = by_.node.time().steady() + ask_timeout;
-    return out;
+    return frontend::with_timeout(by_.node, frontend::store_timeout,
+                                  by_.meta.trace);
   }
 
   bool is_over() const {

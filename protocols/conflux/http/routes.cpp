@@ -32,7 +32,7 @@ struct fetch_request {
   pb::Name name;
   std::vector<pb::Label> labels;
   std::string form; ///< json, raw, or empty: as `Accept` says
-  freshness how = freshness::here;
+  consistency how = consistency::local;
 };
 
 void set_label(std::vector<pb::Label>& all, std::string_view name,
@@ -69,7 +69,7 @@ result<fetch_request> fetch_request_of(const http::request& request) {
       out.form = value;
     } else if (name == "consistency") {
       if (value == "linearizable" || value == "strong")
-        out.how = freshness::latest;
+        out.how = consistency::linearizable;
       else if (value != "stale")
         return fail(errc::invalid_argument,
                     "invalid consistency '" + audit::clip(value)

@@ -21,21 +21,15 @@ using mirror_domain = model::release_mirror_domain;
 using frontend::job_round;
 using proposal_list = std::vector<frontend::proposal>;
 
-constexpr milliseconds ask_timeout{5'000};
 constexpr std::size_t known_namespaces_max = 10'000;
 
 std::uint64_t now_ms(const api::node& node) {
   return to_unix_ms(node.time().wall());
 }
 
-api::request_meta soon(const api::node& node) {
-  return {{}, node.time().steady() + ask_timeout};
-}
-
 awaitable<result<pb::Found>> read_now(api::node& node, pb::Read what,
-                                      freshness how) {
-  const auto meta = soon(node);
-  co_return co_await read(node, meta, std::move(what), how);
+                                      consistency how) {
+  return read(node, frontend::with_timeout(node), std::move(what), how);
 }
 
 frontend::proposal own_change(const api::node& node, pb::Change what) {
@@ -197,7 +191,8 @@ awaitable<result<void>> collect_all(const job_round& round,
   pb::Read what;
   what.mutable_configs_below();
   do {
-    const auto page = co_await read_now(round.node(), what, freshness::latest);
+    const auto page =
+        co_await read_now(round.node(), what, consistency::linearizable);
     if (!page)
       co_return std::unexpected(page.error());
     for (const auto& config : page->configs()) {
@@ -293,7 +288,8 @@ awaitable<bool> keeper::mirror(job_round& round) {
 awaitable<bool> keeper::do_chores(job_round& round) {
   pb::Read what;
   what.set_chores(true);
-  const auto owed = co_await read_now(node_, std::move(what), freshness::here);
+  const auto owed =
+      co_await read_now(node_, std::move(what), consistency::local);
   if (!owed)
     co_return false;
   auto due = chores_due(node_, *owed);
@@ -313,7 +309,7 @@ awaitable<bool> keeper::collect_if_due(job_round& round) {
     pb::Read what;
     what.set_collected(true);
     const auto last =
-        co_await read_now(node_, std::move(what), freshness::latest);
+        co_await read_now(node_, std::move(what), consistency::linearizable);
     if (!last)
       co_return false;
     const auto due_ms = next_collection_ms(last->collected().time_ms());

@@ -72,8 +72,8 @@ json::object nacos_view(const pb::Config& config) {
 
 /// Checks that the caller is allowed to read the config that `what` names.
 awaitable<result<pb::Found>> read_config(const call& by, pb::Read what) {
-  auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
   if (!found)
     co_return found;
   if (found->configs().empty())
@@ -102,8 +102,8 @@ awaitable<result<answer>> status(const call& by, json::object /*all*/) {
   const bool is_running = by.shared.chores->is_collecting();
   pb::Read what;
   what.set_collected(true);
-  const auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  const auto found = co_await read(by.node, by.meta, std::move(what),
+                                   consistency::linearizable);
   if (!found)
     co_return std::unexpected(found.error());
   const auto next_ms =

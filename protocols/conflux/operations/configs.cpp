@@ -90,8 +90,8 @@ awaitable<result<bool>> examine_schema(const std::string& schema) {
 awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
   pb::Read what;
   *what.mutable_name() = it.name;
-  auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
   if (!found)
     co_return found;
   if (const auto let_in = admit(by, act::write, it.name, tenant_in(*found));
@@ -234,7 +234,8 @@ answer done_with(unsigned status, std::string_view message) {
 } // namespace
 
 awaitable<result<fetched>> fetch(const call& by, pb::Name name,
-                                 std::vector<pb::Label> labels, freshness how) {
+                                 std::vector<pb::Label> labels,
+                                 consistency how) {
   if (const auto good = given::check_name(name); !good)
     co_return why(good);
   pb::Read what;

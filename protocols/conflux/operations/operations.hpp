@@ -26,7 +26,7 @@ struct fetched {
 /// also gets `not_found`.
 awaitable<result<fetched>> fetch(const call& by, pb::Name name,
                                  std::vector<pb::Label> labels,
-                                 freshness how = freshness::here);
+                                 consistency how = consistency::local);
 
 struct answer {
   unsigned status = 200; ///< HTTP status: 201 created, 202 proposed

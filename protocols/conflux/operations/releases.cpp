@@ -118,8 +118,8 @@ find_proposal(const call& by, const json::object& asked, act wants) {
     co_return why(id);
   pb::Read what;
   what.set_proposal(*id);
-  auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
   if (!found)
     co_return why(found);
   if (found->proposals().empty())

@@ -104,8 +104,8 @@ awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
   if (!named)
     co_return why(named);
   what.MergeFrom(*named);
-  auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  auto found = co_await read(by.node, by.meta, std::move(what),
+                             consistency::linearizable);
   if (found)
     if (const auto let_in = admit_to(by, asked, wants, *named, *found); !let_in)
       co_return why(let_in);
@@ -115,7 +115,8 @@ awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
 awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
                                          std::function<bool(pb::Found&)> sift) {
   for (std::size_t pages = 0;; ++pages) {
-    const auto how = pages == 0 ? freshness::latest : freshness::here;
+    const auto how =
+        pages == 0 ? consistency::linearizable : consistency::local;
     auto found = co_await read(by.node, by.meta, what, how);
     if (!found || sift(*found) || found->next().empty()
         || pages == empty_pages_max)

@@ -16,12 +16,6 @@ namespace muster::conflux {
 
 namespace {
 
-constexpr milliseconds read_patience{5'000};
-
-api::request_meta meta_of(const api::node& node) {
-  return {{}, node.time().steady() + read_patience};
-}
-
 notice notice_of(const pb::Release& release) {
   return {notice::kind::upsert,  path_text(release.name()), release.version(),
           release.description(), release.time_ms(),         release.revision()};
@@ -85,7 +79,7 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
     co_return fail(errc::invalid_argument, "specify 1 to "
                                                + std::to_string(most)
                                                + " configs to watch");
-  const auto meta = meta_of(node_);
+  const auto meta = frontend::with_timeout(node_);
   const auto caller = access_->caller();
   const call by{node_, shared_, meta, caller};
   std::set<std::string> tenants;
@@ -146,7 +140,7 @@ awaitable<std::vector<notice_ptr>> subscription::take() {
     pb::Read what;
     *what.mutable_name() = name_of_key(key).value_or(pb::Name{});
     what.set_release(true);
-    const auto meta = meta_of(node_);
+    const auto meta = frontend::with_timeout(node_);
     const auto found = co_await read(node_, meta, std::move(what));
     // A release that was removed meanwhile has an event of its own.
     if (found && !found->releases().empty())

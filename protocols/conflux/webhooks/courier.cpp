@@ -27,7 +27,6 @@ namespace {
 
 constexpr std::size_t calls_max = 64;
 constexpr milliseconds call_timeout{10'000};
-constexpr milliseconds store_timeout{5'000};
 constexpr std::size_t breakers_max = 256;
 /// How often a delivery that waits for a breaker checks for a shutdown.
 constexpr milliseconds breaker_wait_max{500};
@@ -120,10 +119,6 @@ private:
     return static_cast<std::uint64_t>(to_unix_ms(node_.time().wall()));
   }
 
-  api::request_meta meta() const {
-    return {{}, node_.time().steady() + store_timeout};
-  }
-
   awaitable<bool> do_round(frontend::job_round& round) {
     const bool are_recorded = co_await record_ends();
     if (!job_.leads())
@@ -133,13 +128,14 @@ private:
   }
 
   awaitable<bool> begin_calls(frontend::job_round& round) {
-    const auto asks = meta();
+    const auto asks = frontend::with_timeout(node_);
     pb::Read what;
     what.set_deliveries(true);
     what.set_now_ms(never);
     what.set_limit(page_rows);
     do {
-      const auto page = co_await read(node_, asks, what, freshness::latest);
+      const auto page =
+          co_await read(node_, asks, what, consistency::linearizable);
       if (!page)
         co_return false;
       if (const auto again_ms = begin_due(*page); again_ms != never) {
@@ -254,7 +250,7 @@ private:
   awaitable<bool> record_ends() {
     auto ended = ends();
     for (auto& each : ended) {
-      const auto asks = meta();
+      const auto asks = frontend::with_timeout(node_);
       const auto stored = co_await change(node_, asks, std::move(each.second));
       if (!stored && job_.leads())
         co_return false;

@@ -177,8 +177,8 @@ awaitable<result<answer>> list_webhooks(const call& by, json::object all) {
   if (!tenant->empty())
     if (auto let = admit(by, act::admin, tenant_named(*tenant), nullptr); !let)
       co_return std::unexpected(let.error());
-  const auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  const auto found = co_await read(by.node, by.meta, std::move(what),
+                                   consistency::linearizable);
   if (!found)
     co_return std::unexpected(found.error());
   co_return visible(by, *found, *tenant);
@@ -190,8 +190,8 @@ awaitable<result<answer>> remove_webhook(const call& by, json::object all) {
     co_return std::unexpected(id.error());
   pb::Read what;
   what.set_webhook(*id);
-  const auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  const auto found = co_await read(by.node, by.meta, std::move(what),
+                                   consistency::linearizable);
   if (!found)
     co_return std::unexpected(found.error());
   if (found->webhooks().empty())
@@ -339,8 +339,8 @@ awaitable<http::response> decide(common::context& request, bool approves) {
     co_return respond(id.error());
   pb::Read what;
   what.set_proposal(*id);
-  const auto found =
-      co_await read(by.node, by.meta, std::move(what), freshness::latest);
+  const auto found = co_await read(by.node, by.meta, std::move(what),
+                                   consistency::linearizable);
   if (!found)
     co_return respond(found.error());
   const bool is_there = !found->proposals().empty();

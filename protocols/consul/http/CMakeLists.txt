@@ -3,3 +3,4 @@ muster_library(muster_protocols_consul_http
     muster_protocols_pipeline PCH net)
 target_link_libraries(muster_protocols_consul_http PUBLIC muster_frontend_jobs)
 target_link_libraries(muster_protocols_consul_http PRIVATE muster_outbound)
+target_link_libraries(muster_protocols_consul_http PRIVATE muster_frontend_store)

@@ -10,6 +10,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/base/values.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::consul {
 
@@ -35,18 +36,20 @@ partition_id partition_of(const effects& by, const config_path& path) {
                                  by.node.facts().partitions);
 }
 
-template <class T>
-const T& answered(const result<T>& got) {
-  if (got)
-    return *got;
-  auto said = unanswered(got.error());
+[[noreturn]] void refuse_unanswered(const error& why) {
+  auto said = unanswered(why);
   refuse(said.status, std::move(said.body));
 }
 
-awaitable<result<api::answer>> query(const effects& by, partition_id of,
-                                     pb::Query what) {
-  return common::ask(by.node.tables(of), api::query{one_ask(by.node, by.trace),
-                                                    of, std::move(what)});
+template <class T>
+const T& answered(const result<T>& got) {
+  if (!got)
+    refuse_unanswered(got.error());
+  return *got;
+}
+
+frontend::store store_of(const effects& by, partition_id partition) {
+  return {by.node, one_ask(by.node, by.trace), partition};
 }
 
 /// Waits until this node has all acknowledged writes of the partition.
@@ -54,10 +57,9 @@ awaitable<void> catch_up_with(const effects& by, const v1::call& c,
                               partition_id partition) {
   if (c.consistency == "stale" || by.node.facts().standalone)
     co_return;
-  api::read_barrier barrier{one_ask(by.node, by.trace)};
-  const auto got =
-      co_await common::ask(by.node.replica(partition), std::move(barrier));
-  answered(got);
+  const auto current = co_await store_of(by, partition).barrier();
+  if (!current)
+    refuse_unanswered(current.error());
 }
 
 awaitable<result<api::answer>> query_values(const effects& by,
@@ -70,7 +72,7 @@ awaitable<result<api::answer>> query_values(const effects& by,
   wanted.mutable_name()->set_data_id(path.data_id);
   wanted.set_is_prefix(is_prefix);
   wanted.set_with_content(with_content);
-  return query(by, partition_of(by, path), std::move(what));
+  return store_of(by, partition_of(by, path)).read_local(std::move(what));
 }
 
 const pb::ConfigValues& values_of(const result<api::answer>& got) {
@@ -218,9 +220,7 @@ awaitable<reply> write(const effects& by, v1::call& c, const config_path& path,
     value.set_revision(*index == 0 ? 0
                                    : (*index - partition.value) / index_step);
   }
-  api::propose message{one_ask(by.node, by.trace), std::move(command)};
-  const auto got =
-      co_await common::ask(by.node.replica(partition), std::move(message));
+  const auto got = co_await store_of(by, partition).propose(std::move(command));
   const auto& done = answered(got);
   if (done.code != errc::ok && done.code != errc::aborted)
     refuse(500, done.message);
@@ -254,7 +254,7 @@ awaitable<std::set<std::string>> config_namespaces(const effects& by) {
   pb::Query what;
   what.mutable_namespaces();
   const partition_id first{0};
-  const auto got = co_await query(by, first, std::move(what));
+  const auto got = co_await store_of(by, first).read_local(std::move(what));
   const auto& found = answered(got);
   std::set<std::string> out;
   out.emplace(public_namespace);
@@ -310,9 +310,8 @@ propose_config_write(const effects& by,
   const auto& key = command->config_value().key();
   const auto partition = model::config_partition(
       key.namespace_id(), key.group(), by.node.facts().partitions);
-  api::propose message{one_ask(by.node, by.trace), std::move(command)};
   const auto done =
-      co_await common::ask(by.node.replica(partition), std::move(message));
+      co_await store_of(by, partition).propose(std::move(command));
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)

@@ -15,6 +15,7 @@
 #include "protocols/consul/v1/cluster/servers.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/consul/v1/services/agent_state.hpp"
+#include "protocols/frontend/store/store.hpp"
 #include "protocols/outbound/client.hpp"
 
 namespace muster::consul {
@@ -276,18 +277,18 @@ start_catalog_jobs(frontend::job_context context,
 awaitable<void> propose_check_results(api::node& node,
                                       std::vector<pb::CatalogChange> changes) {
   const auto propose = [&node](const pb::CatalogChange& change) {
-    common::tell(node.replica(catalog_partition),
-                 api::propose{{}, command_of(node, change)});
+    frontend::propose_and_forget(node, catalog_partition,
+                                 command_of(node, change));
   };
   for (const auto& each : changes)
     if (!is_expired_timer(each))
       propose(each);
   if (std::ranges::none_of(changes, is_expired_timer))
     co_return;
-  const api::read_barrier barrier{{{}, node.time().steady() + majority_wait}};
-  const auto replica = node.replica(catalog_partition);
-  const auto confirmed = co_await common::ask(replica, barrier);
-  if (!confirmed || node.time().steady() > barrier.meta.deadline)
+  const auto meta = frontend::with_timeout(node, majority_wait);
+  const frontend::store catalog(node, meta, catalog_partition);
+  const auto confirmed = co_await catalog.barrier();
+  if (!confirmed || node.time().steady() > meta.deadline)
     co_return; // the schedule repeats what is still due
   for (const auto& each : changes)
     if (is_expired_timer(each))

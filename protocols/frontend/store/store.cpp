@@ -3,6 +3,7 @@
 #include <memory>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/ask.hpp"
@@ -12,9 +13,16 @@ namespace muster::frontend {
 
 namespace {
 
-store::async<model::outcome> propose_to_replica(api::replica_actor replica,
-                                                api::propose message) {
-  auto done = co_await common::ask(std::move(replica), std::move(message));
+store::async<model::outcome> propose_in_round(const job_round& round,
+                                              proposal one) {
+  std::vector<proposal> all;
+  all.push_back(std::move(one));
+  auto outcomes = co_await round.propose_each(std::move(all));
+  co_return std::move(outcomes.front());
+}
+
+store::async<model::outcome> require_ok(store::async<model::outcome> pending) {
+  auto done = co_await std::move(pending);
   if (done && done->code != errc::ok)
     co_return fail(done->code, std::move(done->message));
   co_return done;
@@ -22,14 +30,18 @@ store::async<model::outcome> propose_to_replica(api::replica_actor replica,
 
 } // namespace
 
+api::request_meta with_timeout(const api::node& node, milliseconds timeout,
+                               const trace_context& trace) {
+  return {trace, node.time().steady() + timeout};
+}
+
 store::store(const job_round& round, partition_id partition)
     : node_(&round.node()), partition_(partition), round_(&round) {}
 
 api::request_meta store::step_meta() const {
-  auto meta = meta_;
-  if (meta.deadline == steady_time{})
-    meta.deadline = node_->time().steady() + store_timeout;
-  return meta;
+  return meta_.deadline == steady_time{}
+             ? with_timeout(*node_, store_timeout, meta_.trace)
+             : meta_;
 }
 
 store::async<void> store::barrier() const {
@@ -77,10 +89,25 @@ store::async<model::outcome> store::write_bytes(std::uint32_t domain,
   envelope->set_time_ms(to_unix_ms(node_->time().wall()));
   envelope->mutable_packed()->set_domain(domain);
   envelope->mutable_packed()->set_body(std::move(command));
+  return require_ok(propose(std::move(envelope)));
+}
+
+store::async<api::answer> store::read_local(pb::Query query) const {
+  return common::ask(node_->tables(partition_),
+                     api::query{step_meta(), partition_, std::move(query)});
+}
+
+store::async<model::outcome>
+store::propose(std::shared_ptr<const pb::Command> command) const {
   if (round_ != nullptr)
-    return round_->propose({partition_, std::move(envelope)});
-  return propose_to_replica(node_->replica(partition_),
-                            {step_meta(), std::move(envelope)});
+    return propose_in_round(*round_, {partition_, std::move(command)});
+  return common::ask(node_->replica(partition_),
+                     api::propose{step_meta(), std::move(command)});
+}
+
+void propose_and_forget(const api::node& node, partition_id partition,
+                        std::shared_ptr<const pb::Command> command) {
+  common::tell(node.replica(partition), api::propose{{}, std::move(command)});
 }
 
 bool all_members_apply(const api::node& node, std::uint32_t command_set) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -11,9 +12,12 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/domain_list.hpp"
+#include "muster/command.pb.h"
+#include "muster/query.pb.h"
 
 namespace muster::api {
 class node;
+struct answer;
 } // namespace muster::api
 
 /// Typed reads and writes of stored domains. See README.md.
@@ -28,6 +32,11 @@ enum class consistency : std::uint8_t {
 
 /// Limits each step of a call that brings no deadline of its own.
 inline constexpr milliseconds store_timeout{5'000};
+
+/// Returns metadata whose deadline is `timeout` from now.
+api::request_meta with_timeout(const api::node& node,
+                               milliseconds timeout = store_timeout,
+                               const trace_context& trace = {});
 
 /// The message types that a domain declares for its `Packed` envelopes.
 template <class Declaration>
@@ -65,13 +74,15 @@ public:
   /// For a job. Its writes are fenced as `job_round::propose` describes.
   store(const job_round& round, partition_id partition);
 
+  /// `decode_error` is a static text for a response that cannot be decoded.
   template <class Domain>
   async<typename query_types<Domain>::response>
-  read(const typename query_types<Domain>::request& query,
-       consistency level) const {
+  read(const typename query_types<Domain>::request& query, consistency level,
+       const char* decode_error = undecodable) const {
     using types = query_types<Domain>;
     return decode<typename types::response>(
-        read_bytes(types::number, query.SerializeAsString(), level));
+        read_bytes(types::number, query.SerializeAsString(), level),
+        decode_error);
   }
 
   /// Completes when a majority has the command on disk and this node has
@@ -94,15 +105,25 @@ public:
   async<model::outcome> write_bytes(std::uint32_t domain,
                                     std::string command) const;
 
+  /// For queries and commands that are not packed. Unlike `write`, `propose`
+  /// returns an outcome that is not `ok` as it is.
+  async<api::answer> read_local(pb::Query query) const;
+  async<model::outcome>
+  propose(std::shared_ptr<const pb::Command> command) const;
+
 private:
+  static constexpr const char* undecodable =
+      "cannot decode the result of the read";
+
   template <class Message>
-  static async<Message> decode(async<std::string> pending) {
+  static async<Message> decode(async<std::string> pending,
+                               const char* message) {
     auto bytes = co_await std::move(pending);
     if (!bytes)
       co_return std::unexpected(std::move(bytes.error()));
     Message out;
     if (!out.ParseFromString(*bytes))
-      co_return fail(errc::internal, "cannot decode the result of the read");
+      co_return fail(errc::internal, message);
     co_return out;
   }
 
@@ -116,6 +137,11 @@ private:
   partition_id partition_;
   const job_round* round_ = nullptr;
 };
+
+/// Proposes without a fence, and without waiting for the outcome. For commands
+/// that the caller repeats if they are lost. Any thread.
+void propose_and_forget(const api::node& node, partition_id partition,
+                        std::shared_ptr<const pb::Command> command);
 
 /// Decodes the data that a domain returned with the outcome of a write.
 template <class Message>

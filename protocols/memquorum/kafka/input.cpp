@@ -25,7 +25,6 @@ namespace muster::memquorum::kafka {
 namespace {
 
 constexpr milliseconds poll_for{100};
-constexpr milliseconds ask_timeout{5'000};
 constexpr milliseconds try_again_after{200};
 /// A node that cannot write for so long leaves its partitions to the others.
 constexpr milliseconds patience{15'000};
@@ -56,7 +55,7 @@ template <class Answer>
 awaitable<void> gather(api::node& node, shard_call<Answer> call,
                        std::shared_ptr<gathering<Answer>> into,
                        std::size_t index) {
-  const api::request_meta meta{{}, node.time().steady() + ask_timeout};
+  const auto meta = frontend::with_timeout(node);
   const common::asker by{node, meta};
   auto answer = co_await call(by);
   const std::lock_guard lock(into->mutex);
@@ -99,7 +98,7 @@ struct shard_access {
           pool.spawn([&asked = node, call = calls[i], all, i] {
             return gather(asked, call, all, i);
           });
-      if (!all->changed.wait_for(lock, stop, 2 * ask_timeout, [&] {
+      if (!all->changed.wait_for(lock, stop, 2 * frontend::store_timeout, [&] {
             return all->answers.size() == calls.size();
           }))
         break;
@@ -127,7 +126,7 @@ struct shard_access {
     calls.reserve(count);
     for (std::uint32_t shard = 0; shard < count; ++shard)
       calls.emplace_back([shard, what](common::asker by) {
-        return read_shard(by, shard, what);
+        return read_shard(by, shard, what, consistency::linearizable);
       });
     return call_all(calls);
   }

@@ -1,1 +1,2 @@
 muster_library(muster_protocols_nacos_core DEPS muster_protocols_nacos PCH net)
+target_link_libraries(muster_protocols_nacos_core PRIVATE muster_frontend_store)

@@ -2,8 +2,9 @@
 #include <limits>
 
 #include "actors/core/model/lock/domain.hpp"
-#include "protocols/common/calls/lock_calls.hpp"
+#include "protocols/common/calls/node_calls.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/locks.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/core/handlers.hpp"
@@ -20,7 +21,7 @@ using pb::LockChange;
 constexpr std::int64_t wait_ms_max = 60'000;
 constexpr std::int64_t unbounded = std::numeric_limits<std::int64_t>::max();
 constexpr milliseconds expiry_interval{100};
-constexpr milliseconds ask_timeout{10'000};
+constexpr milliseconds lock_step_timeout{10'000};
 
 /// A lock request, read from a JSON body or from parameters.
 struct lock_request {
@@ -63,7 +64,7 @@ or_error<lock_request> read_request(const http::request& request) {
   names.space = out.change.space();
   if (auto fault = check_names(names, request_rules{}))
     return refuse(invalid(std::move(*fault)));
-  out.change.set_ttl_ms(common::lock_ttl_ms(*ttl));
+  out.change.set_ttl_ms(frontend::lock_ttl_ms(*ttl));
   out.change.set_fence(static_cast<std::uint64_t>(*fence));
   out.wait = milliseconds{*wait};
   return out;
@@ -89,7 +90,7 @@ response refused(context& c, const api_error& why) {
   return error_reply(family::envelope, c.request, why);
 }
 
-response answer_of(context& c, const result<common::lock_outcome>& done) {
+response answer_of(context& c, const result<frontend::lock_outcome>& done) {
   if (!done)
     return refused(c, to_api_error(done.error()));
   const auto& holder = done->holder;
@@ -120,9 +121,9 @@ awaitable<bool> wait_until_free(context& c, const LockChange& wanted,
   while (time.steady() < until) {
     const auto next = std::min(until, time.steady() + expiry_interval);
     co_await pause->wait(next, c.client);
-    c.request.meta.deadline = time.steady() + ask_timeout;
-    const auto found =
-        co_await common::read_locks(asker_of(c), question_of(wanted));
+    c.request.meta.deadline = time.steady() + lock_step_timeout;
+    const auto found = co_await frontend::read_locks(
+        asker_of(c), question_of(wanted), frontend::consistency::local);
     if (c.client_gone() || c.node.state() != api::node_state::serving)
       break;
     if (found && (found->rows().empty() || found->rows(0).is_expired()))
@@ -136,18 +137,8 @@ awaitable<response> change_held(context& c, LockChange::Kind kind) {
   if (!asked)
     co_return refused(c, asked.error());
   asked->change.set_kind(kind);
-  const auto done = co_await common::change_lock(asker_of(c), asked->change);
+  const auto done = co_await frontend::change_lock(asker_of(c), asked->change);
   co_return answer_of(c, done);
-}
-
-/// The result reflects all changes that any node has acknowledged.
-awaitable<result<pb::Locks>> read_newest(context& c, pb::LocksRead what) {
-  const api::read_barrier barrier{c.request.meta};
-  const auto replica = c.node.replica(partition_id{0});
-  const auto caught_up = co_await common::ask(replica, barrier);
-  if (!caught_up)
-    co_return std::unexpected(caught_up.error());
-  co_return co_await common::read_locks(asker_of(c), std::move(what));
 }
 
 } // namespace
@@ -168,8 +159,8 @@ awaitable<response> lock_acquire(context& c) {
     change.set_ttl_ms(model::lock_domain::ttl_ms_default);
   const auto until = c.node.time().steady() + asked->wait;
   for (;;) {
-    c.request.meta.deadline = c.node.time().steady() + ask_timeout;
-    const auto done = co_await common::change_lock(asker_of(c), change);
+    c.request.meta.deadline = c.node.time().steady() + lock_step_timeout;
+    const auto done = co_await frontend::change_lock(asker_of(c), change);
     if (!done || done->is_done)
       co_return answer_of(c, done);
     const bool is_free = co_await wait_until_free(c, change, until);
@@ -190,7 +181,9 @@ awaitable<response> lock_get(context& c) {
   const auto asked = read_request(c.request);
   if (!asked)
     co_return refused(c, asked.error());
-  const auto found = co_await read_newest(c, question_of(asked->change));
+  const auto found =
+      co_await frontend::read_locks(asker_of(c), question_of(asked->change),
+                                    frontend::consistency::linearizable);
   if (!found)
     co_return refused(c, to_api_error(found.error()));
   std::string body;
@@ -213,7 +206,8 @@ awaitable<response> lock_list(context& c) {
   const auto after = params.find("after");
   what.set_from_key(after ? std::string{*after} + '\0' : "");
   what.set_limit(model::lock_domain::rows_max);
-  const auto found = co_await read_newest(c, std::move(what));
+  const auto found = co_await frontend::read_locks(
+      asker_of(c), what, frontend::consistency::linearizable);
   if (!found)
     co_return refused(c, to_api_error(found.error()));
   std::string body;

@@ -5,3 +5,4 @@ muster_library(muster_protocols_nacos_grpc
 target_link_libraries(muster_protocols_nacos_grpc PRIVATE muster_protocols_nacos_configs)
 target_link_libraries(muster_protocols_nacos_grpc PRIVATE
   muster_protocols_nacos_ai)
+target_link_libraries(muster_protocols_nacos_grpc PRIVATE muster_frontend_store)

@@ -1,7 +1,7 @@
 #include <string>
 #include <utility>
 
-#include "protocols/common/calls/lock_calls.hpp"
+#include "protocols/frontend/store/locks.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
 #include "protocols/nacos/grpc/handlers.hpp"
 #include "protocols/nacos/grpc/node_calls.hpp"
@@ -43,7 +43,7 @@ std::expected<pb::LockChange, reply> read_change(const request& r) {
   change.set_space(std::string{public_namespace});
   change.set_key(std::string{*key});
   change.set_owner(r.from.info().connection_id);
-  change.set_ttl_ms(common::lock_ttl_ms(ttl));
+  change.set_ttl_ms(frontend::lock_ttl_ms(ttl));
   return change;
 }
 
@@ -54,7 +54,7 @@ awaitable<reply> operate_lock(request& r) {
   if (!change)
     co_return std::move(change.error());
   const auto done =
-      co_await common::change_lock(asker_of(r), std::move(*change));
+      co_await frontend::change_lock(asker_of(r), std::move(*change));
   if (!done)
     co_return bad(r, done.error());
   std::string members =

@@ -18,6 +18,7 @@
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/metric_list.hpp"
 #include "protocols/frontend/checks/check_runner.hpp"
+#include "protocols/frontend/store/store.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/nacos/checks/probe.hpp"
 #include "protocols/nacos/codec/health_checker.hpp"
@@ -377,8 +378,8 @@ private:
   void propose_verdicts() {
     if (verdicts_.probed().empty())
       return;
-    common::tell(node().replica(naming_partition),
-                 api::propose{{}, naming_admin::command_of(node(), verdicts_)});
+    frontend::propose_and_forget(node(), naming_partition,
+                                 naming_admin::command_of(node(), verdicts_));
     verdicts_.Clear();
   }
 

@@ -1,4 +1,5 @@
 #include "actors/api/tallies.hpp"
+#include "protocols/frontend/store/store.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 #include "protocols/nacos/naming/handlers.hpp"
@@ -192,18 +193,13 @@ awaitable<result<pb::ChecksFound>> catch_up(context& c) {
 
 awaitable<result<pb::ChecksFound>>
 read_stored(common::asker by, pb::ChecksRead what, naming_switches& switches) {
-  constexpr auto domain = model::checks_domain::number;
-  api::query query{by.meta, naming_partition, {}};
-  model::pack(domain, what, query.what);
-  const auto answer =
-      co_await common::ask(by.node.tables(naming_partition), std::move(query));
-  if (!answer)
-    co_return std::unexpected(answer.error());
-  auto found = model::unpack<pb::ChecksFound>(domain, *answer->what);
+  const frontend::store client(by.node, by.meta, naming_partition);
+  auto found = co_await client.read<model::checks_domain>(
+      what, frontend::consistency::local, "the switches cannot be read");
   if (!found)
-    co_return fail(errc::internal, "the switches cannot be read");
+    co_return found;
   switches.follow(values_of(found->switches()));
-  co_return std::move(*found);
+  co_return found;
 }
 
 awaitable<response> switches_get(context& c) {
@@ -221,9 +217,8 @@ awaitable<response> switch_update(context& c) {
     co_return refusal(c, fine.error());
   if (!parts_of(c).switches)
     co_return refusal(c, invalid("this server does not support switches"));
-  const auto command = command_of(c.node, change);
-  const auto done =
-      co_await common::propose(asker_of(c), naming_partition, command);
+  const frontend::store client(c.node, c.request.meta, naming_partition);
+  const auto done = co_await client.write<model::checks_domain>(change);
   if (done)
     co_await catch_up(c);
   co_return ok_if(c, done);

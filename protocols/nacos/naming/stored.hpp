@@ -4,6 +4,7 @@
 
 #include "actors/core/model/checks/domain.hpp"
 #include "protocols/common/calls/node_calls.hpp"
+#include "protocols/frontend/jobs/job.hpp"
 #include "protocols/nacos/http/naming_switches.hpp"
 
 /// Access to the stored domain of checks and switches.
@@ -13,10 +14,8 @@ inline constexpr partition_id naming_partition{0};
 
 inline std::shared_ptr<const pb::Command>
 command_of(const api::node& node, const pb::ChecksChange& change) {
-  auto command = std::make_shared<pb::Command>();
-  command->set_time_ms(to_unix_ms(node.time().wall()));
-  model::pack(model::checks_domain::number, change, *command);
-  return command;
+  constexpr auto domain = model::checks_domain::number;
+  return frontend::packed(node, naming_partition, domain, change).command;
 }
 
 /// Queries this node's tables and updates `switches` from the result.

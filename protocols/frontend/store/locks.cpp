@@ -1,24 +1,26 @@
-#include "protocols/common/calls/lock_calls.hpp"
+#include "protocols/frontend/store/locks.hpp"
 
 #include <algorithm>
+#include <string>
 #include <utility>
 
 #include "actors/api/tallies.hpp"
 #include "actors/core/model/lock/domain.hpp"
+#include "protocols/common/calls/node_calls.hpp"
 #include "protocols/common/metrics.hpp"
 
-namespace muster::common {
+namespace muster::frontend {
 
 namespace {
 
 using model::lock_domain;
 
-struct lock_tallies {
+struct lock_counters {
   api::tally acquires, acquired, releases, released;
 };
 
-lock_tallies& counted() {
-  static lock_tallies all;
+lock_counters& counted() {
+  static lock_counters all;
   return all;
 }
 
@@ -41,11 +43,10 @@ std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept {
       std::min<std::int64_t>(wanted, lock_domain::ttl_ms_max));
 }
 
-awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change) {
-  auto command = std::make_shared<pb::Command>();
-  command->set_time_ms(to_unix_ms(by.node.time().wall()));
-  model::pack(lock_domain::number, change, *command);
-  const auto done = co_await propose(by, lock_partition, std::move(command));
+store::async<lock_outcome> change_lock(common::asker by,
+                                       pb::LockChange change) {
+  const store locks(by.node, by.meta, lock_partition);
+  const auto done = co_await locks.write<lock_domain>(change);
   lock_outcome out;
   out.is_done = done && done->id != 0;
   count(change.kind(), out.is_done);
@@ -56,20 +57,13 @@ awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change) {
   co_return out;
 }
 
-awaitable<result<pb::Locks>> read_locks(asker by, pb::LocksRead what) {
-  api::query query{by.meta, lock_partition, {}};
-  model::pack(lock_domain::number, what, query.what);
-  const auto answer =
-      co_await ask(by.node.tables(lock_partition), std::move(query));
-  if (!answer)
-    co_return std::unexpected(answer.error());
-  auto locks = model::unpack<pb::Locks>(lock_domain::number, *answer->what);
-  if (!locks)
-    co_return fail(errc::internal, "cannot decode the stored lock list");
-  co_return std::move(*locks);
+store::async<pb::Locks> read_locks(common::asker by, const pb::LocksRead& query,
+                                   consistency level) {
+  return store(by.node, by.meta, lock_partition)
+      .read<lock_domain>(query, level, "cannot decode the stored lock list");
 }
 
-void add_lock_metrics(metrics_registry& metrics) {
+void add_lock_metrics(common::metrics_registry& metrics) {
   const auto show = [&metrics](std::string name, const char* help,
                                const api::tally& value) {
     metrics.add_value(std::move(name), help, "counter",
@@ -84,4 +78,4 @@ void add_lock_metrics(metrics_registry& metrics) {
   show("muster_lock_released_total", "Locks released", all.released);
 }
 
-} // namespace muster::common
+} // namespace muster::frontend

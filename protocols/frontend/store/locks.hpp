@@ -1,0 +1,35 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "muster/lock.pb.h"
+#include "protocols/frontend/store/store.hpp"
+
+namespace muster::common {
+struct asker;
+class metrics_registry;
+} // namespace muster::common
+
+/// Locks, for all products that offer them. Used on a thread with an actor
+/// bridge.
+namespace muster::frontend {
+
+inline constexpr partition_id lock_partition{0};
+
+struct lock_outcome {
+  bool is_done = false;
+  std::optional<pb::LockRecord> holder; ///< after the change
+};
+
+/// Limits a requested time to live. A negative value selects the default.
+std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept;
+
+store::async<lock_outcome> change_lock(common::asker by, pb::LockChange change);
+store::async<pb::Locks> read_locks(common::asker by, const pb::LocksRead& query,
+                                   consistency level);
+
+/// Registers the counters of `change_lock`.
+void add_lock_metrics(common::metrics_registry& metrics);
+
+} // namespace muster::frontend
