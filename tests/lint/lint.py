@@ -139,7 +139,7 @@ DIRECTIONS["protocols/frontend/pipeline/"] = (
      "protocols/frontend/pipeline/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 DIRECTIONS["protocols/frontend/store/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/frontend/jobs/",
-     "protocols/frontend/store/"), CAF + GRPC + DISK + ("boost/beast",))
+     "protocols/frontend/store/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
 
 BANNED = {
     r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\b": "nothing may block",
@@ -160,6 +160,22 @@ BRACED_ASK = re.compile(r"\bco_await\s+(?:\w+::)*ask\s*\([^;]*?,\s*[\w:]+(?:<[^;
                         r"\s*\{\s*[^}\s]")
 # GCC 12 awaits the right side there even if the left one has decided.
 RETURNED_AWAIT = re.compile(r"\bco_return\b[^;]*(?:\|\||&&)[^;]*\bco_await\b")
+DIRECT_STORE_ACCESS = r"\bapi::(?:propose(?:_in_term)?|query|read_barrier)\b"
+# Do not add to this list: extend protocols/frontend/store instead.
+DIRECT_STORE_ACCESS_ALLOWED = (
+    "protocols/frontend/store/store.cpp",
+    "protocols/frontend/jobs/job.cpp",  # fences the writes of the store client
+    "protocols/common/calls/node_calls.cpp",  # below the store client
+    # These send to many partitions concurrently.
+    "protocols/muster/backup.cpp",
+    "protocols/muster/import.cpp",
+    "protocols/nacos/configs/store.cpp",
+    # These are not ported yet.
+    "protocols/nacos/ai/store.cpp",
+    "protocols/nacos/http/configs/operations.cpp",
+    "protocols/nacos/http/namespace.cpp",
+    "protocols/nacos/http/transfer/bulk.cpp",
+)
 CORE_BANNED = (r"\b(?:steady_clock|system_clock)::now\b|\bgetenv\b|\bstd::(?:o|i)?fstream\b")
 CORE_ALLOWED = ("actors/core/base/clock",)
 
@@ -295,6 +311,14 @@ def awaits_in_returned_conditions(tree):
         for match in RETURNED_AWAIT.finditer(code):
             line = code.count("\n", 0, match.start()) + 1
             yield f"{name}:{line}: decide by an if before the co_return"
+
+
+def direct_store_access(tree):
+    for name in tree.of(".cpp", ".hpp", under="protocols/"):
+        if name in DIRECT_STORE_ACCESS_ALLOWED:
+            continue
+        for line, what in lines_with(strip(tree.text(name)), DIRECT_STORE_ACCESS):
+            yield f"{name}:{line}: {what}: use protocols/frontend/store"
 
 
 def pure_core(tree):
@@ -515,7 +539,7 @@ def missing_readmes(tree):
 
 
 RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_asks, pure_core,
-         awaits_in_returned_conditions,
+         awaits_in_returned_conditions, direct_store_access,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
          settings_are_obeyed, shell_syntax, self_check]
 
