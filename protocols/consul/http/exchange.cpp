@@ -22,6 +22,7 @@
 #include "protocols/consul/v1/endpoints.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
+#include "protocols/frontend/store/store.hpp"
 
 namespace muster::consul {
 
@@ -476,8 +477,8 @@ awaitable<void> exchange::settle(reply& said) {
   if (!ticket)
     co_return;
   if (const auto unused = ticket->release(*from_.node.catalog()))
-    common::tell(from_.node.replica(partition_id{0}),
-                 api::propose{{}, command_of(from_.node, *unused)});
+    frontend::propose_and_forget(from_.node, partition_id{0},
+                                 command_of(from_.node, *unused));
 }
 
 awaitable<reply> exchange::take_over(handed_over what) {
