@@ -1,5 +1,6 @@
 #include "protocols/frontend/store/store.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <utility>
@@ -85,6 +86,13 @@ store::async<model::outcome> store::write_bytes(std::uint32_t domain,
 
 bool all_members_apply(const api::node& node, std::uint32_t command_set) {
   return cluster::check_all_apply(*node.members(), command_set).has_value();
+}
+
+bool is_upgrade_complete(const api::node& node, std::uint32_t command_set) {
+  const auto members = node.members();
+  return std::ranges::all_of(members->all, [&](const cluster::member& one) {
+    return one.id == members->self || one.command_set >= command_set;
+  });
 }
 
 // The refusal can come from a leader of a released version, which sends only a
