@@ -287,6 +287,33 @@ def check_capacity(writer: Server, reader: Server) -> None:
     same(public.code("POST", CONFIG, groupName="third", content="x"), 5031)
 
 
+def check_exact_quota(nodes: list[Server]) -> None:
+    """The groups spread the namespace over the partitions."""
+    operators = [Operator(node, "exact") for node in nodes]
+    operators[0].data("POST", CAPACITY, quota=7)
+    becomes(lambda: {me.data("GET", CAPACITY)["quota"] for me in operators}, {7})
+
+    def publish(number: int) -> int:
+        me, codes = operators[number % len(operators)], []
+
+        def is_decided() -> bool:
+            codes.append(me.code("POST", CONFIG, content="x", groupName=f"G{number}"))
+            return codes[-1] in (0, 5033)
+        wait_until(is_decided, PATIENCE_S, lambda: f"a decision, but {codes}", 0.1)
+        return codes[-1]
+
+    with ThreadPoolExecutor(24) as pool:
+        same(sorted(pool.map(publish, range(24))), [0] * 7 + [5033] * 17)
+    there = operators[0].caught_up(nodes[1])
+    same(there.data("GET", CAPACITY)["usage"], 7)
+    for number in range(24):
+        there.data("DELETE", CONFIG, groupName=f"G{number}")
+    # The rejected writers hold no slot, and a burst that fits is accepted whole.
+    with ThreadPoolExecutor(7) as pool:
+        same(list(pool.map(publish, range(30, 37))), [0] * 7)
+    same(publish(37), 5033)
+
+
 def check_all(writer: Server, reader: Server) -> None:
     for check in (check_search, check_authors, check_history, check_grays, check_parts,
                   check_capacity):
@@ -305,6 +332,7 @@ def one_node_does_all_and_keeps_it() -> None:
 
 def three_nodes_do_all() -> None:
     with running(3, LIMITED) as nodes:
+        check_exact_quota(nodes)
         check_all(nodes[0], nodes[2])
 
 

@@ -10,6 +10,7 @@
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/quota/domain.hpp"
 
 namespace muster::config {
 
@@ -175,6 +176,15 @@ public:
     });
   }
 
+  /// Returns nullopt if more rows must be read first.
+  std::optional<std::uint64_t> count_group(const state_reader& state,
+                                           std::string_view group) {
+    if (!load(state))
+      return std::nullopt;
+    const auto found = group_sizes_.find(group);
+    return found == group_sizes_.end() ? 0 : found->second;
+  }
+
   void put(std::string_view key, const pb::ConfigRecord& record) {
     auto now = entry_of(key, record);
     // An import may change the creation time.
@@ -184,6 +194,8 @@ public:
     const auto [kept, is_new] =
         entries_.insert_or_assign(std::string(key), std::move(now));
     const auto& one = kept->second;
+    if (is_new)
+      ++group_sizes_[one.group];
     if (is_new && is_ordered_)
       order_.insert(position_of(one.at), &one);
     for (auto& each : selections_)
@@ -199,6 +211,8 @@ public:
       order_.erase(position_of(was->second.at));
     for (auto& each : selections_)
       each.set(was->second.at, false);
+    if (--group_sizes_[was->second.group] == 0)
+      group_sizes_.erase(was->second.group);
     entries_.erase(was);
   }
 
@@ -262,6 +276,7 @@ private:
 
   slow_scan scan_;
   text_map<entry> entries_;
+  text_map<std::uint64_t> group_sizes_;
   bool is_ordered_ = false;
   std::vector<const entry*> order_;
   /// Most recently used first.
@@ -287,6 +302,31 @@ struct history_index {
     if (at != nids.end() && *at == nid)
       nids.erase(at);
   }
+};
+
+/// The sum of a partition's config counts.
+class config_total {
+public:
+  explicit config_total(const state_reader& state) {
+    state.scan(table_id::config_count, {},
+               [this](std::string_view space, std::string_view count) {
+                 set(space, parse_count(count));
+                 return true;
+               });
+  }
+
+  std::uint64_t value() const noexcept { return total_; }
+
+  void set(std::string_view space, std::uint64_t count) {
+    const auto at = counts_.try_emplace(std::string(space)).first;
+    total_ += count - std::exchange(at->second, count);
+    if (count == 0)
+      counts_.erase(at);
+  }
+
+private:
+  text_map<std::uint64_t> counts_;
+  std::uint64_t total_ = 0;
 };
 
 /// Reports every write to `Observer`.
@@ -323,7 +363,7 @@ private:
 class finder::memory {
 public:
   bool is_empty() const noexcept {
-    return spaces_.empty() && histories_.empty();
+    return spaces_.empty() && histories_.empty() && !total_;
   }
 
   /// An unset value means that the row was erased.
@@ -345,7 +385,26 @@ public:
         known->second.nids.push_front(nid_of(key));
       else
         known->second.erase(nid_of(key));
+    } else if (table == table_id::config_count && total_) {
+      total_->set(key, value ? parse_count(*value) : 0);
     }
+  }
+
+  void count(const state_reader& state, const pb::QuotaQuery& what,
+             pb::QuotaUsage& into) {
+    model::quota_domain::query(state, what, into);
+    // Reading a namespace must not make all later writes pay for an index.
+    if (what.group().empty())
+      return;
+    if (!total_)
+      total_.emplace(state);
+    into.set_in_cluster(total_->value());
+    if (what.space() != public_namespace)
+      return;
+    auto& index = spaces_.try_emplace(what.space(), what.space()).first->second;
+    const auto in_group = index.count_group(state, what.group());
+    into.set_is_unfinished(!in_group);
+    into.set_in_group(in_group.value_or(0));
   }
 
   void search(const state_reader& state, const question& what, findings& into) {
@@ -385,6 +444,7 @@ public:
 private:
   text_map<space_index> spaces_;
   text_map<history_index> histories_;
+  std::optional<config_total> total_;
   std::uint64_t uses_ = 0;
 };
 
@@ -402,6 +462,13 @@ model::applied finder::apply(const pb::Command& command, partition_id partition,
 
 bool finder::answer(const state_reader& state, const pb::Query& query,
                     pb::Answer& into) {
+  constexpr auto quotas = model::quota_domain::number;
+  if (const auto wanted = model::unpack<pb::QuotaQuery>(quotas, query)) {
+    pb::QuotaUsage usage;
+    memory_->count(state, *wanted, usage);
+    model::pack(quotas, usage, into);
+    return true;
+  }
   constexpr auto domain = model::config_admin_domain::number;
   const auto what = model::unpack<question>(domain, query);
   findings found;

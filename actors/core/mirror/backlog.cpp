@@ -6,6 +6,7 @@
 #include "actors/core/model/config/admin.hpp"
 #include "actors/core/model/config/records.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/quota/domain.hpp"
 #include "actors/core/model/releases/mirror.hpp"
 
 namespace muster::mirror {
@@ -123,6 +124,10 @@ bool backlog::note(const pb::Command& command, log_index index) {
         widen();
       return change->has_claim();
     }
+    if (const auto limited = model::unpack<pb::QuotaChange>(
+            model::quota_domain::number, command))
+      return (limited->has_publish() || limited->has_part())
+             && touch(limited->key(), {}, index);
     return note_config_change(command, index);
   case Command::kImported:
     if (record one;

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
 
 #include "protocols/nacos/configs/questions.hpp"
@@ -34,18 +36,25 @@ awaitable<result<pb::CapacityRecord>> capacity_of(common::asker by,
                                                   const pb::CapacityName& of,
                                                   const capacity_rules& rules);
 
-enum class write_kind : std::uint8_t { formal, gray, part };
+/// Proposes a formal or gray publish. If it exceeds a capacity, the error is
+/// `failed_precondition` with the text of a `capacity_fault`.
+awaitable<result<model::outcome>>
+publish_within_capacity(common::asker by, key_view key,
+                        std::shared_ptr<const pb::Command> command,
+                        const capacity_rules& rules);
 
-/// Permission to write. Keep it until the write completes, because it reserves
-/// a new config's quota against other requests to this node.
-struct admission {
-  std::uint64_t parts_max = 0;
-  std::shared_ptr<void> place = {};
+/// The same for a change to a part of an aggregated config.
+awaitable<result<model::outcome>>
+change_part_within_capacity(common::asker by, key_view key,
+                            pb::ConfigChange what, const capacity_rules& rules);
+
+struct namespace_summary {
+  std::optional<pb::NamespaceRecord> record; ///< `public` has none
+  std::uint64_t config_count = 0;
 };
 
-/// Fails with `failed_precondition` and the text of a `capacity_fault`.
-awaitable<result<admission>> admit(common::asker by, key_view key,
-                                   write_kind kind, std::size_t bytes,
-                                   const capacity_rules& rules);
+/// Fails with `unimplemented` until all members are upgraded.
+awaitable<result<namespace_summary>> summary_of(common::asker by,
+                                                std::string_view space);
 
 } // namespace muster::nacos::configs

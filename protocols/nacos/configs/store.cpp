@@ -149,21 +149,6 @@ merged_page(const findings& found, std::uint64_t offset, std::size_t limit) {
 }
 
 awaitable<result<model::outcome>>
-propose_admitted(common::asker by, key_view key,
-                 std::shared_ptr<const pb::Command> command,
-                 const capacity_rules& rules) {
-  const bool is_gray = command->has_gray_publish();
-  const auto kind = is_gray ? write_kind::gray : write_kind::formal;
-  const auto bytes = is_gray ? command->gray_publish().content().size()
-                             : command->config_publish().content().size();
-  const auto admitted = co_await admit(by, key, kind, bytes, rules);
-  if (!admitted)
-    co_return std::unexpected(admitted.error());
-  auto done = co_await common::change_config(by, key, std::move(command));
-  co_return done;
-}
-
-awaitable<result<model::outcome>>
 publish_new(common::asker by, config_form form, const request_rules& rules) {
   form.cas_md5 = nobodys_md5;
   auto done = co_await publish(by, form, rules);
@@ -334,7 +319,8 @@ awaitable<result<model::outcome>> publish(common::asker by,
     return publish_new(by, form, rules);
   auto command = publish_command(form, rules, by.node.time().wall());
   if (is_enforced(rules.capacity))
-    return propose_admitted(by, form.key, std::move(command), rules.capacity);
+    return publish_within_capacity(by, form.key, std::move(command),
+                                   rules.capacity);
   return common::change_config(by, form.key, std::move(command));
 }
 
@@ -352,7 +338,8 @@ awaitable<result<model::outcome>> publish_gray(common::asker by,
   gray.set_rule_version(rule.version);
   gray.set_expression(rule.expression);
   gray.set_priority(rule.priority);
-  return propose_admitted(by, form.key, std::move(command), rules.capacity);
+  return publish_within_capacity(by, form.key, std::move(command),
+                                 rules.capacity);
 }
 
 } // namespace muster::nacos::configs

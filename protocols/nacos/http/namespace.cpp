@@ -7,6 +7,7 @@
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/http/calls.hpp"
 #include "protocols/nacos/http/core_handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
@@ -44,6 +45,11 @@ std::string row_json(const space_row& row) {
   return out;
 }
 
+space_row public_row(std::uint64_t config_count) {
+  return {std::string{public_namespace}, std::string{public_namespace},
+          "Default Namespace", config_count};
+}
+
 /// All namespaces, `public` first.
 awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
   api::query query{c.request.meta, partition_id{0}, {}};
@@ -56,14 +62,30 @@ awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
   if (!counted)
     co_return std::unexpected(counted.error());
   std::vector<space_row> rows;
-  rows.push_back({std::string{public_namespace}, std::string{public_namespace},
-                  "Default Namespace", 0});
+  rows.push_back(public_row(0));
   for (const auto& row : stored->what->namespaces().rows())
     rows.push_back(
         {row.id(), row.record().name(), row.record().description(), 0});
   for (auto& row : rows)
     if (const auto it = counted->find(row.id); it != counted->end())
       row.config_count = it->second;
+  co_return rows;
+}
+
+/// Returns rows that include the namespace if it exists.
+awaitable<result<std::vector<space_row>>> load_space(context& c,
+                                                     std::string_view id) {
+  const auto found = co_await configs::summary_of(asker_of(c), id);
+  if (!found && found.error().code == errc::unimplemented)
+    co_return co_await load_spaces(c);
+  if (!found)
+    co_return std::unexpected(found.error());
+  std::vector<space_row> rows;
+  if (id == public_namespace)
+    rows.push_back(public_row(found->config_count));
+  else if (const auto& record = found->record)
+    rows.push_back({std::string{id}, record->name(), record->description(),
+                    found->config_count});
   co_return rows;
 }
 
@@ -82,10 +104,10 @@ awaitable<or_error<std::string>> namespaces_json(context& c) {
 
 awaitable<or_error<std::string>> one_json(context& c, std::string_view id,
                                           unsigned status_if_absent) {
-  const auto rows = co_await load_spaces(c);
+  const auto wanted = space_or_public(id);
+  const auto rows = co_await load_space(c, wanted);
   if (!rows)
     co_return refuse(to_api_error(rows.error()));
-  const auto wanted = space_or_public(id);
   const auto it = std::ranges::find(*rows, wanted, &space_row::id);
   if (it == rows->end())
     co_return refuse({status_if_absent, wire_code::namespace_not_exist,

@@ -134,15 +134,8 @@ handled change_part(context& c) {
   auto& part = *what.mutable_part();
   if (const auto fine = read_part(c, part); !fine)
     co_return refuse(fine.error());
-  result<admission> admitted;
-  if (part.has_content())
-    admitted =
-        co_await admit(asker_of(c), *key, write_kind::part,
-                       part.content().size(), parts_of(c).rules.capacity);
-  if (!admitted)
-    co_return refused(admitted.error());
-  part.set_parts_max(admitted->parts_max);
-  const auto done = co_await change(asker_of(c), what);
+  const auto done = co_await change_part_within_capacity(
+      asker_of(c), *key, std::move(what), parts_of(c).rules.capacity);
   if (!done)
     co_return refused(done.error());
   co_return data_answer(c, "true");
