@@ -298,6 +298,25 @@ def check_writers_at_once(a: Caller, b: Caller) -> None:
     assert [mark_of(b, "raced", f"v{n}") for n in range(6)] == list("012345")
 
 
+def check_one_name_with_many_ids(a: Caller, b: Caller) -> None:
+    def create(n: int) -> int:
+        own = f"{OWN_ID[:-2]}{n:02}"
+        return (a, b)[n % 2].send("POST", "mcp", **server(f"raced{n // 6}", id=own))[0]
+
+    with ThreadPoolExecutor(6) as pool:
+        for first in range(0, 30, 6):
+            statuses = list(pool.map(create, range(first, first + 6)))
+            assert sorted(statuses) == [200] + 5 * [409], statuses
+    assert b("GET", "mcp/list")["totalCount"] == 5
+    # The name index follows changes that are made through the config API.
+    where = ("mcp-server-versions", f"{a('GET', 'mcp', mcpName='raced0')['id']}-mcp-versions.json")
+    a.publish(*where, a.config(*where) | {"name": "renamed"})
+    b.refused(409, "POST", "mcp", **server("renamed"))
+    b("POST", "mcp", **server("raced0"))
+    a("DELETE", "/v2/cs/config", group=where[0], dataId=where[1])
+    b("POST", "mcp", **server("renamed"))
+
+
 def check_entries_of_nacos(a: Caller, b: Caller) -> None:
     index = {"id": OWN_ID, "name": "old", "latestPublishedVersion": "1",
              "versionDetails": [{"version": "1"}]}
@@ -322,7 +341,7 @@ def check_entries_of_nacos(a: Caller, b: Caller) -> None:
 def check_all(first: Server, second: Server) -> None:
     for check in (check_servers, check_official, check_agents, check_prompts, check_skills,
                   check_agent_specs, check_writers_at_once, check_entries_of_nacos,
-                  check_lists_forget_a_deleted_version):
+                  check_lists_forget_a_deleted_version, check_one_name_with_many_ids):
         check(Caller(first, check.__name__), Caller(second, check.__name__))
 
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "actors/core/model/accounts/domain.hpp"
+#include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/clients.hpp"
 #include "actors/core/model/apollo/items.hpp"
@@ -35,6 +36,6 @@ using domains = domain_list<
     lock_domain, checks_domain, releases_domain, release_mirror_domain,
     apollo_clients_domain, apollo_access_domain, apollo_structure_domain,
     apollo_nacos_domain, apollo_migration_domain, apollo_releases_domain,
-    apollo_items_domain, quota_domain>;
+    apollo_items_domain, quota_domain, ai_domain>;
 
 } // namespace muster::model

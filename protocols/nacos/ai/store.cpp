@@ -6,10 +6,14 @@
 #include <boost/asio/post.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/model/ai/domain.hpp"
+#include "actors/core/model/ai/mcp_index.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/text/digest.hpp"
+#include "protocols/frontend/store/store.hpp"
+#include "protocols/nacos/ai/model/mcp.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
@@ -28,6 +32,8 @@ constexpr unsigned attempts_max = 200;
 constexpr milliseconds part_deadline{5000};
 /// How many bytes are parsed before yielding to the thread's other requests.
 constexpr std::size_t turn_bytes = 256U << 10U;
+/// How many batches of the name index one request builds before it scans.
+constexpr unsigned index_batches_max = 32;
 
 /// A config as stored. `content` is nullopt if the config does not exist.
 struct stored {
@@ -130,9 +136,37 @@ awaitable<bool> create_index(const session& s, const entry& of,
     form.tags = tags;
   form.user = user;
   form.source_ip = s.who.from;
-  const auto done = co_await configs::publish(s.by, form, s.rules,
-                                              configs::if_present::refuse);
-  co_return done_unless(errc::already_exists, done);
+  form.cas_md5 = model::ai::cas_unique_name;
+  const auto done = co_await configs::publish(s.by, form, s.rules);
+  co_return done_unless(errc::aborted, done);
+}
+
+/// Builds the name index on first use. Returns nullopt if it is unavailable,
+/// as it is while a member runs an older release.
+awaitable<std::optional<pb::McpIds>> indexed_ids(const session& s,
+                                                 std::string_view name) {
+  using domain = model::ai_domain;
+  if (!frontend::is_upgrade_complete(s.by.node, domain::command_set))
+    co_return std::nullopt;
+  const auto partition = partition_of(s, model::ai::mcp_group);
+  const frontend::store index(s.by.node, s.by.meta, partition);
+  pb::McpIdsRead wanted;
+  wanted.set_space(s.space);
+  wanted.set_name(std::string(name));
+  const pb::McpIndexBuild next_batch;
+  co_await catch_up(s, partition);
+  for (unsigned batch = 0; batch < index_batches_max; ++batch) {
+    auto found =
+        co_await index.read<domain>(wanted, frontend::consistency::local);
+    if (!found)
+      break;
+    if (found->is_complete())
+      co_return std::move(*found);
+    const auto built = co_await index.write<domain>(next_batch);
+    if (!built)
+      break;
+  }
+  co_return std::nullopt;
 }
 
 entry to_entry(const layout& kind, std::string stem, std::string_view content,
@@ -393,6 +427,22 @@ awaitable<bool> commit(const session& s, const entry& read, change next) {
     // The change is committed. The next request to open the entry completes it.
   }
   co_return true;
+}
+
+awaitable<std::vector<entry>> servers_named(const session& s,
+                                            std::string_view name) {
+  std::vector<entry> out;
+  const auto indexed = co_await indexed_ids(s, name);
+  if (indexed) {
+    for (const auto& id : indexed->ids()) {
+      auto one = co_await read_entry(s, mcp::stored_as, id);
+      out.push_back(std::move(one));
+    }
+  } else {
+    out = co_await list_entries(s, mcp::stored_as, name);
+  }
+  std::erase_if(out, [name](const entry& one) { return one.name() != name; });
+  co_return out;
 }
 
 awaitable<std::vector<entry>> list_entries(const session& s, const layout& kind,

@@ -68,6 +68,11 @@ awaitable<bool> is_current(const session& s, const entry& read);
 /// Returns false, without changing anything, if a concurrent change intervened.
 awaitable<bool> commit(const session& s, const entry& read, change next);
 
+/// Returns the MCP servers with this name, sorted by id. It checks no
+/// permissions.
+awaitable<std::vector<entry>> servers_named(const session& s,
+                                            std::string_view name);
+
 /// Returns the entries whose index contains `holding`, sorted by name. It
 /// checks no permissions.
 awaitable<std::vector<entry>> list_entries(const session& s, const layout& kind,

@@ -1,3 +1,4 @@
+#include "actors/core/model/ai/mcp_index.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/records.hpp"
@@ -60,6 +61,9 @@ applied config_domain::apply(const apply_step& step,
       && command.cas_md5() != stored->md5())
     return step.refuse(errc::aborted,
                        "the config has changed: its MD5 does not match casMd5");
+  if (command.cas_md5() == ai::cas_unique_name
+      && ai::is_mcp_name_taken(step.state, key, command.content()))
+    return step.refuse(errc::aborted, "another MCP server has this name");
   auto record = to_record(step, command, stored ? &*stored : nullptr);
   // Without a formal version nothing says whether there are grays.
   loaded_grays grays;
@@ -122,20 +126,19 @@ applied config_domain::apply(const apply_step& step,
   };
   std::vector<old_row> rows;
   if (command.limit() > 0)
-    step.state.scan(
-        table_id::history_by_time, {},
-        [&](std::string_view key, std::string_view config) {
-          std::uint64_t time_ms = 0;
-          std::uint64_t nid = 0;
-          if (!key_codec::decode(key, time_ms, nid))
-            corrupt("history time does not parse");
-          if (time_ms >= command.before_ms())
-            return false;
-          auto& row = rows.emplace_back(history_key(config, nid));
-          row.known.set_change_time_ms(time_ms);
-          row.known.set_nid(nid);
-          return rows.size() < command.limit();
-        });
+    step.state.scan(table_id::history_by_time, {},
+                    [&](std::string_view key, std::string_view config) {
+                      std::uint64_t time_ms = 0;
+                      std::uint64_t nid = 0;
+                      if (!key_codec::decode(key, time_ms, nid))
+                        corrupt("history time does not parse");
+                      if (time_ms >= command.before_ms())
+                        return false;
+                      auto& row = rows.emplace_back(history_key(config, nid));
+                      row.known.set_change_time_ms(time_ms);
+                      row.known.set_nid(nid);
+                      return rows.size() < command.limit();
+                    });
   for (const auto& row : rows)
     history_table::erase(step.state, row.key, row.known);
   return step.done(0, !rows.empty());

@@ -202,6 +202,18 @@ awaitable<std::set<std::string>> spaces_of(const call& in) {
   co_return out;
 }
 
+/// Returns the servers with that name or id, or all servers if it is empty.
+awaitable<std::vector<entry>> servers_matching(const session& at,
+                                               std::string_view named) {
+  if (named.empty())
+    co_return co_await list_entries(at, mcp::stored_as);
+  auto found = co_await servers_named(at, named);
+  auto by_id = co_await find_server(at, named, {});
+  if (!by_id.index.empty())
+    found.push_back(std::move(by_id));
+  co_return found;
+}
+
 /// Enabled servers that the caller may read; only the first of that name or id
 /// if one is given.
 awaitable<std::vector<offered>> offered_servers(const call& in,
@@ -211,11 +223,10 @@ awaitable<std::vector<offered>> offered_servers(const call& in,
   auto at = in.s;
   for (const auto& space : spaces) {
     at.space = space;
-    auto found = co_await list_entries(at, mcp::stored_as, named);
+    auto found = co_await servers_matching(at, named);
     for (auto& one : found)
-      if ((named.empty()
-           || (out.empty() && (one.name() == named || one.stem == named)))
-          && flag_in(one.index, "enabled", true) && at.may_read(one.name()))
+      if ((named.empty() || out.empty()) && flag_in(one.index, "enabled", true)
+          && at.may_read(one.name()))
         out.push_back({at, std::move(one)});
   }
   if (out.empty() && !named.empty())

@@ -3,6 +3,7 @@
 #include <boost/json/serialize.hpp>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/model/ai/mcp_index.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/nacos/codec/names.hpp"
 
@@ -225,8 +226,8 @@ void set_dates(object& in, const object& shown, member_names names) {
 
 } // namespace
 
-constinit const layout stored_as{.index_group = "mcp-server-versions",
-                                 .index_suffix = "-mcp-versions.json",
+constinit const layout stored_as{.index_group = model::ai::mcp_group,
+                                 .index_suffix = model::ai::mcp_suffix,
                                  .name_member = "name",
                                  .part_group = &part_group,
                                  .tags =
