@@ -126,19 +126,20 @@ applied config_domain::apply(const apply_step& step,
   };
   std::vector<old_row> rows;
   if (command.limit() > 0)
-    step.state.scan(table_id::history_by_time, {},
-                    [&](std::string_view key, std::string_view config) {
-                      std::uint64_t time_ms = 0;
-                      std::uint64_t nid = 0;
-                      if (!key_codec::decode(key, time_ms, nid))
-                        corrupt("history time does not parse");
-                      if (time_ms >= command.before_ms())
-                        return false;
-                      auto& row = rows.emplace_back(history_key(config, nid));
-                      row.known.set_change_time_ms(time_ms);
-                      row.known.set_nid(nid);
-                      return rows.size() < command.limit();
-                    });
+    step.state.scan(
+        table_id::history_by_time, {},
+        [&](std::string_view key, std::string_view config) {
+          std::uint64_t time_ms = 0;
+          std::uint64_t nid = 0;
+          if (!key_codec::decode(key, time_ms, nid))
+            corrupt("history time does not parse");
+          if (time_ms >= command.before_ms())
+            return false;
+          auto& row = rows.emplace_back(history_key(config, nid));
+          row.known.set_change_time_ms(time_ms);
+          row.known.set_nid(nid);
+          return rows.size() < command.limit();
+        });
   for (const auto& row : rows)
     history_table::erase(step.state, row.key, row.known);
   return step.done(0, !rows.empty());
