@@ -1,3 +1,4 @@
+#include "actors/core/model/ai/mcp_index.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/records.hpp"
@@ -60,6 +61,9 @@ applied config_domain::apply(const apply_step& step,
       && command.cas_md5() != stored->md5())
     return step.refuse(errc::aborted,
                        "the config has changed: its MD5 does not match casMd5");
+  if (command.cas_md5() == ai::cas_unique_name
+      && ai::is_mcp_name_taken(step.state, key, command.content()))
+    return step.refuse(errc::aborted, "another MCP server has this name");
   auto record = to_record(step, command, stored ? &*stored : nullptr);
   // Without a formal version nothing says whether there are grays.
   loaded_grays grays;
