@@ -166,6 +166,7 @@ DIRECT_STORE_ACCESS_ALLOWED = (
     # These send to many partitions concurrently.
     "protocols/muster/backup.cpp",
     "protocols/muster/import.cpp",
+    "protocols/nacos/configs/capacity.cpp",
     "protocols/nacos/configs/store.cpp",
     # These are not ported yet.
     "protocols/nacos/ai/store.cpp",
