@@ -111,10 +111,6 @@ void propose_and_forget(const api::node& node, partition_id partition,
   common::tell(node.replica(partition), api::propose{{}, std::move(command)});
 }
 
-bool all_members_apply(const api::node& node, std::uint32_t command_set) {
-  return cluster::check_all_apply(*node.members(), command_set).has_value();
-}
-
 bool is_upgrade_complete(const api::node& node, std::uint32_t command_set) {
   const auto members = node.members();
   return std::ranges::all_of(members->all, [&](const cluster::member& one) {

@@ -154,14 +154,11 @@ result<Message> decode_outcome(const result<model::outcome>& done) {
   return out;
 }
 
-/// Whether all running members apply that command set, as far as this node
-/// knows. The leader can still refuse the write. Any thread; asks no actor.
-bool all_members_apply(const api::node& node, std::uint32_t command_set);
-
-/// The same, but members that are `DOWN` count too. Check this before a write
-/// that released commands can also make, because a member that returns with its
-/// old version skips the newer ones. Check it before a new query too: sent to
-/// an older member, that fails as `unavailable`, and only after retries.
+/// Whether all members apply that command set, including those that are `DOWN`.
+/// Check this before a write that released commands can also make, because a
+/// member that returns with its old version skips the newer ones. Check it
+/// before a new query too: sent to an older member, that fails as `unavailable`
+/// after retries. Any thread; asks no actor.
 bool is_upgrade_complete(const api::node& node, std::uint32_t command_set);
 
 /// Whether a write was refused, with no effect, because a member runs an older

@@ -103,7 +103,7 @@ TEST_CASE(
   CHECK(seen.as_request.load());
   CHECK(seen.as_job.load());
   CHECK(seen.rejected_writes.load() == 2);
-  CHECK(frontend::all_members_apply(*n.node, lock_domain::command_set));
+  CHECK(frontend::is_upgrade_complete(*n.node, lock_domain::command_set));
 }
 
 TEST_CASE("refusals because of a member's version are recognized") {
