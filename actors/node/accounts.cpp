@@ -14,7 +14,7 @@
 #include "actors/accounts/signing_key.hpp"
 #include "actors/core/accounts/rights.hpp"
 #include "actors/node/ldap_users.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster {
 

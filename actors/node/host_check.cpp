@@ -19,8 +19,8 @@
 #include "actors/node/certificates.hpp"
 #include "actors/node/encryption.hpp"
 #include "actors/node/own_data.hpp"
-#include "actors/node/settings/values.hpp"
 #include "actors/runtime/base/owned_socket.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster {
 

@@ -8,7 +8,7 @@
 #include "actors/core/catalog/names.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 #include "protocols/consul/dns/registered.hpp"
 #include "protocols/consul/dns/servers.hpp"
 #include "protocols/consul/dns/zone.hpp"

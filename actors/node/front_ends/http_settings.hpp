@@ -7,7 +7,7 @@
 
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 #include "protocols/http/server.hpp"
 
 namespace muster {

@@ -12,8 +12,8 @@
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/text_file.hpp"
-#include "actors/node/settings/values.hpp"
 #include "actors/node/version/version.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster {
 namespace {

@@ -6,7 +6,7 @@
 #include <sys/un.h>
 
 #include "actors/core/base/utf8.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster::values {
 

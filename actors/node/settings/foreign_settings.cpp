@@ -15,7 +15,7 @@
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/keys.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster::source {
 namespace {

@@ -11,7 +11,7 @@
 #include <sched.h>
 #include <unistd.h>
 
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster {
 namespace {

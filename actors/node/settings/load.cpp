@@ -19,7 +19,7 @@
 #include "actors/node/settings/security_mode.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster {
 namespace {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/node/settings/security_rows.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 namespace muster {
 namespace {

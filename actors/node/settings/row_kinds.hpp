@@ -10,7 +10,7 @@
 
 #include "actors/core/base/host_port.hpp"
 #include "actors/node/settings/keys.hpp"
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 /// The kinds of rows that the table of settings is written with.
 namespace muster::keys::kinds {

@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 using namespace muster;
 

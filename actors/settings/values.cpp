@@ -1,4 +1,4 @@
-#include "actors/node/settings/values.hpp"
+#include "actors/settings/values.hpp"
 
 #include <algorithm>
 #include <array>
