@@ -5,6 +5,7 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/tools/cmake")
 include(MusterOptions)
 include(MusterUnity)
 include(MusterTargets)
+include(MusterModules)
 include(MusterDependencies)
 
 add_subdirectory(proto)

@@ -1,3 +1,14 @@
+# The modules of musterd, in the order in which they start (protocols/frontend/module).
+set(MUSTER_MODULES
+  protocols/apollo
+  protocols/conflux
+  protocols/memquorum)
+set(MUSTER_MODULES ${MUSTER_MODULES} PARENT_SCOPE)
+muster_module_list(specs entries ${MUSTER_MODULES})
+muster_library(muster_module_specs SOURCES ${specs} DEPS muster_setting_rows)
+muster_library(muster_module_entries SOURCES ${entries} DEPS muster_setting_rows)
+target_link_libraries(muster_module_entries PRIVATE ${entries_libraries})
+
 add_subdirectory(version)
 add_subdirectory(settings)
 add_subdirectory(database)
@@ -10,8 +21,7 @@ muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
   front_ends/console_parts.cpp front_ends/side_port.cpp
   front_ends/backup_parts.cpp front_ends/consul_port.cpp front_ends/sdk_port.cpp
-  front_ends/shared_ports.cpp front_ends/conflux_door.cpp front_ends/memquorum_door.cpp
-  front_ends/apollo_door.cpp
+  front_ends/shared_ports.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   join/join_setup.cpp join/leaving.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
@@ -29,7 +39,7 @@ target_link_libraries(muster_application
     muster_protocols_consul_dns muster_protocols_consul_http
     muster_protocols_dns_server muster_node_database muster_node_security
     muster_protocols_nacos_ai_http muster_protocols_console
-    muster_protocols_apollo muster_protocols_conflux muster_protocols_memquorum
+    muster_frontend_module muster_module_entries
     muster_protocols_muster)
 # Messages are made on one thread and freed on another, which glibc's arenas
 # answer with a lock. The sanitizers bring their own.

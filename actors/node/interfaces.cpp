@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/node/front_ends/shared_ports.hpp"
 #include "protocols/console/routes.hpp"
 #include "protocols/consul/http/routes.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
@@ -15,8 +16,11 @@ namespace muster {
 
 namespace {
 
-std::vector<api_tables> shared_port_tables() {
-  return {conflux_tables(), memquorum_tables(), apollo_tables()};
+std::vector<frontend::api_tables> shared_port_tables() {
+  std::vector<frontend::api_tables> all;
+  for (const auto& each : module_entries())
+    all.push_back(each.make()->tables());
+  return all;
 }
 
 std::string list_shared_ports() {

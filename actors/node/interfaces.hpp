@@ -1,12 +1,9 @@
 #pragma once
 
-#include <span>
 #include <string>
 #include <vector>
 
-#include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/route.hpp"
-#include "protocols/frontend/pipeline/grpc_api.hpp"
 
 /// What clients can call at this server.
 namespace muster {
@@ -24,18 +21,7 @@ std::string list_permissions();
 /// before a listener starts.
 void declare_secret_paths();
 
-/// The tables of a product on the shared ports, without their dependencies.
-struct api_tables {
-  std::vector<common::product> http = {};
-  std::vector<pipeline::grpc_api> grpc = {};
-  std::span<const common::secret_path> secret_paths = {};
-};
-
 /// The main port's routes without their dependencies, for listing only.
 std::vector<common::product> main_port_tables();
-
-api_tables apollo_tables();
-api_tables conflux_tables();
-api_tables memquorum_tables();
 
 } // namespace muster

@@ -57,6 +57,7 @@ DIRECTIONS = {
                                "actors/settings/", "actors/accounts/ldap/settings.hpp",
                                "actors/accounts/oidc/settings.hpp",
                                "actors/core/config/capacity.hpp",
+                               "protocols/frontend/module/module_spec.hpp",
                                "actors/node/version/"), CAF + GRPC + DISK + ("boost/",)),
     "storage/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET + DISK),
     "storage/rocksdb/": (("actors/core/", "actors/sealing/", "storage/", "muster/"), CAF + GRPC + NET),
@@ -139,6 +140,13 @@ DIRECTIONS = {
 DIRECTIONS["protocols/frontend/pipeline/"] = (
     ("actors/core/", "actors/api/", "protocols/common/", "protocols/grpc/",
      "protocols/frontend/pipeline/", "muster/"), CAF + GRPC + DISK + ("boost/beast",))
+DIRECTIONS["protocols/frontend/module/"] = (
+    ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
+
+# A word -> the only files of the server, its build and its scripts that may contain it, apart
+# from those with the word in their path. Otherwise a module leaks out of its folder.
+CONFINED = {"memquorum": ("actors/node/CMakeLists.txt", "conf/application.yml")}
+CONFINED_UNDER = (*PRODUCT, "conf/", "tools/cmake/", "tools/lib/", "CMakeLists.txt")
 
 BANNED = {
     r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\b": "nothing may block",
@@ -220,7 +228,7 @@ def directions_of(name):
         folder = "/".join(name.split("/")[:2]) + "/"
         allowed += (folder,)
     if name.startswith("protocols/") and "actors/api/" in allowed and folder != "protocols/common/":
-        allowed += ("protocols/frontend/",)
+        allowed += ("protocols/frontend/", "actors/settings/")
     if not name.startswith("actors/core/"):  # spans and breakers read the clock
         allowed += ("actors/trace/", "actors/breakers/")
     return folder, (allowed, forbidden)
@@ -394,6 +402,23 @@ def settings_are_obeyed(tree):
                       "read by nothing in actors/node; say not_yet"))
 
 
+def module_settings_are_obeyed(tree):
+    for header in tree.of("/module.hpp", under="protocols/"):
+        declared = strip(tree.text(header))
+        code = declared + strip(tree.text(header.replace(".hpp", ".cpp")))
+        for member in re.findall(r"&api_settings::(\w+)>\(", declared):
+            if not re.search(rf"\.{member}\b|value_of<&api_settings::{member}>", code):
+                yield f"{header}: the setting {member} is never read"
+
+
+def modules_stay_in_their_folders(tree):
+    for word, allowed in CONFINED.items():
+        for name in tree.of("", under=CONFINED_UNDER):
+            if word not in name and name not in allowed:
+                for line, what in lines_with(tree.text(name), f"(?i){word}"):
+                    yield f"{name}:{line}: {what}: declare this in protocols/{word}/module.hpp"
+
+
 def markers(tree):
     for name in tree.own_text_files():
         for line, what in lines_with(tree.text(name), MARKERS):
@@ -516,7 +541,8 @@ def missing_readmes(tree):
 RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_asks, pure_core,
          awaits_in_returned_conditions,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
-         settings_are_obeyed, shell_syntax, self_check]
+         settings_are_obeyed, module_settings_are_obeyed, modules_stay_in_their_folders,
+         shell_syntax, self_check]
 
 
 def main():

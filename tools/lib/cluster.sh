@@ -6,7 +6,7 @@
 # certificates are made once, in <data>/tls.
 # Its console is on 8081 + 10 i, moved along with --port.
 # Where they are switched on, Consul's API is on 8500 + 10 i, DNS on 8600 + 10 i,
-# Apollo, Conflux and MemQuorum on 8080 + 10 i and 9090 + 10 i.
+# and the shared HTTP and gRPC ports on 8080 + 10 i and 9090 + 10 i.
 run_cluster() {
   local count=$1 musterd=$2 port=8848 data="$ROOT/data" list="" i
   local tls=""

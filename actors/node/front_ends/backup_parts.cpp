@@ -2,6 +2,7 @@
 
 #include "actors/node/accounts.hpp"
 #include "protocols/apollo/access/secrets.hpp"
+#include "protocols/apollo/module.hpp"
 #include "protocols/consul/http/effects.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "storage/rocksdb/data_dir.hpp"
@@ -34,7 +35,8 @@ backup_parts_of(const front_end_parts& from) {
   auto& node = from.node;
   auto out = std::make_shared<admin::backup_parts>(from.tables, node.time());
   out->admit = [&node, acls = consul_with_acls(from),
-                apollo_token = from.chosen.apollo.admin_token.text,
+                apollo_token =
+                    from.chosen.of<apollo::api_settings>().admin_token.text,
                 on = switches_of(from.chosen)](
                    const http::request& asked) -> result<void> {
     if (on.metrics && !on.any())

@@ -1,5 +1,6 @@
 #include "actors/node/front_ends/console_parts.hpp"
 
+#include <algorithm>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -9,6 +10,7 @@
 
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/front_ends/shared_ports.hpp"
+#include "protocols/apollo/module.hpp"
 #include "protocols/common/access/oidc_log_in.hpp"
 #include "protocols/console/parts.hpp"
 #include "protocols/console/routes.hpp"
@@ -102,9 +104,9 @@ bool offers_consul(const front_end_parts& from) {
 /// must not bypass the admin token or a port that is bound to loopback.
 bool offers_apollo(const front_end_parts& from) {
   const auto& s = from.chosen;
-  if (!from.apollo || switches_of(s).any())
-    return from.apollo != nullptr;
-  const bool has_token = !s.apollo.admin_token.text.empty();
+  if (switches_of(s).any())
+    return true;
+  const bool has_token = !s.of<apollo::api_settings>().admin_token.text.empty();
   const bool is_local_only = probing::is_loopback(s.shared_address())
                              && !probing::is_loopback(s.server.address);
   if (!has_token && !is_local_only)
@@ -131,8 +133,11 @@ common::product console_page(const front_end_parts& from,
                          ? from.consul->config_prefix
                          : std::string()};
   }
-  if (offers_apollo(from)) {
-    add_apollo_for_console(products, *from.apollo);
+  if (const auto found = std::ranges::find(from.modules, &apollo::module_spec,
+                                           &enabled_module::spec);
+      found != from.modules.end() && offers_apollo(from)) {
+    for (auto& one : found->api->console_routes())
+      products.push_back(std::move(one));
     parts->apollo_port = s.shared.http_port;
   }
   parts->to_apis = std::make_unique<const console::relay>(

@@ -9,6 +9,7 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/node/front_ends/shared_ports.hpp"
 #include "actors/node/interfaces.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/node/node.hpp"
@@ -18,10 +19,6 @@
 #include "protocols/common/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/net/greeting.hpp"
-
-namespace muster::apollo {
-struct door;
-} // namespace muster::apollo
 
 namespace muster::common {
 class oidc_log_in;
@@ -35,8 +32,8 @@ struct door;
 } // namespace v1
 } // namespace muster::consul
 
-/// What the process listens with. A new product is a class derived from
-/// `front_end` and a line in `make_front_ends`.
+/// What the process listens with. A new product needs no change here: it is a
+/// module (protocols/frontend/module).
 namespace muster {
 
 /// What front-ends work with; outlives them.
@@ -59,8 +56,7 @@ struct front_end_parts {
   std::shared_ptr<consul::v1::door> consul = {};
   /// What that API and the console share; likewise.
   std::shared_ptr<consul::http_parts> consul_http = {};
-  /// What Apollo's door and the console share; null if that is off.
-  std::shared_ptr<apollo::door> apollo = {};
+  std::vector<enabled_module> modules = {};
 
   frontend::job_context jobs() const { return {node, node.job_host(), pool}; }
 };
@@ -106,9 +102,7 @@ std::unique_ptr<front_end> make_consul_port(const front_end_parts& parts);
 /// DNS; null if it is off.
 std::unique_ptr<front_end> make_dns_port(const front_end_parts& parts);
 
-/// For `front_end_parts::apollo`; opening the shared ports completes it.
-std::shared_ptr<apollo::door> make_apollo_parts(const settings& chosen);
-/// The two ports of Conflux and MemQuorum; null if both are off.
+/// The two ports of the modules; null if none is enabled.
 std::unique_ptr<front_end> make_shared_ports(const front_end_parts& parts);
 
 /// All of them, in the order in which they are opened and stopped.
@@ -118,7 +112,7 @@ make_front_ends(front_end_parts parts) {
   parts.send_budget = make_send_budget(parts);
   parts.consul = make_consul_door(parts.chosen);
   parts.consul_http = make_consul_parts(parts);
-  parts.apollo = make_apollo_parts(parts.chosen);
+  parts.modules = make_modules(parts.chosen);
   std::vector<std::unique_ptr<front_end>> all;
   for (auto* make : {make_shared_ports, make_main_port, make_sdk_port,
                      make_consul_port, make_dns_port})

@@ -16,6 +16,7 @@
 #include "actors/node/interfaces.hpp"
 #include "actors/node/node_metrics.hpp"
 #include "actors/node/security/strict_routes.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "protocols/common/calls/questions.hpp"
 #include "protocols/common/limits/send_budget.hpp"
 #include "protocols/console/routes.hpp"
@@ -230,11 +231,13 @@ private:
           consul::http_product(parts_.consul_http, consul::port_kind::main);
       out.mounted.emplace_back(&consul_, 1);
     }
-    if (s.apollo_on_main_port()) {
-      apollo_ = apollo_for_main_port(parts_.apollo);
+    for (const auto& each : parts_.modules) {
+      if (!is_on_main_port(*each.spec, s))
+        continue;
+      auto& routes = modules_.emplace_back(each.api->main_port_routes());
       if (s.security.is_strict())
-        strict_routes_.apply(apollo_);
-      out.mounted.emplace_back(apollo_);
+        strict_routes_.apply(routes);
+      out.mounted.emplace_back(routes);
     }
     return out;
   }
@@ -248,7 +251,7 @@ private:
   strict_routes strict_routes_;
   std::vector<common::product> products_;
   common::product consul_;
-  std::vector<common::product> apollo_;
+  std::vector<std::vector<common::product>> modules_;
   std::unique_ptr<http::server> http_;
   side_port console_{side_port::for_console(parts_.chosen)};
   side_port mcp_registry_{side_port::for_mcp_registry(parts_.chosen)};

@@ -1,43 +1,94 @@
 #include "actors/node/front_ends/shared_ports.hpp"
 
 #include <algorithm>
+#include <csignal>
 #include <cstddef>
+#include <iterator>
 #include <string>
 #include <utility>
 
+#include <unistd.h>
+
+#include <caf/actor_cast.hpp>
+
+#include "actors/node/front_ends/front_end.hpp"
 #include "actors/node/front_ends/http_settings.hpp"
 #include "actors/node/security/strict_routes.hpp"
+#include "actors/node/settings/logging.hpp"
+#include "actors/runtime/cluster/messages.hpp"
+#include "muster/peer.pb.h"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/nacos/http/metric_names.hpp"
 
 namespace muster {
 
 namespace {
 
+void order_leadership_transfer(const api::node& node, partition_id partition,
+                               node_id successor) {
+  pb::PlacementCall call;
+  call.mutable_order()->set_group(partition.value);
+  call.mutable_order()->set_transfer_to(successor.value);
+  common::tell(caf::actor_cast<runtime::placement_actor>(node.placement()),
+               runtime::placement_here{call.SerializeAsString()});
+}
+
+frontend::module_context module_context_of(const front_end_parts& from) {
+  const auto& s = from.chosen;
+  std::vector<std::string_view> names;
+  names.reserve(from.modules.size());
+  for (const auto& each : from.modules)
+    names.push_back(each.spec->name);
+  return {.settings = s,
+          .jobs = from.jobs(),
+          .watches = from.node.watches(),
+          .tables = dynamic_cast<const raft::quick_reader*>(&from.tables),
+          .metrics = from.metrics,
+          .process = {.shut_down = [] { ::kill(::getpid(), SIGTERM); },
+                      .log_level = &logging::level,
+                      .transfer_leadership = &order_leadership_transfer,
+                      .add_metric_aliases = &nacos::add_nacos_names},
+          .auth = switches_of(s),
+          .authenticator = from.who_is,
+          .audit = from.audit,
+          .is_strict = s.security.is_strict(),
+          .address = s.shared_address(),
+          .http_port = s.shared.http_port,
+          .grpc_port = s.shared.grpc_port,
+          .config_bytes_max = s.config.content_bytes_max,
+          .configured_log_level = s.log.level,
+          .enabled_modules = std::move(names)};
+}
+
 class shared_ports final : public front_end {
 public:
-  shared_ports(front_end_parts parts,
-               std::vector<std::unique_ptr<shared_door>> doors)
-      : parts_(std::move(parts)), doors_(std::move(doors)) {}
+  explicit shared_ports(front_end_parts parts) : parts_(std::move(parts)) {}
 
   result<void> open() override {
     std::vector<pipeline::grpc_api> grpc_apis;
-    for (const auto& door : doors_)
-      if (auto opened = door->open(products_, grpc_apis); !opened)
-        return opened;
+    for (const auto& each : parts_.modules) {
+      started_.push_back(each.api.get());
+      if (auto done = each.api->start(context_); !done)
+        return done;
+      auto tables = each.api->tables();
+      std::ranges::move(tables.http, std::back_inserter(products_));
+      std::ranges::move(tables.grpc, std::back_inserter(grpc_apis));
+    }
     if (auto opened = open_http(); !opened)
       return opened;
     if (parts_.chosen.has_shared_grpc())
       if (auto opened = open_grpc(grpc_apis); !opened)
         return opened;
-    for (const auto& door : doors_)
-      door->on_listening();
+    for (auto* each : started_)
+      each->on_listening(context_);
     return {};
   }
 
   std::string where() const override {
     const auto& s = parts_.chosen;
     std::string names;
-    for (const auto& door : doors_)
-      names += (names.empty() ? "" : " and ") + std::string(door->name());
+    for (const auto& each : parts_.modules)
+      names += (names.empty() ? "" : " and ") + std::string(each.spec->title);
     return names + " on " + s.shared_address() + ":"
            + std::to_string(s.shared.http_port)
            + (grpc_ ? ", gRPC on port " + std::to_string(s.shared.grpc_port)
@@ -45,8 +96,8 @@ public:
   }
 
   void stop(milliseconds grace) override {
-    for (const auto& door : doors_)
-      door->stop();
+    for (auto* each : started_)
+      each->stop();
     if (http_)
       http_->stop(grace / 2);
     if (grpc_)
@@ -98,7 +149,8 @@ private:
   }
 
   const front_end_parts parts_;
-  const std::vector<std::unique_ptr<shared_door>> doors_;
+  const frontend::module_context context_ = module_context_of(parts_);
+  std::vector<frontend::api_module*> started_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> http_;
@@ -107,14 +159,18 @@ private:
 
 } // namespace
 
+std::vector<enabled_module> make_modules(const settings& chosen) {
+  std::vector<enabled_module> all;
+  for (const auto& [spec, make] : module_entries())
+    if (spec->is_enabled(chosen))
+      all.push_back({spec, make()});
+  return all;
+}
+
 std::unique_ptr<front_end> make_shared_ports(const front_end_parts& parts) {
-  std::vector<std::unique_ptr<shared_door>> doors;
-  for (auto* make : {make_apollo_door, make_conflux_door, make_memquorum_door})
-    if (auto one = make(parts))
-      doors.push_back(std::move(one));
-  if (doors.empty())
+  if (parts.modules.empty())
     return nullptr;
-  return std::make_unique<shared_ports>(parts, std::move(doors));
+  return std::make_unique<shared_ports>(parts);
 }
 
 } // namespace muster

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
+#include <string_view>
 
 #include <spdlog/spdlog.h>
 
 #include "actors/node/front_ends/http_settings.hpp"
+#include "actors/node/settings/modules.hpp"
 
 namespace muster {
 
@@ -24,16 +27,17 @@ bool is_for_console(const common::route& row) {
   return row.pattern.contains("/console/") || row.pattern.contains("/auth/");
 }
 
-/// MemQuorum's users look for an engine's health on port 8081.
-bool is_for_console_or_engine(const common::route& row) {
-  return is_for_console(row) || row.pattern == "/actuator/health";
-}
-
 } // namespace
 
 side_port::plan side_port::for_console(const settings& s) {
+  std::set<std::string_view> of_modules;
+  for (const auto* spec : enabled_modules(s))
+    of_modules.insert(spec->console_port_paths.begin(),
+                      spec->console_port_paths.end());
   return {"console", "console.port", s.console_port(), s.console.context_path,
-          s.memquorum.enabled ? is_for_console_or_engine : is_for_console};
+          [of_modules](const common::route& row) {
+            return is_for_console(row) || of_modules.contains(row.pattern);
+          }};
 }
 
 side_port::plan side_port::for_mcp_registry(const settings& s) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -20,7 +21,7 @@ public:
     std::string setting;
     std::uint16_t port = 0;   ///< 0: none
     std::string context_path; ///< empty: the main port's
-    bool (*serves)(const common::route&) = nullptr;
+    std::function<bool(const common::route&)> serves;
   };
   /// With log-ins.
   static plan for_console(const settings& s);

@@ -1,11 +1,11 @@
 #include "actors/node/security/exposure.hpp"
 
-#include <algorithm>
-#include <initializer_list>
 #include <optional>
 #include <string_view>
 #include <utility>
 
+#include "actors/node/settings/modules.hpp"
+#include "protocols/apollo/module.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/probing/networks.hpp"
 
@@ -14,20 +14,9 @@ namespace muster {
 namespace {
 namespace exposure {
 
-using subjects = std::initializer_list<std::string_view>;
-
-void add(std::vector<std::string>& to, subjects more) {
-  for (const auto each : more)
-    if (std::ranges::find(to, each) == to.end())
-      to.emplace_back(each);
-}
-
-/// Anonymous callers can read and change these.
-void open_up(exposed_api& api, subjects data) {
-  add(api.anonymous_read, data);
-  add(api.anonymous_write, data);
-  api.is_open = true;
-}
+using frontend::add_subjects;
+using frontend::open_up;
+using frontend::subjects;
 
 std::string joined(const std::vector<std::string>& all) {
   std::string out;
@@ -68,12 +57,13 @@ void add_client_access(exposed_api& api, const settings& s, subjects data) {
   if (!s.auth.enabled)
     open_up(api, data);
   else if (!s.auth.anonymous_read.empty())
-    add(api.anonymous_read, {s.auth.anonymous_read + " (auth.anonymous.read)"});
+    add_subjects(api.anonymous_read,
+                 {s.auth.anonymous_read + " (auth.anonymous.read)"});
 }
 
 void add_metrics(exposed_api& api, const settings& s) {
   if (!s.auth.metrics_enabled)
-    add(api.anonymous_read, {"metrics"});
+    add_subjects(api.anonymous_read, {"metrics"});
 }
 
 /// The routes that the main port and the console port have in common.
@@ -83,7 +73,7 @@ void add_console_access(exposed_api& api, const settings& s) {
   if (!has_accounts(s))
     open_up(api, {"accounts"});
   if (s.auth.guards_console() && !s.security.is_strict())
-    add(api.anonymous_read, {"the list of namespaces"});
+    add_subjects(api.anonymous_read, {"the list of namespaces"});
 }
 
 exposed_api nacos_http(const settings& s) {
@@ -103,8 +93,8 @@ exposed_api nacos_http(const settings& s) {
     open_up(api, {"configs", "services", "namespaces", "cluster members"});
   add_console_access(api, s);
   if (!has_accounts(s) && !s.auth.metrics_enabled && !s.consul.acl_enabled
-      && s.apollo.admin_token.text.empty())
-    add(api.anonymous_read, {"backups"});
+      && s.of<apollo::api_settings>().admin_token.text.empty())
+    add_subjects(api.anonymous_read, {"backups"});
   add_metrics(api, s);
   return api;
 }
@@ -127,7 +117,8 @@ exposed_api console_port(const settings& s) {
   if (s.consul.enabled && s.consul.port != 0
       && s.consul_address() == s.server.address && !consul_denies(s))
     open_up(api, {"Consul keys and sessions"});
-  if (s.apollo.enabled && s.apollo.admin_token.text.empty())
+  if (const auto& own = s.of<apollo::api_settings>();
+      own.enabled && own.admin_token.text.empty())
     open_up(api, {"Apollo items and releases"});
   return api;
 }
@@ -154,8 +145,8 @@ exposed_api consul_http(const settings& s) {
     const std::string_view granted = consul.default_token.text.empty()
                                          ? "what the anonymous token allows"
                                          : "what the default token allows";
-    add(api.anonymous_read, {granted});
-    add(api.anonymous_write, {granted});
+    add_subjects(api.anonymous_read, {granted});
+    add_subjects(api.anonymous_write, {granted});
   } else {
     open_up(api, {"snapshots"});
   }
@@ -166,7 +157,8 @@ exposed_api consul_http(const settings& s) {
   if (!consul_denies(s))
     open_up(api, {"cluster members"});
   if (consul.acl_enabled && consul.management_token.text.empty())
-    add(api.anonymous_write, {"the first management token (until it exists)"});
+    add_subjects(api.anonymous_write,
+                 {"the first management token (until it exists)"});
   return api;
 }
 
@@ -181,52 +173,17 @@ exposed_api consul_socket(const settings& s) {
 
 exposed_api dns_port(const settings& s) {
   exposed_api api{"DNS", s.dns_address(), s.dns.port, "off", "none"};
-  add(api.anonymous_read, {"addresses and ports of services"});
+  add_subjects(api.anonymous_read, {"addresses and ports of services"});
   api.is_open = !s.auth.enabled || (s.consul.enabled && !consul_denies(s));
   if (api.is_open)
-    add(api.anonymous_read, {"metadata (TXT records)"});
+    add_subjects(api.anonymous_read, {"metadata (TXT records)"});
   else if (!s.security.is_strict())
-    add(api.anonymous_read,
+    add_subjects(
+        api.anonymous_read,
         {"metadata that auth.anonymous.read or Consul's DNS token allows"});
   if (!s.dns.upstream.empty())
-    add(api.anonymous_read, {"other domains (dns.upstream)"});
+    add_subjects(api.anonymous_read, {"other domains (dns.upstream)"});
   return api;
-}
-
-exposed_api apollo_http(const settings& s) {
-  const bool has_token = !s.apollo.admin_token.text.empty();
-  exposed_api api{"Apollo", s.shared_address(), s.shared.http_port,
-                  tls_of(s.tls), "access keys for clients, "};
-  api.authentication += has_accounts(s) ? "accounts and tokens"
-                        : has_token     ? "tokens"
-                                        : "none";
-  api.authentication += " for the Open API";
-  if (!has_accounts(s) && !has_token) {
-    open_up(api, {"Open API tokens", "all apps (with such a token)"});
-  } else if (!s.security.is_strict()) {
-    add(api.anonymous_read, {"releases of apps without an access key"});
-    api.is_open = true;
-  }
-  return api;
-}
-
-/// Conflux and MemQuorum have the same rules for HTTP and gRPC.
-void add_shared(std::vector<exposed_api>& to, const settings& s,
-                const std::string& name, subjects data, subjects http_only) {
-  exposed_api http{name + " HTTP", s.shared_address(), s.shared.http_port,
-                   tls_of(s.tls), accounts_if(has_accounts(s))};
-  exposed_api grpc{name + " gRPC", s.shared_address(), s.shared.grpc_port,
-                   tls_of(s.tls_of_sdk()), http.authentication};
-  if (!has_accounts(s)) {
-    open_up(grpc, data);
-    open_up(http, data);
-    open_up(http, http_only);
-  } else if (name == "Conflux" && !s.security.is_strict()) {
-    add(http.anonymous_read, {"cluster status"});
-  }
-  add_metrics(http, s);
-  to.push_back(std::move(http));
-  to.push_back(std::move(grpc));
 }
 
 exposed_api cluster_port(const settings& s) {
@@ -257,6 +214,26 @@ void add_on_main_port(exposure_report& report, const settings& s,
   api.address = s.server.address;
   api.port = s.server.port;
   report.apis.push_back(std::move(api));
+}
+
+void add_module(exposure_report& report, const settings& s,
+                const frontend::module_spec& spec) {
+  const std::string title(spec.title);
+  exposed_api http{spec.has_grpc ? title + " HTTP" : title, s.shared_address(),
+                   s.shared.http_port, tls_of(s.tls),
+                   accounts_if(has_accounts(s))};
+  exposed_api grpc{title + " gRPC", s.shared_address(), s.shared.grpc_port,
+                   tls_of(s.tls_of_sdk()), http.authentication};
+  spec.describe_exposure(
+      {s, has_accounts(s), s.auth.metrics_enabled, s.security.is_strict()},
+      http, grpc);
+  report.apis.push_back(http);
+  if (spec.has_grpc)
+    report.apis.push_back(std::move(grpc));
+  if (is_on_main_port(spec, s))
+    add_on_main_port(report, s, std::move(http),
+                     std::string(spec.name) + ".on-main-port",
+                     spec.on_main_port(s));
 }
 
 void warn_of_open_addresses(exposure_report& report) {
@@ -337,16 +314,8 @@ exposure_report report_exposure(const settings& s, bool is_member) {
                                "consul.on-main-port", s.consul.on_main_port);
   if (s.dns.enabled)
     apis.push_back(exposure::dns_port(s));
-  if (s.apollo.enabled)
-    apis.push_back(exposure::apollo_http(s));
-  if (s.apollo_on_main_port())
-    exposure::add_on_main_port(out, s, exposure::apollo_http(s),
-                               "apollo.on-main-port", s.apollo.on_main_port);
-  if (s.conflux.enabled)
-    exposure::add_shared(apis, s, "Conflux", {"configs"},
-                         {"tenants", "webhooks", "cluster members"});
-  if (s.memquorum.enabled)
-    exposure::add_shared(apis, s, "MemQuorum", {"keys"}, {"the log level"});
+  for (const auto* spec : enabled_modules(s))
+    exposure::add_module(out, s, *spec);
   if (is_member)
     apis.push_back(exposure::cluster_port(s));
   exposure::warn_of_open_addresses(out);

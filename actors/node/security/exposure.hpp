@@ -1,29 +1,17 @@
 #pragma once
 
-#include <cstdint>
 #include <span>
 #include <string>
 #include <vector>
 
 #include "actors/node/settings/settings.hpp"
+#include "protocols/frontend/module/exposed_api.hpp"
 
 /// The exposure report: what a caller without credentials can do on each port.
 /// It follows from the settings alone, and contains no secrets.
 namespace muster {
 
-/// One API on one port.
-struct exposed_api {
-  std::string name;
-  std::string address;
-  std::uint16_t port = 0;
-  std::string tls; ///< "off", "optional" or "required"
-  std::string authentication;
-  std::vector<std::string> anonymous_read = {};
-  std::vector<std::string> anonymous_write = {};
-  /// Anonymous callers can read or change stored data, and no setting grants
-  /// that explicitly.
-  bool is_open = false;
-};
+using frontend::exposed_api;
 
 struct exposure_report {
   std::string mode; ///< `security.mode`

@@ -10,6 +10,7 @@
 
 #include "actors/node/settings/command_list.hpp"
 #include "actors/node/settings/keys.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/text_file.hpp"
 #include "actors/node/version/version.hpp"
@@ -89,14 +90,14 @@ struct flags {
   }};
 };
 
-constexpr const char* help_footer = R"(APIs:
+constexpr const char* help_before_modules = R"(APIs:
   The Nacos API (ports 8848 and 9848) and the console (8081) are on by default.
   --consul.enabled=true       Consul HTTP API, port 8500
   --dns.enabled=true          DNS, port 8600
-  --apollo.enabled=true       Apollo API, port 8080
-  --conflux.enabled=true      Conflux API, ports 8080 and 9090
-  --memquorum.enabled=true    MemQuorum API, ports 8080 and 9090
-  --security.mode=strict      Require authentication on all APIs
+)";
+
+constexpr const char* help_after_modules =
+  R"(  --security.mode=strict      Require authentication on all APIs
 
 Settings:
   Any setting can be given as --dotted.name=value or -Ddotted.name=value. These
@@ -107,6 +108,17 @@ Examples:
   musterd --data ./data --consul.enabled=true --dns.enabled=true
   musterd --join node1,node2,node3 --bootstrap-expect 3 --join-token TOKEN
   musterd --config /etc/muster/application.yml --check-config)";
+
+std::string help_footer() {
+  std::string out = help_before_modules;
+  for (const auto* spec : module_specs()) {
+    auto flag = "  --" + std::string(spec->name) + ".enabled=true ";
+    flag.resize(std::max<std::size_t>(30, flag.size()), ' ');
+    out.append(flag).append(spec->title);
+    out += spec->has_grpc ? " API, ports 8080 and 9090\n" : " API, port 8080\n";
+  }
+  return out + help_after_modules;
+}
 
 void improve_help(CLI::App& app, const flags& declared) {
   for (const auto& [flag, type] :
@@ -125,7 +137,7 @@ void improve_help(CLI::App& app, const flags& declared) {
       const std::string names = each.flag;
       app.get_option(names.substr(0, names.find(',')))->group("");
     }
-  app.footer(help_footer);
+  app.footer(help_footer());
 }
 
 void declare(CLI::App& app, flags& into) {

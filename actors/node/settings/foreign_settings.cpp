@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <iterator>
+#include <optional>
 #include <set>
 #include <span>
 #include <string>
@@ -15,6 +16,7 @@
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/node/settings/keys.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "actors/settings/values.hpp"
 
 namespace muster::source {
@@ -89,17 +91,6 @@ constexpr foreign_key conflux_keys[] = {
      "set otel.exporter.otlp.endpoint to export traces"},
 };
 
-/// `server.port` is missing here because its meaning depends on the process.
-constexpr foreign_key memquorum_keys[] = {
-    {"grpc.server.port", foreign_kind::alias, "shared.grpc-port"},
-    {"nacos.server.addr", foreign_kind::unused,
-     "Muster needs no external Nacos server"},
-    {"memquorum.engine.host", foreign_kind::unused,
-     "every Muster node is both gateway and engine"},
-    {"memquorum.engine.port", foreign_kind::unused,
-     "every Muster node is both gateway and engine"},
-};
-
 const foreign_key* find_foreign(std::span<const foreign_key> table,
                                 std::string_view name) {
   const auto flat = keys::flatten(name);
@@ -158,19 +149,24 @@ bool is_conflux_file(const std::string& path, std::span<const entry> file) {
                 }));
 }
 
-/// The setting that `server.port` stands for if this is a MemQuorum file.
-std::string_view memquorum_port_setting(std::span<const entry> file) {
+struct spring_file {
+  const frontend::module_spec* owner;
+  std::string_view port_setting;
+};
+
+/// Recognizes the file of a Spring application that a module replaces.
+std::optional<spring_file> as_spring_file(std::span<const entry> file) {
   const auto name = std::ranges::find(
       file, std::string_view("spring.application.name"), &entry::key);
-  if (name == file.end() || is_muster_file(file, "memquorum.enabled"))
-    return {};
+  if (name == file.end())
+    return std::nullopt;
   const auto process = values::lower(values::trim(name->value));
-  // An engine serves only its health there, as the console port does.
-  if (process == "memquorum-engine")
-    return "console.port";
-  return process == "memquorum-api" || process == "memquorum"
-             ? "shared.http-port"
-             : "";
+  for (const auto* spec : module_specs())
+    for (const auto& application : spec->spring_applications)
+      if (application.name == process
+          && !is_muster_file(file, std::string(spec->name) + ".enabled"))
+        return spring_file{spec, application.port_setting};
+  return std::nullopt;
 }
 
 bool holds_node_data(const std::filesystem::path& directory) {
@@ -219,13 +215,19 @@ public:
       warn(each, "ignored, because conflux.enabled is not set to true");
   }
 
-  void take_memquorum_file(std::span<const entry> file,
-                           std::string_view port_setting) {
-    translated.push_back({"memquorum.enabled", "true", loaded_.file});
+  void take_spring_file(std::span<const entry> file, const spring_file& kind) {
+    translated.push_back(
+        {std::string(kind.owner->name) + ".enabled", "true", loaded_.file});
+    std::vector<foreign_key> known;
+    for (const auto& key : kind.owner->spring_keys)
+      known.push_back(
+          key.setting.empty()
+              ? foreign_key{key.name, foreign_kind::unused, key.why_unused}
+              : foreign_key{key.name, foreign_kind::alias, key.setting});
     for (const auto& each : file)
       if (each.key == "server.port")
-        add(each, port_setting, each.value);
-      else if (const auto* key = find_foreign(memquorum_keys, each.key))
+        add(each, kind.port_setting, each.value);
+      else if (const auto* key = find_foreign(known, each.key))
         take(each, *key);
       else
         translated.push_back(each);
@@ -380,11 +382,11 @@ result<void> translate_foreign(entries& all, std::size_t& file_entries,
   const auto file = std::span(all).first(file_entries);
   const auto overrides = std::span(all).subspan(file_entries);
   foreign_translator to(overrides, out);
-  if (const auto port = memquorum_port_setting(file); !port.empty()) {
-    to.take_memquorum_file(file, port);
+  if (const auto spring = as_spring_file(file)) {
+    to.take_spring_file(file, *spring);
     for (auto& each : overrides)
       if (each.key == "SERVER_PORT")
-        each.key = port;
+        each.key = spring->port_setting;
   } else if (is_conflux_file(out.file, file)) {
     to.take_conflux_file(file);
   } else {

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "actors/node/settings/keys.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/node/settings/source.hpp"
@@ -51,9 +52,9 @@ constexpr std::array docker_names{
 
 /// Families of keys that Nacos has without its prefix, so that their Spring
 /// names stand alone; any other name without a product's prefix is not ours.
-constexpr std::array<std::string_view, 10> spring_families{
+constexpr std::array<std::string_view, 7> spring_families{
   "SERVER_",         "SPRING_", "DB_",  "MYSQL_SERVICE_", "MANAGEMENT_",
-  "ADDRESS_SERVER_", "OTEL_",   "CONFLUX_", "MEMQUORUM_", "KAFKA_",
+  "ADDRESS_SERVER_", "OTEL_",
 };
 
 /// What a r-nacos user would look for here.
@@ -113,10 +114,12 @@ rank rank_of(std::string_view variable) {
     return rank::batata;
   if (name.starts_with("nacos_"))
     return rank::nacos;
-  const bool spring
-    = std::ranges::any_of(spring_families, [&](std::string_view family) {
-        return variable.starts_with(family);
-      });
+  const auto is_prefix = [&](std::string_view family) {
+    return variable.starts_with(family);
+  };
+  bool spring = std::ranges::any_of(spring_families, is_prefix);
+  for (const auto* spec : module_specs())
+    spring = spring || std::ranges::any_of(spec->variable_prefixes, is_prefix);
   return spring && keys::find(variable) != nullptr ? rank::spring : rank::none;
 }
 

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/node/settings/settings.hpp"
+#include "actors/settings/row.hpp"
 
 /// The table of known settings, and how a written name finds its row.
 ///
@@ -15,42 +16,7 @@
 /// order of prefixes and the flattening are Muster's own rule.
 namespace muster::keys {
 
-/// What setting a key does.
-enum class effect : std::uint8_t {
-  effective, ///< obeyed
-  accepted,  ///< read without a word: Muster has no counterpart and needs none
-  later,     ///< known, but this version does not act on it: a warning says so
-  refused,   ///< never obeyed, on purpose: a warning says so
-};
-
-/// One known setting, or one family of them.
-struct row {
-  /// Puts a value into its member; false if it is malformed or out of range.
-  using setter = bool (*)(settings&, std::string_view value, const row&);
-
-  /// Dotted names without a product's prefix, separated by '|'; the first is
-  /// the one to use. One that ends in ".*" stands for all names below it.
-  std::string_view names{};
-  effect does = effect::accepted;
-  setter set = nullptr; ///< null: the value is not looked at
-  std::uint64_t low = 0;
-  std::uint64_t high = 0;
-  /// For a choice: the values, separated by '|', maybe "value=same as".
-  std::string_view choices{};
-  /// What a good value is, for the error text: "a number from 1 to 9".
-  std::string_view shape{};
-  /// `later`: a value that needs no warning, since Muster does just that.
-  std::string_view inert{};
-  bool hidden = false; ///< the value is a secret: never shown
-  /// Says what is missing, once for all rows with the same text.
-  std::string_view missing{};
-  /// A wrong value is only a warning: a released version started with it.
-  bool is_lenient = false;
-  /// Another product's way to say 0.
-  std::string_view means_zero = {};
-};
-
-/// All rows. Static, any thread.
+/// All rows, including those of the modules. Static, any thread.
 std::span<const row> table();
 
 /// A name in the form in which names are compared: without a leading `muster`,

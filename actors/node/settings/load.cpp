@@ -14,6 +14,7 @@
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/lost_settings.hpp"
 #include "actors/node/settings/member_list.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/nearest_key.hpp"
 #include "actors/node/settings/secret_files.hpp"
 #include "actors/node/settings/security_mode.hpp"
@@ -292,7 +293,7 @@ std::string reachable(const std::string& address) {
 }
 
 std::string summary_line(std::string label, const std::string& text) {
-  label.resize(10, ' ');
+  label.resize(std::max<std::size_t>(10, label.size() + 1), ' ');
   return label + text + '\n';
 }
 
@@ -301,6 +302,16 @@ std::string port_line(bool is_on, const char* label, const std::string& address,
   return is_on ? summary_line(label,
                               reachable(address) + ':' + std::to_string(port))
                : "";
+}
+
+std::string module_summary(const settings& values) {
+  const auto http = reachable(values.shared_address()) + ':'
+                    + std::to_string(values.shared.http_port);
+  const auto both = http + ", gRPC " + std::to_string(values.shared.grpc_port);
+  std::string out;
+  for (const auto* spec : enabled_modules(values))
+    out += summary_line(std::string(spec->title), spec->has_grpc ? both : http);
+  return out;
 }
 
 std::string cluster_summary(const settings& values) {
@@ -352,10 +363,6 @@ std::string security_summary(const settings& values) {
 /// What the settings come to, for `--check-config`; tools/run reads it.
 std::string summary(const loaded_settings& from) {
   const auto& values = from.values;
-  const auto shared_http = reachable(values.shared_address()) + ":"
-                           + std::to_string(values.shared.http_port);
-  const auto shared = shared_http + ", gRPC "
-                      + std::to_string(values.shared.grpc_port) + "\n";
   return "settings are valid\n"
          "file      " + (from.file.empty() ? "none" : from.file) + "\n"
          "HTTP      http://" + reachable(values.server.address) + ":"
@@ -370,9 +377,7 @@ std::string summary(const loaded_settings& from) {
          + (values.consul.enabled && !values.consul.socket_path.empty()
               ? summary_line("Consul", "unix://" + values.consul.socket_path)
               : "")
-         + (values.apollo.enabled ? "Apollo    " + shared_http + "\n" : "")
-         + (values.conflux.enabled ? "Conflux   " + shared : "")
-         + (values.memquorum.enabled ? "MemQuorum " + shared : "")
+         + module_summary(values)
          + port_line(values.dns.enabled, "DNS", values.dns_address(),
                      values.dns.port)
          + port_line(values.console_port() != 0, "console",

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/security_rows.hpp"
 #include "actors/settings/values.hpp"
 
@@ -62,8 +63,9 @@ bool is_covered(const keys::row& key, const settings& loaded) {
   const auto name = keys::first_name(key);
   if (name.starts_with("consul."))
     return !loaded.consul.enabled;
-  if (name.starts_with("apollo."))
-    return !loaded.apollo.enabled;
+  for (const auto* spec : module_specs())
+    if (name.starts_with(std::string(spec->name) + "."))
+      return !spec->is_enabled(loaded);
   if (name == "core.auth.admin.enabled")
     return loaded.auth.admin_enabled.value_or(loaded.auth.enabled);
   if (name == "core.auth.console.enabled")

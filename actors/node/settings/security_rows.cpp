@@ -22,8 +22,6 @@ constexpr std::string_view protection_names[] = {
     "consul.acl.enable-key-list-policy",
     "consul.acl.default-policy",
     "consul.on-main-port",
-    "apollo.admin-token",
-    "apollo.on-main-port",
     "tls.",
     "cluster.tls.",
     "cluster.join-token",
@@ -90,7 +88,7 @@ bool is_security(const row& key) {
 }
 
 bool is_protection(const row& key) {
-  return is_listed(key, protection_names);
+  return key.is_protection || is_listed(key, protection_names);
 }
 
 bool is_stock_value(const row& key, std::string_view value) {

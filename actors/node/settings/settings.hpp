@@ -15,6 +15,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/secret.hpp"
 #include "actors/core/config/capacity.hpp"
+#include "actors/settings/row.hpp"
 
 /// What the operator can set, and where the values come from.
 ///
@@ -27,8 +28,9 @@ namespace muster {
 inline constexpr std::uint16_t cluster_port_offset = 1001;
 
 /// All settings of a node. A plain value: made once by `load_settings`, then
-/// read-only. Every value has been checked against its range.
-struct settings {
+/// read-only. Every value has been checked against its range. The settings of
+/// a module are `of<its struct>()`.
+struct settings : keys::setting_groups {
   using seconds = std::chrono::seconds;
   using milliseconds = std::chrono::milliseconds;
 
@@ -412,47 +414,13 @@ struct settings {
     secret management_token, recovery_token, default_token, dns_token;
   } consul;
 
-  /// The ports that Conflux and MemQuorum share.
+  /// The ports that the modules share.
   struct shared_group {
     std::string address; ///< bind; empty = server.address
     std::uint16_t http_port = 8080;
     std::uint16_t grpc_port = 9090;
     std::uint32_t connections_max = 0; ///< by HTTP; 0 = as the main port
   } shared;
-
-  struct apollo_group {
-    bool enabled = false;
-    std::optional<bool> on_main_port; ///< see `is_on_main_port`
-    std::string envs = "DEV"; ///< between commas; the first is the clients' own
-    secret admin_token;
-    std::string mirror_namespace = "apollo"; ///< empty = no mirror
-    /// Where clients reach the door, if that is not at the members themselves.
-    std::string service_url;
-  } apollo;
-
-  struct conflux_group {
-    /// Off, like MemQuorum: many hosts have something else on those ports.
-    bool enabled = false;
-    seconds collect_every{3600}; ///< of old versions; 0 = only when asked
-    /// Networks between commas that webhooks may be in; empty = all but
-    /// link-local ones.
-    std::string webhook_networks;
-    std::string webhook_ca; ///< empty = the system's
-    std::string key_file, default_kek;
-    std::string kms_url, kms_ca;
-    secret kms_token;
-  } conflux;
-
-  struct memquorum_group {
-    bool enabled = false;
-    std::string node_id; ///< empty = address and port of gRPC
-    bool kafka_enabled = false;
-    std::string kafka_servers = "localhost:9092";
-    std::string kafka_topic = "memquorum-input";
-    std::string kafka_group = "memquorum-group";
-    /// Further properties of librdkafka, such as those of SASL and TLS.
-    std::string kafka_properties_file;
-  } memquorum;
 
   std::uint16_t sdk_port() const noexcept {
     return static_cast<std::uint16_t>(server.port + grpc.port_offset);
@@ -470,12 +438,9 @@ struct settings {
   const std::string& consul_address() const noexcept {
     return consul.address.empty() ? server.address : consul.address;
   }
-  bool has_shared_grpc() const noexcept {
-    return conflux.enabled || memquorum.enabled;
-  }
-  bool has_shared_http() const noexcept {
-    return has_shared_grpc() || apollo.enabled;
-  }
+  /// Whether an enabled module needs that port.
+  bool has_shared_grpc() const;
+  bool has_shared_http() const;
   const std::string& shared_address() const noexcept {
     return shared.address.empty() ? server.address : shared.address;
   }
@@ -492,10 +457,6 @@ struct settings {
            && (consul.port == 0
                    ? consul.on_main_port.value_or(false)
                    : is_on_main_port(consul.on_main_port, consul_address()));
-  }
-  bool apollo_on_main_port() const noexcept {
-    return apollo.enabled
-           && is_on_main_port(apollo.on_main_port, shared_address());
   }
   const std::string& grpc_address() const noexcept {
     return grpc.address.empty() ? server.address : grpc.address;

@@ -1,7 +1,11 @@
+#include <deque>
 #include <limits>
+#include <string>
+#include <vector>
 
 #include "actors/node/settings/consul_values.hpp"
-#include "actors/node/settings/row_kinds.hpp"
+#include "actors/node/settings/modules.hpp"
+#include "actors/node/settings/node_row_kinds.hpp"
 
 /// The rows of the table of settings; the only place that knows which name sets
 /// which member.
@@ -93,7 +97,7 @@ constexpr row rows[] = {
     "server.http.max-payload-size", 1024, 1024 * mib),
   number<&s::http, &s::http_group::connections_max>(
     "server.http.max-connections|server.tomcat.max-connections", 1, many),
-  lenient(parsed<&s::cors, &s::cors_group::origins, parse_origins>(
+  lenient(parsed<parse_origins, &s::cors, &s::cors_group::origins>(
     "server.http.cors.allowed-origins|console.cors.allowed-origins",
     "comma-separated origins such as https://shop.example:8443, or *")),
   text<&s::cors, &s::cors_group::methods>(
@@ -192,19 +196,19 @@ constexpr row rows[] = {
   flag<&s::dns, &s::dns_group::enabled>("dns.enabled"),
   address<&s::dns, &s::dns_group::address>("dns.address"),
   number<&s::dns, &s::dns_group::port>("dns.port", 1, 65535),
-  list<&s::dns, &s::dns_group::suffixes, is_domain>(
+  list<is_domain, &s::dns, &s::dns_group::suffixes>(
     "dns.suffix", "comma-separated domain names"),
   number<&s::dns, &s::dns_group::ttl>("dns.ttl", 0, second_max),
-  list<&s::dns, &s::dns_group::upstream, is_resolver>(
+  list<is_resolver, &s::dns, &s::dns_group::upstream>(
     "dns.upstream", "comma-separated IP addresses with optional ports"),
   number<&s::dns, &s::dns_group::upstream_timeout>(
     "dns.upstream-timeout", 10, 60'000),
   number<&s::dns, &s::dns_group::requests_per_address>(
     "dns.requests-per-address", 0, many),
-  list<&s::dns, &s::dns_group::domain, is_domain>("dns.domain", "a domain"),
-  list<&s::dns, &s::dns_group::other_domain, is_domain>(
+  list<is_domain, &s::dns, &s::dns_group::domain>("dns.domain", "a domain"),
+  list<is_domain, &s::dns, &s::dns_group::other_domain>(
     "dns.alt-domain", "a domain"),
-  list<&s::dns, &s::dns_group::service_ttl, is_time_of_service>(
+  list<is_time_of_service, &s::dns, &s::dns_group::service_ttl>(
     "dns.service-ttl", "comma-separated NAME=SECONDS pairs"),
   number<&s::dns, &s::dns_group::node_ttl>("dns.node-ttl", 0, second_max),
   number<&s::dns, &s::dns_group::negative_ttl>(
@@ -223,24 +227,24 @@ constexpr row rows[] = {
   number<&s::consul, &s::consul_group::port>(
     "consul.port", 0, 65535),
   flag<&s::consul, &s::consul_group::on_main_port>("consul.on-main-port"),
-  parsed<&s::consul, &s::consul_group::socket_path, values::socket_path>(
+  parsed<values::socket_path, &s::consul, &s::consul_group::socket_path>(
     "consul.unix-socket.path", "a file path of at most 107 bytes"),
-  parsed<&s::consul, &s::consul_group::socket_mode, values::file_mode>(
+  parsed<values::file_mode, &s::consul, &s::consul_group::socket_mode>(
     "consul.unix-socket.mode", "an octal file mode such as 0660"),
-  list<&s::consul, &s::consul_group::datacenter, is_domain>(
+  list<is_domain, &s::consul, &s::consul_group::datacenter>(
     "consul.datacenter", "a valid DNS name"),
   text<&s::consul, &s::consul_group::node_name>(
     "consul.node-name"),
-  parsed<&s::consul, &s::consul_group::node_id, values::uuid>(
+  parsed<values::uuid, &s::consul, &s::consul_group::node_id>(
     "consul.node-id", "a UUID such as adf4238a-882b-9ddc-4a9d-5b6758e4159e"),
-  parsed<&s::consul, &s::consul_group::node_meta, values::node_meta>(
+  parsed<values::node_meta, &s::consul, &s::consul_group::node_meta>(
     "consul.node-meta",
     "a comma-separated list of at most 64 key=value pairs, with unique keys of "
     "at most 128 letters, digits, - and _ that do not start with consul-, and "
     "values of at most 512 bytes"),
-  list<&s::consul, &s::consul_group::trusted_proxies, is_network>(
+  list<is_network, &s::consul, &s::consul_group::trusted_proxies>(
     "consul.trusted-proxies", "comma-separated networks such as 10.0.0.0/8"),
-  list<&s::consul, &s::consul_group::check_networks, is_network>(
+  list<is_network, &s::consul, &s::consul_group::check_networks>(
     "consul.check-networks", "comma-separated networks such as 10.0.0.0/8"),
   flag<&s::consul, &s::consul_group::share_services>(
     "consul.share-services"),
@@ -271,49 +275,14 @@ constexpr row rows[] = {
   hidden_text<&s::consul, &s::consul_group::dns_token>(
     "consul.acl.tokens.dns"),
 
-  // -- Apollo, Conflux and MemQuorum ----------------------------------------
-  address<&s::shared, &s::shared_group::address>(
-    "shared.address|conflux.server.host"),
+  // -- the ports that modules share -----------------------------------------
+  address<&s::shared, &s::shared_group::address>("shared.address"),
   number<&s::shared, &s::shared_group::http_port>(
-    "shared.http-port|conflux.server.port", 1, 65535),
+    "shared.http-port", 1, 65535),
   number<&s::shared, &s::shared_group::grpc_port>(
-    "shared.grpc-port|memquorum.node.port", 1, 65535),
+    "shared.grpc-port", 1, 65535),
   number<&s::shared, &s::shared_group::connections_max>(
     "shared.max-connections", 0, many),
-  flag<&s::apollo, &s::apollo_group::enabled>("apollo.enabled"),
-  flag<&s::apollo, &s::apollo_group::on_main_port>("apollo.on-main-port"),
-  list<&s::apollo, &s::apollo_group::envs, is_env_name>(
-    "apollo.envs", "comma-separated names such as DEV,PRO"),
-  hidden_text<&s::apollo, &s::apollo_group::admin_token>("apollo.admin-token"),
-  text<&s::apollo, &s::apollo_group::mirror_namespace>(
-    "apollo.mirror-namespace"),
-  text<&s::apollo, &s::apollo_group::service_url>("apollo.config-service.url"),
-  flag<&s::conflux, &s::conflux_group::enabled>("conflux.enabled"),
-  number<&s::conflux, &s::conflux_group::collect_every>(
-    "conflux.gc.interval", 0, 365 * second_max),
-  list<&s::conflux, &s::conflux_group::webhook_networks, is_network>(
-    "conflux.webhooks.networks", "comma-separated networks such as 10.0.0.0/8"),
-  file<&s::conflux, &s::conflux_group::webhook_ca>("conflux.webhooks.ca"),
-  file<&s::conflux, &s::conflux_group::key_file>("conflux.encryption.key-file"),
-  text<&s::conflux, &s::conflux_group::default_kek>(
-    "conflux.encryption.default-kek"),
-  text<&s::conflux, &s::conflux_group::kms_url>("conflux.kms.url"),
-  file<&s::conflux, &s::conflux_group::kms_ca>("conflux.kms.ca"),
-  hidden_text<&s::conflux, &s::conflux_group::kms_token>("conflux.kms.token"),
-  flag<&s::memquorum, &s::memquorum_group::enabled>("memquorum.enabled"),
-  text<&s::memquorum, &s::memquorum_group::node_id>("memquorum.node.id"),
-  flag<&s::memquorum, &s::memquorum_group::kafka_enabled>(
-    "memquorum.kafka.enabled"),
-  text<&s::memquorum, &s::memquorum_group::kafka_servers>(
-    "memquorum.kafka.bootstrap-servers|kafka.bootstrap.servers"),
-  text<&s::memquorum, &s::memquorum_group::kafka_topic>(
-    "memquorum.kafka.topic"),
-  text<&s::memquorum, &s::memquorum_group::kafka_group>(
-    "memquorum.kafka.group"),
-  file<&s::memquorum, &s::memquorum_group::kafka_properties_file>(
-    "memquorum.kafka.properties-file"),
-  refused("memquorum.replication.factor", "3"),
-  accepted("memquorum.startup.delay"),
 
   // -- naming ---------------------------------------------------------------
   flag<&s::naming, &s::naming_group::expire_instances>("naming.expireInstance"),
@@ -329,7 +298,7 @@ constexpr row rows[] = {
     "naming.clean.expired-metadata.expired-time", 0, 3650 * day_ms)),
   flag<&s::naming, &s::naming_group::checks_enabled>(
     "naming.healthcheck.enabled"),
-  list<&s::naming, &s::naming_group::check_networks, is_network>(
+  list<is_network, &s::naming, &s::naming_group::check_networks>(
     "naming.healthcheck.networks",
     "comma-separated networks such as 10.0.0.0/8"),
   number<&s::naming, &s::naming_group::restore_within>(
@@ -382,8 +351,7 @@ constexpr row rows[] = {
   text<&s::encryption, &s::encryption_group::key_file>(
     "config.encryption.key-file"),
   number<&s::storage, &s::storage_group::partitions>(
-    "storage.partitions|memquorum.shards.total|memquorum.engine.total-shards",
-    1, 256),
+    "storage.partitions", 1, 256),
   number<&s::storage, &s::storage_group::state_workers>(
     "storage.state-workers", 1, 64),
   size<&s::storage, &s::storage_group::config_cache_bytes>(
@@ -604,7 +572,6 @@ constexpr row rows[] = {
   later("istio.*|mesh.*|xds.*"),
   later_secret("k8s.*"),
   later_secret("plugin.consul.*|consul.*"),
-  later("plugin.apollo.*|apollo.*"),
   later("dns.*|lock.*"),
   later("locality-weight|replication-factor|cross-dc-replication"
         "|cross-dc-sync-delay-secs"),
@@ -644,8 +611,36 @@ constexpr row rows[] = {
   accepted("home"), accepted("version"), accepted("debug"), accepted("ext.plugin.dirs"),
 };
 
+/// The node's rows and those of the modules.
+struct merged_table {
+  merged_table() {
+    for (auto key : rows) {
+      key.names = with_aliases(key);
+      all.push_back(key);
+      if (key.names == "shared.max-connections")
+        for (const auto* spec : module_specs())
+          all.insert(all.end(), spec->settings.begin(), spec->settings.end());
+    }
+  }
+
+  std::string_view with_aliases(const row& key) {
+    auto& own = names.emplace_back(key.names);
+    for (const auto* spec : module_specs())
+      for (const auto& alias : spec->aliases)
+        if (alias.setting == first_name(key))
+          own.append("|").append(alias.name);
+    return own;
+  }
+
+  std::deque<std::string> names;
+  std::vector<row> all;
+};
+
 } // namespace
 
-std::span<const row> table() { return rows; }
+std::span<const row> table() {
+  static const merged_table merged;
+  return merged.all;
+}
 
 } // namespace muster::keys

@@ -8,6 +8,8 @@
 
 #include <doctest/doctest.h>
 
+#include "protocols/conflux/module.hpp"
+#include "protocols/memquorum/module.hpp"
 #include "tests/unit/settings/load_helper.hpp"
 
 using namespace muster;
@@ -70,7 +72,7 @@ TEST_CASE("a Conflux file is translated") {
   for (const auto* name : {"conflux.yaml", "node1.yml"}) {
     const auto loaded = accepted(folder.load(name, conflux_example));
     const auto& s = loaded.values;
-    CHECK(s.conflux.enabled);
+    CHECK(s.of<conflux::api_settings>().enabled);
     CHECK(s.server.address == "127.0.0.2");
     CHECK(s.server.port == 8848);
     CHECK(s.shared.http_port == 8090);
@@ -184,7 +186,7 @@ TEST_CASE("a MemQuorum file is translated") {
         .values;
   };
   const auto gateway = load("api");
-  CHECK(gateway.memquorum.enabled);
+  CHECK(gateway.of<memquorum::api_settings>().enabled);
   CHECK(gateway.server.port == 8848);
   CHECK(gateway.shared.http_port == 8090);
   const auto engine = load("engine");

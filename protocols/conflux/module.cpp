@@ -1,0 +1,91 @@
+#include "protocols/conflux/module.hpp"
+
+#include <memory>
+#include <utility>
+
+#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/routes.hpp"
+#include "protocols/conflux/cluster/routes.hpp"
+#include "protocols/conflux/door.hpp"
+#include "protocols/conflux/graphql/routes.hpp"
+#include "protocols/conflux/grpc/services.hpp"
+#include "protocols/conflux/guards/routes.hpp"
+#include "protocols/conflux/guards/sealer.hpp"
+#include "protocols/conflux/http/routes.hpp"
+#include "protocols/conflux/keeper/keeper.hpp"
+#include "protocols/conflux/keeper/routes.hpp"
+#include "protocols/conflux/watch/notices.hpp"
+#include "protocols/conflux/watch/routes.hpp"
+#include "protocols/conflux/webhooks/courier.hpp"
+#include "protocols/conflux/webhooks/routes.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
+
+namespace muster::conflux {
+
+namespace {
+
+class conflux_module final : public frontend::api_module {
+public:
+  result<void> start(const frontend::module_context& context) override {
+    const auto& own = context.settings.of<api_settings>();
+    shared_ = std::make_shared<door>();
+    shared_->auth = context.auth;
+    shared_->who_is = context.authenticator;
+    shared_->audit = context.audit;
+    shared_->watchers =
+        std::make_shared<frontend::watch_group>(context.watches);
+    shared_->watches = std::make_shared<watch_limits>();
+    shared_->rates = std::make_shared<rate_meter>();
+    shared_->content_bytes_max = context.config_bytes_max;
+    auto seals = make_sealer({own.key_file, own.kms_url, own.kms_token.text,
+                              own.kms_ca, own.default_kek});
+    if (!seals)
+      return std::unexpected(seals.error());
+    shared_->seals = std::move(*seals);
+    auto webhooks =
+        start_courier(context.jobs, {own.webhook_networks, own.webhook_ca});
+    if (!webhooks)
+      return std::unexpected(webhooks.error());
+    shared_->webhooks = std::move(*webhooks);
+    shared_->chores = std::make_shared<keeper>(context.jobs, own.collect_every);
+    shared_->chores->start();
+    return {};
+  }
+
+  frontend::api_tables tables() const override {
+    frontend::api_tables out{{webhook_product(shared_), rewrap_product(shared_),
+                              keeper_product(shared_), watch_product(shared_),
+                              graphql_product(shared_)},
+                             {grpc_services(shared_)}};
+    for (auto& one : config_products(shared_))
+      out.http.push_back(std::move(one));
+    for (auto* products_of : {access_products, cluster_products})
+      for (auto& one : products_of(shared_))
+        out.http.push_back(std::move(one));
+    return out;
+  }
+
+  void stop() override {
+    shared_->watchers->stop();
+    if (shared_->chores)
+      shared_->chores->stop();
+    if (shared_->webhooks)
+      stop_courier(*shared_->webhooks);
+    if (shared_->seals)
+      stop_sealer(*shared_->seals);
+    // A port that stops sends no more bytes, and watchers have a last event.
+    shared_->watchers->wait_empty(milliseconds{1'000});
+  }
+
+private:
+  std::shared_ptr<door> shared_;
+};
+
+} // namespace
+
+std::unique_ptr<frontend::api_module> make_module() {
+  return std::make_unique<conflux_module>();
+}
+
+} // namespace muster::conflux

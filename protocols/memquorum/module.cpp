@@ -1,0 +1,124 @@
+#include "protocols/memquorum/module.hpp"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <spdlog/spdlog.h>
+
+#include "protocols/common/metric_list.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+#include "protocols/frontend/watch/watcher.hpp"
+#include "protocols/memquorum/engines.hpp"
+#include "protocols/memquorum/kafka/input.hpp"
+#include "protocols/memquorum/presence.hpp"
+#include "protocols/memquorum/routes.hpp"
+#include "protocols/memquorum/services.hpp"
+
+namespace muster::memquorum {
+
+namespace {
+
+class raft_collector final : public prometheus::Collectable {
+public:
+  explicit raft_collector(const api::node& node) : node_(node) {}
+
+  std::vector<prometheus::MetricFamily> Collect() const override {
+    common::metric_list out;
+    add_raft_metrics(node_, out);
+    return out.take();
+  }
+
+private:
+  const api::node& node_;
+};
+
+process_calls process_calls_of(const frontend::module_context& context) {
+  const auto process = context.process;
+  const auto shut_down = [process] {
+    spdlog::info("shutdown requested through the MemQuorum API");
+    process.shut_down();
+  };
+  // With the names that MemQuorum's alerts and dashboard use.
+  auto metrics_text = [process, metrics = context.metrics] {
+    common::metric_list all(metrics->collect());
+    process.add_metric_aliases(all);
+    for (auto& one : all.find("http_server_requests_seconds"))
+      all.counter("http_requests_total", "HTTP requests handled",
+                  static_cast<double>(one.summary.sample_count),
+                  std::move(one.label));
+    return all.text();
+  };
+  return {shut_down, process.log_level, std::move(metrics_text)};
+}
+
+class memquorum_module final : public frontend::api_module {
+public:
+  result<void> start(const frontend::module_context& context) override {
+    shared_ = std::make_shared<door>();
+    shared_->watchers =
+        std::make_shared<frontend::watch_group>(context.watches);
+    shared_->tables = context.tables;
+    shared_->first_log_level = context.configured_log_level;
+    shared_->process = process_calls_of(context);
+    metrics_ = std::make_shared<raft_collector>(context.jobs.node);
+    context.metrics->add(metrics_);
+
+    const auto& own = context.settings.of<api_settings>();
+    if (!own.kafka_enabled)
+      return {};
+    auto input =
+        kafka::start_input({own.kafka_servers, own.kafka_topic, own.kafka_group,
+                            own.kafka_properties_file},
+                           context.jobs, *context.metrics);
+    if (!input)
+      return std::unexpected(std::move(input.error()));
+    kafka_ = std::move(*input);
+    return {};
+  }
+
+  frontend::api_tables tables() const override {
+    return {{http_product(shared_)}, {grpc_services(shared_)}};
+  }
+
+  void on_listening(const frontend::module_context& context) override {
+    auto& node = context.jobs.node;
+    auto name = context.settings.of<api_settings>().node_id;
+    if (name.empty())
+      name =
+          node.facts().advertised_ip + "-" + std::to_string(context.grpc_port);
+    const auto hand_over = [&node,
+                            transfer = context.process.transfer_leadership](
+                               partition_id partition, node_id successor) {
+      transfer(node, partition, successor);
+    };
+    presence_.emplace(
+        context.jobs,
+        presence_settings{std::move(name), context.grpc_port, hand_over});
+  }
+
+  void stop() override {
+    shared_->watchers->stop();
+    kafka_.reset();
+    if (presence_)
+      presence_->leave();
+    presence_.reset();
+    metrics_.reset();
+  }
+
+private:
+  std::shared_ptr<door> shared_;
+  std::shared_ptr<raft_collector> metrics_;
+  std::shared_ptr<const void> kafka_;
+  std::optional<presence> presence_;
+};
+
+} // namespace
+
+std::unique_ptr<frontend::api_module> make_module() {
+  return std::make_unique<memquorum_module>();
+}
+
+} // namespace muster::memquorum

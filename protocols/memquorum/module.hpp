@@ -1,0 +1,99 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include "actors/settings/row_kinds.hpp"
+#include "protocols/frontend/module/module_spec.hpp"
+
+/// What the node needs to know of this product (protocols/frontend/module).
+namespace muster::memquorum {
+
+struct api_settings {
+  bool enabled = false;
+  std::string node_id; ///< empty = address and port of gRPC
+  bool kafka_enabled = false;
+  std::string kafka_servers = "localhost:9092";
+  std::string kafka_topic = "memquorum-input";
+  std::string kafka_group = "memquorum-group";
+  /// Further properties of librdkafka, such as those of SASL and TLS.
+  std::string kafka_properties_file;
+};
+
+namespace declared {
+
+using namespace keys::kinds;
+
+inline constexpr keys::row settings[] = {
+    flag<&api_settings::enabled>("memquorum.enabled"),
+    text<&api_settings::node_id>("memquorum.node.id"),
+    flag<&api_settings::kafka_enabled>("memquorum.kafka.enabled"),
+    text<&api_settings::kafka_servers>(
+        "memquorum.kafka.bootstrap-servers|kafka.bootstrap.servers"),
+    text<&api_settings::kafka_topic>("memquorum.kafka.topic"),
+    text<&api_settings::kafka_group>("memquorum.kafka.group"),
+    file<&api_settings::kafka_properties_file>(
+        "memquorum.kafka.properties-file"),
+    refused("memquorum.replication.factor", "3"),
+    accepted("memquorum.startup.delay"),
+};
+
+inline constexpr std::string_view variable_prefixes[] = {"MEMQUORUM_",
+                                                         "KAFKA_"};
+
+inline constexpr frontend::setting_alias aliases[] = {
+    {"memquorum.node.port", "shared.grpc-port"},
+    {"memquorum.shards.total", "storage.partitions"},
+    {"memquorum.engine.total-shards", "storage.partitions"},
+};
+
+/// An engine serves only its health over HTTP, as the console port does.
+inline constexpr std::string_view console_port_paths[] = {"/actuator/health"};
+
+inline constexpr frontend::spring_application spring_applications[] = {
+    {"memquorum", "shared.http-port"},
+    {"memquorum-api", "shared.http-port"},
+    {"memquorum-engine", "console.port"},
+};
+
+inline constexpr frontend::spring_key spring_keys[] = {
+    {"grpc.server.port", "shared.grpc-port"},
+    {"nacos.server.addr", {}, "Muster needs no external Nacos server"},
+    {"memquorum.engine.host",
+     {},
+     "every Muster node is both gateway and engine"},
+    {"memquorum.engine.port",
+     {},
+     "every Muster node is both gateway and engine"},
+};
+
+inline void describe_exposure(const frontend::exposure_context& node,
+                              frontend::exposed_api& http,
+                              frontend::exposed_api& grpc) {
+  if (!node.has_accounts) {
+    frontend::open_up(http, {"keys", "the log level"});
+    frontend::open_up(grpc, {"keys"});
+  }
+  if (!node.metrics_need_login)
+    http.anonymous_read.emplace_back("metrics");
+}
+
+} // namespace declared
+
+inline constexpr frontend::module_spec module_spec{
+    .name = "memquorum",
+    .title = "MemQuorum",
+    .has_grpc = true,
+    .settings = declared::settings,
+    .is_enabled = &keys::value_of<&api_settings::enabled>,
+    .describe_exposure = &declared::describe_exposure,
+    .console_port_paths = declared::console_port_paths,
+    .variable_prefixes = declared::variable_prefixes,
+    .aliases = declared::aliases,
+    .spring_applications = declared::spring_applications,
+    .spring_keys = declared::spring_keys};
+
+std::unique_ptr<frontend::api_module> make_module();
+
+} // namespace muster::memquorum
