@@ -7,6 +7,7 @@ checked without a change here. A new property, such as the behavior toward a slo
 new module with a list CHECKS that goes through `endpoints.all_endpoints()`.
 """
 
+import os
 import sys
 from pathlib import Path
 
@@ -16,4 +17,7 @@ sys.path[0] = str(HERE.parent)
 from support.checks import run_modules
 
 if __name__ == "__main__":
+    # The same server with one more product, which has no code of its own for these checks.
+    server = Path(os.environ.get("MUSTERD") or HERE.parents[1] / "build/release/musterd")
+    os.environ["MUSTERD"] = str(server.with_name("musterd-sample"))
     sys.exit(run_modules(HERE))

@@ -7,5 +7,5 @@
 # minutes: 10
 # asan: long
 # tsan: yes
-# covers: tests/conformance/ actors/node/ protocols/ proto/doors/
+# covers: tests/conformance/ tests/sample/ actors/node/ protocols/ proto/doors/
 exec python3 "$ROOT/tests/conformance/run.py" "$@"

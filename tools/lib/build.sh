@@ -25,7 +25,7 @@ _configure_and_build() {
 # build_sanitized PRESET: builds that preset's musterd. Suites look for musterctl
 # beside it, and get that of the release build.
 build_sanitized() {
-  build "$1" musterd
+  build "$1" musterd musterd-sample
   ln -sf ../release/musterctl "$ROOT/build/$1/musterctl"
 }
 

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "actors/settings/row_kinds.hpp"
+#include "protocols/frontend/module/module_spec.hpp"
+
+/// A sample product that counts ticks. The architecture page explains it.
+namespace muster::sample {
+
+struct api_settings {
+  bool enabled = false;
+  std::uint32_t tick_ms = 1000;
+};
+
+inline constexpr keys::row setting_rows[] = {
+    keys::kinds::flag<&api_settings::enabled>("sample.enabled"),
+    keys::kinds::number<&api_settings::tick_ms>("sample.tick-ms", 10, 60'000),
+};
+
+inline void describe_exposure(const frontend::exposure_context& node,
+                              frontend::exposed_api& http,
+                              frontend::exposed_api& grpc) {
+  if (!node.has_accounts)
+    http.anonymous_read = grpc.anonymous_read = {"ticks"};
+}
+
+inline constexpr frontend::module_spec module_spec{
+    .name = "sample",
+    .title = "Sample",
+    .has_grpc = true,
+    .settings = setting_rows,
+    .is_enabled = &keys::value_of<&api_settings::enabled>,
+    .describe_exposure = &describe_exposure};
+
+std::unique_ptr<frontend::api_module> make_module();
+
+} // namespace muster::sample
