@@ -46,7 +46,7 @@ std::string_view scope_name(common::scope where) {
   return names[std::to_underlying(where)];
 }
 
-/// `front` has the fields up to the path; `traits` begin with a space each.
+/// `front` holds the fields up to the path. Each trait starts with a space.
 void add_permission_line(std::string& out, std::string_view front,
                          const common::permission& needs, std::string traits) {
   constexpr std::string_view actions[] = {"none", "read", "list", "write"};
@@ -105,7 +105,7 @@ std::string list_permissions() {
 }
 
 void declare_secret_paths() {
-  // Once, because a test may start several nodes in one process.
+  // This runs only once, because a test may start several nodes in one process.
   static std::once_flag once;
   std::call_once(once, [] {
     auto into = std::back_inserter(common::secret_paths());
@@ -139,7 +139,7 @@ std::string list_requests() {
   add_message(nacos::remote::server_check);
   add_message(nacos::remote::connection_setup);
   for (const auto& type : nacos::remote::message_types())
-    // What only servers send each other is refused at this port.
+    // This port rejects server-to-server messages.
     if (type.from != nacos::remote::source::cluster)
       add_message(type.name);
   return out + consul::list_routes() + list_shared_ports();

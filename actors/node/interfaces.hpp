@@ -20,8 +20,8 @@ std::string list_requests();
 /// fields each: listener, product, method, path, scope, action, and traits.
 std::string list_permissions();
 
-/// Tells logs and traces which paths of any product hold credentials. Call it
-/// before a listener starts.
+/// Declares the paths that contain credentials, so that logs and traces redact
+/// them. Call it before a listener starts.
 void declare_secret_paths();
 
 /// The tables of a product on the shared ports, without their dependencies.

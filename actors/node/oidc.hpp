@@ -8,15 +8,14 @@
 
 namespace muster {
 
-/// What the settings say of log-in by an OpenID Connect provider, ready to be
-/// used.
+/// The dependencies of OpenID Connect login, built from the settings.
 struct oidc_parts {
   oidc::configuration from;
   common::oidc_transport by;
 };
 
-/// Nothing if no provider is set, or nobody is asked who they are: many files
-/// have Nacos' samples. `invalid_argument`: names the setting at fault.
+/// Returns nothing if no provider is set or authentication is off, because many
+/// files contain Nacos' sample values. `invalid_argument` names a bad setting.
 result<std::optional<oidc_parts>> oidc_of(const settings& s);
 
 } // namespace muster

@@ -28,7 +28,7 @@ record_of(const pb::Rows::Row& row) {
       Table::parse(row.record()));
 }
 
-/// A thing with a name and a record; null: it is gone.
+/// Records a change to a named object; null marks a deletion.
 template <class Thing, class Table>
 void note(typename named_set<Thing>::changes& into, std::string name,
           const pb::Rows::Row& row) {
@@ -54,12 +54,12 @@ std::pair<std::string, std::string> place_of(std::string_view key) {
   return {std::move(host), std::move(id)};
 }
 
-/// What is on a host from now on, by id; null: nothing.
+/// The new contents of a host by ID; null marks a deletion.
 template <class Pointer>
 using on_host = std::map<std::string, Pointer, std::less<>>;
 
 struct host_changes {
-  /// Set: the host came, changed or went.
+  /// Set if the host was created, changed or deleted.
   std::optional<std::shared_ptr<const pb::HostRecord>> record;
   on_host<service_ptr> services;
   on_host<check_ptr> checks;
@@ -112,7 +112,7 @@ void file_check(host& on, const pb::CheckRecord& of, const check_ptr& one) {
     on.checks_by_service.insert_or_assign(of.service_id(), std::move(all));
 }
 
-/// Every other change of a stored check moves its index.
+/// Every change of a stored check other than a renewal changes its index.
 bool is_renewal(const check_ptr& was, const check_ptr& is) {
   return was && is && is->modify_index() != 0
          && was->modify_index() == is->modify_index();
@@ -171,7 +171,7 @@ class service_drafts {
 public:
   explicit service_drafts(const named_set<service>& before) : before_(before) {}
 
-  /// Makes the instance with this ID follow its host from `was` to `is`.
+  /// Updates the instance `id` when its host changes from `was` to `is`.
   void follow(const host* was, const host& is, const std::string& id) {
     if (const auto old = was && was->record ? was->services.get(id) : nullptr) {
       auto& of = draft_of(*old);
@@ -208,7 +208,7 @@ private:
   std::map<std::string, std::shared_ptr<service>> drafts_;
 };
 
-/// The checks of the instance's host, then its own, each in the order of IDs.
+/// Visits the host's checks and then the instance's own, each in ID order.
 template <class Visit>
 void visit_checks(const instance& one, const Visit& visit) {
   for (const auto* all : {&one.on->host_checks, &one.own_checks})
@@ -296,7 +296,7 @@ void book::changes::read(const pb::Rows::Row& row) {
           newest_change{key_bytes, record->index()});
     break;
   }
-  default: // of a later version
+  default: // a table of a later version
     break;
   }
 }
@@ -395,7 +395,7 @@ std::uint64_t book::index_below(std::string_view prefix) const {
                    index_of_missing(prefix)});
 }
 
-/// Trees that went with it count, too.
+/// Deletions of prefixes that contained the key count too.
 std::uint64_t book::index_of_missing(std::string_view key) const {
   auto newest = index_of(tables::forgotten_keys);
   if (tombstones_.empty())

@@ -30,7 +30,7 @@ struct key {
   std::uint64_t changed_at() const noexcept { return record.modify_index(); }
 };
 
-/// A key that is gone, or all below it.
+/// Marks a deleted key or a deleted key prefix.
 struct tombstone {
   std::string name;
   pb::KvTombstone record;
@@ -43,7 +43,7 @@ struct session {
 };
 
 struct document {
-  std::string name; ///< its kind, a slash, its own name
+  std::string name; ///< "kind/name"
   pb::DocumentRecord record;
   /// Written by `book::keep_derived` only.
   mutable derived_slot derived = {};
@@ -55,8 +55,8 @@ struct document {
 using service_ptr = std::shared_ptr<const pb::HostedServiceRecord>;
 using check_ptr = std::shared_ptr<const pb::CheckRecord>;
 
-/// Checks by ID. In `host::checks` the records are exact. Elsewhere they may
-/// have an earlier count of renewals, so that a heartbeat changes no instance.
+/// Checks by ID. Only `host::checks` has exact records. Other copies may have
+/// an older renewal count, so that a heartbeat does not change any instance.
 using check_map = shared_map<check_ptr>;
 
 /// What all instances on a host have in common.
@@ -66,7 +66,7 @@ struct host_summary {
   check_map host_checks; ///< those that belong to no service
 };
 
-/// Refers to nothing else on its host, so that it outlives changes of that.
+/// Has no other references into its host, so it survives other changes there.
 struct instance {
   std::shared_ptr<const host_summary> on;
   service_ptr what;
@@ -74,41 +74,40 @@ struct instance {
 
   bool operator==(const instance&) const = default;
 };
-/// By host name and ID.
+/// Orders instances by host name and ID.
 bool is_listed_before(const instance& a, const instance& b);
 
-/// A host with all that is on it.
+/// A host with its services and checks.
 struct host {
   std::string name; ///< in lower case
   std::shared_ptr<const pb::HostRecord> record;
   shared_map<service_ptr> services; ///< by id
   check_map checks;
-  /// By service ID, which is empty for the checks of the host itself.
+  /// Keyed by service ID, which is empty for the host's own checks.
   shared_map<check_map> checks_by_service;
-  /// By ID, the services with a check that has their former name.
+  /// The services whose former name is still in one of their checks, by ID.
   shared_map<service_ptr> renamed_services;
   std::shared_ptr<const host_summary> summary;
 
-  /// For one of `services`.
+  /// `what` must be one of `services`.
   instance instance_of(const service_ptr& what) const {
     return {summary, what, checks_by_service.get(what->id())};
   }
 };
 
-/// The checks that count for an instance: those of its host, then its own. They
-/// live as long as the instance.
+/// Returns the checks that apply to an instance: its host's first, then its
+/// own. The pointers are valid as long as the instance.
 std::vector<const pb::CheckRecord*> checks_of(const instance& one);
-/// The worst of them.
+/// Returns the worst status of the instance's checks.
 pb::CheckRecord::Status status_of(const instance& one);
 
-/// All instances of a service, in the order of their hosts' names and their
-/// ids.
+/// All instances of a service, ordered by host name and ID.
 struct service {
   std::string name; ///< in lower case
   shared_list<instance> instances;
   render_cache rendered = {};
 
-  /// The first instance at or after this place. `host_name` is in lower case.
+  /// Finds the first instance at or after this key. `host_name` is lower case.
   shared_list<instance>::iterator lower_bound(std::string_view host_name,
                                               std::string_view id) const;
 };
@@ -119,14 +118,14 @@ struct newest_change {
   std::uint64_t index = 0;
 };
 
-/// All of it as of one moment. Immutable, any thread. The next book shares with
-/// this one what did not change.
+/// An immutable snapshot of the catalog, usable from any thread. Successive
+/// snapshots share the data that did not change.
 class book {
 public:
-  /// The next book, in which these rows are what the tables say, in any order.
-  /// Throws `state_error` for rows that do not parse.
+  /// Returns a new snapshot with these rows applied; their order does not
+  /// matter. Throws `state_error` if a row cannot be parsed.
   book with(const pb::Rows& rows) const;
-  /// Without keys, sessions and documents.
+  /// Returns a copy without keys, sessions and documents.
   book hosts_alone() const;
 
   const named_set<key>& keys() const noexcept { return keys_; }
@@ -134,23 +133,23 @@ public:
   const named_set<host>& hosts() const noexcept { return hosts_; }
   const named_set<service>& services() const noexcept { return services_; }
   const named_set<document>& documents() const noexcept { return documents_; }
-  /// Those with a check that still has the former name of its service.
+  /// The hosts with a check that still has the former name of its service.
   const named_set<host>& hosts_with_renamed_services() const noexcept {
     return renamed_;
   }
 
-  /// These live as long as the book. Null: there is none.
+  /// Returns null if not found. The result is valid as long as the snapshot.
   const document* find_document(std::string_view kind,
                                 std::string_view name) const;
-  /// In the order of their names.
+  /// Returns the documents ordered by name.
   std::vector<const document*> documents_of(std::string_view kind) const;
 
-  /// Names without letter case. Null: there is none.
+  /// Names are case-insensitive. These return null if nothing is found.
   std::shared_ptr<const host> find_host(std::string_view name) const;
   std::shared_ptr<const service> find_service(std::string_view name) const;
 
-  /// Lookups by index. They visit in the order of names and IDs until `visit`
-  /// returns false. What they visit lives as long as the snapshot.
+  /// Indexed lookups. They call `visit` in name and ID order until it returns
+  /// false. The visited objects are valid as long as the snapshot.
   template <class T>
   using visitor = std::function<bool(const T&)>;
   void hosts_by_id(std::string_view prefix, const visitor<host>& visit) const;
@@ -160,12 +159,12 @@ public:
                                 const visitor<host>& visit) const;
   void hosts_with_agent_check(std::string_view id,
                               const visitor<host>& visit) const;
-  /// Stored instances, by the address that they were registered with.
+  /// Visits stored instances by the address that they were registered with.
   void instances_at(std::string_view address,
                     const visitor<instance>& visit) const;
   void instances_at(std::string_view address, std::string_view name,
                     std::string_view id, const visitor<instance>& visit) const;
-  /// The proxies of a service, and its instances that need none.
+  /// Visits the proxies of a service and its instances that need no proxy.
   void instances_in_mesh(std::string_view name,
                          const visitor<instance>& visit) const;
   /// The IDs of the sidecars that were registered with a service.
@@ -176,9 +175,9 @@ public:
   bool has_session_with(std::string_view host_name,
                         std::string_view check_id) const;
 
-  /// Documents by a `document_field`, whose values are compared without letter
-  /// case: those with one value, all in the order of their values, and the one
-  /// with the longest value that `text` begins with (or null).
+  /// Lookups by a case-insensitive `document_field`. They find the documents
+  /// with one value, all documents ordered by value, and the document whose
+  /// value is the longest prefix of `text` (or null).
   std::vector<const document*> documents_with(std::string_view kind,
                                               std::string_view field,
                                               std::string_view value) const;
@@ -191,14 +190,14 @@ public:
   void keep_derived(const std::shared_ptr<const document>& of,
                     std::shared_ptr<const void> value) const;
 
-  /// Up to where a reader of all keys below a text has seen changes. Rises with
-  /// each change there, and never falls.
+  /// Returns the index of the latest change below a key prefix. It increases
+  /// with every such change and never decreases.
   std::uint64_t index_below(std::string_view prefix) const;
-  /// The same of one key that is not there.
+  /// Returns the corresponding index for a key that does not exist.
   std::uint64_t index_of_missing(std::string_view key) const;
-  /// Of a group (model/catalog/groups.hpp); 0: nothing has changed there yet.
+  /// Returns a group's index (model/catalog/groups.hpp), or 0 if never changed.
   std::uint64_t index_of(std::string_view group) const;
-  /// Of a service's instances with their checks and hosts.
+  /// Returns the index of a service's instances, their checks and their hosts.
   std::uint64_t index_of_service(std::string_view name) const;
 
 private:
@@ -216,8 +215,8 @@ private:
   named_set<service> services_;
   named_set<document> documents_;
   named_set<newest_change> newest_;
-  named_set<index_entry> host_index_;      ///< to hosts and what is on them
-  named_set<index_entry> row_index_;       ///< to sessions and documents
+  named_set<index_entry> host_index_;      ///< indexes hosts and their contents
+  named_set<index_entry> row_index_;       ///< indexes sessions and documents
   std::shared_ptr<derived_cache> derived_; ///< null before the first document
 };
 using book_ptr = std::shared_ptr<const book>;

@@ -11,7 +11,7 @@ namespace muster::catalog {
 
 namespace {
 
-/// As long as a service keeps its own instances that have fallen silent.
+/// Matches how long a service keeps its own instances that stop responding.
 constexpr milliseconds critical_kept{30'000};
 constexpr std::uint32_t service_weight_max = 10'000;
 constexpr double catalog_weight_max = 65'535;
@@ -23,7 +23,7 @@ bool looks_like_ip(std::string_view address) {
              && address.find_first_not_of("0123456789.") == address.npos);
 }
 
-/// Clients of services are refused other names.
+/// Service clients cannot request any other name.
 bool can_be_asked_for(std::string_view name) {
   const auto meant = meant_service(name);
   return !meant.name.empty() && name_in_catalog(meant) == name
@@ -143,7 +143,7 @@ pb::HostedServiceRecord service_record(std::string_view host,
   out.set_name(std::string(name));
   out.set_address(one.ip);
   out.set_port(one.port);
-  // Its own come last: where two say the same thing, the later one counts.
+  // The instance's own tags come last, because the later of two tags wins.
   out.mutable_tags()->Add(tags.begin(), tags.end());
   if (const auto own = one.metadata.find(tags_key); own != one.metadata.end())
     for (auto& tag : read_tags(own->second))
@@ -177,7 +177,7 @@ pb::HostRecord implicit_host(std::string_view address) {
   pb::HostRecord out;
   out.set_name(host_name_of(address));
   out.set_address(std::string(address));
-  // Traefik tells instances apart by the ids of their nodes.
+  // Traefik distinguishes instances by their node IDs.
   auto id = plain_md5_hex(model::catalog::lower(out.name()));
   for (const std::size_t at : {8U, 13U, 18U, 23U})
     id.insert(at, 1, '-');

@@ -15,7 +15,7 @@ namespace {
 
 namespace tables = model::catalog;
 
-/// Clients that come back for more find a stamp for so long.
+/// How long a stamp is kept for clients that repeat their query.
 constexpr milliseconds stamp_kept{60'000};
 
 template <class Table>
@@ -26,7 +26,7 @@ pb::Rows::Row& erase(pb::Rows& rows, const std::string& key) {
   return row;
 }
 
-/// Gives a sum over the record, which is the same on all nodes.
+/// Returns a checksum of the record, which is the same on all nodes.
 template <class Table>
 std::uint64_t put(pb::Rows& rows, const std::string& key,
                   const typename Table::value_type& record) {
@@ -48,8 +48,8 @@ bool is_registered(const std::shared_ptr<const host>& one) {
   return one && (!one->record->is_implicit() || is_member_host(*one));
 }
 
-/// The host for instances at an address. `registered` has addresses and names.
-/// A host that a client has registered comes before that of a cluster member.
+/// Selects the host for instances at an address from `registered` (address and
+/// name pairs). A client's host takes precedence over a cluster member's.
 std::string host_for_address(
     const std::string& address, const book& stored,
     const std::set<std::pair<std::string, std::string>>& registered) {
@@ -69,7 +69,7 @@ bool is_overridden(const naming::hosted_instance& one) {
   return !one.is_own() && one.shown != one.registered;
 }
 
-/// Of what a host itself means for the instances on it.
+/// Returns a checksum of the host's data that affects its instances.
 std::uint64_t sum_of(const host& one) {
   auto sum = one.record->modify_index();
   for (const auto& [id, check] : one.summary->host_checks)
@@ -206,7 +206,7 @@ void merger::note_services_on(const host& on) {
     }
 }
 
-/// Instances at its address move to a host that somebody registers.
+/// When a host is registered, the instances at its address move to it.
 void merger::note_host(const std::string& name) {
   if (const auto was = merged_->find_host(name))
     registered_.erase({was->record->address(), was->record->name()});
@@ -276,7 +276,7 @@ merger::added_map merger::wanted(const same_name& of,
       } else if (is_for_catalog(*each)) {
         const place at{host_for_address(one.ip, *stored_, registered_),
                        id_in_catalog(spelled, one)};
-        // Of two clients with one instance, that which is alive counts.
+        // If two clients register the same instance, the healthy one wins.
         if (auto& slot = out[at]; !slot.from || !slot.from->healthy)
           slot = {each->shown, spelled};
       }
@@ -393,7 +393,7 @@ void merger::remove(const place& at, const added& one) {
     due_hosts_.insert(tables::lower(at.first));
 }
 
-/// Mostly that is nothing.
+/// Restores the stored rows at this place; usually there are none.
 void merger::show_stored(const place& at) {
   const auto on = stored_->find_host(at.first);
   const auto check = "service:" + at.second;

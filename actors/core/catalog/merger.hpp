@@ -16,42 +16,42 @@
 
 namespace muster::catalog {
 
-/// Keeps a book of the stored hosts together with the instances of services,
-/// which are stored elsewhere or not at all, and with what operators of
-/// services laid over stored ones. Groups of rows that these have a part in
-/// have stamps (stamps.hpp) for indexes. Pure; not thread-safe.
+/// Maintains a snapshot that merges the stored hosts with service instances,
+/// which are stored elsewhere or not at all, and with operators' overrides of
+/// stored instances. Row groups affected by the merge use stamps (stamps.hpp)
+/// as their indexes. The class does no I/O and is not thread-safe.
 class merger {
 public:
-  /// `tags`: that all instances of services have.
+  /// `tags` are added to every service instance.
   explicit merger(std::vector<std::string> tags) : tags_(std::move(tags)) {}
 
-  /// A service of the default namespace is so now; null: it is gone.
+  /// Records the view of a service in the default namespace; null removes it.
   void see(const service_key& key, naming::service_view_ptr view);
 
-  /// Takes in what was seen, and `changed`, by which the last stored book
-  /// became this one. Gives the rows in which the merged one has changed.
+  /// Merges the recorded views and `changed`, the rows that led from the last
+  /// stored snapshot to `stored`. Returns the changed rows of the merged one.
   pb::Rows merge(const book& stored, const pb::Rows& changed, wall_time now);
 
-  /// Null: it is the stored one.
+  /// Returns null if the merged snapshot is the stored one.
   const book_ptr& merged() const noexcept { return merged_; }
 
 private:
-  /// Host and id.
+  /// A host name and an instance ID.
   using place = std::pair<std::string, std::string>;
   struct added {
     naming::instance_ptr from;
     std::string service; ///< as the catalog spells it
-    /// It is stored, and `from` is what operators made of it.
+    /// Set if the instance is stored; `from` then has the operators' changes.
     naming::instance_ptr overrides = {};
     std::uint64_t service_sum = 0;
     std::uint64_t check_sum = 0;
     std::uint64_t counted = 0; ///< its part of `same_name::sum`
   };
   using added_map = std::map<place, added>;
-  /// Address and port. What is shown for one does not depend on the others.
+  /// An address and a port. Each endpoint is merged independently.
   using endpoint = std::pair<std::string, std::uint32_t>;
   using view_map = std::map<service_key, naming::service_view_ptr>;
-  /// All that have one name in the catalog, which knows no letter case.
+  /// The services that share one catalog name, which is case-insensitive.
   struct same_name {
     view_map views;
     /// The views and the stored service that `shown` was made from.
@@ -68,12 +68,12 @@ private:
   struct used_host {
     std::string address;
     std::size_t instances = 0;
-    std::uint64_t sum = 0; ///< 0: it is stored
+    std::uint64_t sum = 0; ///< 0 if the host is stored
   };
   struct stamped {
-    std::uint64_t sum = 0; ///< over what is added
+    std::uint64_t sum = 0; ///< checksum of the added rows
     std::uint64_t stamp = 0;
-    std::uint64_t over = 0; ///< the sum and the stored index that it stands for
+    std::uint64_t over = 0; ///< the checksum and stored index it represents
   };
 
   void begin();
@@ -101,13 +101,13 @@ private:
   /// The last view of large services that add nothing to the catalog.
   view_map idle_views_;
   std::map<std::string, used_host> hosts_;
-  /// Address and name of the hosts that somebody registered.
+  /// The addresses and names of explicitly registered hosts.
   std::set<place> registered_;
   std::map<std::string, stamped, std::less<>> groups_;
-  /// Groups without anything added, and when they go back to stored indexes.
+  /// Groups with no merged rows left, and when they revert to stored indexes.
   std::map<std::string, wall_time> fading_;
 
-  /// Of the next, or the current, `merge`.
+  /// The state of the current or the next call to `merge`.
   const book* stored_ = nullptr;
   pb::Rows out_;
   std::set<std::string> due_names_, due_hosts_, due_groups_;

@@ -12,18 +12,18 @@
 
 namespace muster::catalog {
 
-/// Which sessions nobody renews any more. Each node counts for itself from when
-/// it heard of the last renewal, so that clocks need not agree, and a node that
-/// has just come ends none too early. Pure; not thread-safe.
+/// Detects sessions that are no longer renewed. Each node measures from the
+/// time it saw the last renewal, so clocks need not agree and a new node never
+/// expires a session early. The class does no I/O and is not thread-safe.
 class session_timers {
 public:
   struct overdue {
     std::string id;
-    std::uint64_t renewals = 0; ///< as of when it was last renewed
+    std::uint64_t renewals = 0; ///< the count at the last renewal
   };
 
-  /// Sessions that were not renewed for twice their time: Consul gives them
-  /// that long, too. Said again a second later, if they are still there.
+  /// Returns the sessions that were not renewed for twice their TTL, as in
+  /// Consul. A session that still exists is reported again after a second.
   std::vector<overdue> look(const book& now, steady_time at);
 
 private:

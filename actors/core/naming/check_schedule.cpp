@@ -74,7 +74,7 @@ bool check_schedule::found(const probe_order& order, probe_result what,
                                     .jitter = one.interval / 10,
                                     .successes_to_pass = rules_.times,
                                     .failures_to_fail = rules_.times});
-  // Only an unbroken run of results against the stored health changes it.
+  // Only consecutive results that contradict the stored health change it.
   if (!contradicts)
     shared_.reset(order.ticket);
   else if (what == probe_result::refused)

@@ -16,7 +16,7 @@
 #include "actors/core/checks/schedule.hpp"
 #include "actors/core/model/keys.hpp"
 
-/// When persistent instances are probed, and what that makes of their health.
+/// Schedules probes of persistent instances and derives their health.
 namespace muster::naming {
 
 enum class check_kind : std::uint8_t { tcp, http, mysql, none };
@@ -33,8 +33,8 @@ struct health_checker {
   std::string statement = {};
 };
 
-/// The pause between two probes is `min` while they contradict the health that
-/// is shown, and is divided by `factor` up to `max` while they confirm it.
+/// The probe interval is `min` while results contradict the published health.
+/// While they confirm it, the interval is divided by `factor`, up to `max`.
 struct check_pace {
   milliseconds min;
   milliseconds max;
@@ -42,9 +42,9 @@ struct check_pace {
 };
 
 struct check_rules {
-  /// So many probes in a row change the health.
+  /// The number of consecutive results needed to change the health.
   std::uint32_t times = 3;
-  /// By `check_kind`.
+  /// Indexed by `check_kind`.
   std::array<check_pace, probed_kinds> paces{
       {{milliseconds{1'000}, milliseconds{5'000}, 0.75},
        {milliseconds{500}, milliseconds{5'000}, 0.85},
@@ -68,7 +68,7 @@ using check_target_ptr = std::shared_ptr<const check_target>;
 enum class probe_result : std::uint8_t {
   passed,
   failed,
-  refused, ///< nothing listens there, which counts at once
+  refused, ///< connection refused; takes effect at once
   not_run, ///< says nothing about the target
 };
 
@@ -112,7 +112,7 @@ public:
   check_schedule(checks::schedule::limits limits, std::uint64_t seed)
       : shared_(limits, seed) {}
 
-  /// They apply from each target's next probe on.
+  /// New rules apply from each target's next probe.
   void set_rules(const check_rules& rules) { rules_ = rules; }
 
   /// Adds or replaces a target. If its revisions differ, its results so far are
@@ -123,14 +123,14 @@ public:
   void set_targets(const service_key& service,
                    std::vector<check_target> targets, steady_time now);
 
-  /// Each order must be passed to `found`.
+  /// The caller must report the result of each order to `found`.
   std::vector<probe_order> take_due(steady_time now);
 
-  /// True if the target's health must be changed. That is repeated after each
-  /// probe until `put` shows the change, so a proposal may get lost.
+  /// Returns true if the target's health must change. It does so after every
+  /// probe until `put` shows the change, so a lost proposal is harmless.
   bool found(const probe_order& order, probe_result what, steady_time now);
 
-  /// It is kept for as long as its target.
+  /// The result is kept as long as its target exists.
   void set_last_probe(const probe_order& order, const last_probe& last);
   std::optional<last_probe> last_probe_of(const instance_address& of) const;
 

@@ -1,4 +1,4 @@
-// The part of service_core that shows instances of the catalog of hosts.
+// The part of service_core that lists instances from the host catalog.
 #include <memory>
 #include <utility>
 
@@ -44,7 +44,7 @@ void service_core::change_catalog(catalog_changes changes, steady_time now) {
     touched(now);
 }
 
-/// True if one has lapsed since the last call.
+/// Returns true if an instance has expired since the last call.
 bool service_core::lapse_catalog(steady_time now) {
   lapsed_until_ = now;
   bool any = false;

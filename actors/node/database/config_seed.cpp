@@ -15,8 +15,8 @@ namespace muster {
 
 namespace {
 
-/// In the data directory: a first start that was interrupted is still the
-/// first.
+/// A file in the data directory. It lets an interrupted first start still count
+/// as the first.
 constexpr const char* seed_note = "SEED";
 constexpr std::string_view seed_pending = "pending";
 

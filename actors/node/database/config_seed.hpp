@@ -36,7 +36,7 @@ public:
 private:
   bool run(common::io_pool& pool, frontend::job_round& round);
   void open_node();
-  /// True once the node can open.
+  /// Returns true once the node can open.
   result<bool> step(initial_import cluster);
   result<void> decide(const initial_import& cluster) const;
   result<void> import_all(initial_import& cluster, std::uint64_t time_ms) const;
@@ -46,7 +46,7 @@ private:
   const storage::data_dir& directory_;
   std::string last_warning_;
   bool is_done_ = false;
-  std::optional<frontend::job> job_; ///< last: it ends before what it uses
+  std::optional<frontend::job> job_; ///< last, so that it stops first
 };
 
 } // namespace muster

@@ -30,7 +30,7 @@ double seconds_by() {
   return std::chrono::duration<double>(Clock::now().time_since_epoch()).count();
 }
 
-/// The number behind the word `key`; without one, at the file's beginning.
+/// Reads the number after the word `key`, or the first one if `key` is empty.
 std::optional<double> number_in(const fs::path& file,
                                 std::string_view key = {}) {
   std::ifstream in(file);
@@ -40,7 +40,7 @@ std::optional<double> number_in(const fs::path& file,
   return in >> out ? std::optional(out) : std::nullopt;
 }
 
-/// The machine's, or what a control group above this process allows.
+/// Returns the process's cgroup memory limit, or else the machine's memory.
 double memory_limit() {
   if (const auto limit = cgroup_memory_limit())
     return static_cast<double>(*limit);
@@ -121,7 +121,7 @@ public:
   }
 
 private:
-  /// What usage is measured from: some seconds ago, however many scrape.
+  /// Returns a baseline from seconds ago, however often metrics are scraped.
   processor_times earlier_than(const processor_times& now) const {
     constexpr double seconds_min = 5;
     const std::lock_guard lock(mutex_);

@@ -142,8 +142,8 @@ bool account_monitor::has_seeded_password(const accounts::book& book) {
   return is_seeded_hash_;
 }
 
-/// The outcome shows in the accounts. Of several nodes that create the first
-/// administrator at once, one succeeds.
+/// The result becomes visible in the accounts. If several nodes create the
+/// first administrator at once, only one succeeds.
 void account_monitor::set_admin_password(bool is_first_admin) {
   const auto now = node_.time().steady();
   if (proposed_at_ && now - *proposed_at_ < proposal_timeout)

@@ -43,13 +43,13 @@ public:
   account_monitor(runtime::node& node, common::io_pool& pool, const settings& s,
                   std::shared_ptr<audit::recorder> audit_log);
 
-  /// The warnings that apply now. Any thread.
+  /// Returns the current warnings. Thread-safe.
   std::vector<std::string> warnings() const;
   void stop();
 
 private:
   void run(frontend::job_round& round);
-  /// False while the node does not serve or a change is pending.
+  /// Returns false while the node is not serving or a change is pending.
   bool check();
   bool has_accounts() const;
   void open_node_if_due(bool is_checked);
@@ -75,7 +75,7 @@ private:
   mutable std::mutex mutex_;
   std::condition_variable_any stopped_;
   std::vector<std::string> warnings_;
-  frontend::job job_; ///< last: it ends before what it uses
+  frontend::job job_; ///< last, so that it stops first
 };
 
 } // namespace muster

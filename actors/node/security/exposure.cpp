@@ -22,7 +22,7 @@ void add(std::vector<std::string>& to, subjects more) {
       to.emplace_back(each);
 }
 
-/// Anonymous callers can read and change these.
+/// Marks `data` as readable and writable by anonymous callers.
 void open_up(exposed_api& api, subjects data) {
   add(api.anonymous_read, data);
   add(api.anonymous_write, data);
@@ -63,7 +63,7 @@ bool consul_denies(const settings& s) {
   return s.consul.acl_enabled && s.consul.default_policy == "deny";
 }
 
-/// What `core.auth.enabled` controls.
+/// Adds the access that `core.auth.enabled` controls.
 void add_client_access(exposed_api& api, const settings& s, subjects data) {
   if (!s.auth.enabled)
     open_up(api, data);
@@ -295,8 +295,8 @@ void warn_of_nacos_defaults(exposure_report& report, const settings& s) {
     warn("console", "NACOS_AUTH_CONSOLE_ENABLE");
 }
 
-/// Pages reach the node through their visitors' browsers, so neither a firewall
-/// nor a loopback address keeps them out.
+/// Web pages reach the node through their users' browsers, so neither a
+/// firewall nor a loopback address keeps them out.
 void warn_of_cors(exposure_report& report, const settings& s) {
   const auto& origins = s.cors.origins;
   if (origins.find_first_not_of(", ") == std::string::npos)

@@ -29,11 +29,11 @@ namespace muster::runtime {
 
 namespace {
 
-/// Messages to oneself: see which sessions nobody renews; go on with what
-/// services and the catalog have to hear of each other.
+/// Internal messages: check for expired sessions, and continue exchanging
+/// instances between the services and the catalog.
 struct look_at_sessions {};
 struct exchange_instances {};
-/// By a service: it has a new view, or it is to read the catalog.
+/// Sent by a service that has a new view or needs to read the catalog.
 struct service_news {
   service_key key;
   bool has_view = false;
@@ -59,12 +59,12 @@ using keeper_actor = api::catalog_keeper_actor::extend<
     caf::replies_to<merge_views>::with<api::done>>;
 
 constexpr milliseconds session_tick{500};
-/// Without a majority for so long, clients could not renew either.
+/// If the majority was lost for this long, clients could not renew either.
 constexpr milliseconds outage_min{2'000};
-/// Changes of services that follow each other faster are merged.
+/// Service changes that arrive within this interval are batched.
 constexpr milliseconds exchange_pause{100};
 
-/// Nothing is stored for other namespaces than the default one.
+/// Only the default namespace has stored rows.
 const catalog::book_ptr& no_rows() {
   static const auto empty = std::make_shared<const catalog::book>();
   return empty;
@@ -78,7 +78,7 @@ bool has_catalog(const naming_settings& rules, std::string_view space) {
                 }));
 }
 
-/// Changes that are merged go on in the trace of the last one that was sampled.
+/// Batched changes continue the trace of the last sampled one.
 void note_cause(trace_context& of_all, const trace_context& one) {
   if (one.is_sampled())
     of_all = one;
@@ -121,7 +121,7 @@ public:
     auto names = m.names;
     for (const auto& name : names)
       rows_seen_.add(name);
-    names.emplace_back(); // all were read anew
+    names.emplace_back(); // everything was reloaded
     if (const auto fine = watchers_.watch({m.who.target, m.who.token}, names);
         !fine)
       return api::to_caf(fine.error());
@@ -162,11 +162,11 @@ private:
 
   keeper_actor::pointer self_;
   node_context& node_;
-  catalog::book_ptr book_; ///< null until this keeper has read it
+  catalog::book_ptr book_; ///< null until this actor has loaded it
   catalog::merger merger_{{}};
   std::map<std::string, catalog::merger> of_spaces_;
-  trace_context cause_; ///< of changes that nobody was told of yet
-  /// Services whose view is news, and those for which the catalog has some.
+  trace_context cause_; ///< of changes that are not yet reported
+  /// Services with an unprocessed view, and services with a pending update.
   std::map<service_key, trace_context> unseen_, untold_;
   std::size_t telling_ = 0;
   bool told_all_ = true; ///< in this round, so far
@@ -211,8 +211,8 @@ catalog::merger& catalog_keeper::merger_of(const std::string& space) {
       .first->second;
 }
 
-/// Watches know no namespaces: who is woken for another one finds its own index
-/// unmoved, and waits on.
+/// Watches ignore namespaces. A watcher that is woken for another namespace
+/// finds its own index unchanged and keeps waiting.
 void catalog_keeper::merge_spaces() {
   if (node_.naming.catalog_spaces.empty())
     return;
@@ -229,7 +229,7 @@ void catalog_keeper::merge_spaces() {
   wake(&changed);
 }
 
-/// One message for each target, however many of its watches fire.
+/// Sends one message per target, however many of its watches fire.
 void catalog_keeper::wake(const pb::Rows* changed) {
   if (watchers_.empty())
     return;
@@ -256,7 +256,7 @@ void catalog_keeper::wake(const pb::Rows* changed) {
 
 // -- services -----------------------------------------------------------------
 
-/// Snapshots that were read separately share nothing, and so differ in all.
+/// Separately loaded snapshots share no data, so every entry counts as changed.
 void catalog_keeper::note_services(const catalog::book& before,
                                    const catalog::book& after) {
   if (!node_.naming.services_show_catalog)
@@ -301,7 +301,7 @@ void catalog_keeper::exchange() {
     tell_service(key, cause);
 }
 
-/// One that is started for it, or anew, reads the catalog by itself.
+/// A service actor that is started or restarted reads the catalog itself.
 void catalog_keeper::tell_service(const service_key& key,
                                   const trace_context& cause) {
   const auto spaces = node_.namespaces();
@@ -333,7 +333,7 @@ void catalog_keeper::tell_service(const service_key& key,
           });
 }
 
-/// A node's first lists of services lack nothing of the catalog.
+/// Readiness waits until the service lists include all catalog instances.
 void catalog_keeper::tell_if_ready() const {
   if (node_.catalog_ready && telling_ == 0 && told_all_)
     node_.catalog_ready();
@@ -357,7 +357,7 @@ void catalog_keeper::tick() {
             [this](const caf::error&) { timers_ = {}; });
 }
 
-/// All nodes do so; the first one ends it.
+/// Every node does this, and the first proposal ends the session.
 void catalog_keeper::end_sessions() {
   const auto replica = node_.replica(meta_partition);
   if (!replica)
@@ -399,7 +399,7 @@ run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
   };
 }
 
-/// A keeper that is just starting looks at all services by itself.
+/// A catalog actor that is still starting reads all services itself.
 void send(const node_context& node, service_news news) {
   if (!node.catalog_keeper)
     return;

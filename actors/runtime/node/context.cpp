@@ -57,7 +57,7 @@ void route(node_context& node, const model::event& event,
            const model::service_changed& change) {
   notify_service_watchers(node, event, change);
   const auto slot = node.services.find(change.key.view());
-  // Made through another node: this one has to show it, too.
+  // The service was created through another node, and this one must serve it.
   if (!slot) {
     if (const auto spaces = node.namespaces(); spaces && !change.removed)
       caf::anon_send(spaces, api::open_service{{}, change.key});

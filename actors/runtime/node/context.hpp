@@ -23,16 +23,16 @@ class DirectoryAge;
 class KnownDirectories;
 } // namespace muster::pb
 
-/// What the actors of a node share: collaborators, times and limits.
+/// The dependencies, timeouts and limits that the actors of a node share.
 namespace muster::runtime {
 
 struct distro_share;
 class row_hub;
 class shown_services;
 
-/// One per node, made before the first actor, outlives the actor system. The
-/// functions may be called by any thread and return a null handle while the
-/// actor asked for is being restarted.
+/// Each node has one context, which is created before the first actor and
+/// outlives the actor system. Any thread may call its functions. They return a
+/// null handle while the requested actor is restarting.
 struct node_context {
   const clock& time;
   naming_settings naming;
@@ -42,49 +42,49 @@ struct node_context {
   std::function<api::replica_actor(partition_id)> replica;
   std::function<api::state_actor(partition_id)> tables;
   std::function<api::namespaces_actor()> namespaces;
-  /// Called, if set, by any thread each time the namespaces actor has opened
-  /// what is stored: from then on a service that is not in `services` is none.
+  /// Optional. Called on any thread whenever the namespaces actor has loaded
+  /// the stored services. From then on, `services` is complete.
   std::function<void()> naming_ready{};
-  /// The same each time `account_book` is a newer one.
+  /// Optional. Called on any thread whenever `account_book` is replaced.
   std::function<void()> accounts_ready{};
-  /// Users and what they may do; null until that was read. Written by the
-  /// account keeper.
+  /// The users and their permissions, or null until they are loaded. Written by
+  /// the account actor.
   std::atomic<api::account_book_ptr> account_book{};
-  /// Hosts, sessions and keys; null until they were read. Written by the
-  /// catalog keeper.
+  /// The hosts, sessions and keys, or null until they are loaded. Written by
+  /// the catalog actor, as are the next two snapshots.
   std::atomic<api::catalog_ptr> catalog{};
-  /// As `api::node::merged_catalog`; null: it is the same. Written likewise.
+  /// See `api::node::merged_catalog`. Null if it is the same as `catalog`.
   std::atomic<api::catalog_ptr> merged_catalog{};
-  /// As `api::node::catalog_of`, for namespaces with instances. Likewise.
+  /// See `api::node::catalog_of`. Contains the namespaces that have instances.
   using catalog_map = std::map<std::string, api::catalog_ptr, std::less<>>;
   std::atomic<std::shared_ptr<const catalog_map>> space_catalogs{};
-  /// Called, if set, each time these are newer ones.
+  /// Optional. Called whenever the catalog snapshots are replaced.
   std::function<void()> catalog_ready{};
-  /// If set; the handle is null while the keeper is being restarted.
+  /// Optional. Returns a null handle while the catalog actor is restarting.
   std::function<api::catalog_keeper_actor()> catalog_keeper{};
-  /// Who is in the cluster now; a node that stands alone is its only member.
+  /// The current cluster members; a standalone node is its own only member.
   /// Written by the membership actor.
   std::atomic<api::member_list_ptr> members{};
-  /// As `api::node::applied_by`; may be null. Written likewise.
+  /// See `api::node::applied_by`; may be null. Written by the membership actor.
   std::atomic<std::shared_ptr<const std::map<node_id, log_index>>> applied_by{};
-  /// Which data directories the members have, as far as known here; null until
-  /// anything is. Written by the membership actor.
+  /// The members' data directories as far as this node knows them, or null
+  /// until it knows any. Written by the membership actor.
   std::atomic<std::shared_ptr<const pb::MembershipRecord>> cluster{};
 
-  /// With which members the groups begin, unless their logs say otherwise; null
-  /// until that is known. Written by the membership actor.
+  /// The initial members of Raft groups whose logs specify none, or null until
+  /// they are known. Written by the membership actor.
   std::atomic<std::shared_ptr<const raft::configuration>> first_members{};
-  /// Of this node's data directory (core/cluster/directory_age.hpp), and what
-  /// is known of the others'; null: nothing. Written by the membership actor.
+  /// The ages of this node's data directory (core/cluster/directory_age.hpp)
+  /// and of the other nodes'; null if unknown. Written by the membership actor.
   std::atomic<std::shared_ptr<const pb::DirectoryAge>> directory_age{};
   std::atomic<std::shared_ptr<const pb::KnownDirectories>> directories{};
-  /// There is a cluster, and this node is none of its members. Written by the
-  /// membership actor.
+  /// True if a cluster exists and this node is not a member of it. Written by
+  /// the membership actor.
   std::atomic<bool> outsider{false};
   /// This process has learned that its cluster removed it. It stays true if the
   /// node is added again. Written by the membership actor.
   std::atomic<bool> was_removed{false};
-  /// Why it is an outsider, and what to do about it. Set before `outsider`.
+  /// Why the node is not a member and how to fix that. Set before `outsider`.
   std::atomic<std::shared_ptr<const std::string>> outsider_reason{};
   /// The nodes that have agreed to found a cluster with this one, and what this
   /// node waits for in order to join one. Null if none. Written by the joiner.
@@ -96,14 +96,14 @@ struct node_context {
   /// for a member to report its version.
   std::function<void()> members_ready{};
 
-  /// What services share with other nodes; null on a node that stands alone.
+  /// The state that services share with other nodes; null if standalone.
   distro_share* distro = nullptr;
-  /// Whom services tell that they published a view; null if nothing of them is
-  /// kept for a restart.
+  /// Services notify this object when they publish a view. Null if no service
+  /// state is kept across restarts.
   shown_services* shown = nullptr;
   /// Passes changed rows on to front ends; may be null in tests.
   row_hub* watches = nullptr;
-  /// This node stops: that connections end does not tell that clients did.
+  /// Set during shutdown, when a closed connection does not mean a lost client.
   std::atomic<bool> draining{false};
 
   serving_clock serving{time};
@@ -113,13 +113,13 @@ struct node_context {
 /// The partition that holds services, persistent instances and namespaces.
 inline constexpr partition_id meta_partition{0};
 
-/// Tells the owners of what changed: a config's group and (came or went) its
-/// namespace, a service's actor, who keeps rows of a table. Called by the state
-/// workers' threads after the effects are visible and before the proposer is
-/// answered. Takes no lock while sending; costs a look-up where nobody watches.
+/// Notifies the owners of changed data: a config's group (and its namespace on
+/// creation or deletion), a service's actor, or a table's subscribers. State
+/// workers call it after the effects are visible and before the proposer gets
+/// its response. It sends without a lock; an unwatched change costs one lookup.
 void route_event(node_context& node, const model::event& event);
 
-/// Tells who keeps rows that nobody knows which ones of the partition changed.
+/// Notifies table subscribers that any row of the partition may have changed.
 void tell_keepers(node_context& node, partition_id partition);
 
 } // namespace muster::runtime

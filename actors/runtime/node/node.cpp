@@ -36,14 +36,14 @@ namespace {
 
 caf::actor_system_config& configured(caf::actor_system_config& cfg,
                                      const node_options& options) {
-  // Half of the cores: the front-ends' threads want the rest, and what a worker
-  // does is short. On two cores two workers, taking jobs from each other, cost
-  // a quarter of the publishes and a third of the registrations over HTTP.
+  // Use half of the cores: the front ends need the rest, and actor jobs are
+  // short. On two cores, two workers that took jobs from each other cost a
+  // quarter of the publish and a third of the HTTP registration throughput.
   const auto workers = std::max(1U, std::thread::hardware_concurrency() / 2);
   const std::size_t threads =
       options.scheduler_threads != 0 ? options.scheduler_threads : workers;
-  // `sharing` sleeps when idle (about 0.2 % of a core, `stealing` about 4 %);
-  // the bound on throughput keeps one busy actor from starving its worker.
+  // `sharing` sleeps when idle (about 0.2% of a core, against 4% for
+  // `stealing`). The throughput limit keeps an actor from hogging its worker.
   cfg.set("scheduler.policy", caf::atom("sharing"));
   cfg.set("scheduler.max-threads", threads);
   cfg.set("scheduler.max-throughput", std::size_t{50});
@@ -79,7 +79,7 @@ struct node::impl {
       context.directory_age = options.cluster->directory_age;
       context.directories = options.cluster->directories;
     }
-    // On a member of a cluster only partition 0 is sure to be here.
+    // A cluster member is only guaranteed to have a replica of partition 0.
     for (std::size_t p = 0; p < handles.views.size(); ++p)
       handles.views[p].begin(p == 0 || !options.cluster);
     if (options.journal.file)
@@ -90,7 +90,7 @@ struct node::impl {
       parts_up = distro_up | members_up; // there is nobody to learn from
   }
 
-  /// What is known of the members before anybody was heard.
+  /// Returns the member list to use before any peer has reported.
   api::member_list_ptr first_members() const {
     const auto& facts = options.facts;
     const api::member usual{};
@@ -131,8 +131,8 @@ struct node::impl {
             .applied = log_index{handles.figures.partitions[0].applied.get()}};
   }
 
-  /// A node that is no member of its cluster serves nobody, nor one that does
-  /// not use its tables of partition 0.
+  /// A node does not serve if it is not a member of its cluster or is not using
+  /// its tables of partition 0.
   api::node_state current_state() const {
     const auto now = state.load();
     if (now != api::node_state::serving)
@@ -178,14 +178,14 @@ struct node::impl {
                : "loading stored data";
   }
 
-  /// At once: nobody is to take this node for a ready one meanwhile.
+  /// Takes effect immediately, so that the node is not reported as ready.
   void stores_stopped() {
     api::tallies().store_stops.add();
     handles.stores_work = false;
     caf::anon_send(keeper, store_stopped{});
   }
 
-  /// One of the parts of readiness is there.
+  /// Records that one readiness condition is met.
   void ready(unsigned part) {
     auto expected = api::node_state::starting;
     if ((parts_up.fetch_or(part) | part)
@@ -202,7 +202,7 @@ struct node::impl {
       }
   }
 
-  /// What was shown before this process, unless other nodes know better.
+  /// Restores the previous process's instances, unless peers have newer data.
   void recall() {
     auto recalled = recall_instances(options.journal, context.time.wall());
     handles.figures.recalled.set(recalled.publications.size());
@@ -219,7 +219,7 @@ struct node::impl {
   static constexpr unsigned catalog_up = 16;
   static constexpr unsigned members_up = 1U << 8U;
 
-  /// Tells this start of the process from others. Never 0.
+  /// Distinguishes this run of the process from others. It is never 0.
   const std::uint64_t boot =
       (std::uint64_t{std::random_device{}()} << 32U) | 1U;
   node_options options;
@@ -244,7 +244,7 @@ struct node::impl {
   caf::actor peer_receiver;
   caf::actor supervisor;
   caf::actor housekeeper;
-  /// Null if the stores need none.
+  /// Null if the stores do not need this actor.
   caf::actor keeper;
   std::shared_ptr<std::atomic<std::size_t>> connections =
       std::make_shared<std::atomic<std::size_t>>(0);
@@ -386,7 +386,7 @@ void node::stop() {
     compact_all(i.logs, i.tables, i.options.self, i.options.facts.partitions);
     return;
   }
-  // The logs stay as they are: other members may need them.
+  // The logs are not truncated, because other members may need them.
   if (const auto done = i.tables.flush(); !done)
     spdlog::error("cannot flush the database to disk: {}",
                   done.error().message);
@@ -479,7 +479,7 @@ api::account_book_ptr node::account_book() const {
   return impl_->context.account_book.load();
 }
 
-/// Without a user nobody could be told apart.
+/// Returns null if there are no users, because nobody can be authenticated.
 access::directory_ptr node::accounts() const {
   const auto book = account_book();
   return book && !book->users().empty() ? book->directory() : nullptr;

@@ -192,7 +192,7 @@ void supervisor_state::start_child_now(std::size_t index) {
     return;
   c.delay.started(parts_->context.time.steady());
   self_->monitor(c.running);
-  // Whoever waited for this one may start now.
+  // Children that depend on this one can start now.
   start_all_waiting();
 }
 
@@ -214,7 +214,7 @@ void supervisor_state::on_down(const caf::down_msg& m) {
     c.forget();
     tell_needs();
     const auto wait = c.delay.died(parts_->context.time.steady());
-    // What ends with the stores is no news.
+    // Children are expected to stop when the stores do.
     if (parts_->handles.stores_work)
       spdlog::error("component {} stopped ({}); restarting it in {} ms", c.what,
                     exit_text(m.reason), wait.count());
@@ -223,8 +223,8 @@ void supervisor_state::on_down(const caf::down_msg& m) {
   }
 }
 
-/// Replicas end with the log's writer, and wait for the next one. The workers
-/// go on: what was applied can be read.
+/// Replicas stop with the log writer and wait for its restart. The workers keep
+/// running, so applied state stays readable.
 void supervisor_state::on_stores_stopped() {
   parts_->handles.stores_work = false;
   tell([](cluster::replica_lifecycle& life, steady_time) {

@@ -11,12 +11,12 @@
 #include "actors/runtime/node/context.hpp"
 #include "actors/runtime/node/handles.hpp"
 
-/// Starts the node's own actors and starts them anew when they die.
+/// Starts the node's actors and restarts them when they terminate.
 namespace muster::runtime {
 
 class job_registry;
 
-/// What the supervisor works with. References outlive it.
+/// The supervisor's dependencies. The referenced objects must outlive it.
 struct supervisor_parts {
   node_context& context;
   node_handles& handles;
@@ -25,37 +25,37 @@ struct supervisor_parts {
   node_id self;
   std::uint64_t partitions = 0;
   std::optional<cluster_options> cluster;
-  /// Of this node, for others to know.
+  /// Returns the facts about this node that are sent to other members.
   std::function<cluster::member_facts()> own_facts;
-  /// Called once readers and writers here have every partition: from a replica
-  /// that has applied what it found, or from another node. With false when the
-  /// stores stop; with true once more when the replicas are back.
+  /// Called with true once every partition is usable, through a local replica
+  /// that has applied its log or through another node. Called with false when
+  /// the stores stop, and with true again when the replicas are back.
   std::function<void(bool)> partitions_usable;
-  /// Called by any thread, each time distro knows what its peers know.
+  /// Called on any thread whenever Distro has caught up with its peers.
   std::function<void()> distro_ready;
   job_registry& jobs;
   api::node& node;
 };
 
-/// To the supervisor: this stream's actor ends with the node.
+/// Asks the supervisor to terminate this stream's actor when the node stops.
 struct adopt_connection {
   caf::actor connection;
 };
 
-/// To the supervisor: the stores take no writes, and its replicas end; the
-/// stores take them again, and the replicas begin with what is on disk.
+/// Notify the supervisor that the stores reject writes, which stops the
+/// replicas, or accept them again, which restarts the replicas from disk.
 struct stores_stopped {};
 struct stores_back {};
 
-/// What happens on this node goes to its watchers, and to nodes that follow.
-/// The references outlive the worker.
+/// Builds a state worker's dependencies, which send this node's events to its
+/// watchers and to following nodes. The references must outlive the worker.
 state_worker_parts worker_parts(node_context& context, node_handles& handles,
                                 raft::log_store& logs,
                                 raft::state_store& tables);
 
 /// Spawns all children at once, the log writer and the state workers first. A
-/// child that dies is replaced with `backoff`; replicas wait for the actors
-/// they lean on. Ends (with its children) on an exit message.
+/// failed child is restarted with `backoff`; replicas wait for the actors that
+/// they depend on. An exit message terminates the supervisor and its children.
 caf::actor spawn_supervisor(caf::actor_system& system, supervisor_parts parts);
 
 } // namespace muster::runtime

@@ -1,4 +1,4 @@
-// How the supervisor does what `cluster::replica_lifecycle` decides.
+// Executes the decisions of `cluster::replica_lifecycle` in the supervisor.
 #include <algorithm>
 #include <utility>
 
@@ -19,10 +19,10 @@ using order_kind = replica_order::what;
 
 namespace {
 
-/// For answers of the actors that read and write stores.
+/// The timeout for requests to the actors that read and write the stores.
 constexpr milliseconds store_timeout{30'000};
 
-/// With whom a group begins; null: not known yet.
+/// Returns a group's initial members, or null if they are not known yet.
 std::shared_ptr<const raft::configuration>
 first_members(const supervisor_parts& parts) {
   if (parts.cluster)
@@ -84,7 +84,7 @@ void supervisor_state::on_due(const look_at_replicas& m) {
   tell([](replica_lifecycle& life, steady_time at) { life.look(at); });
 }
 
-/// What cannot even be asked has failed, which brings new orders.
+/// An order that cannot be sent fails at once, which produces new orders.
 void supervisor_state::carry_out() {
   for (bool goes_on = true; goes_on;) {
     const auto out = lifecycle_->take_output();
@@ -142,7 +142,7 @@ void supervisor_state::ask(const replica_order& o, const Handle& to, Message m,
           });
 }
 
-/// What is just done.
+/// This overload is for requests whose only result is completion.
 template <class Handle, class Message>
 void supervisor_state::ask(const replica_order& o, const Handle& to,
                            Message m) {
@@ -204,7 +204,7 @@ void supervisor_state::obey(const replica_order& o) {
   }
 }
 
-/// Partition 0 has no proxy that would do it.
+/// Partition 0 has no proxy to do this.
 void supervisor_state::hide_tables(const replica_order& o) {
   const auto p = o.partition;
   if (p != meta_partition) {
@@ -217,7 +217,7 @@ void supervisor_state::hide_tables(const replica_order& o) {
                  });
 }
 
-/// What was made of the old tables is made anew.
+/// State derived from the old tables is rebuilt.
 void supervisor_state::show_tables(const replica_order& o) {
   ask<log_index>(o, parts_->handles.worker_of(o.partition),
                  start_serving{o.partition},
@@ -229,7 +229,7 @@ void supervisor_state::show_tables(const replica_order& o) {
                  });
 }
 
-/// All that it needs is there: the life cycle knows.
+/// The life cycle gives this order only when all dependencies are running.
 void supervisor_state::start_replica(partition_id p) {
   auto& h = parts_->handles;
   const auto replica = spawn_replica(

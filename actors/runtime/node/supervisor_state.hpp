@@ -13,17 +13,16 @@
 #include "actors/core/cluster/replica_lifecycle.hpp"
 #include "actors/runtime/node/supervisor.hpp"
 
-/// The inside of the supervisor; `spawn_supervisor` in supervisor.hpp is what
-/// others use.
+/// The supervisor's internals. Other code uses supervisor.hpp.
 namespace muster::runtime {
 
-/// To oneself: start child number `index` now.
+/// Internal message: start child number `index` now.
 struct start_child {
   std::size_t index = 0;
 };
-/// To oneself: those who wait may start now.
+/// Internal message: try to start the waiting children.
 struct start_waiting {};
-/// To oneself: something of the replicas is due.
+/// Internal message: a timer of the replica life cycle is due.
 struct look_at_replicas {
   steady_time due;
 };
@@ -36,8 +35,8 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_replicas)
 
 namespace muster::runtime {
 
-/// Starts anew whatever ends, and does with the replicas what their life cycle
-/// says. Everything runs on the actor's thread.
+/// Restarts children that terminate and executes the orders of the replica life
+/// cycle. Everything runs on the actor's thread.
 class supervisor_state {
 public:
   static inline const char* name = "supervisor";
@@ -53,7 +52,7 @@ public:
   void on_stores_back();
   void stop();
 
-  /// Tells the replicas' life cycle something, and does what follows.
+  /// Passes an event to the replica life cycle and executes its orders.
   template <class F>
   void tell(F&& something) {
     something(*lifecycle_, parts_->context.time.steady());
@@ -64,16 +63,16 @@ public:
 private:
   struct child {
     const char* what = "";
-    /// Spawns it and stores its handle; null if something it needs is missing.
+    /// Spawns the child and stores its handle. Null if a dependency is missing.
     std::function<caf::actor()> spawn;
-    /// Takes the handle back.
+    /// Clears the stored handle.
     std::function<void()> forget;
     backoff delay;
     caf::actor running;
     bool waits = false;
   };
 
-  /// A child whose handle is in `cell` while it runs.
+  /// Adds a child whose handle is stored in `cell` while it runs.
   template <class Handle, class Spawn>
   void add(const char* what, api::handle_cell<Handle>& cell, Spawn spawn);
   void add_cluster();
@@ -102,7 +101,7 @@ private:
   std::vector<child> children_;
   std::optional<cluster::replica_lifecycle> lifecycle_;
   std::vector<caf::actor> replicas_; ///< by partition; null: none runs
-  std::optional<steady_time> due_;   ///< a message to oneself is on its way
+  std::optional<steady_time> due_;   ///< a timer message is pending
   std::unordered_set<caf::actor_addr> connections_;
 };
 

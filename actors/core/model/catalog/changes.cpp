@@ -31,7 +31,7 @@ apply_step on_draft(const apply_step& step, draft_state& draft) {
   return {step.time_ms, step.partition, step.index, draft};
 }
 
-/// The rows of one kind, as transactions speak of them.
+/// Adapts the rows of one kind for use in transactions.
 struct host_rows {
   using table = host_table;
   static std::string name(const pb::HostRecord& r) {
@@ -80,7 +80,7 @@ struct check_rows {
   }
   static refusal put(const apply_step& step, const pb::CheckRecord& r) {
     const auto why = put_check(step, r);
-    // Consul has other words for it here than in a registration.
+    // Consul uses a different message here than for a registration.
     return why && why->starts_with("Unknown service")
                ? refusal("Missing service registration")
                : why;
@@ -145,7 +145,7 @@ failure apply_op(const apply_step& step, const pb::TxnOp& op,
   }
 }
 
-/// Those that a service has, and that were not sent again.
+/// Deletes the service's checks that the registration does not include.
 void erase_other_checks(const apply_step& step, const pb::Registration& what) {
   const auto is_sent = [&](const pb::CheckRecord& check) {
     return std::ranges::any_of(what.checks(), [&](const pb::CheckRecord& one) {

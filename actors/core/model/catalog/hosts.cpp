@@ -22,7 +22,7 @@ bool is_same_row(const Record& a, Record b) {
   return to_bytes(a) == to_bytes(b);
 }
 
-/// False: nothing changed.
+/// Returns false if nothing changed.
 template <class Table, class Record>
 bool write_row(const apply_step& step, const std::string& key, Record record,
                const std::optional<Record>& was) {
@@ -34,7 +34,7 @@ bool write_row(const apply_step& step, const std::string& key, Record record,
   return true;
 }
 
-/// Of all services on a host: whoever asks for one is shown the host as well.
+/// Touches every service on a host, because service queries include the host.
 void touch_services_on(const apply_step& step, const std::string& host) {
   std::set<std::string> groups;
   scan_prefix(step.state, service_table::id, host,
@@ -47,7 +47,7 @@ void touch_services_on(const apply_step& step, const std::string& host) {
     touch(step, group);
 }
 
-/// An instance of the service has gone.
+/// Updates the indexes after an instance of the service was removed.
 void touch_left(const apply_step& step, const std::string& service) {
   touch(step, all_services);
   const auto group = index_of_service(service);
@@ -60,7 +60,7 @@ void touch_left(const apply_step& step, const std::string& service) {
   touch(step, extinctions);
 }
 
-/// Who else has the name, and may not lose it.
+/// Fails if another host has the name and must keep it.
 refusal taken(const state_reader& state, const pb::HostRecord& record,
               bool is_known) {
   const auto other = host_table::get(state, host_key(record.name()));
@@ -100,7 +100,7 @@ std::vector<pb::CheckRecord> checks_about(const state_reader& state,
   std::vector<pb::CheckRecord> out;
   scan_prefix(state, check_table::id, host_key(host),
               [&](std::string_view, std::string_view value) {
-                // No stored index leads there. This spares most of the parsing.
+                // No stored index exists. This test avoids most parsing.
                 if (value.contains(service_id))
                   if (auto check = check_table::parse(value);
                       check.service_id() == service_id)
@@ -183,7 +183,7 @@ refusal put_check(const apply_step& step, pb::CheckRecord record,
                                               : step.time_ms);
   if (write_row<check_table>(step, key, std::move(record), was)) {
     touch(step, all_checks);
-    // Whom it was about before has lost a check.
+    // The service that the check used to belong to has lost a check.
     if (about.empty() || (was && was->service_name() != about))
       touch_services_on(step, host_at);
     else

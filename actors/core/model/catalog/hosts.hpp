@@ -8,9 +8,9 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Hosts, the services on them, and checks. What a write does not change keeps
-/// its index, and wakes nobody. Each `put_…` gives back why it cannot be done;
-/// then it may have done a part, so it works on a draft.
+/// Writes hosts, services and checks. Unchanged rows keep their index and wake
+/// no watcher. Each `put_…` function returns the reason if it fails. It may
+/// have written some rows by then, so callers must pass a draft state.
 namespace muster::model::catalog {
 
 using refusal = std::optional<std::string>;
@@ -21,20 +21,20 @@ std::vector<pb::CheckRecord> checks_about(const state_reader& state,
                                           std::string_view host,
                                           std::string_view service_id);
 
-/// Another name for a known id renames the host: what was on it goes.
+/// A new name for a known ID renames the host and deletes what was on it.
 refusal put_host(const apply_step& step, pb::HostRecord record);
 refusal put_service(const apply_step& step, pb::HostedServiceRecord record);
-/// `keeps_status`: that of a check that is known.
+/// With `keeps_status`, an existing check keeps its status.
 refusal put_check(const apply_step& step, pb::CheckRecord record,
                   bool keeps_status = false);
 
-/// False: there is no such check, or it was renewed meanwhile.
+/// Returns false if the check does not exist or was renewed in the meantime.
 bool update_check(const apply_step& step, const pb::CheckUpdate& what);
 
-/// An implicit host goes if nothing stands on it.
+/// Deletes an implicit host if nothing is registered on it.
 void erase_host_if_unused(const apply_step& step, std::string_view name);
 
-/// With all that is on it; false: there is no such one.
+/// Also deletes everything on the host. Returns false if it does not exist.
 bool erase_host(const apply_step& step, std::string_view name);
 bool erase_service(const apply_step& step, std::string_view host,
                    std::string_view id);

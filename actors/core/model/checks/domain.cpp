@@ -25,7 +25,7 @@ std::string row_of(const pb::HealthVerdict& verdict) {
                       verdict.cluster());
 }
 
-/// The new revision outdates all verdicts that are still on their way.
+/// The new revision invalidates all verdicts that are still in flight.
 void set_health(const apply_step& step, const pb::HealthVerdict& verdict,
                 pb::InstanceRecord& record, service_delta& delta) {
   record.set_healthy(verdict.healthy());
@@ -77,7 +77,7 @@ applied apply_probed(const apply_step& step, const pb::ChecksChange& command) {
   return out;
 }
 
-/// Keys of what belongs to a service begin with its own.
+/// The keys of a service's rows start with the service's own key.
 void name_service(std::string_view row, pb::ServiceKey& into) {
   if (!key_codec::take(row, *into.mutable_namespace_id())
       || !key_codec::take(row, *into.mutable_group())
