@@ -9,29 +9,29 @@
 
 #include "protocols/apollo/door.hpp"
 
-/// What the config service and the Open API answer alike.
+/// Responses shared by the config service and the Open API.
 namespace muster::apollo {
 
 namespace json = boost::json;
 
-/// 200; without a value the body is empty.
+/// Returns a 200 response, with an empty body if no value is given.
 http::response ok();
 http::response ok(const json::value& body);
 
-/// Apollo's own error object, with the status that belongs to the code.
+/// Returns Apollo's error object with the HTTP status of the error code.
 http::response respond(const error& why);
-/// Spring's, which has the path; Muster's has the cause, too.
+/// Returns Spring's error object, which includes the path, and adds the cause.
 http::response framework_error(unsigned status, std::string_view cause,
                                const http::request& request);
 
-/// `2024-01-15T10:30:00.123+0000`
+/// Formats a time as `2024-01-15T10:30:00.123+0000`.
 std::string date_text(std::uint64_t unix_ms);
 
-/// `shared` is null where routes are only listed. The rows are those of
-/// clients, whose handlers check access keys.
+/// Builds a product from client routes, whose handlers check access keys.
+/// `shared` is null if the routes are only listed.
 common::product product_of(std::span<const common::route> rows,
                            std::shared_ptr<const door> shared);
-/// The same for rows of the Open API, which `identify` authenticates.
+/// Builds a product from Open API routes, which `identify` authenticates.
 common::product open_api_product(std::span<const common::route> rows,
                                  std::shared_ptr<const door> shared);
 

@@ -19,7 +19,7 @@ namespace muster::frontend {
 class watch_group;
 } // namespace muster::frontend
 
-/// What all of Apollo's requests work with.
+/// The dependencies of all Apollo requests.
 namespace muster::apollo {
 
 namespace ap = muster::pb::apollo;
@@ -30,12 +30,12 @@ class keeper;    // nacos/keeper.hpp
 
 /// Shared by all threads.
 struct door : common::product_parts {
-  /// In upper case, at least one. Clients that name none have the first.
+  /// At least one name, in upper case. The first is the default for clients.
   std::vector<std::string> envs;
   std::string admin_token; ///< empty: there is none
-  /// What the meta service names in place of the members; each ends with `/`.
+  /// The meta service returns these instead of the members. Each ends with `/`.
   std::vector<std::string> service_urls;
-  std::string own_address; ///< `host:port`, as other hosts reach this door
+  std::string own_address; ///< `host:port` as other hosts reach this API
   common::auth_switches auth;
   std::shared_ptr<common::authenticator> who_is;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
@@ -43,8 +43,8 @@ struct door : common::product_parts {
   std::shared_ptr<visit_log> visits;
   std::shared_ptr<common::rate_limiter> rates; ///< of tokens
   std::shared_ptr<keeper> chores;
-  /// The console's copy. Its requests show no token: their `caller` is who is
-  /// logged in, and where there are no accounts they are the user `apollo`'s.
+  /// Set in the console's copy, whose requests carry no token. Their `caller`
+  /// is the logged-in user, or the user `apollo` if there are no accounts.
   bool is_consoles = false;
 };
 
@@ -52,12 +52,12 @@ inline const door& door_of(const common::context& request) {
   return static_cast<const door&>(*request.parts);
 }
 
-/// Waits until this node has applied all that was acknowledged anywhere.
+/// Waits until this node has applied every write acknowledged by any node.
 awaitable<result<void>> catch_up(api::node& node,
                                  const api::request_meta& meta);
 
-/// A domain's message to partition 0 and its answer, both serialised. Neither
-/// asks who may do it; a read sees what this node has applied.
+/// These send a serialized domain message to partition 0 and return the result.
+/// Neither checks permissions. A read sees what this node has applied.
 awaitable<result<std::string>> read(api::node& node,
                                     const api::request_meta& meta,
                                     std::uint32_t domain, std::string what);
@@ -65,7 +65,7 @@ awaitable<result<std::string>> change(api::node& node,
                                       const api::request_meta& meta,
                                       std::uint32_t domain, std::string what);
 
-/// What one of those gave.
+/// Parses the result of `read` or `change`.
 template <class Message>
 result<Message> parsed(const result<std::string>& bytes) {
   if (!bytes)
@@ -76,7 +76,7 @@ result<Message> parsed(const result<std::string>& bytes) {
   return out;
 }
 
-/// With a nonce of its own.
+/// Returns an author with a fresh nonce.
 ap::Author author_named(std::string user);
 
 } // namespace muster::apollo

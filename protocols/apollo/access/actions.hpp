@@ -5,7 +5,7 @@
 
 #include "protocols/apollo/open_api/operation.hpp"
 
-/// What a user's token is told that it can call.
+/// The operations that are reported as available to a user token.
 namespace muster::apollo::actions {
 
 constexpr unsigned bit_of(right one) {

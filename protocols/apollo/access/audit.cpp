@@ -15,11 +15,11 @@ namespace audit_api {
 using http::method;
 using model::apollo::lower;
 using record = pb::AuditRecord;
-/// Runs on the thread that may read the log's files.
+/// Runs on the thread that is allowed to read the audit log's files.
 using search = std::function<result<json::array>(audit::table&)>;
 using record_test = std::function<bool(const record&)>;
 
-/// As in Apollo's own log: what was done, not what was tried.
+/// Like Apollo's own log, this shows completed changes but not failed attempts.
 bool is_shown(const record& one) {
   return one.outcome() == record::DONE
          && one.request().contains(" " APOLLO_V1 "/");
@@ -29,7 +29,7 @@ std::string type_of(const record& one) {
   return model::apollo::upper(audit::name_of(one.operation()));
 }
 
-/// A request is one record, so that is its trace and its only span.
+/// Each request has one record, which serves as its trace and its only span.
 json::object entry_of(const record& one) {
   const auto id = std::to_string(one.id());
   return {{"id", one.id()},
@@ -69,7 +69,7 @@ wall_time time_in(call& in, std::string_view name, wall_time otherwise) {
             : otherwise;
 }
 
-/// The newest first.
+/// Returns the newest records first.
 step page_of(call& in, const record_test& fits) {
   constexpr std::size_t size_max = 1'000;
   constexpr std::size_t seen_max = 100'000;

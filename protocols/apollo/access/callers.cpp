@@ -61,7 +61,7 @@ json::object summary_of(const acc::Consumer& one) {
           {"rateLimit", one.rate_limit()}};
 }
 
-/// A limit without `rateLimitEnabled` is meant, too.
+/// A limit also applies if `rateLimitEnabled` is absent.
 std::uint32_t rate_limit_of(call& in) {
   const auto limit = in.number(in.body(), "rateLimit");
   if (!in.flag(in.body(), "rateLimitEnabled", limit != 0))
@@ -207,7 +207,7 @@ step delete_consumer(call& in) {
 
 // -- users --------------------------------------------------------------------
 
-/// Users pick each other by name.
+/// Any user can list users, because they select each other by name.
 void need_to_see_users(call& in) {
   if (in.who.is != visitor::kind::user)
     in.need(right::manage_users);
@@ -253,7 +253,7 @@ step show_user(call& in) {
   });
 }
 
-/// By the keeper of accounts, which answers when this node knows the user.
+/// Uses the account actor, which responds once this node knows the user.
 awaitable<step> put_user(call& in, access_domain::change what,
                          std::string password) {
   if (!password.empty()) {
@@ -301,7 +301,7 @@ bool may_set_any_password(const call& in, std::string_view user) {
   return user == built_in_user && book && has_only_apollo_roles(*book, user);
 }
 
-/// What both changes of a user say.
+/// Builds the fields that both user changes have in common.
 access_domain::change user_change(call& in, bool may_be_oneself) {
   access_domain::change what;
   auto& user = *what.mutable_put_user();
@@ -321,7 +321,7 @@ access_domain::change user_change(call& in, bool may_be_oneself) {
   return what;
 }
 
-/// Runs of one digit, of digits in their order, and of neighbouring keys.
+/// Returns repeated digits, digit sequences and runs of adjacent keys.
 std::vector<std::string> usual_weak_parts() {
   constexpr std::string_view digits = "01234567890";
   auto out = words_in("1q2w,2w3e,3e4r,5t6y,abcd,qwer,asdf,zxcv");
@@ -387,7 +387,7 @@ constexpr std::array rows{
     row<show_user>(method::get, APOLLO_V1 "/users/{userId}"),
 };
 
-/// As RFC 3339 has it.
+/// Normalizes a time to RFC 3339.
 std::string in_one_form(std::string text) {
   constexpr std::size_t date_length = 10;
   constexpr std::size_t compact_length = 14;

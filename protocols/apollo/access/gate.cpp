@@ -29,8 +29,8 @@ std::unexpected<error> unknown() {
   return fail(errc::unauthenticated, "Unauthorized");
 }
 
-/// With accounts off anybody can make users and give them roles at other doors,
-/// so no user counts here.
+/// With accounts disabled, anyone can create users and grant them roles through
+/// other APIs, so no user is trusted here.
 bool has_accounts(const door& shared) {
   return shared.auth.any() && shared.who_is;
 }
@@ -45,7 +45,7 @@ who_asks user_named(std::string name) {
   return out;
 }
 
-/// A user of Muster's accounts, by a token of theirs or by RFC 7617.
+/// Authenticates a Muster user by a token or by Basic credentials (RFC 7617).
 awaitable<result<who_asks>> log_in(const common::context& request,
                                    std::string_view field) {
   const auto& shared = door_of(request);
@@ -75,7 +75,7 @@ awaitable<result<who_asks>> log_in(const common::context& request,
   co_return user_named((*known)->who->name);
 }
 
-/// None: that takes `log_in`.
+/// Returns nothing if `log_in` is needed.
 std::optional<result<who_asks>> shown_by(const common::context& request,
                                          std::string_view field,
                                          audience wanted) {
@@ -125,7 +125,7 @@ bool counts(const common::context& request, const acc::Standing& who) {
     return false;
   if (!who.has_token())
     return true;
-  // No longer than whom it stands for.
+  // A token is valid only as long as its owner is.
   return is_active(who.token(), now)
          && (who.has_user()
                  ? has_accounts(shared)
@@ -229,7 +229,7 @@ http::response deny(const error& why, std::string_view field,
                     const http::request& asked) {
   if (why.code == errc::resource_exhausted)
     return too_often(why.message, asked);
-  // Nothing was done, whatever became of the question.
+  // The request had no effect, whatever the outcome of the lookup was.
   if (why.code != errc::unauthenticated)
     return respond({errc::unavailable, why.message});
   auto out = field.contains(user_token_front)
@@ -271,13 +271,13 @@ awaitable<common::product_caller> identify(const common::context& request) {
   }
   auto who = visitor_of(std::move(*standing), std::move(guarded));
   who.caller.from = asked.peer_ip;
-  // With their rights at other doors, for what reaches over there.
+  // Use the account's permissions, for operations that affect other APIs.
   if (const auto all = request.node.accounts();
       all && who.more->standing.has_user())
     if (auto account = all->find(who.name);
         account && account->unbounded == who.caller.who->unbounded)
       who.caller.who = std::move(account);
-  // For the access log, and for the audit log of refusals.
+  // The access log and the audit records of rejections need the caller.
   asked.caller = who.caller;
   if (!is_within_rate(request, who.more->standing))
     co_return rejected(
@@ -318,7 +318,7 @@ void tell_audit(const common::context& request, const visitor& who,
   const auto flags = request.row->needs.product_flags;
   const bool only_reads = request.row->verb == http::method::get
                           || (flags & row_flag::only_reads) != 0;
-  // The listener tells of refusals.
+  // The listener records rejections.
   if (!log || only_reads || status == 403)
     return;
   std::string detail;

@@ -10,11 +10,11 @@
 #include "protocols/apollo/door.hpp"
 #include "protocols/common/requests/loggable_path.hpp"
 
-/// Who calls the Open API, and what they may do.
+/// Authentication and authorization for the Open API.
 namespace muster::apollo {
 
 enum class right : std::uint8_t {
-  read,             ///< of the place; anybody, but for a user's token
+  read,             ///< the place; restricted only for user tokens
   modify,           ///< items and gray rules of the namespace
   release,          ///< the namespace; read its releases and instances
   create_namespace, ///< in the application; branches, too
@@ -27,53 +27,53 @@ enum class right : std::uint8_t {
   super_admin, ///< never a consumer
 };
 
-/// Whom a row is for.
+/// The callers that a route accepts.
 enum class audience : std::uint8_t {
-  anybody, ///< who has a token
-  people,  ///< what Apollo keeps for its portal and super administrators
+  anybody, ///< any caller with a token
+  people,  ///< reserved in Apollo for the portal and super administrators
 };
 
 /// The `product_flags` of Apollo's permissions.
 namespace row_flag {
-/// The row is for `audience::people`.
+/// The route is for `audience::people`.
 inline constexpr std::uint8_t for_people = 1U << 0U;
-/// The audit log records it as a change of accounts, not of configs.
+/// The audit log records the request as an account change, not a config change.
 inline constexpr std::uint8_t changes_accounts = 1U << 1U;
-/// It changes nothing, although its method is not GET.
+/// The route changes nothing, although its method is not GET.
 inline constexpr std::uint8_t only_reads = 1U << 2U;
 } // namespace row_flag
 
 struct visitor {
   enum class kind : std::uint8_t { consumer, user_token, user };
   kind is = kind::consumer;
-  /// Of the user; a consumer's application id.
+  /// The user name, or a consumer's application ID.
   std::string name;
   access::caller caller;
-  /// What else the gate knows of them.
+  /// The caller's roles and restrictions.
   struct details;
   std::shared_ptr<const details> more;
 
-  /// `where` may be a branch: rights in its parent cluster count there.
+  /// If `where` is a branch, the permissions in its parent cluster apply.
   bool may(right wants, const ap::Place& where) const;
-  /// The applications in which it has a role and which it may read, in lower
-  /// case and in order.
+  /// Returns the applications in which the caller has a role and read access,
+  /// sorted and in lower case.
   std::vector<std::string> own_apps() const;
 };
 
-/// The Open API's authenticator; its principal is a `visitor`. Afterwards this
-/// node has applied all that was acknowledged before the request. It rejects
-/// with 401, 429 or 503, and with 403 a consumer on a row for people.
+/// The Open API's authenticator; its principal is a `visitor`. When it returns,
+/// this node has applied every write acknowledged before the request. It
+/// rejects with 401, 429 or 503, or 403 for a consumer on a `people` route.
 awaitable<common::product_caller> identify(const common::context& request);
 
-/// Whether a consumer may name that user as its operator, or as an owner.
+/// Whether a consumer is allowed to name this user as an operator or owner.
 bool is_user(const api::node& node, std::string_view name);
 
-/// What the audit log calls the thing that a request is about.
+/// Returns the names of the request's resources for the audit log.
 std::vector<std::string> audit_resources(const common::route& row,
                                          const http::request& asked);
 
-/// Tells the audit log of a request that would change something; the listener
-/// tells it of refusals. `author` is empty if it did not get that far.
+/// Records a write request in the audit log; the listener records rejections.
+/// `author` is empty if the request failed before the author was known.
 void tell_audit(const common::context& request, const visitor& who,
                 std::string_view author, unsigned status);
 

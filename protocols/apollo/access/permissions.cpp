@@ -14,7 +14,7 @@ using found = access_domain::found;
 using http::method;
 using roles::kind;
 
-/// Any consumer and any user may look at roles.
+/// Any consumer and any user can view roles.
 void need_to_look(call& in, right of_a_token) {
   if (in.who.is == visitor::kind::user_token)
     in.need(of_a_token);
@@ -24,7 +24,7 @@ bool is_of_cluster(const call& in) {
   return !in.place.cluster().empty();
 }
 
-// -- who has which role -------------------------------------------------------
+// -- role holders ------------------------------------------------------------
 
 json::array people_in(const found& answer, int role) {
   json::array out;
@@ -42,7 +42,7 @@ access_domain::read holders_of(std::initializer_list<kind> kinds,
   return what;
 }
 
-/// A name with a plus in it would spell another role.
+/// A name that contains a plus sign could spell a different role.
 void check_names(call& in) {
   for (const auto* part :
        {&in.place.app(), &in.place.cluster(), &in.place.name()})
@@ -95,7 +95,7 @@ step list_creators(call& in) {
                             });
 }
 
-// -- giving and taking --------------------------------------------------------
+// -- granting and revoking ---------------------------------------------------
 
 enum class twice : std::uint8_t { is_refused, is_fine };
 
@@ -113,7 +113,7 @@ step change_role(call& in, kind is, std::vector<std::string> users,
   return propose<access_domain>(what);
 }
 
-/// The path's, which has to be one of these two.
+/// Returns the role type in the path, which must be `first` or `second`.
 kind role_type(call& in, kind first, kind second) {
   const auto written = in.path("roleType");
   const auto is = roles::kind_named(written).value_or(kind::manage_users);
@@ -161,7 +161,7 @@ step remove_creator(call& in) {
                      twice::is_fine);
 }
 
-// -- what a user may do -------------------------------------------------------
+// -- user permissions --------------------------------------------------------
 
 access_domain::read standing_of(const call& in, const std::string& user) {
   access_domain::read what;
@@ -170,7 +170,7 @@ access_domain::read standing_of(const call& in, const std::string& user) {
   return what;
 }
 
-/// Roles need no making: they are there as soon as what they are for.
+/// Roles are implicit: they exist as soon as their resource does.
 step init_roles(call& in) {
   in.need(right::app_admin);
   in.author();
@@ -183,8 +183,8 @@ step init_roles(call& in) {
   });
 }
 
-/// Whether the query's user has that right just here: Apollo asks apart for
-/// roles in one environment and in all.
+/// Reports whether the query's user has the permission at exactly this level.
+/// Apollo queries roles for one environment and for all separately.
 step answer_for_user(call& in, std::optional<right> wants, const char* member) {
   const auto user = name_in_query(in, "userId");
   const auto decide = [wants, member, user](call& at, const found& answer) {
@@ -260,7 +260,7 @@ step masters_need_role(call& in) {
 
 constexpr auto people = audience::people;
 constexpr auto anybody = audience::anybody;
-/// Older portals send the user's name as the body, which is no JSON.
+/// Older portals send the user name as the body, which is not JSON.
 constexpr auto unread = body_is::anything;
 
 constexpr std::array rows{
@@ -289,7 +289,7 @@ constexpr std::array rows{
     row<change_editor, anybody, unread>(method::post,
                                         APOLLO_APP_CLUSTER "/roles/{roleType}"),
     row<change_editor>(method::del, APOLLO_APP_CLUSTER "/roles/{roleType}"),
-    // With a small letter it is another role than `Master`.
+    // The lower-case `master` is a different role from `Master`.
     row<change_master_manager, people>(method::post,
                                        APOLLO_APP "/roles/master"),
     row<change_master_manager, people>(method::del, APOLLO_APP "/roles/master"),

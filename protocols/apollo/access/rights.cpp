@@ -16,7 +16,7 @@ using model::apollo::place_of;
 using policies = std::vector<access::policy>;
 using roles::kind;
 
-/// In the order of `right`.
+/// Indexed by `right`.
 constexpr std::array<std::string_view, 11> words{"read",
                                                  "modify",
                                                  "release",
@@ -28,9 +28,9 @@ constexpr std::array<std::string_view, 11> words{"read",
                                                  "manage-users",
                                                  "manage-masters",
                                                  "super-admin"};
-/// `read` of what is in no environment: an application and its definitions.
+/// `read` for data outside any environment: an application and its definitions.
 constexpr std::string_view see = "see";
-/// `read` of a namespace where only members may.
+/// `read` for a namespace that only members can read.
 constexpr std::string_view read_as_member = "read-as-member";
 constexpr std::string_view any = "*";
 
@@ -38,9 +38,9 @@ std::string_view word_of(right one) {
   return words.at(static_cast<std::size_t>(one));
 }
 
-/// `/modify/a:shop/e:dev/c:default/n:application/`. Each tag stands there once,
-/// so a star, which crosses slashes, stands for one part. `absent` is written
-/// for an empty one.
+/// Formats `/modify/a:shop/e:dev/c:default/n:application/`. Each tag occurs
+/// once, so a star matches exactly one part although it can cross slashes. An
+/// empty part is written as `absent`.
 std::string resource_of(std::string_view word, const ap::Place& where,
                         std::string_view absent) {
   auto out = "/" + std::string(word);
@@ -78,7 +78,7 @@ void add_policies(policies& to, const roles::role& one, bool is_consumer) {
           {right::create_namespace, right::delete_namespace,
            right::create_cluster, right::app_admin},
           one.of);
-    // A person who is a master has to give these to themselves.
+    // A user who is a master must grant these permissions to themselves.
     if (is_consumer)
       allow(to, {right::modify, right::release}, one.of);
     break;
@@ -125,8 +125,8 @@ policies of_operation(right gives) {
   return out;
 }
 
-/// A token that is limited to places has a right of no application only if it
-/// names that operation.
+/// A token that is restricted to certain places has a global permission only if
+/// it names that operation.
 std::vector<std::shared_ptr<const access::role>>
 limits_of(const acc::Scope& scope) {
   policies operations;
@@ -165,7 +165,7 @@ limits_of(const acc::Scope& scope) {
   return out;
 }
 
-/// With all that it may do in that application.
+/// Returns the caller with all of its permissions in the application.
 access::caller caller_in(const visitor& who, const std::string& app) {
   const auto& known = *who.more;
   policies here;

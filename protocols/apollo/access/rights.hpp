@@ -12,13 +12,13 @@
 #include "protocols/apollo/access/gate.hpp"
 #include "protocols/apollo/access/guarded_apps.hpp"
 
-/// Apollo's roles and the scopes of tokens, as policies of the one engine.
+/// Maps Apollo's roles and token scopes to the shared engine's policies.
 namespace muster::apollo {
 
 namespace acc = pb::apollo::access;
 namespace roles = model::apollo::roles;
 
-/// What a user's token may be limited to.
+/// An operation that a user token can be restricted to.
 struct token_operation {
   std::string_view name;
   right gives;
@@ -36,7 +36,7 @@ inline constexpr std::array<token_operation, 10> token_operations{{
     {"system:admin", right::super_admin},
 }};
 
-/// Whether it is one of no application.
+/// Whether the permission is global rather than tied to an application.
 constexpr bool is_system_right(right one) {
   return one == right::create_app || one == right::manage_users
          || one == right::super_admin;
@@ -44,25 +44,25 @@ constexpr bool is_system_right(right one) {
 
 struct visitor::details {
   acc::Standing standing;
-  /// By application. A consumer may have thousands; only those that are asked
-  /// about become policies.
+  /// The roles by application. A consumer may have thousands, so they are
+  /// converted to policies only on demand.
   std::multimap<std::string, roles::role> held;
-  /// What holds in all applications.
+  /// The permissions that apply in all applications.
   std::shared_ptr<const access::role> everywhere;
-  /// Of a token: each of them has to allow it, too.
+  /// A token's restrictions. Each of them must also allow the request.
   std::vector<std::shared_ptr<const access::role>> limits;
-  /// Where only members of the application may read. None: access keys do not
-  /// restrict this caller.
+  /// The namespaces that only members of the application can read. Empty if
+  /// access keys do not restrict this caller.
   std::optional<guarded_apps> guarded;
-  /// For the audit log: what the request is about, if its path does not say.
+  /// The request's subject for the audit log, if the path does not name it.
   mutable std::string subject;
 };
 
-/// Pure. Of its `caller` it sets who that is.
+/// A pure function. It sets only the identity in the result's `caller`.
 visitor visitor_of(acc::Standing standing,
                    std::optional<guarded_apps> guarded = {});
 
-/// Neither over nor revoked.
+/// Whether the token is neither expired nor revoked.
 bool is_active(const acc::UserToken& token, std::uint64_t now_ms);
 
 } // namespace muster::apollo

@@ -10,12 +10,12 @@
 #include "protocols/apollo/access/rights.hpp"
 #include "protocols/apollo/open_api/operation.hpp"
 
-/// The Open API's operations on those who call it.
+/// The Open API's routes for managing its callers.
 namespace muster::apollo {
 
-/// Before those of namespaces, some of whose patterns fit these paths.
+/// Must precede the namespace routes, because some of those match these paths.
 std::span<const common::route> permission_routes();
-/// Consumers and users.
+/// The routes for consumers and users.
 std::span<const common::route> caller_routes();
 std::span<const common::route> user_token_routes();
 std::span<const common::route> audit_routes();
@@ -24,11 +24,11 @@ using access_domain = model::apollo_access_domain;
 
 json::object view_of(const acc::Person& row);
 
-/// A parameter of the query that has to be there, trimmed.
+/// Returns a required query parameter, trimmed.
 std::string name_in_query(call& in, std::string_view name);
 
-/// `20260131100000`, ISO 8601, `2026-01-31 10:00:00.0`, or milliseconds; in UTC
-/// unless it names a zone. None if `text` is empty.
+/// Parses `20260131100000`, ISO 8601, `2026-01-31 10:00:00.0` or milliseconds,
+/// as UTC unless a zone is given. Returns nothing if `text` is empty.
 std::optional<std::uint64_t> moment_in(call& in, std::string_view name,
                                        std::string_view text);
 

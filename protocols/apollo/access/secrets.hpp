@@ -10,7 +10,7 @@
 
 #include "actors/accounts/random.hpp"
 
-/// What tokens are made of.
+/// Helpers for generating and comparing tokens.
 namespace muster::apollo {
 
 inline std::string sha256_of(std::string_view text) {
@@ -20,14 +20,14 @@ inline std::string sha256_of(std::string_view text) {
   return {sum.begin(), sum.end()};
 }
 
-/// In a time that tells neither where they differ nor how long one is.
+/// The timing reveals neither the position of a difference nor the lengths.
 inline bool is_same_secret(std::string_view a, std::string_view b) {
   return CRYPTO_memcmp(sha256_of(a).data(), sha256_of(b).data(),
                        SHA256_DIGEST_LENGTH)
          == 0;
 }
 
-/// So many of these letters, which nobody can guess.
+/// Returns `count` cryptographically random characters from `letters`.
 inline std::string draw_letters(std::string_view letters, std::size_t count) {
   std::string out;
   const auto even = 256 / letters.size() * letters.size();

@@ -35,7 +35,7 @@ json::array list_of(const Texts& all) {
   return json::array(all.begin(), all.end());
 }
 
-/// What both views of a token have.
+/// Returns the fields that both views of a token share.
 json::object scope_view_of(const acc::UserToken& one) {
   const auto or_all = [](const std::string& part) {
     return part.empty() ? "*" : part;
@@ -95,15 +95,15 @@ json::array actions_of(const acc::Scope& scope) {
   return out;
 }
 
-// -- what requests say --------------------------------------------------------
+// -- request parsing ---------------------------------------------------------
 
-/// A token that made or rotated tokens could leave its scope.
+/// A token that could create or rotate tokens could escape its scope.
 void need_user(call& in) {
   if (in.who.is != visitor::kind::user)
     in.refuse({errc::permission_denied, "Portal user session is required"});
 }
 
-/// Empty for the built-in user.
+/// Returns an empty name for the built-in user.
 const std::string& owner_of(const call& in) {
   return in.who.more->standing.user().name();
 }
@@ -184,8 +184,8 @@ std::uint64_t end_in(call& in) {
 
 // -- operations ---------------------------------------------------------------
 
-/// Draws the secret of `token`, which is a part of `what`; only the answer has
-/// it.
+/// Generates the secret of `token`, which is part of `what`. Only the response
+/// contains the secret.
 step propose_with_secret(access_domain::change& what, acc::UserToken& token) {
   constexpr std::string_view letters =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";

@@ -15,14 +15,14 @@ namespace muster::apollo {
 namespace {
 namespace config_api {
 
-/// Enough for an election; then another server is the better try.
+/// This covers an election. After that, the client should try another server.
 constexpr milliseconds lag_patience{2'000};
 constexpr milliseconds miss_patience{500};
 constexpr std::string_view text_type = "text/plain;charset=UTF-8";
 
 enum class form : std::uint8_t { config, properties, json, raw };
 
-/// The newest notice that the client has heard of; 0 if it does not say.
+/// Returns the newest notification ID that the client has seen, or 0 if none.
 std::uint64_t newest_in(std::string_view messages) {
   std::uint64_t newest = 0;
   if (messages.empty())
@@ -149,9 +149,9 @@ awaitable<http::response> serve_config(common::context& c, form wanted) {
       co_return not_ready(found.error());
     if (auto refusal = turn_away(c, found->guard()))
       co_return std::move(*refusal);
-    // A client that was told of a release asks once; what it gets, it keeps.
+    // A notified client fetches only once and keeps what it gets.
     const bool lags = newest_in(query.get("messages")) > found->last_notice();
-    // A 404 stops a client, so a first release is worth a question, too.
+    // A 404 stops a client, so a missing first release is worth a recheck too.
     const bool may_lag =
         found->served().sources().empty() && !c.node.facts().standalone;
     if (is_first && (lags || may_lag)) {

@@ -36,7 +36,7 @@ bool signs(std::string_view shown, const std::string& secret,
          && CRYPTO_memcmp(shown.data(), right.data(), right.size()) == 0;
 }
 
-/// Empty: nothing. In Apollo's words.
+/// Returns Apollo's message for an invalid signature; empty if it is valid.
 std::string_view fault_of(const http::request& request, const cl::Guard& guard,
                           std::uint64_t now_ms) {
   const auto stamp = request.header("Timestamp");
@@ -59,7 +59,7 @@ std::string_view fault_of(const http::request& request, const cl::Guard& guard,
   return is_signed ? "" : "Unauthorized";
 }
 
-/// At most a line a second: all clients of an application may be such.
+/// Logs at most once a second, because every client of an app may be affected.
 void log_observed(const http::request& request, std::string_view fault,
                   std::uint64_t now_ms) {
   static std::atomic<std::uint64_t> last_second{0};

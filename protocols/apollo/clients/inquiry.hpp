@@ -8,18 +8,18 @@
 #include "actors/core/model/apollo/clients.hpp"
 #include "protocols/apollo/answers.hpp"
 
-/// What all requests of Apollo's clients have in common.
+/// Helpers shared by all requests from Apollo clients.
 namespace muster::apollo {
 
 namespace cl = pb::apollo::clients;
 using clients_domain = model::apollo_clients_domain;
 
-/// Or the answer that says why not.
+/// A value, or the response that rejects the request.
 template <class Value>
 using unless_refused = std::expected<Value, http::response>;
 
 inline constexpr std::string_view json_type = "application/json;charset=UTF-8";
-/// Java's client waits for five seconds.
+/// The Java client times out after five seconds.
 inline constexpr milliseconds usual_patience{4'000};
 
 inline api::request_meta within(const api::node& node, milliseconds patience,
@@ -27,10 +27,10 @@ inline api::request_meta within(const api::node& node, milliseconds patience,
   return {trace, node.time().steady() + patience};
 }
 
-/// The path's, else the first.
+/// Returns the environment in the path, or else the first configured one.
 unless_refused<std::string> env_of(const common::context& c);
 
-/// Who asks where.
+/// The environment and the client of a request.
 struct inquiry {
   std::string env;
   cl::Client client;
@@ -39,18 +39,18 @@ unless_refused<inquiry> inquire(const common::context& c,
                                 const common::params& query,
                                 std::string_view app, std::string_view cluster);
 
-/// Without one `.properties`, in any letter case.
+/// Removes one `.properties` suffix, ignoring case.
 std::string_view without_suffix(std::string_view name);
 
-/// In this node's tables.
+/// Reads from this node's tables.
 awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
                                      trace_context trace = {});
 
-/// 401 if the application has access keys and the request is signed by none.
+/// Returns 401 if the application has access keys and none signed the request.
 std::optional<http::response> turn_away(const common::context& c,
                                         const cl::Guard& guard);
 
-/// 503, which makes a client try the next server; a 404 would stop it.
+/// Returns 503, which makes a client try the next server; a 404 would stop it.
 http::response not_ready(const error& why);
 http::response not_modified();
 
@@ -64,7 +64,7 @@ inline constexpr common::permission by_access_key{
 
 } // namespace muster::apollo
 
-/// A row for clients, at the root and below each environment.
+/// Declares a client route both at the root and below each environment.
 #define APOLLO_CLIENT_ROWS(VERB, PATTERN, NEEDS, ...)                          \
   {.verb = VERB, .pattern = PATTERN, .needs = NEEDS, __VA_ARGS__}, {           \
     .verb = VERB, .pattern = "/envs/{env}" PATTERN, .needs = NEEDS,            \

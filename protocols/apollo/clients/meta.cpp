@@ -10,10 +10,10 @@ namespace muster::apollo {
 namespace {
 namespace meta_api {
 
-/// Java's client gives the meta service a second.
+/// The Java client gives the meta service one second to respond.
 constexpr milliseconds doors_patience{500};
 
-/// Whether that can stand between `http://` and `/`.
+/// Whether the text is valid between `http://` and `/`.
 bool is_authority(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) {
     return c == ':' || c == '[' || c == ']' || c == '.'
@@ -21,7 +21,7 @@ bool is_authority(std::string_view text) {
   });
 }
 
-/// This node comes first, as the client has reached it.
+/// This node is listed first, at the address that the client used.
 awaitable<std::vector<std::string>> find_urls(const common::context& c) {
   const auto& shared = door_of(c);
   if (!shared.service_urls.empty())
@@ -51,7 +51,7 @@ awaitable<std::vector<std::string>> find_urls(const common::context& c) {
 
 enum services : std::uint8_t { config = 1, admin = 2 };
 
-/// What the admin service does, the Open API does at the same addresses.
+/// The Open API at the same addresses takes the place of the admin service.
 awaitable<http::response> list_services(common::context& c, unsigned wanted) {
   auto env = env_of(c);
   if (!env)
@@ -127,7 +127,7 @@ constexpr common::route rows[] = {
                        .call = &list<config>, .traits = io_thread),
     APOLLO_CLIENT_ROWS(post, "/services/config", discovery,
                        .call = &list<config>, .traits = io_thread),
-    // Java's client asks so if the meta address ends with a slash.
+    // The Java client sends this if the meta address ends with a slash.
     APOLLO_CLIENT_ROWS(get, "//services/config", discovery,
                        .call = &list<config>),
     APOLLO_CLIENT_ROWS(get, "/services/admin", server_facts,

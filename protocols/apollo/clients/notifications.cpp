@@ -24,7 +24,7 @@ constexpr std::size_t names_max = 1'000;
 using name_list = std::vector<held_poll::name>;
 using notice_list = google::protobuf::RepeatedPtrField<ap::Notice>;
 
-/// `/notifications` has one name, and takes any other id for news.
+/// `/notifications` takes one name, and treats any different ID as a change.
 enum class version : std::uint8_t { old, v2 };
 
 std::optional<std::int64_t> id_in(std::string_view text) {
@@ -42,7 +42,7 @@ result<name_list> old_name(const common::params& query) {
        *known}};
 }
 
-/// Of two spellings of a name the one with the smaller id counts.
+/// If a name has two spellings, the one with the smaller ID wins.
 result<name_list> v2_names(const common::params& query) {
   const auto text = query.get("notifications");
   const auto invalid = [text] {
@@ -79,7 +79,7 @@ result<name_list> v2_names(const common::params& query) {
   return out;
 }
 
-/// Keeps nothing of the parameters but what a held poll needs.
+/// Keeps only the parameters that a waiting poll needs.
 unless_refused<std::unique_ptr<held_poll>>
 enter(const common::context& c, version asked_by, cl::Read& what) {
   common::params query;
@@ -145,7 +145,7 @@ http::response answer_woken(version asked_by, const held_poll& poll) {
   return answer_with(asked_by, entry);
 }
 
-/// All the news that the tables have, if any; and the poll learns what is none.
+/// Returns the changes in the tables, if any, and records the IDs already seen.
 std::optional<http::response> compare(version asked_by, const cl::Found& found,
                                       std::uint64_t now_ms, held_poll& poll) {
   std::string entries;
@@ -160,8 +160,8 @@ std::optional<http::response> compare(version asked_by, const cl::Found& found,
       add_entry(out, asked_by, one.asked, watched.notices());
     one.public_owner = watched.public_owner();
     one.above = found.last_notice();
-    // The client is ahead of a node that lags. But ids are times, so one that
-    // has not come yet is another server's, and must not hide our releases.
+    // The client may be ahead of a lagging node. But IDs are timestamps, so a
+    // future one is from another server and must not hide our releases.
     if (std::cmp_greater(one.known, one.above)
         && std::cmp_less_equal(one.known, now_ms))
       one.above = static_cast<std::uint64_t>(one.known);
@@ -195,7 +195,7 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
   const auto found = co_await look_up(c.node, what, c.request.meta.trace);
   if (!found)
     co_return held.finish(not_ready(found.error()));
-  // Only now is the signature fresh.
+  // The signature is fresh only on the first call.
   if (!held.until) {
     if (auto refusal = turn_away(c, found->guard()))
       co_return held.finish(std::move(*refusal));
@@ -203,7 +203,7 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
         c.node.time().steady()
         + (held.asked_by == version::v2 ? seconds{found->hold_s()} : old_hold);
   }
-  // A notice that came meanwhile may be old: the tables are read again.
+  // A notice that arrived meanwhile may be stale, so the tables are read again.
   poll.notice.reset();
   if (auto changed = compare(held.asked_by, *found,
                              to_unix_ms(c.node.time().wall()), poll))
@@ -211,7 +211,7 @@ awaitable<frontend::next_call> check_tables(common::context& c, holding& held) {
   co_return held.until;
 }
 
-/// Registers the poll. False if the request is refused.
+/// Registers the poll. Returns false if the request is rejected.
 bool begin_poll(const common::context& c, holding& held) {
   cl::Read what;
   auto entered = enter(c, held.asked_by, what);
@@ -228,7 +228,7 @@ awaitable<http::response> hold(common::context& c, version asked_by) {
   holding held{asked_by};
   if (begin_poll(c, held)) {
     frontend::compare_step step = [&c, &held] { return check_tables(c, held); };
-    // A port that stops says that all its clients have gone.
+    // A stopping listener reports all of its clients as disconnected.
     co_await frontend::long_poll(*held.poll, c.client, std::move(step));
   }
   if (held.response)

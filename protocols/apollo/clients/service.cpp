@@ -37,7 +37,7 @@ awaitable<result<cl::Changed>> write(api::node& node, const cl::Change& what) {
   co_return parsed<cl::Changed>(bytes);
 }
 
-/// False: the tables may not say where this run of the node is.
+/// Returns false if the tables may not have this process's address yet.
 awaitable<bool> show_door(api::node& node, const std::string& address) {
   const auto members = node.members();
   cl::Read question;

@@ -10,17 +10,17 @@
 
 namespace muster::apollo {
 
-/// What the config service does between requests: it writes
-/// instances, and tells the other members where it is. Used by main's thread.
+/// The config service's background work: it stores client instances and
+/// announces its address to the other members. Used by the main thread.
 class config_service {
 public:
   struct settings {
-    std::string address; ///< that the port is bound to
+    std::string address; ///< the address that the port is bound to
     std::uint16_t port = 0;
-    std::string urls; ///< between commas; empty: the members' own
+    std::string urls; ///< comma-separated; empty: the members' own
   };
 
-  /// Gives `shared` what the routes of this folder need.
+  /// Stores the dependencies of this folder's routes in `shared`.
   result<void> start(api::node& node, const settings& chosen, door& shared);
   /// Call it after `start`.
   void start_job(frontend::job_context context, const door& shared);
@@ -30,7 +30,7 @@ private:
   std::optional<frontend::job> job_;
 };
 
-/// Once that has started.
+/// Call it after the config service has started.
 void add_client_metrics(common::metrics_registry& to, const door& shared);
 
 } // namespace muster::apollo

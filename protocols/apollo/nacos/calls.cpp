@@ -17,10 +17,10 @@ namespace {
 using links_domain = model::apollo_nacos_domain;
 
 constexpr milliseconds ask_timeout{5'000};
-/// A longer text would hold up the other connections of the thread.
+/// Parsing a longer text would delay the thread's other connections.
 constexpr std::size_t read_here_bytes_max = std::size_t{16} << 10U;
 
-/// Of a key that stands twice the last value counts, as in Java.
+/// As in Java, the last value of a duplicate key wins.
 std::string take_properties(std::string_view text, nx::Version& into) {
   std::map<std::string, ap::Value*> known;
   std::string problem;
@@ -44,7 +44,7 @@ std::string take_properties(std::string_view text, nx::Version& into) {
   return problem;
 }
 
-/// -> what is wrong with it
+/// Returns a description of the problem if the text is invalid.
 std::string take_values(std::string text, std::string_view format,
                         nx::Version& into) {
   if (!is_utf8(text))

@@ -7,29 +7,29 @@
 #include "protocols/apollo/door.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
-/// What the keeper and the routes of links ask of the tables.
+/// Table access for the Nacos mirror job and the link routes.
 namespace muster::apollo {
 
 namespace nx = muster::pb::apollo::nacos;
 
-/// For one question to a partition.
+/// Returns the deadline for one request to a partition.
 api::request_meta soon(const api::node& node);
 
 partition_id partition_of(const api::node& node, const ap::Link& config);
 
-/// Of partition 0, as this node has it.
+/// Reads from this node's copy of partition 0.
 awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read what);
 awaitable<result<nx::Changed>> change_nacos(api::node& node, nx::Change what);
-/// The same, fenced by the round's term.
+/// This overload is fenced by the round's term.
 awaitable<result<nx::Changed>> change_nacos(const frontend::job_round& round,
                                             nx::Change what);
 
-/// With all that was acknowledged anywhere.
+/// The result reflects every write acknowledged by any node.
 awaitable<result<nx::Found>> read_versions(api::node& node,
                                            nx::Read::Versions what);
 
-/// Puts values in place of its content, or the problem that it has as a
-/// namespace of that name.
+/// Replaces the version's content with its parsed values, or with the reason
+/// why it is invalid as a namespace called `name`.
 awaitable<result<nx::Version>> as_release(nx::Version version,
                                           std::string name);
 

@@ -44,7 +44,7 @@ void follower::drop_watches() {
     old->wake();
 }
 
-/// A link that fails stays due, and does not hold up those behind it.
+/// A link that fails stays pending and does not delay the following ones.
 awaitable<bool> follower::do_round(const frontend::job_round& round) {
   if (round.is_first())
     drop_watches();
@@ -85,7 +85,7 @@ awaitable<bool> follower::read_links(const frontend::job_round& round) {
       std::ranges::count_if(found->links(), [this](const nx::Linked& one) {
         return links_.contains(one.row().id());
       });
-  // Watches end only with their inbox.
+  // Watches can only be removed by destroying their inbox.
   if (news_.expired() || std::cmp_less(still, links_.size())) {
     links_.clear();
     drop_watches();
@@ -133,7 +133,7 @@ awaitable<bool> follower::follow(const frontend::job_round& round, link& one) {
     *next.mutable_follow()->mutable_version() = std::move(*version);
     const auto done = co_await change_nacos(round, std::move(next));
     if (!done) {
-      // It may have gone with its namespace or its application.
+      // The link may have been deleted with its namespace or application.
       if (done.error().code == errc::not_found)
         has_other_links_ = true;
       co_return false;

@@ -11,16 +11,16 @@
 
 namespace muster::apollo {
 
-/// Watches the configs that are linked, and proposes each new version. The
-/// tables know how far a link has come, so none is released twice.
+/// Watches linked configs and proposes each new version. The tables record each
+/// link's progress, so no version is released twice.
 ///
-/// Works on one thread of the pool.
+/// The follower runs on one thread of the pool.
 class follower : public std::enable_shared_from_this<follower> {
 public:
   explicit follower(frontend::job_context context);
 
   void start();
-  /// Before the pool stops.
+  /// Call it before the pool stops.
   void stop();
 
 private:
@@ -43,7 +43,7 @@ private:
   frontend::job job_;
   bool has_other_links_ = false;
   std::map<std::uint64_t, link> links_; ///< by the id of the namespace
-  /// Has the watches. `hear` owns it, so that it ends on its thread.
+  /// Holds the watches. `hear` owns it so that it is destroyed on that thread.
   std::weak_ptr<common::actor_bridge::inbox> news_;
 };
 

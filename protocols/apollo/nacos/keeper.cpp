@@ -71,7 +71,7 @@ void warn_of(const nx::Shown& shown, const char* why) {
         config.namespace_id(), config.group(), config.data_id(), why);
 }
 
-/// Side by side. `owed` outlives the coroutine.
+/// Sends the proposals concurrently. `owed` must outlive the coroutine.
 awaitable<bool> show_all(const frontend::job_round& round,
                          const nx::Owed& owed) {
   const auto& node = round.node();
@@ -102,7 +102,7 @@ awaitable<bool> show_all(const frontend::job_round& round,
 
 } // namespace
 
-/// The mirror, on one thread of the pool; and who follows the links.
+/// Runs the mirror on one thread of the pool, and owns the link follower.
 class keeper : public std::enable_shared_from_this<keeper> {
 public:
   keeper(frontend::job_context context, nx::Rules rules)
@@ -126,8 +126,8 @@ public:
   }
 
 private:
-  /// One step. Each that is done changes the row of progress, and so calls for
-  /// the next.
+  /// Runs one step. Each completed step changes the progress row, which
+  /// triggers the next one.
   awaitable<bool> mirror(const frontend::job_round& round) {
     nx::Read what;
     *what.mutable_owed() = rules_;
@@ -154,7 +154,7 @@ private:
     co_return done.has_value();
   }
 
-  /// A new claim sets the cursor back, so what this page left out comes later.
+  /// A new claim resets the cursor, so rows that this page skipped come later.
   awaitable<bool> claim(const frontend::job_round& round, std::string space) {
     const auto is_used = co_await has_configs(node_, space);
     if (!is_used)

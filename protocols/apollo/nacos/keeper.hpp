@@ -6,16 +6,16 @@
 #include "protocols/apollo/door.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
-/// While this node leads, it shows releases as configs of Nacos and makes
-/// releases of linked configs. While nothing changes it reads no table.
+/// While this node is the leader, mirrors releases to Nacos configs and creates
+/// releases from linked configs. It reads no table while nothing changes.
 namespace muster::apollo {
 
-/// `mirror_space` is the setting: empty if nothing is to be shown.
+/// `mirror_space` is the configured namespace; empty disables the mirror.
 result<std::shared_ptr<keeper>> start_keeper(frontend::job_context context,
                                              const door& shared,
                                              const std::string& mirror_space);
 
-/// Before the pool stops.
+/// Call it before the pool stops.
 void stop_keeper(keeper& which);
 
 } // namespace muster::apollo

@@ -31,7 +31,7 @@ step answer_with(call& /*in*/, const domain::found& answer) {
 
 step take(call& in) {
   const auto what = message_in<domain::change>(in);
-  // The tables have no reader of JSON.
+  // The state machine has no JSON parser, so this is validated here.
   for (const auto& line : what.piece().histories()) {
     const auto context = common::parse_json(line.context());
     in.require(context && (*context)->is(common::json_kind::object),

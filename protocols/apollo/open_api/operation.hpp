@@ -15,18 +15,18 @@
 #include "protocols/apollo/answers.hpp"
 #include "protocols/common/text/json.hpp"
 
-/// An operation of the Open API is a plain function: it reads its request,
-/// and gives the answer or says what to ask the tables and how to go on.
+/// An Open API operation is a plain function. It reads its request and returns
+/// either the response or a table access with a continuation.
 namespace muster::apollo {
 
 using common::json_value;
 
-/// One request; lives until it is answered.
+/// One request, which lives until its response is sent.
 ///
-/// It keeps the first thing that is wrong with it: what reads or checks gives
-/// a harmless value then, and that fault is the answer in place of the next
-/// step. So an operation needs no `if` after each line, and nothing is asked
-/// or changed for a request that lacks something.
+/// The call records the first validation error. Accessors then return harmless
+/// values, and the error becomes the response in place of the next step. An
+/// operation therefore needs no `if` after each line, and an invalid request
+/// never reads or changes the tables.
 class call {
 public:
   call(common::context& from, visitor by);
@@ -35,53 +35,53 @@ public:
   const door& shared;
   const http::request& request;
   const visitor who;
-  /// Of the path's {env}, {appId}, {clusterName}, {namespaceName}.
+  /// Taken from the path's {env}, {appId}, {clusterName} and {namespaceName}.
   ap::Place place;
 
-  /// Null if the request has none.
+  /// Returns a JSON null if the request has no body.
   const json_value& body() const noexcept { return *body_; }
   std::string path(std::string_view name) const;
 
-  /// Parameters of the query.
+  /// These read query parameters.
   std::string query(std::string_view name) const;
   std::string required(std::string_view name);
   bool flag(std::string_view name, bool otherwise);
   std::int64_t number(std::string_view name, std::int64_t otherwise);
-  /// `page` from 0, `size` from 1.
+  /// `page` starts at 0, and `size` is at least 1.
   struct window {
     std::uint32_t page = 0, size = 0;
   };
   window paging(std::uint32_t usual_size);
 
-  /// Members of an object; one that is absent or null is empty, false, 0.
+  /// These read object members. An absent or null member is empty, false or 0.
   std::string text(const json_value& of, std::string_view name);
   bool flag(const json_value& of, std::string_view name,
             bool otherwise = false);
   std::int64_t number(const json_value& of, std::string_view name);
   std::vector<std::string> texts(const json_value& of, std::string_view name);
 
-  /// An id in the path.
+  /// Reads a numeric ID from the path.
   std::uint64_t id(std::string_view name);
-  /// The usual name of one of the door's environments.
+  /// Returns the canonical name of a configured environment.
   std::string env(std::string_view written);
 
-  /// 403 unless the visitor has that right at `place`, or at `where`.
+  /// Fails with 403 unless the caller has the permission at `place` or `where`.
   void need(right wants) { need(wants, place); }
   void need(right wants, const ap::Place& where);
-  /// 400 with that message unless it holds.
+  /// Fails with 400 and `message` unless `holds` is true.
   void require(bool holds, std::string_view message);
   void refuse(error why);
 
-  /// In whose name: a user's own; for a consumer the query's `operator`, else
-  /// `named`, which is from the body. That has to be a user.
+  /// Returns the author of a change: the calling user or, for a consumer, the
+  /// query's `operator`, or else `named` from the body. It must be a user.
   ap::Author author(std::string_view named = {});
   const std::string& last_author() const noexcept { return author_; }
 
   const std::optional<error>& fault() const noexcept { return fault_; }
-  /// For rows whose bodies are JSON.
+  /// Parses the body, for routes that take JSON.
   void read_body();
 
-  /// Set by an operation whose row also serves changes, for the audit log.
+  /// Marks a request to a write route as read-only, for the audit log.
   bool only_reads = false;
 
 private:
@@ -95,7 +95,7 @@ private:
   std::optional<error> fault_;
 };
 
-/// The answer, or what gives the next step.
+/// The response, or a function that produces the next step.
 struct step {
   using later = std::function<awaitable<step>(call&)>;
 
@@ -123,20 +123,20 @@ sequel sequel_of(Then then) {
   };
 }
 
-/// `then(call&, const Domain::found&)` gives the next step.
+/// `then(call&, const Domain::found&)` returns the next step.
 template <class Domain, class Then>
 step ask(const typename Domain::read& what, Then then) {
   return read_step(Domain::number, what.SerializeAsString(),
                    sequel_of<typename Domain::found>(std::move(then)));
 }
 
-/// `then(call&, const Domain::changed&)`; a refusal is the answer.
+/// Calls `then(call&, const Domain::changed&)`, or responds with the error.
 template <class Domain, class Then>
 step propose(const typename Domain::change& what, Then then) {
   return change_step(Domain::number, what.SerializeAsString(),
                      sequel_of<typename Domain::changed>(std::move(then)));
 }
-/// The same, answered with an empty body.
+/// This overload responds with an empty body.
 template <class Domain>
 step propose(const typename Domain::change& what) {
   return propose<Domain>(
@@ -155,7 +155,7 @@ awaitable<http::response> serve(common::context& request) {
 
 inline constexpr std::size_t body_bytes_max = std::size_t{8} << 20U;
 
-/// `row<get_item>(http::method::get, "/openapi/v1/…")`
+/// Declares a route: `row<get_item>(http::method::get, "/openapi/v1/…")`.
 template <operation& What, audience Wanted = audience::anybody,
           body_is Body = body_is::json>
 constexpr common::route row(http::method verb, std::string_view pattern,
@@ -173,13 +173,13 @@ constexpr common::route row(http::method verb, std::string_view pattern,
           .body_bytes_max = bytes_max};
 }
 
-/// `one`, with a `row_flag` added.
+/// Returns `one` with a `row_flag` added.
 constexpr common::route flagged(std::uint8_t flag, common::route one) {
   one.needs.product_flags |= flag;
   return one;
 }
 
-/// A table whose changes are all changes of accounts.
+/// Marks every route in `rows` as an account change.
 template <std::size_t Size>
 constexpr auto on_accounts(std::array<common::route, Size> rows) {
   for (auto& one : rows)
@@ -189,7 +189,7 @@ constexpr auto on_accounts(std::array<common::route, Size> rows) {
 
 } // namespace muster::apollo
 
-/// What patterns begin with; macros, since literals have to be joined.
+/// Pattern prefixes. They are macros because literals must be concatenated.
 #define APOLLO_V1 "/openapi/v1"
 #define APOLLO_APP APOLLO_V1 "/apps/{appId}"
 #define APOLLO_CLUSTER                                                         \
