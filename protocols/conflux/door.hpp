@@ -19,7 +19,7 @@ namespace muster::frontend {
 class watch_group;
 } // namespace muster::frontend
 
-/// What all of Conflux' requests work with, whichever way they come.
+/// The dependencies of all Conflux requests, on any transport.
 namespace muster::conflux {
 
 namespace pb = muster::pb::conflux;
@@ -50,14 +50,14 @@ inline const door& door_of(const common::context& request) {
   return static_cast<const door&>(*request.parts);
 }
 
-/// One request. What it refers to lives until its coroutine has ended.
+/// One request. The referenced objects live until its coroutine has ended.
 struct call {
   api::node& node;
   const door& shared;
   const api::request_meta& meta;
   const access::caller& caller;
   std::string idempotency_key = {};
-  /// Tells the admission chain that the handler has checked the permission.
+  /// Reports to the admission chain that the handler checked the permission.
   bool* is_checked = nullptr;
 
   void mark_checked() const noexcept {
@@ -68,10 +68,10 @@ struct call {
 
 enum class freshness : std::uint8_t {
   here,   ///< what this node has applied
-  latest, ///< all that was acknowledged anywhere before
+  latest, ///< every write acknowledged by any node
 };
 
-/// Neither asks who may do it.
+/// Neither function checks permissions.
 awaitable<result<pb::Found>> read(api::node& node,
                                   const api::request_meta& meta, pb::Read what,
                                   freshness how = freshness::here);

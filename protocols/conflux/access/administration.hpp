@@ -8,35 +8,35 @@
 #include "protocols/conflux/access/gate.hpp"
 #include "protocols/conflux/operations/operations.hpp"
 
-/// What the routes of log-in, tenants and roles share.
+/// Helpers shared by the login, tenant and role routes.
 namespace muster::conflux {
 
-/// Empty if it is missing or no text.
+/// Returns an empty string if the member is missing or not a string.
 std::string text_in(const json::object& given, std::string_view name);
-/// Also one that was sent as a text. None: it is no whole number from 0 on.
+/// Reads a non-negative integer, also from a string; otherwise returns nothing.
 std::optional<std::uint64_t> count_in(const json::value& given);
 
 pb::Name whole(std::string_view tenant);
 
-/// The tenant, if the caller is admitted to do that with all of it. Who
-/// administers the whole door is not held up by its rate or its suspension.
+/// Returns the tenant if the caller may perform the action on all of it. Its
+/// rate limit and suspension do not apply to Conflux-wide administrators.
 awaitable<result<pb::Tenant>> enter(const call& by, act wants,
                                     std::string tenant);
 
 /// A user who is about to get a role.
 struct newcomer {
   std::string name;
-  std::string hash = {};  ///< empty: the user is there already
+  std::string hash = {};  ///< empty if the user already exists
   std::string drawn = {}; ///< the password, if none was given
 };
-/// Of `{username, password?}`. Changes nothing, and never leads to a change of
-/// a user who exists.
+/// Validates `{username, password?}`. It changes nothing, and its result never
+/// causes an existing user to be modified.
 awaitable<result<newcomer>> check_newcomer(const call& by, json::object given);
-/// Makes the user if need be and gives the role; says so as an answer does.
+/// Creates the user if needed, grants the role and returns the response body.
 awaitable<result<json::object>> welcome(const call& by, newcomer who,
                                         std::string tenant, std::string role);
 
-/// The roles of a user that begin so, without that front.
+/// Returns the user's roles that start with `front`, without that prefix.
 json::array roles_of(const api::node& node, std::string_view user,
                      std::string_view front);
 

@@ -24,7 +24,7 @@ record::Operation operation_of(act does) {
   }
 }
 
-/// "add_version", and what tells it from others of its kind.
+/// Returns the kind of change, such as "add_version", and its details.
 std::string detail_of(const pb::Change& what) {
   const auto* field =
       pb::Change::descriptor()->FindFieldByNumber(what.what_case());
@@ -45,7 +45,7 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
   const bool is_allowed = may(by.caller, wants, what);
   (is_allowed ? rates.allowed : rates.denied)
       .fetch_add(1, std::memory_order_relaxed);
-  // Without its name: who asks by a number may not know that.
+  // Omit the resource's name, which a caller that used an ID may not know.
   if (!is_allowed)
     return fail(errc::permission_denied, std::string("no permission to ")
                                              .append(name_of(wants))
@@ -111,7 +111,7 @@ void tell_audit(const call& by, act does, const pb::Name& of,
   auto out = common::audit_record(
       what, {&resource, 1},
       {.transport = by.caller.through == access::door::grpc ? "grpc" : "http",
-       // The log folds repeated refusals by this: not those of two tenants.
+       // The log merges rejections with equal text; tenants must stay apart.
        .request = "conflux " + std::string(name_of(does))
                   + (is_plain_name(of.tenant()) ? " in " + of.tenant() : ""),
        .address = by.caller.from,

@@ -8,37 +8,37 @@
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/conflux/door.hpp"
 
-/// Who may do what in a tenant, and how often.
+/// Authorization and rate limiting for tenants.
 namespace muster::conflux {
 
 enum class act : std::uint8_t { read, write, remove, list, publish, admin };
 
-/// Empty parts at the end of `what` name all that is below: a tenant, an
-/// application; no tenant: the whole door. Pure.
+/// Empty trailing parts of `what` select a whole application or tenant, or all
+/// of Conflux if the tenant is empty too. This is a pure function.
 bool may(const access::caller& who, act wants, const pb::Name& what);
 
-/// Once for a request. `permission_denied`: the caller may not, or the tenant
-/// is suspended; `resource_exhausted` with `too_often` in front of its message:
-/// its requests of this minute are used up. `tenant` is null if there is none.
-/// A refusal is told to the audit log.
+/// Call it once per request; `tenant` may be null. Fails with
+/// `permission_denied` for a missing permission or a suspended tenant, and with
+/// `resource_exhausted` (the message starts with `too_often`) if this minute's
+/// quota is used up. Rejections are recorded in the audit log.
 result<void> admit(const call& by, act wants, const pb::Name& what,
                    const pb::Tenant* tenant);
 inline constexpr std::string_view too_often = "too many requests";
 
-/// `change` for somebody who was admitted: the audit log is told what came of
-/// it. For every change that a request asks for.
+/// Runs `change` for an admitted caller and records the outcome in the audit
+/// log. Use it for every change that a request makes.
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
                                       pb::Change what);
 
-/// Tells the audit log of what is no such `change`. `failure` is null if it was
-/// done; `detail` holds no content and no secret.
+/// Audits an action that does not go through `change`. `failure` is null on
+/// success. `detail` must not contain content or secrets.
 void tell_audit(const call& by, act does, const pb::Name& of,
                 const error* failure, std::string_view detail = {});
 
-/// Counts the requests that tenants send to this node. Any thread.
+/// Counts the requests that tenants send to this node. It is thread-safe.
 class rate_meter {
 public:
-  /// Counts one, unless that minute has had `most` already. 0: any number.
+  /// Counts a request unless the minute already has `most`; 0 means no limit.
   bool take(std::string_view tenant, std::uint64_t minute, std::uint64_t most) {
     return by_tenant_.take_in_window(0, tenant, minute, most);
   }
@@ -46,7 +46,7 @@ public:
     return by_tenant_.taken_in_window(0, tenant, minute);
   }
 
-  /// What `admit` has decided about rights.
+  /// The numbers of permission decisions that `admit` has made.
   std::atomic<std::uint64_t> allowed{0};
   std::atomic<std::uint64_t> denied{0};
 
@@ -55,8 +55,8 @@ private:
 };
 
 std::uint64_t minute_of(const api::node& node);
-/// This node's part of a quota: the members that take clients divide it, and
-/// each has at least one. 0 stays 0.
+/// Returns this node's share of a quota, which is divided among the members
+/// that serve clients. The share is at least 1, unless the quota is 0.
 std::uint64_t share_of(std::uint64_t quota, const api::member_list& members);
 
 } // namespace muster::conflux

@@ -8,17 +8,17 @@
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
 
-/// Log-in and refresh, with the tokens that all doors take.
+/// Login and token refresh, using the tokens that all APIs accept.
 namespace muster::conflux {
 
 namespace {
 
 using common::identity;
 
-/// From the log-in on: no refresh makes it longer.
+/// Measured from the login; refreshing does not extend it.
 constexpr std::chrono::hours refresh_ttl{7 * 24};
 
-/// With keys of their own, so that neither kind of token passes for the other.
+/// Refresh tokens have their own keys, so neither kind passes for the other.
 awaitable<result<accounts::tokens>> refresh_tokens(const door& shared) {
   std::string purpose = "refresh tokens of Conflux";
   const auto keys = co_await shared.who_is->derive_keys(std::move(purpose));
@@ -34,7 +34,7 @@ awaitable<result<accounts::tokens>> refresh_tokens(const door& shared) {
   co_return accounts::tokens(*now, *before, refresh_ttl);
 }
 
-/// Never the query, which ends up in logs.
+/// Credentials are never read from the query, which ends up in logs.
 result<json::object> body_of(const http::request& request) {
   if (request.body.empty())
     return json::object{};
@@ -71,7 +71,7 @@ bool asks_who(const door& shared) {
   return shared.who_is && shared.auth.any();
 }
 
-/// Clients that are set up with a user log in before all else.
+/// Clients that are configured with a user log in first, even without auth.
 http::response nobody_is_asked(const common::context& c,
                                std::string_view user) {
   return token_answer(c, "AUTH_DISABLED", "AUTH_DISABLED", user);
@@ -84,14 +84,14 @@ http::response login_error(const error& why) {
              : respond(why);
 }
 
-/// For the audit log; it may do nothing.
+/// Returns a principal without permissions, for the audit log.
 access::principal_ptr claimed(std::string_view user) {
   auto out = std::make_shared<access::principal>();
   out->name = audit::clip(user);
   return out;
 }
 
-/// A directory has to be asked again whether it still knows its user.
+/// A directory user must be verified with the directory again.
 bool is_local(const api::node& node, const identity& who) {
   const auto book = node.account_book();
   const auto user = book ? book->users().find(who.who->name) : nullptr;

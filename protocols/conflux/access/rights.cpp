@@ -17,7 +17,7 @@ constexpr std::array<std::string_view, 4> levels{"tenants", "apps", "envs",
                                                  "configs"};
 constexpr std::size_t name_bytes_max = 255;
 constexpr std::size_t rule_bytes_max = 400;
-/// Stands for `:name` in a permission; no name has it.
+/// Represents `:name` in a stored permission. No valid name contains it.
 constexpr std::string_view any_segment = ":";
 
 using parts = std::array<std::string_view, levels.size()>;
@@ -55,8 +55,8 @@ std::string resource_of(act does, std::string_view object) {
   return std::string(resource_prefix).append(name_of(does)).append(object);
 }
 
-/// Only a permission that spells out `conflux/` counts, so that none which was
-/// written for another door, like `*`, does.
+/// Only permissions that spell out `conflux/` apply, so that those written for
+/// other APIs, such as `*`, grant nothing here.
 bool is_granted(const access::principal& one, access::action what,
                 std::string_view resource) {
   access::finding found;
@@ -83,8 +83,8 @@ bool is_built_in(const access::principal& one, act wants,
          || has_role(one, tenant, "admin");
 }
 
-/// The engine's star crosses slashes, `:name` must not. So that is kept as a
-/// word, and the object is tried with the word in place of its names.
+/// The engine's star crosses slashes, but `:name` must not. So it is stored as
+/// a literal, and the object is tried with that literal in place of its names.
 bool is_permitted(const access::principal& one, act wants, const parts& all) {
   const auto what =
       only_looks(wants) ? access::action::read : access::action::write;
@@ -105,7 +105,7 @@ bool is_permitted(const access::principal& one, act wants, const parts& all) {
   return false;
 }
 
-/// A token's rights are a part of its user's: both must allow it.
+/// A token's permissions are a subset of its user's, so both must allow it.
 template <class Allows>
 bool all_allow(const access::caller& who, const Allows& allows) {
   for (const auto* one = who.who.get(); one != nullptr; one = one->within.get())
@@ -114,7 +114,7 @@ bool all_allow(const access::caller& who, const Allows& allows) {
   return who.who != nullptr;
 }
 
-/// In keyMatch2 a star is one only behind a slash.
+/// In keyMatch2, a star is a wildcard only after a slash.
 result<std::string_view> stored_segment(std::string_view one) {
   if (one.starts_with(':') && is_plain_name(one.substr(1)))
     return any_segment;
@@ -189,7 +189,7 @@ result<pb::Name> name_of_object(std::string_view object) {
   auto all = segments_of(object);
   if (!all.empty() && (all.back() == "*" || all.back().empty()))
     all.pop_back();
-  // `…/envs/prod/configs` are all of them.
+  // `…/envs/prod/configs` means all configs of that environment.
   if (all.size() % 2 == 1 && all.size() / 2 < levels.size()
       && all.back() == levels[all.size() / 2])
     all.pop_back();
@@ -216,7 +216,7 @@ result<pb::Name> name_of_object(std::string_view object) {
 result<accounts::permission> permission_of(std::string_view tenant,
                                            std::string_view pattern, act does) {
   auto all = segments_of(pattern);
-  // In a tenant's policy, every tenant is that one.
+  // In a tenant's policy, a tenant wildcard means only that tenant.
   if (all == std::vector<std::string_view>{"*"}
       || all == std::vector<std::string_view>{"tenants", "*"})
     all = {"tenants", tenant, "*"};

@@ -9,19 +9,19 @@
 #include "protocols/conflux/access/administration.hpp"
 #include "protocols/conflux/access/rights.hpp"
 
-/// Users, roles and permissions of tenants, which are Muster's accounts.
+/// The users, roles and permissions of tenants, stored as Muster accounts.
 namespace muster::conflux {
 
 namespace {
 
 using muster::pb::Command;
 
-/// Accounts take permissions only for a role that somebody has, and Conflux'
-/// users give them first. So this user has all such roles. Being of a source of
-/// its own, it can never have a password.
+/// Accounts accept permissions only for a role that some user has, but Conflux
+/// users grant permissions first. This placeholder user therefore holds all
+/// such roles. It has its own source, so it can never have a password.
 constexpr std::string_view role_holder = "conflux/roles";
 
-/// Of one tenant: all nodes keep them in memory.
+/// These limits are per tenant, because every node keeps the data in memory.
 constexpr std::size_t permissions_max = 1'000;
 constexpr std::size_t assignments_max = 10'000;
 constexpr std::size_t user_bytes_max = 64;
@@ -33,7 +33,7 @@ result<accounts::book_ptr> book_of(const call& by) {
   return book;
 }
 
-/// Whether what it names was there before.
+/// Returns whether the command's target already existed.
 awaitable<result<bool>> propose(const call& by, Command command) {
   command.set_time_ms(to_unix_ms(by.node.time().wall()));
   api::change_accounts message{
@@ -66,7 +66,7 @@ answer one_list(std::string_view name, json::array all) {
   return {200, std::move(body)};
 }
 
-/// Muster's name of a role that the caller may give and take in that tenant.
+/// Returns Muster's name for a role if the caller can grant it in that tenant.
 result<std::string> role_to_give(const call& by, std::string_view tenant,
                                  std::string_view role) {
   if (is_door_role(role))
@@ -107,7 +107,7 @@ awaitable<result<bool>> bind(const call& by, std::string tenant,
 }
 
 result<void> check_new_name(std::string name) {
-  // Whoever had such a name would lock the real one out.
+  // A local user with such a name would lock out the real one.
   if (name.starts_with("LDAP_") || name.starts_with("oauth_"))
     return fail(errc::invalid_argument,
                 "names that begin with LDAP_ or oauth_ are reserved for LDAP "
@@ -139,7 +139,7 @@ json::array names_below(const accounts::user_roles& of,
   return out;
 }
 
-/// The short form may leave it to the resource to name the tenant.
+/// In the short form, the tenant may be taken from the resource.
 std::string tenant_named(const json::object& given) {
   for (const auto* name : {"tenant", "tenant_id"})
     if (auto found = text_in(given, name); !found.empty())
@@ -223,7 +223,7 @@ Command hold(const std::string& role) {
   return out;
 }
 
-/// About themselves all may ask.
+/// All users can query their own permissions.
 awaitable<result<void>> may_ask_about(const call& by, std::string user,
                                       std::string tenant) {
   if (!user.empty() && user == by.caller.who->name)
@@ -250,7 +250,7 @@ result<bool> is_allowed(const access::caller& who, const std::string& tenant,
   const auto what = name_of_object(resource);
   if (!wants || !what)
     return std::unexpected(wants ? what.error() : wants.error());
-  // Nor is a tenant's administrator told what somebody may do elsewhere.
+  // A tenant's administrator must not learn permissions in other tenants.
   return what->tenant() == tenant && may(who, *wants, *what);
 }
 
@@ -414,7 +414,7 @@ awaitable<result<answer>> take_role(const call& by, json::object given) {
   const auto role = role_to_give(by, tenant->name(), text_in(given, "role"));
   if (!role)
     co_return std::unexpected(role.error());
-  // Never empty, which would be all users: it is a segment of the path.
+  // A path segment is never empty, which would select all users.
   const auto user = text_in(given, "user");
   Command command;
   command.mutable_role_unbind()->set_role(*role);

@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// Log-in, tenants, users, roles and permissions. `shared` is null where routes
-/// are only listed.
+/// Returns the routes for login, tenants, users, roles and permissions.
+/// `shared` is null if the routes are only listed.
 std::vector<common::product>
 access_products(const std::shared_ptr<const door>& shared);
 

@@ -37,7 +37,7 @@ constexpr std::array quotas{
 constexpr std::uint64_t page_size_max = 1'000;
 constexpr std::size_t records_seen_max = 100'000;
 
-/// Those that are not given are the usual ones.
+/// Quotas that are not given get their defaults.
 result<pb::Quotas> quotas_of(const json::value& given) {
   pb::Quotas out;
   for (const auto& one : quotas)
@@ -107,7 +107,7 @@ result<void> check_name(std::string_view name) {
   return {};
 }
 
-/// For who administers the whole door.
+/// Admits only administrators of all of Conflux.
 result<void> admit_to_door(const call& by) {
   return admit(by, act::admin, {}, nullptr);
 }
@@ -168,14 +168,14 @@ result<pb::Change::PutTenant> new_tenant(json::object& given) {
   return out;
 }
 
-/// A name, or `{username, password}`.
+/// Accepts a name or `{username, password}`.
 json::object as_user(const json::value& given) {
   return given.is_object() ? given.get_object()
                            : json::object{{"username", given}};
 }
 
 struct audit_question {
-  std::string front; ///< of resources
+  std::string front; ///< the resource prefix
   std::uint64_t before = 0;
   std::uint64_t size = 0;
 };
@@ -201,7 +201,7 @@ result<json::object> search(audit::table& in, const audit_question& asked) {
   json::array records;
   json::value next;
   std::size_t seen = 0;
-  // Ids are microseconds.
+  // Record IDs are timestamps in microseconds.
   const wall_time last{milliseconds{asked.before / 1'000 + 1}};
   const auto done = in.visit({}, last, [&](const record& one) {
     if (one.id() >= asked.before)
@@ -359,7 +359,7 @@ awaitable<result<answer>> resume_tenant(const call& by, json::object given) {
   return alter_tenant(by, text_in(given, "tenant"), suspension(false));
 }
 
-/// Also while all else is refused: it says why.
+/// This works while the tenant's other requests are rejected, and explains why.
 awaitable<result<answer>> tenant_status(const call& by, json::object given) {
   const auto what = whole(text_in(given, "tenant"));
   if (const auto let_in = admit(by, act::list, what, nullptr); !let_in)

@@ -7,7 +7,7 @@
 #include "protocols/conflux/cluster/routes.hpp"
 #include "protocols/conflux/watch/notices.hpp"
 
-/// Muster's metrics, and those with a counterpart by Conflux' names, too.
+/// Serves Muster's metrics, adding Conflux names for those that have one.
 namespace muster::conflux {
 
 namespace {
@@ -15,9 +15,9 @@ namespace {
 using common::label_of;
 using common::metric_list;
 
-/// So many have a series each; the others have none.
+/// Only this many tenants get their own series.
 constexpr std::uint32_t tenants_max = 1'000;
-/// A scrape goes on without them rather than wait.
+/// After this time, a scrape continues without the tenant metrics.
 constexpr milliseconds tenants_wait_max{1'000};
 
 void add_requests(metric_list& all) {

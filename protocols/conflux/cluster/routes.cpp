@@ -14,7 +14,7 @@
 #include "protocols/conflux/operations/views.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
 
-/// Conflux has one Raft group. Here that is the partition with its data.
+/// Conflux has one Raft group, which maps to the partition that holds its data.
 namespace muster::conflux {
 
 namespace {
@@ -62,7 +62,7 @@ json::object with_addresses(json::object view, const api::member& one) {
   return view;
 }
 
-/// Everybody may see it, so it names no address.
+/// This route is public, so it reveals no addresses.
 awaitable<http::response> status(common::context& c) {
   const auto members = c.node.members();
   const auto group = c.node.group(home);
@@ -123,7 +123,7 @@ awaitable<result<answer>> list_nodes(const call& by, json::object /*given*/) {
   co_return answer{200, std::move(body)};
 }
 
-/// By its id or its address.
+/// Finds a member by its ID or its address.
 result<api::member> member_named(const api::node& node,
                                  const json::value& name) {
   const auto members = node.members();
@@ -137,7 +137,7 @@ result<api::member> member_named(const api::node& node,
                                "members with GET /_cluster/nodes");
 }
 
-/// A member is named by its main port, from which the others follow.
+/// A member is identified by its main port, from which its other ports derive.
 result<api::member> newcomer_of(const api::node& node,
                                 const json::object& given) {
   const auto members = node.members();
@@ -179,7 +179,7 @@ awaitable<result<answer>> change_member(const call& by, kind what,
   json::object body;
   body["success"] = true;
   body["changed"] = !done->existed;
-  // It is decided; copies and votes follow.
+  // The change is committed; replicas and voters are adjusted afterward.
   co_return answer{202, with_addresses(std::move(body), *who)};
 }
 

@@ -24,7 +24,7 @@ namespace {
 
 namespace v1 = ::conflux::v1;
 
-/// For a stream's one request.
+/// The timeout for a stream's only request message.
 constexpr milliseconds request_patience{10'000};
 constexpr milliseconds idle_look_every{15'000};
 
@@ -114,7 +114,7 @@ json::object arguments_of(const v1::PublishConfigRequest& wanted) {
     out["make_default_after_mins"] = wanted.make_default_after_mins();
   auto& strategy = out["strategy"].emplace_object();
   strategy["type"] = wanted.canary_labels().empty() ? "stable" : "canary";
-  // In order, so that a repeated call is the same request.
+  // Sort the labels so that a retried call yields the same request.
   const std::map<std::string, std::string> labels(
       wanted.canary_labels().begin(), wanted.canary_labels().end());
   if (!labels.empty()) {
@@ -249,7 +249,7 @@ private:
     co_return added;
   }
 
-  /// Gives why the stream ends.
+  /// Returns the reason why the stream ends.
   awaitable<error> serve() {
     const auto& time = call_->node().time();
     for (const auto last = time.steady() + request_patience; !has_request_;) {
@@ -270,7 +270,7 @@ private:
   }
 
   awaitable<frontend::next_call> step(frontend::stream_sink& sink) {
-    // While the stream has no room, the subscription keeps what comes.
+    // While the stream is full, the subscription buffers new notices.
     const bool is_behind = !unsent_.empty();
     if (!is_behind)
       unsent_ = co_await watches_->take();
@@ -292,7 +292,7 @@ private:
 
   const std::shared_ptr<pipeline::grpc_call> call_;
   const std::shared_ptr<rpc::stream> to_;
-  std::unique_ptr<subscription> watches_; ///< null once it is over
+  std::unique_ptr<subscription> watches_; ///< null after the end
   std::string request_;
   std::vector<notice_ptr> unsent_;
   error ended_by_{errc::cancelled, {}};

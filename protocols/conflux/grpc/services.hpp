@@ -7,8 +7,8 @@
 
 namespace muster::conflux {
 
-/// Those of proto/doors/conflux_v1.proto. `shared` is null where methods are
-/// only listed.
+/// Returns the services of proto/doors/conflux_v1.proto. `shared` is null if
+/// the methods are only listed.
 pipeline::grpc_api grpc_services(std::shared_ptr<const door> shared);
 
 } // namespace muster::conflux

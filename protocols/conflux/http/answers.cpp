@@ -22,7 +22,7 @@ namespace muster::conflux {
 
 namespace {
 
-/// `[0,0,0,…]` takes many times the room of its text.
+/// Limits parser memory, because `[0,0,0,…]` needs many times its text size.
 class bounded_memory final : public json::memory_resource {
 public:
   explicit bounded_memory(std::size_t bytes) noexcept : left_(bytes) {}
@@ -67,7 +67,7 @@ error_kind kind_of(const error& why) {
   case errc::resource_exhausted:
     if (why.message.starts_with(too_often))
       return {429, "QuotaExceeded"};
-    // A full queue has that code, too, and is over in a moment.
+    // A full queue has the same code, but is only temporary.
     return is_quota(why.message) ? error_kind{403, "QuotaExceeded"}
                                  : error_kind{status, "Unavailable"};
   case errc::unauthenticated:
@@ -127,7 +127,7 @@ http::response refuse(const common::refusal& why,
                      why.detail);
 }
 
-/// For the audit log only: rights are decided by the gate.
+/// This is only for the audit log; `admit` checks the permissions.
 std::vector<std::string> name_path(const common::route& /*row*/,
                                    const http::request& request) {
   return {std::string(request.path)};
@@ -181,7 +181,7 @@ void add_target(const http::request& request, json::object& given) {
   const auto query = query_of(request);
   for (const auto& [name, value] : query.all())
     given[name] = value;
-  // An id would name another config than the path does.
+  // An ID could select a different config than the path does.
   if (!request.path_value("name").empty())
     given.erase("id");
   for (const auto& [name, value] : request.path_values)

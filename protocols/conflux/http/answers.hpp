@@ -6,11 +6,11 @@
 
 #include "protocols/conflux/operations/operations.hpp"
 
-/// What all of Conflux' routes read and answer alike.
+/// Request parsing and responses shared by all Conflux routes.
 namespace muster::conflux {
 
-/// What rows need: somebody, whose rights the gate then decides on. The audit
-/// log keeps the requests of `writes`.
+/// Routes require an authenticated caller, whose permissions `admit` then
+/// checks. The audit log records requests to routes with `writes`.
 inline constexpr common::permission reads{
     common::scope::accounts, common::action::read, common::resource::identity};
 /// With these, the chain rejects a success that `admit` has not allowed.
@@ -26,25 +26,25 @@ inline constexpr auto checked_reads =
     in_tenant(common::action::read, common::audited::by_action);
 inline constexpr auto writes =
     in_tenant(common::action::write, common::audited::by_action);
-/// For changes that the gate tells the audit log of.
+/// For changes that `change` or `tell_audit` records in the audit log.
 inline constexpr auto gated =
     in_tenant(common::action::write, common::audited::nothing);
 
 call call_of(const common::context& request);
-/// The body's members, the query's parameters and the path's values; of equal
-/// names the later counts.
+/// Merges the body's members, the query parameters and the path values. If
+/// names collide, the later source takes precedence.
 result<json::object> given_of(const http::request& request);
-/// The two halves of that.
+/// The two steps of `given_of`.
 result<json::value> read_json(std::string_view text);
 void add_target(const http::request& request, json::object& given);
 
 http::response respond(unsigned status, const json::value& body);
-/// `{"error":"QuotaExceeded","message":"…"}` with the status that belongs to
-/// it. `resource_exhausted` is 403 if its message has the word "quota", else
+/// Returns `{"error":"QuotaExceeded","message":"…"}` with the matching status.
+/// `resource_exhausted` is 403 if its message contains "quota", and otherwise
 /// 503.
 http::response respond(const error& why);
 
-/// The handler of a row that is one operation.
+/// Handles a route that consists of one operation.
 awaitable<http::response> run(operation& what, common::context& request);
 awaitable<http::response> run(operation& what, common::context& request,
                               result<json::object> given);
@@ -53,8 +53,8 @@ awaitable<http::response> serve(common::context& request) {
   return run(What, request);
 }
 
-/// Rows under a context path, which clients may leave out. `shared` is null
-/// where routes are only listed.
+/// Builds a product from routes below a context path, which clients may omit.
+/// `shared` is null if the routes are only listed.
 common::product product_of(std::string_view context_path,
                            std::span<const common::route> rows,
                            std::shared_ptr<const door> shared);

@@ -106,7 +106,7 @@ http::response as_it_is(const http::request& request, pb::Version& version) {
     out = http::reply(200, media_type_of(version.format()),
                       std::move(*version.mutable_content()));
   out.headers.emplace_back("ETag", std::move(tag));
-  // It is a user's text: a browser must not run what XML may hold.
+  // This is user content, so a browser must not run scripts in XML.
   out.headers.emplace_back("X-Content-Type-Options", "nosniff");
   out.headers.emplace_back("Content-Security-Policy",
                            "sandbox; default-src 'none'");
@@ -132,14 +132,14 @@ awaitable<http::response> fetch_config(context& request) {
   out.headers.emplace_back("X-Config-Version",
                            std::to_string(got->version.id()));
   out.headers.emplace_back("X-Config-Hash", "sha256:" + got->version.hash());
-  // Labels and rights decide, of which a cache on the way knows nothing.
+  // The response depends on labels and permissions, which proxies do not know.
   out.headers.emplace_back("Cache-Control", "private, no-cache");
   co_return out;
 }
 
 // -- bodies that may be a file ------------------------------------------------
 
-/// What JSON without any member of a request is.
+/// How to treat a JSON body that has none of the request's members.
 enum class other_json : std::uint8_t {
   file,    ///< if the config is JSON
   request, ///< where a misspelt one would be released to clients as a file
@@ -155,7 +155,7 @@ std::string_view media_type_in(const http::request& request) {
   return common::trim(type.substr(0, type.find(';')));
 }
 
-/// What clients send if they are told none.
+/// Whether this is a content type that clients send by default.
 bool says_no_format(std::string_view type) {
   return type.empty() || same_letters(type, "text/plain")
          || same_letters(type, "application/octet-stream")
@@ -193,7 +193,7 @@ body_read read_body(const http::request& request, other_json is) {
     return {fail(errc::invalid_argument, "raw must be true or false")};
   if (raw == "true")
     return as_file(request, {});
-  // A missing file is no reason to release an empty config.
+  // A missing file must not release an empty config.
   if (request.body.empty())
     return {given_of(request)};
   if (!same_letters(type, "application/json")
@@ -210,7 +210,7 @@ body_read read_body(const http::request& request, other_json is) {
   return {std::move(body->get_object())};
 }
 
-/// `curl -d @file` drops them. What is left may even be valid: one comment.
+/// `curl -d @file` drops line ends. The rest may even be valid, as one comment.
 bool may_have_lost_line_ends(const http::request& request) {
   return request.header("User-Agent").starts_with("curl/")
          && !request.body.contains('\n') && !request.body.contains('\r')
@@ -233,7 +233,7 @@ awaitable<http::response> run_with_content(operation& what, context& request,
   if (!asked)
     co_return respond(asked.error());
   asked->erase("raw");
-  // Of two that contradict each other, the safe one counts.
+  // If the header and the body disagree, the safer setting wins.
   if (const auto word = sent.header("X-Encrypt"); !word.empty()) {
     auto& how = (*asked)["encryption"];
     auto& enabled = how.is_object() ? how.get_object()["enabled"] : how;
@@ -283,7 +283,7 @@ awaitable<http::response> refuse_percentage(context& /*request*/) {
 
 // -- tables -------------------------------------------------------------------
 
-/// Rows whose patterns are put together.
+/// Builds routes whose patterns are assembled at run time.
 class table {
 public:
   void add(method verb, std::string pattern, common::handler call,
@@ -310,7 +310,7 @@ private:
   std::vector<common::route> rows_;
 };
 
-/// What the listener takes at all.
+/// Selects the listener's maximum body size.
 constexpr auto long_body = std::numeric_limits<std::size_t>::max();
 
 void add_config(table& to, const std::string& at) {
@@ -337,7 +337,7 @@ void add_proposals(table& to, const std::string& at) {
   to.add(method::post, at + "/{id}/cancel", serve<cancel>);
 }
 
-/// Those that begin with /v1 or /api/v1.
+/// Returns the routes that start with /v1 or /api/v1.
 table versioned_rows() {
   const std::string name = "/{tenant}/{app}/{env}/{name}";
   table out;
@@ -352,7 +352,7 @@ table versioned_rows() {
   return out;
 }
 
-/// Those that may do without /api/v1.
+/// Returns the routes whose /api/v1 prefix is optional.
 table bare_rows() {
   table out;
   out.add(method::post, "/tenants/{tenant}/configs",

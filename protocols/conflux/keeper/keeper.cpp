@@ -75,14 +75,14 @@ void note_mirrored(const pb::Mirror& mirror, const std::string& note,
   one.mutable_name()->set_name(mirror.name());
   one.set_revision(mirror.revision());
   one.set_mirror_note(note);
-  // Of all notes this one needs somebody to decide.
+  // This is the only note that requires a user's decision.
   if (note == releases::name_is_taken && !mirror.is_deleted())
     spdlog::warn("Conflux config {}/{}/{}/{} is not mirrored to Nacos: {}",
                  mirror.tenant(), mirror.app(), mirror.env(), mirror.name(),
                  note);
 }
 
-/// Notes in `done` those that are. -> those that need more places for grays
+/// Adds finished mirrors to `done`. Returns those that need more gray slots.
 awaitable<std::vector<pb::Mirror*>> send(const job_round& round,
                                          std::vector<pb::Mirror*> all,
                                          pb::Change::Mirrored& done) {
@@ -103,7 +103,7 @@ awaitable<std::vector<pb::Mirror*>> send(const job_round& round,
   co_return again;
 }
 
-/// Nacos serves configs of any namespace, but its console only listed ones.
+/// Nacos serves configs of any namespace, but its console shows listed ones.
 awaitable<bool> list_namespaces(const job_round& round, const pb::Mirrors& owed,
                                 std::set<std::string>& known) {
   if (known.size() > known_namespaces_max)
@@ -142,7 +142,7 @@ awaitable<bool> mirror_page(const job_round& round, pb::Mirrors& owed) {
   co_return is_all&& noted.has_value();
 }
 
-// -- chores -------------------------------------------------------------------
+// -- maintenance -------------------------------------------------------------
 
 proposal_list chores_due(const api::node& node, const pb::Found& owed) {
   proposal_list out;
@@ -163,7 +163,7 @@ proposal_list chores_due(const api::node& node, const pb::Found& owed) {
 
 // -- collection ---------------------------------------------------------------
 
-/// A config that was deleted meanwhile is no failure.
+/// A config that was deleted in the meantime is not an error.
 result<void> unless_gone(const error& why) {
   return why.code == errc::not_found ? result<void>{} : std::unexpected(why);
 }
@@ -172,7 +172,7 @@ awaitable<result<void>> collect_in(const job_round& round,
                                    const pb::Config& config,
                                    pb::Collected& sum) {
   pb::Change what;
-  // What stood in its way may be gone by now.
+  // The conflicting config may have been deleted since.
   if (config.mirror_note() == releases::name_is_taken) {
     what.set_mirror_again(config.id());
     if (const auto done = co_await change_now(round, what); !done)
@@ -241,7 +241,7 @@ keeper::keeper(frontend::job_context context, milliseconds collect_every)
       chores_(context, {.name = "conflux-rollouts",
                         .scope = jobs::scope::leader,
                         .tables = {releases::chore_table}}),
-      // On every node, because any of them runs a collection on request.
+      // This runs on every node, because any node collects on request.
       collection_(context, {.name = "conflux-collection"}) {}
 
 void keeper::start() {
@@ -272,7 +272,7 @@ std::uint64_t keeper::next_collection_ms(std::uint64_t last_ms) const {
   return (last_ms == 0 ? started_ms_ : last_ms) + collect_every_ms_;
 }
 
-/// What fails stays owed, and does not hold up the pages behind it.
+/// A failed mirror stays pending and does not delay the following pages.
 awaitable<bool> keeper::mirror(job_round& round) {
   bool is_all = true;
   std::string from;
@@ -289,7 +289,7 @@ awaitable<bool> keeper::mirror(job_round& round) {
   co_return is_all&& from.empty();
 }
 
-/// Each that is done changes the table of chores, and so calls for the next.
+/// Each completed task changes the task table, which triggers the next one.
 awaitable<bool> keeper::do_chores(job_round& round) {
   pb::Read what;
   what.set_chores(true);
@@ -329,7 +329,7 @@ awaitable<bool> keeper::collect_if_due(job_round& round) {
   is_collecting_ = false;
   if (is_noted)
     collections_served_ = asked;
-  // The schedule tries again in its own time.
+  // A scheduled collection is retried at its next scheduled time.
   co_return is_noted || asked == collections_served_;
 }
 

@@ -11,25 +11,25 @@
 
 namespace muster::conflux {
 
-/// Does what no request waits for, while this node leads partition 0: mirrors
-/// releases into Nacos' configs, executes approved proposals, promotes canaries
-/// and collects old versions. What is owed stands in the tables, so the next
-/// leader goes on. While nothing is, it reads no table.
+/// Runs background work while this node leads partition 0: it mirrors releases
+/// to Nacos configs, executes approved proposals, promotes canaries and
+/// collects old versions. Pending work is persisted, so the next leader resumes
+/// it. No table is read while nothing is pending.
 ///
-/// Each job runs on one thread of the pool; the public members are for any.
+/// Each job runs on one pool thread. The public members are thread-safe.
 class keeper : public std::enable_shared_from_this<keeper> {
 public:
-  /// `collect_every` 0: only when asked.
+  /// If `collect_every` is 0, versions are collected only on request.
   keeper(frontend::job_context context, milliseconds collect_every);
 
   void start();
-  /// Before the pool stops.
+  /// Call it before the pool stops.
   void stop();
 
-  /// Here, also if another node leads.
+  /// Collects on this node, even if another node is the leader.
   void collect_soon();
   bool is_collecting() const;
-  /// After one that began at `last_ms`, or none. 0: never.
+  /// `last_ms` is the last collection's start, or 0. Returns 0 for never.
   std::uint64_t next_collection_ms(std::uint64_t last_ms) const;
 
 private:

@@ -22,9 +22,9 @@ namespace watch_api {
 
 using key_list = std::vector<std::string>;
 
-/// So that clients, and proxies, can tell a quiet node from a dead one.
+/// Heartbeats let clients and proxies distinguish a quiet node from a dead one.
 constexpr milliseconds beat_every{15'000};
-/// Of a WebSocket's messages that wait for their answer.
+/// The limits for a WebSocket's messages that await a response.
 constexpr std::size_t orders_max = 1'024;
 constexpr std::size_t order_bytes_max = std::size_t{1} << 20;
 
@@ -45,8 +45,8 @@ std::string render(const notice& told) {
   return text;
 }
 
-/// A thread tells its watchers of one notice in a row: it is rendered once.
-/// Good until the next call.
+/// A thread sends a notice to all its watchers in turn, so it is rendered only
+/// once. The result is valid until the next call.
 const std::string& event_of(const notice_ptr& told) {
   thread_local notice_ptr last;
   thread_local std::string text;
@@ -78,7 +78,7 @@ std::string event_of(std::string_view type, const error& why) {
   return text;
 }
 
-/// What a client says on a WebSocket.
+/// A client's message on a WebSocket.
 struct order {
   bool subscribes = true;
   key_list keys;
@@ -109,7 +109,7 @@ result<order> order_of(std::string_view text) {
   return out;
 }
 
-/// One request that lasts. Used by the connection's thread.
+/// One streaming request. It is used on the connection's thread.
 class http_watch {
 public:
   http_watch(common::context& request, key_list first)
@@ -168,7 +168,7 @@ awaitable<std::string> http_watch::obey(std::string message) {
                   : event_of("REFUSED", added.error());
 }
 
-/// HTTP sinks refuse nothing: the pump waits for a slow client between steps.
+/// HTTP sinks accept everything; the pump waits for slow clients between steps.
 awaitable<frontend::next_call> http_watch::step(frontend::stream_sink& to) {
   if (has_keys())
     to.offer(event_of("SUBSCRIBED", std::exchange(first_, {})), "subscribed");
@@ -192,7 +192,7 @@ awaitable<frontend::next_call> http_watch::step(frontend::stream_sink& to) {
   co_return watches_.now() + beat_every;
 }
 
-/// Browsers cannot give these requests a header.
+/// Browsers cannot set headers on these requests, so the query is read too.
 common::shown_credentials read_token(const http::request& request) {
   auto shown = common::read_bearer(request);
   if (shown.empty())

@@ -93,7 +93,7 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
     const auto name = name_of_key(key);
     if (!name)
       co_return std::unexpected(name.error());
-    // It is one request for each tenant, however many keys it names.
+    // This counts as one request per tenant, however many keys it names.
     if (!tenants.insert(name->tenant()).second && may(caller, act::read, *name))
       continue;
     pb::Read what;
@@ -140,7 +140,7 @@ void subscription::on_change(const frontend::row_change& change,
 }
 
 awaitable<std::vector<notice_ptr>> subscription::take() {
-  // No more than the queue keeps; the rest follows in the next round.
+  // Read at most the queue's capacity; the rest follows in the next round.
   for (auto left = watch_limits::kept; left != 0 && !unread_.empty(); --left) {
     const auto key = std::move(unread_.extract(unread_.begin()).value());
     pb::Read what;

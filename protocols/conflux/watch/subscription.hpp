@@ -11,14 +11,14 @@
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 
-/// What all ways of watching have in common.
+/// Code shared by all watch transports.
 namespace muster::conflux {
 
-/// Of `tenant/app/env/name`.
+/// Parses `tenant/app/env/name`.
 result<pb::Name> name_of_key(std::string_view key);
 
-/// One stream's watches, with its caller's rights. Used by the connection's
-/// thread; node and door outlive it.
+/// The watches of one stream, subject to its caller's permissions. It is used
+/// on the connection's thread. `node` and `shared` must outlive it.
 class subscription final : public frontend::watcher {
 public:
   subscription(api::node& node, const door& shared,
@@ -27,15 +27,15 @@ public:
   subscription& operator=(const subscription&) = delete;
   ~subscription() override { access_->require({}); }
 
-  /// All of them, or none. They are in place when this has ended.
+  /// Adds all keys or none. The watches are active when this completes.
   awaitable<result<void>> add(std::vector<std::string> keys);
   void remove(std::span<const std::string> keys);
 
-  /// The notices that have not been sent. Reads releases whose change came
-  /// without its record, as after a snapshot.
+  /// Returns the unsent notices. It reads the releases whose change event had
+  /// no record, as happens after a snapshot.
   awaitable<std::vector<notice_ptr>> take();
-  /// Else why the stream has to end: the node stops, or the caller has lost a
-  /// right. Asked after each `take`, before anything is told.
+  /// Fails if the stream must end because the node is stopping or the caller
+  /// lost a permission. Call it after each `take`, before sending anything.
   result<void> may_go_on();
 
 private:

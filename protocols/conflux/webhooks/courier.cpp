@@ -48,7 +48,7 @@ outbound::request request_for(const http_url& to, const pb::Webhook& hook,
   return out;
 }
 
-/// Where calls may go. Immutable.
+/// The allowed targets of webhook calls. Immutable.
 struct reach {
   probing::networks allowed;
   result<outbound::trust_store_ptr> trusted;
@@ -80,8 +80,8 @@ struct reach {
 
 } // namespace
 
-/// Runs on one I/O thread. Each call is a coroutine of its own, so that a slow
-/// target holds up no other.
+/// Runs on one I/O thread. Each call has its own coroutine, so that a slow
+/// target does not delay the others.
 class courier : public std::enable_shared_from_this<courier> {
 public:
   /// The job runs on every node, so that a former leader still records the
@@ -151,13 +151,13 @@ private:
     co_return true;
   }
 
-  /// The page is in the order of time. -> when the next call can be begun
+  /// Returns when the next call can start. The page is ordered by due time.
   std::uint64_t begin_due(const pb::Found& page) {
     const auto now = now_ms();
     for (const auto& owed : page.deliveries()) {
       if (owed.due_ms() > now)
         return owed.due_ms();
-      // The end of a call makes it look again.
+      // The end of a call triggers another pass.
       if (job_.is_stopped() || flights_.size() - postponed_ >= calls_max
           || flights_.contains(owed.webhook()))
         continue;
@@ -169,7 +169,7 @@ private:
       const auto breaker = breaker_of(owed.webhook());
       const auto wait = breaker ? breaker->retry_in() : milliseconds{0};
       postponed_ += wait.count() > 0 ? 1 : 0;
-      // The function, and so `self`, lives until its coroutine has ended.
+      // The lambda, and with it `self`, lives until its coroutine has ended.
       common::io_pool::spawn_here(
           [self = shared_from_this(), to = *hook, owed, breaker, wait] {
             if (wait.count() > 0)
@@ -250,7 +250,7 @@ private:
     return out;
   }
 
-  /// A call whose end is not stored yet keeps its place, and is not repeated.
+  /// A call keeps its slot, and is not repeated, until its outcome is stored.
   awaitable<bool> record_ends() {
     auto ended = ends();
     for (auto& each : ended) {
@@ -280,7 +280,7 @@ result<std::shared_ptr<courier>> start_courier(frontend::job_context context,
                 "conflux.webhooks.networks: " + allowed.error().message);
   auto trusted =
       outbound::trust_store::read("conflux.webhooks.ca", chosen.ca_file);
-  // A system without CAs can still call what needs none.
+  // A system without CA certificates can still make calls that need none.
   if (!trusted && !chosen.ca_file.empty())
     return std::unexpected(trusted.error());
   auto out = std::make_shared<courier>(

@@ -7,23 +7,23 @@
 #include "protocols/conflux/door.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
-/// Makes the calls of webhooks that are owed, while this node leads: each at
-/// least once, and one at a time for a webhook.
+/// Delivers pending webhook calls while this node is the leader. Each is
+/// delivered at least once, and each webhook gets one call at a time.
 namespace muster::conflux {
 
 struct courier_settings {
-  std::string networks; ///< between commas; empty: all but link-local ones
+  std::string networks; ///< comma-separated; empty: all but link-local
   std::string ca_file;  ///< empty: the system's
 };
 
 result<std::shared_ptr<courier>> start_courier(frontend::job_context context,
                                                const courier_settings& chosen);
 
-/// Calls off what is on its way. Before the pool is stopped.
+/// Cancels the calls in flight. Call it before the pool stops.
 void stop_courier(courier& which);
 
-/// `invalid_argument` for what could never be called. A name is judged by its
-/// addresses, at each call.
+/// Fails with `invalid_argument` if the URL can never be called. A host name is
+/// checked by its addresses at each delivery.
 result<void> check_target(const courier& by, std::string_view url);
 
 } // namespace muster::conflux

@@ -6,10 +6,10 @@
 
 namespace muster::conflux {
 
-/// `/_config/webhooks`. `shared` is null where routes are only listed.
+/// The `/_config/webhooks` routes. `shared` is null if they are only listed.
 common::product webhook_product(std::shared_ptr<const door> shared);
 
-/// For rows whose callers show an account or a webhook's signature.
+/// For routes that accept either an account or a webhook signature.
 inline constexpr common::permission account_or_signature{
     .where = common::scope::accounts,
     .what = common::action::none,
