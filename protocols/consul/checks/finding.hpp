@@ -14,13 +14,13 @@ inline constexpr auto passing = pb::CheckRecord::PASSING;
 inline constexpr auto warning = pb::CheckRecord::WARNING;
 inline constexpr auto critical = pb::CheckRecord::CRITICAL;
 
-/// What one run of a check came to.
+/// The result of one run of a check.
 struct finding {
   pb::CheckRecord::Status status = critical;
   std::string output; ///< any bytes
 };
 
-/// How much of a target's own words is kept.
+/// Returns how many bytes of a target's output are kept.
 inline std::size_t words_max(const pb::Probe& of) {
   constexpr std::uint32_t usual = 4U << 10;
   constexpr std::uint32_t most = 64U << 10;
@@ -28,7 +28,7 @@ inline std::size_t words_max(const pb::Probe& of) {
                                     : std::min(of.output_bytes_max(), most);
 }
 
-/// Ten years at most, so that no sum of times overflows.
+/// Caps the duration at ten years, so that time arithmetic cannot overflow.
 inline milliseconds span_of(std::uint64_t ms) {
   constexpr std::uint64_t most = 3650ULL * 24 * 3600 * 1000;
   return milliseconds(std::min(ms, most));

@@ -15,7 +15,7 @@ namespace muster::consul::checks {
 
 namespace {
 
-/// The catalog's snapshot follows its rows after a moment.
+/// The catalog snapshot lags slightly behind its rows.
 constexpr milliseconds snapshot_delay{50};
 
 muster::catalog::check_ptr with_traceparent(const pb::CheckRecord& check,
@@ -30,7 +30,7 @@ muster::catalog::check_ptr with_traceparent(const pb::CheckRecord& check,
 class catalog_check_runner final : public frontend::check_runner {
 public:
   /// The index table changes with every registration, but not with heartbeats.
-  /// The steps that watch for pauses see those.
+  /// Those are picked up by the periodic steps that detect pauses.
   catalog_check_runner(runner_dependencies with, probing::networks allowed)
       : check_runner(with.jobs, "consul-checks",
                      {model::catalog::index_table::id}),

@@ -72,7 +72,7 @@ finding mirror(const muster::catalog::book& book,
     return {critical, "Node " + name + " could not be found"};
   const pb::CheckRecord* worst = nullptr;
   for (const auto& [id, one] : on->checks) {
-    // Aliases of one service start critical, and would keep each other so.
+    // Aliases of one service start as critical and would keep each other so.
     if (is_alias(*one) && one->service_id() == alias.service_id()
         && common::same_letters(name, alias.host()))
       continue;
@@ -227,7 +227,7 @@ void schedule::note(const place& where, const check_ptr& record) {
     one.runs_at = now_ + span_of(record->probe().ttl_ms());
     one.wanted.reset();
   }
-  // Other checks than TTL checks are renewed only by a registration.
+  // Checks without a TTL are renewed only by a registration.
   if (!is_ttl(*record) && was->renewals() != record->renewals() && one.is_mine)
     shared_.skip_thresholds_once(one.ticket);
   if (was->status() != record->status()
@@ -264,7 +264,7 @@ void schedule::remove(const place& where) {
   tickets_.erase(known);
 }
 
-/// By rendezvous hashing: only the checks of a joining or leaving node move.
+/// Uses rendezvous hashing, so only a joining or leaving node's checks move.
 void schedule::assign(entry& one) {
   const auto weight = [&](node_id id) { return mix(one.hash ^ mix(id.value)); };
   const bool is_mine = *std::ranges::max_element(live_, {}, weight) == self_;

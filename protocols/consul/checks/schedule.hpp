@@ -40,7 +40,7 @@ public:
   effects step(muster::catalog::book_ptr book,
                const cluster::member_list_ptr& members, steady_time now,
                wall_time wall);
-  /// No finding means that the probe says nothing about its target.
+  /// An empty `what` means that the probe says nothing about its target.
   void found(std::uint64_t ticket, std::optional<finding> what,
              steady_time now);
 
@@ -87,7 +87,7 @@ private:
   muster::checks::schedule shared_{{running_max, running_max}, 0};
   std::unordered_map<std::uint64_t, entry> entries_; ///< by ticket
   std::map<place, std::uint64_t> tickets_;
-  /// By the host that they mirror.
+  /// Alias checks, keyed by the host that they mirror.
   std::set<std::pair<std::string, std::uint64_t>> aliases_;
 };
 

@@ -68,7 +68,7 @@ public:
         expire_at_(node.time().steady() + token_expiry_interval),
         sync_at_(node.time().steady() + sync_interval()) {}
 
-  /// On every node, because the leader may have Consul's API disabled.
+  /// Runs on every node, because the leader may have the Consul API disabled.
   awaitable<bool> maintain(frontend::job_round& round) {
     const effects by{node_, *parts_};
     co_await by.announce();
@@ -108,7 +108,7 @@ public:
   }
 
 private:
-  /// Also without deferred outputs, the state of deleted checks has to go.
+  /// The state of deleted checks must be removed even if no output is deferred.
   milliseconds sync_interval() const {
     const milliseconds wanted = parts_->door->check_update_interval;
     return wanted > milliseconds{0} ? std::max(wanted, tend_every)

@@ -14,30 +14,30 @@ namespace muster::consul {
 
 using boost::asio::awaitable;
 
-/// Has the call show the node as it is now.
+/// Updates the call with the node's current state.
 void refresh(v1::call& c, const api::node& node);
 
-/// With the time that Consul waits for a leader.
+/// The deadline is the time that Consul waits for a leader.
 api::request_meta one_ask(const api::node& node, const trace_context& trace);
 
 std::shared_ptr<const pb::Command> command_of(const api::node& node,
                                               const pb::CatalogChange& change);
 
-/// Has the node do what handlers ask for. On a thread with an actor bridge; it
-/// and all arguments live until a coroutine has ended.
+/// Executes the effects that handlers request. It needs a thread with an actor
+/// bridge. The object and all arguments must outlive the coroutines.
 struct effects {
   api::node& node;
   const http_parts& parts;
   trace_context trace = {};
 
-  /// Until this node shows all that was acknowledged anywhere.
+  /// Waits until this node has applied every write acknowledged by any node.
   awaitable<result<api::done>> catch_up() const;
   awaitable<result<model::outcome>> change(const pb::CatalogChange& what) const;
   awaitable<v1::outcome> order(const v1::member_order& what) const;
   awaitable<v1::outcome> work(v1::slow_work what) const;
   awaitable<v1::outcome> download(const v1::download& what) const;
 
-  /// Puts this node and the token of its settings into the catalog.
+  /// Registers this node and its configured token in the catalog.
   awaitable<void> announce() const;
 };
 
@@ -53,7 +53,7 @@ start_catalog_jobs(frontend::job_context context,
 awaitable<void> propose_check_results(api::node& node,
                                       std::vector<pb::CatalogChange> changes);
 
-/// What a client is told when the cluster did not answer.
+/// Returns the response for a request that the cluster did not complete.
 v1::reply unanswered(const error& why);
 
 } // namespace muster::consul

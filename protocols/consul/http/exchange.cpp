@@ -28,14 +28,14 @@ namespace {
 using v1::handed_over;
 using v1::reply;
 
-/// Before a watch that failed is tried again.
+/// The delay before a failed watch is retried.
 constexpr milliseconds watch_pause{500};
-/// Of a change that others keep getting ahead of.
+/// The retry limit for a change that keeps conflicting with others.
 constexpr unsigned tries_max = 100;
 constexpr std::uint64_t jitter_part = 16;
 
-/// Null also where its policies cannot be read. Nothing if the token exists,
-/// but has to be resolved in a worker.
+/// Returns null also if the token's policies cannot be read. Returns nothing if
+/// the token exists but must be resolved in a worker.
 std::optional<std::shared_ptr<const v1::token>>
 token_now(const api::node& node, const v1::door& at, std::string_view secret) {
   const common::params none;
@@ -132,7 +132,7 @@ bool is_bare_transfer(const v1::endpoint& to, const v1::call& c) {
              of_keys, [&c](std::string_view name) { return c.has(name); });
 }
 
-/// Has the listener's periodic check call a function for as long as it lives.
+/// While this object exists, the listener's periodic check calls `poll`.
 class interval_hook {
 public:
   interval_hook(pipeline::access_monitor& on, std::function<void()> poll)
@@ -155,22 +155,22 @@ public:
             from.request.meta.trace},
         call_{*by_.parts.door, query_} {}
 
-  /// The refusal, if the request makes no sense.
+  /// Parses the request, and returns a rejection if it is invalid.
   std::optional<reply> read();
-  /// After `read`, for a request on the main port.
+  /// Call it after `read`, for a request on the main port.
   void apply_main_port_defaults() {
     if (is_bare_transfer(to_, call_))
-      query_.add_view("target", "config"); // behind the caller's own
+      query_.add_view("target", "config"); // after the caller's own value
   }
   /// Whether the node has to do something before the handler may run.
   bool must_prepare() const {
     return !by_.parts.is_announced || needs_leader();
   }
   reply decide();
-  /// False if the handler has to run in a worker.
+  /// Returns false if the handler must run in a worker.
   bool decide_if_cheap(reply& into);
   awaitable<reply> prepare_and_decide();
-  /// Does what the reply wants done, until there is an answer.
+  /// Executes the reply's effects until there is a final response.
   awaitable<void> settle(reply& said);
   bool may_wait(const reply& said) const {
     return said.ends_wait == v1::news::not_yet
@@ -223,7 +223,7 @@ std::optional<reply> exchange::read() {
     return refused;
   if (const auto fine = query_.parse(request.query); !fine)
     return v1::text_reply(fine.error().message, 400);
-  if (call_.at.has_namespaces) // behind the parameter, which counts first
+  if (call_.at.has_namespaces) // added after the parameter, which wins
     query_.add_view("ns", request.header("X-Consul-Namespace"));
   if (!request.path_values.empty())
     call_.name = request.path_values.front().second;
@@ -256,19 +256,19 @@ std::optional<reply> exchange::read() {
   return std::nullopt;
 }
 
-/// A node that stands alone shows all that it has acknowledged.
+/// A standalone node has applied every write that it has acknowledged.
 bool exchange::needs_leader() const {
   if (from_.node.facts().standalone)
     return false;
   if (to_.is(v1::lenient))
     return has_leader();
-  // Whether a change is allowed is never decided by old rights.
+  // A write is never authorized with stale permissions.
   if (call_.at.acl_enabled && to_.needs.what == v1::action::write
       && !to_.is(v1::local) && !to_.is(v1::blocks))
     return true;
   if (!options_.is_stale && !to_.is(v1::local) && !to_.is(v1::blind))
     return true;
-  // The token may have been made a moment ago, at another node.
+  // The token may have just been created on another node.
   return !call_.secret.empty() && (!to_.is(v1::tokenless) || requires_token())
          && has_leader()
          && is_unknown_token(from_.node, call_.at, call_.secret);
@@ -318,8 +318,8 @@ bool exchange::decide_if_cheap(reply& into) {
 }
 
 /// Handlers only read immutable snapshots, so any thread can run them. Work
-/// that any caller can cause has its own queue, so that lists do not wait for
-/// it.
+/// that any caller can cause has its own queue, so that it does not delay
+/// lists.
 awaitable<reply> exchange::decide_in_worker() {
   reply said;
   result<void> ran;
@@ -443,7 +443,7 @@ awaitable<void> exchange::hold(reply& said) {
   const v1::blocking_query query(options_.index, said, now());
   if (query.is_news(said, now()))
     co_return;
-  // Those who came together do not come back together.
+  // Jitter keeps clients from all returning at once.
   const auto spread =
       static_cast<std::uint64_t>(options_.wait.count()) / jitter_part;
   const auto until = now() + options_.wait
@@ -465,7 +465,7 @@ awaitable<void> exchange::hold(reply& said) {
   bool is_watching = false;
   do {
     auto latest = std::min(until, query.news_at(said).value_or(until));
-    // Who waits holds neither an answer nor the books that it came from.
+    // A waiting request retains neither its response nor the snapshots.
     auto names = std::exchange(said, {}).watches;
     call_.stored = call_.merged = call_.of_namespace = nullptr;
     if (!is_watching) { // register first, compare second
@@ -499,7 +499,7 @@ void exchange::add_query_headers(reply& to) const {
   all.reserve(all.size() + 10);
   all.emplace_back("X-Consul-Index", std::to_string(to.index));
   all.emplace_back("X-Consul-KnownLeader", has_leader() ? "true" : "false");
-  // What is not stale the leader has just confirmed.
+  // For a read that is not stale, the leader has just confirmed the state.
   all.emplace_back("X-Consul-LastContact",
                    options_.is_stale && !from_.node.facts().standalone
                        ? std::to_string(group().last_contact.count())

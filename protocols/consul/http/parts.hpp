@@ -18,26 +18,26 @@ namespace muster::consul {
 using log_listener =
     std::function<void(std::string_view level, std::string_view text)>;
 
-/// What the requests of Consul's port share.
+/// The dependencies of all requests to the Consul port.
 struct http_parts : common::product_parts {
   std::shared_ptr<const v1::door> door;
   /// Refuses requests without a valid token, whatever the anonymous token and
   /// the default token allow.
   bool requires_token = false;
-  /// Whose `X-Forwarded-For` names the caller.
+  /// The proxies whose `X-Forwarded-For` header is trusted.
   probing::networks proxies;
-  /// Gives the lines of the node's log to a listener, for as long as that
-  /// lives.
+  /// Sends the node's log lines to a listener for as long as the listener
+  /// exists.
   std::function<void(std::weak_ptr<const log_listener>)> listen_to_log;
 
-  /// For what blocks. Beyond the permits it is refused.
+  /// The pool for blocking work. Work is rejected when no permit is left.
   mutable boost::asio::thread_pool workers{4};
   mutable common::permits work_permits{64};
   /// Cancels the downloads of auth methods.
   std::stop_source downloads;
   /// An import or export holds all of its data in memory.
   mutable common::permits transfer_permits{4};
-  /// The catalog was seen to have this node.
+  /// Set once this node has been seen in the catalog.
   mutable std::atomic<bool> is_announced{false};
   std::atomic<bool> stops{false};
 };

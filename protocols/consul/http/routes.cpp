@@ -44,7 +44,7 @@ common::route route_of(const v1::endpoint& one) {
   return out;
 }
 
-/// In the order of the endpoints.
+/// Returns the routes in the order of the endpoints.
 template <port_kind Port>
 const std::vector<common::route>& routes() {
   static const auto all = [] {

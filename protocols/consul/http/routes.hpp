@@ -14,7 +14,7 @@ struct http_parts;
 /// Where the API is served.
 enum class port_kind : std::uint8_t { own, main };
 
-/// The listener must not read forms for it.
+/// The listener must not parse form bodies for this product.
 common::product http_product(std::shared_ptr<const http_parts> parts,
                              port_kind port = port_kind::own);
 
@@ -30,8 +30,8 @@ inline constexpr common::secret_path paths_with_secrets[] = {
     {"/v1/acl/token/", "self"},
     {"/v1/query/"}};
 
-/// `consul METHOD PATH` for each route, one a line; behind tabs the right that
-/// it needs, whether it blocks, and what it does otherwise than in Consul.
+/// Lists one route per line as `consul METHOD PATH`, followed by tab-separated
+/// fields: its permission, whether it blocks, and how it differs from Consul.
 std::string list_routes();
 
 } // namespace muster::consul

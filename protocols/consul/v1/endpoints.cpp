@@ -34,7 +34,7 @@ void admit(const endpoint& to, call& c) {
                     ? "ACL not found"
                     : "ACL system must be bootstrapped before making any "
                       "requests that require authorization: ACL not found");
-  // A default that allows must not open what accounts guard.
+  // A default policy of allow must not open what the accounts protect.
   if (to.is(of_cluster) && c.at.has_accounts
       && c.at.otherwise == acl::default_policy::allow)
     c.require(action::write, kind::acl);
@@ -52,7 +52,7 @@ bool skips_check(const endpoint& to, const call& c, const reply& said) {
   if (!c.at.acl_enabled || c.checked >= to.needs.what || said.status >= 400
       || std::holds_alternative<handed_over>(said.effect))
     return false;
-  // A list of nothing has nothing to check.
+  // An empty list contains nothing to check.
   const bool is_empty = !said.kept
                         && (said.body.empty() || said.body == "[]"
                             || said.body == "{}" || said.body == "null");

@@ -40,7 +40,7 @@ constexpr field config_fields[] = {{"JWTValidationPubKeys", as::texts},
 oidc::public_key read_key(const std::string& pem) {
   const std::shared_ptr<BIO> text(
       BIO_new_mem_buf(pem.data(), static_cast<int>(pem.size())), BIO_free);
-  // With a password of its own OpenSSL does not ask the terminal for one.
+  // Passing a password keeps OpenSSL from prompting on the terminal.
   std::string password;
   const std::shared_ptr<EVP_PKEY> key(
       PEM_read_bio_PUBKEY(text.get(), nullptr, nullptr, password.data()),
@@ -73,7 +73,7 @@ std::vector<oidc::public_key> keys_for(const json::object& config,
   return out;
 }
 
-/// In seconds. 0 asks for the usual one, less for none.
+/// Returns seconds. 0 selects the default, and a negative value means none.
 double leeway(const json::object& config, std::string_view name,
               nanoseconds usual) {
   const nanoseconds given{integer_of(config, name)};
@@ -88,7 +88,7 @@ void check_times(const call& c, const json::object& config,
     const auto* one = claims.if_contains(name);
     return one && one->is_number() ? one->to_number<double>() : 0.0;
   };
-  // Either end that a token lacks is a short while from the other one.
+  // A missing start or end of validity is derived from the other one.
   auto from = moment("nbf") != 0 ? moment("nbf") : moment("iat");
   auto until = moment("exp");
   if (until == 0)

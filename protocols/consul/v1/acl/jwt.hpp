@@ -6,19 +6,19 @@
 
 #include "protocols/consul/v1/base/json.hpp"
 
-/// The auth method `jwt`. What is wrong is refused.
+/// The `jwt` auth method. Its functions throw `refused` for invalid input.
 namespace muster::consul::v1 {
 
-/// A method's `Config`, as it is stored.
+/// Returns a method's `Config` in its stored form.
 json::object read_jwt_config(const json::value& given);
 
 using keys_handler = std::function<reply(call&, std::string_view keys)>;
 
-/// Calls `then` with the key set that the config names by a URL, once it is
-/// downloaded; at once and with an empty text if the config holds its keys.
+/// Downloads the key set from the config's URL and passes it to `then`. If the
+/// config contains its keys, calls `then` at once with an empty string.
 reply with_keys(call& c, const json::object& config, const keys_handler& then);
 
-/// The claims of a token that is signed, valid now, and meant for this method.
+/// Checks a token's signature, validity and audience, and returns its claims.
 json::object verified_claims(const call& c, const json::object& config,
                              std::string_view fetched_keys,
                              std::string_view jwt);

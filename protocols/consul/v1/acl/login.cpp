@@ -1,4 +1,4 @@
-// Auth methods, their binding rules, and the tokens that they give.
+// Auth methods, their binding rules, and the tokens that they issue.
 #include <map>
 
 #include "protocols/consul/filter/expression.hpp"
@@ -11,7 +11,7 @@ namespace muster::consul::v1 {
 
 namespace {
 
-/// The claims of a token, by the names that its method maps them to.
+/// A token's claims, under the names that its auth method maps them to.
 struct identity {
   std::map<std::string, std::string> values;
   std::map<std::string, std::vector<std::string>> lists;
@@ -109,7 +109,7 @@ bool selects(const json::object& rule, const identity& who) {
   return selector->matches(who);
 }
 
-/// Adds what the rule gives to a token.
+/// Adds the rule's grant to a token.
 void bind(const call& c, const json::object& rule, const identity& who,
           json::object& to) {
   const auto type = text_of(rule, "BindType");
@@ -169,7 +169,7 @@ reply put_method(call& c) {
   return methods.store(name, std::move(one), edit(c));
 }
 
-/// With its rules and the tokens that came of it.
+/// Also deletes the method's binding rules and the tokens that it issued.
 reply erase_method(call& c) {
   methods.to_delete(c);
   edit change(c);
@@ -197,7 +197,7 @@ reply put_binding(call& c) {
                     + quote(text_of(one, "AuthMethod")));
   if (!one.contains("BindName"))
     refuse(500, "Invalid Binding Rule: no BindName is set");
-  // What would fail at each log-in fails now.
+  // Reject a rule now if it would fail at every login.
   auto anybody = identity_of(*method, json::object());
   for (auto& [name, value] : anybody.values)
     value = "x";

@@ -93,7 +93,7 @@ std::shared_ptr<const token> weigh(const call& c, std::string_view accessor) {
                     expiry_of(*one));
 }
 
-/// For when nothing else works: this node's agent, and a look at the others.
+/// The emergency token, which can write this node's agent and read all nodes.
 std::shared_ptr<const token> recovery_token(const call& c) {
   const std::vector<acl::rule> rules{
       {kind::agent, false, own_host(c).name(), acl::level::write},
@@ -114,7 +114,7 @@ struct resolved_token {
   std::shared_ptr<const token> one;
 };
 
-/// Estimated from the stored sizes, without parsing a policy.
+/// Estimates from the stored sizes, without parsing a policy.
 bool has_large_rules(const call& c, const catalog::document& stored_token) {
   std::size_t bytes = 0;
   const auto is_large = [&bytes] { return bytes > quick_rules_bytes_max; };
@@ -203,7 +203,7 @@ std::shared_ptr<const token> resolve_token(const call& c,
     secret = *by_default;
   if (secret.empty() || secret == anonymous_secret)
     return remembered(c, acl::anonymous);
-  // Sums are compared, so that the time it takes tells nothing of a secret.
+  // Digests are compared so that the timing reveals nothing about a secret.
   const auto sum = sha256(secret);
   if (const auto* link = c.stored->find_document(acl_secrets, hex(sum)))
     return remembered(

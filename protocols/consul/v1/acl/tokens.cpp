@@ -41,7 +41,7 @@ std::string link_of(std::string_view secret) {
   return hex(sha256(secret));
 }
 
-/// Gives its accessor.
+/// Returns the new token's accessor ID.
 std::string add_token(const call& c, json::object one, edit& with) {
   settle_grants(c, one, "token");
   one.insert({{"AccessorID", draw_uuid()},
@@ -198,7 +198,7 @@ reply get(call& c) {
 }
 
 reply self(call& c) {
-  // The secret of the default token is not for whoever shows none.
+  // A caller without a token must not see the default token's secret.
   if (!c.who || c.secret.empty())
     refuse(403, std::string(no_such_token));
   return tokens.show(c, existing(c, c.who->caller.who->name));
@@ -238,7 +238,7 @@ reply bootstrap(call& c) {
     refuse(403,
            "Permission denied: ACL bootstrap no longer allowed (reset index: "
                + std::to_string(done->record.create_index()) + ')');
-  // The first to come would own what accounts guard, or be before the settings.
+  // The first caller would bypass the accounts or preempt the settings' token.
   if (c.at.has_accounts || !c.at.management_token.empty())
     refuse(403,
            "Permission denied: ACL bootstrap is disabled on this cluster; use "
@@ -307,7 +307,7 @@ std::optional<pb::CatalogChange> seed_tokens(const call& c) {
 std::optional<pb::CatalogChange> reap_tokens(const call& c) {
   edit change(c);
   std::size_t count = 0;
-  // The times are in UTC and have one format, so their order is that of time.
+  // The times are UTC in one format, so text order is chronological.
   c.stored->documents_by(acl_tokens, catalog::document_field::expiration,
                          [&](const catalog::document& each) {
                            const auto one = shown(each);

@@ -17,9 +17,9 @@
 #include "protocols/common/requests/params.hpp"
 #include "protocols/consul/v1/base/door.hpp"
 
-/// Consul's HTTP API without sockets, actors or waiting: a handler makes of a
-/// request and of what the node knows an answer, or says what has to be done
-/// first.
+/// Consul's HTTP API without sockets, actors or waiting. A handler takes a
+/// request and the node's state, and returns either a response or an effect to
+/// execute first.
 namespace muster::consul::v1 {
 
 namespace catalog = muster::catalog;
@@ -27,14 +27,14 @@ namespace groups = model::catalog;
 using access::action;
 using acl::kind;
 
-/// Thrown by handlers, and answered by `run`: a status with plain text.
+/// A status and plain text. Handlers throw it, and `run` turns it into a reply.
 struct refused {
   unsigned status;
   std::string text;
 };
 [[noreturn]] void refuse(unsigned status, std::string text);
 
-/// Who shows a token, and what it may. Immutable.
+/// The holder of an ACL token and its permissions. Immutable.
 struct token {
   access::caller caller; ///< named by the token's accessor
   acl::rights rights;
@@ -49,17 +49,17 @@ struct cluster_view {
   std::uint64_t term = 0;
   std::uint64_t applied = 0;
   milliseconds last_contact{};
-  /// The same of other members, as they last told it.
+  /// The applied indexes of the other members, as they last reported them.
   std::map<node_id, std::uint64_t> applied_by = {};
 };
 
-/// One request, and what the node knows at one moment. Views live as long as
-/// the request.
+/// One request and a snapshot of the node's state. The views are valid as long
+/// as the request.
 struct call {
   const door& at;
   const common::params& query;
   std::function<cluster_view()> cluster = {};
-  std::string_view name = {}; ///< what the route's pattern leaves open
+  std::string_view name = {}; ///< the variable part of the route's pattern
   std::string_view body = {};
   std::string_view accept = {}; ///< the header
   std::string_view from = {};   ///< the IP address of the caller's machine
@@ -67,25 +67,25 @@ struct call {
 
   wall_time now = {};
   catalog::book_ptr stored = {};
-  /// Hosts, services and checks, with those of other doors.
+  /// The hosts, services and checks, including those from other APIs.
   catalog::book_ptr merged = {};
-  /// Those of the namespace that `ns` names; null: none that is shown.
+  /// The catalog of the namespace in `ns`, or null if it is not exposed.
   catalog::book_ptr of_namespace = {};
-  /// Null: ACLs are off, or the route needs no token.
+  /// Null if ACLs are disabled or the route needs no token.
   std::shared_ptr<const token> who = {};
   std::string_view secret = {}; ///< of the token, as the request has it
-  /// Something was left out that the token may not read.
+  /// Set if results were omitted because the token cannot read them.
   bool is_filtered = false;
-  /// The strongest action that `may` has been asked for. `dispatch` rejects a
-  /// result for which the handler has not checked the row's permission.
+  /// The strongest action passed to `may`. `dispatch` rejects a result if the
+  /// handler has not checked the route's permission.
   mutable action checked = action::none;
 
   bool has(std::string_view parameter) const;
   std::string_view get(std::string_view parameter) const;
   std::vector<std::string_view> all(std::string_view parameter) const;
-  /// None: it is not given. Refuses what is no such number.
+  /// Returns nothing if the parameter is absent. Rejects an invalid number.
   std::optional<std::uint64_t> number(std::string_view parameter) const;
-  /// `name`; refused with that text if it is empty.
+  /// Returns `name`, or rejects the request with `missing` if it is empty.
   std::string named(std::string_view missing) const;
 
   bool may(action what, kind of, std::string_view thing = {}) const;
@@ -93,14 +93,14 @@ struct call {
   /// For a handler that has found that the request needs no permission, or has
   /// checked it without `may`.
   void count_as_checked() const noexcept { checked = action::write; }
-  /// Whether a list may show it.
+  /// Whether a list may include the item.
   bool shows(kind of, std::string_view thing = {});
-  /// Whether the client is to be told of `is_filtered`.
+  /// Whether `is_filtered` must be reported to the client.
   bool tells_filtered() const;
   void require_datacenter(std::string_view wanted) const;
 };
 
-/// What came of an effect.
+/// The result of an effect.
 struct outcome {
   errc code = errc::ok;
   std::string message = {};
@@ -108,19 +108,19 @@ struct outcome {
   std::string data = {};
 };
 
-/// Makes a member lead, or takes it out of the cluster.
+/// Transfers leadership to a member, or removes it from the cluster.
 struct member_order {
   bool leads = false;
   cluster::member who;
 };
-/// What blocks or takes long; its result is the outcome's data. Runs on another
-/// thread, and may outlive the request.
+/// Blocking or slow work, whose result becomes the outcome's data. It runs on
+/// another thread and may outlive the request.
 using slow_work = std::function<result<std::string>()>;
 /// An HTTP GET of an auth method's URL; the body is the outcome's data.
 struct download {
   std::string url;
 };
-/// What only the server around the handlers can answer.
+/// Requests that only the surrounding server can handle.
 enum class handed_over : std::uint8_t {
   config,
   key_transfer,
@@ -130,12 +130,12 @@ enum class handed_over : std::uint8_t {
   log
 };
 
-/// When a blocking query has news.
+/// The condition that ends a blocking query.
 enum class news : std::uint8_t {
   greater_index,
-  /// The index stands for more than is shown: the body has to differ, too.
+  /// The index covers more than the response, so the body must differ too.
   other_body,
-  /// The handler has compared something else than an index that rises.
+  /// The handler has compared something other than an increasing index.
   not_yet,
   at_once,
 };
@@ -144,24 +144,24 @@ struct reply {
   unsigned status = 200;
   std::string_view type = {}; ///< static text; empty: none
   std::string body = {};
-  /// Instead of the body, from a render cache.
+  /// A body from a render cache, which is used instead of `body`.
   std::shared_ptr<const std::string> kept = {};
   std::vector<std::pair<std::string, std::string>> headers = {};
 
-  /// Of a query that can block; 0: it cannot.
+  /// The index of a blocking query, or 0 if the query cannot block.
   std::uint64_t index = 0;
-  /// Whose changes may be news for it (core/catalog/watched_rows.hpp).
+  /// The rows whose changes may end the wait (core/catalog/watched_rows.hpp).
   std::vector<std::string> watches = {};
   news ends_wait = news::greater_index;
 
-  /// If there is one, `then` answers, by a call that shows what it did. After a
-  /// change that is `aborted` the handler is asked anew instead.
+  /// If an effect is set, `then` builds the response from a call that reflects
+  /// it. If a change fails with `aborted`, the handler runs again instead.
   std::variant<std::monostate, pb::CatalogChange, member_order, slow_work,
                download, handed_over>
       effect = {};
   std::function<reply(call&, const outcome&)> then = {};
 
-  /// It shows that group of rows, too.
+  /// Declares that the reply also depends on this group of rows.
   reply&& of(const catalog::book& in, std::string_view group) &&;
   reply&& of_documents(const call& c, std::string_view sort) &&;
   reply&& when(news ends) &&;
@@ -174,13 +174,13 @@ reply json_reply(std::string json, unsigned status = 200);
 reply text_reply(std::string text = {}, unsigned status = 200);
 reply flag_reply(bool is_so);
 
-/// `then` answers if the change was made; else its reason is, behind `prefix`.
+/// Calls `then` on success; otherwise responds with `prefix` and the error.
 reply after(pb::CatalogChange change, std::function<reply(call&)> then,
             std::string_view prefix = {});
 reply after(pb::CatalogChange change, reply fixed,
             std::string_view prefix = {});
 
-/// What a handler answers or refuses.
+/// Runs a handler and converts a thrown `refused` into a reply.
 template <class Handler>
 reply run(const Handler& handler) {
   try {

@@ -6,24 +6,24 @@
 
 #include "protocols/consul/v1/base/json.hpp"
 
-/// The catalog's documents, as JSON. A `sort` is the kind of some.
+/// Accesses the catalog's documents as JSON. A `sort` is a document kind.
 namespace muster::consul::v1 {
 
-/// With `CreateIndex` and `ModifyIndex`.
+/// Returns the document with `CreateIndex` and `ModifyIndex` added.
 json::object shown(const catalog::document& one);
 std::optional<json::object> find_document(const call& c, std::string_view sort,
                                           std::string_view name);
-/// In the order of their names.
+/// Returns the documents ordered by name.
 std::vector<json::object> all_documents(const call& c, std::string_view sort);
 
-/// Those whose `field` (a `catalog::document_field` at the top level) is
-/// exactly `value`, in the order of their names.
+/// Returns the documents whose `field` (a top-level `catalog::document_field`)
+/// is exactly `value`, ordered by name.
 std::vector<json::object> documents_with(const call& c, std::string_view sort,
                                          std::string_view field,
                                          std::string_view value);
 
-/// A change that counts only if the documents that it names are still as the
-/// call shows them.
+/// A change that applies only if the documents that it names have not changed
+/// since the call's snapshot.
 class edit {
 public:
   explicit edit(const call& c) : seen_(*c.stored) {}
@@ -31,7 +31,7 @@ public:
   edit& put(std::string_view sort, std::string_view name, json::object body,
             std::string_view session = {});
   edit& erase(std::string_view sort, std::string_view name);
-  /// It was decided by that one, or by all of that sort.
+  /// Makes the change depend on one document, or on all documents of a kind.
   edit& relies_on(std::string_view sort, std::string_view name);
   edit& relies_on(std::string_view sort);
   /// The document takes a value that must be unique in an indexed `field`. This
@@ -49,7 +49,7 @@ private:
   pb::CatalogChange change_;
 };
 
-/// Whether `?cas=` is absent, or the index of that document (0: of none).
+/// Whether `?cas=` is absent or is the document's index (0 if it is missing).
 bool cas_holds(const call& c, std::string_view sort, std::string_view name);
 
 } // namespace muster::consul::v1

@@ -8,33 +8,33 @@
 
 namespace muster::consul::v1 {
 
-/// What the server does around a handler.
+/// Flags that control what the server does before and after a handler.
 enum trait : std::uint16_t {
-  /// Takes `index` and `wait`, and tells its index and who leads.
+  /// Accepts `index` and `wait`, and reports its index and the leader.
   blocks = 1U << 0U,
-  /// Tells its consistency, and takes `cached`.
+  /// Reports its consistency mode and accepts `cached`.
   discovers = 1U << 1U,
-  /// Refuses `ns` and `partition`.
+  /// Rejects `ns` and `partition`.
   scoped = 1U << 2U,
-  /// Is answered from what this node has, also without a leader.
+  /// Is served from local state, even without a leader.
   local = 1U << 3U,
-  /// The same, but only while there is no leader.
+  /// Is served from local state only while there is no leader.
   lenient = 1U << 4U,
-  /// What it changes depends on nothing that this node has.
+  /// Makes a change that does not depend on this node's state.
   blind = 1U << 5U,
-  /// A token that nobody knows is no reason to refuse it.
+  /// Is not rejected because of an unknown token.
   tokenless = 1U << 6U,
-  /// 401 while ACLs are off.
+  /// Returns 401 while ACLs are disabled.
   of_acls = 1U << 7U,
-  /// Reaches beyond this door: closed if only the other doors ask who it is.
+  /// Reaches beyond this API, so it is denied if only other APIs authenticate.
   of_cluster = 1U << 8U,
   /// Errors have the headers of a query, as in Consul.
   index_on_errors = 1U << 9U,
-  /// Waits or streams in a way of its own.
+  /// Implements its own waiting or streaming.
   lasts = 1U << 10U,
-  /// A sign of life, of which the audit log keeps nothing.
+  /// Is a heartbeat, which the audit log does not record.
   heartbeat = 1U << 11U,
-  /// Takes a body as large as the port does.
+  /// Accepts a body up to the port's size limit.
   bulky = 1U << 12U,
   /// Short and called often, so it runs on the connection's I/O thread.
   frequent = 1U << 13U,
@@ -42,9 +42,9 @@ enum trait : std::uint16_t {
   check_target = 1U << 14U,
 };
 
-/// The right that a route needs. For kinds without names, and for `agent`, it
-/// is checked before the handler runs; for the others the handler checks it on
-/// each thing that it touches or shows, and `dispatch` verifies that it has.
+/// The permission that a route needs. For unnamed kinds and for `agent`, it is
+/// checked before the handler runs. Otherwise the handler checks it for each
+/// item that it changes or returns, and `dispatch` verifies that it did.
 struct right {
   action what = action::none;
   kind of = kind::key;
@@ -63,14 +63,14 @@ struct endpoint {
   reply (*handle)(call&);
   right needs = {};
   unsigned traits = 0;
-  /// What it does otherwise than in Consul, for the manual.
+  /// Describes for the manual how the route differs from Consul.
   std::string_view remark = {};
 
   constexpr bool is(trait one) const noexcept { return (traits & one) != 0; }
 };
 using endpoint_list = std::span<const endpoint>;
 
-/// Each stands beside its handlers.
+/// Each list is defined next to its handlers.
 endpoint_list kv_endpoints();
 endpoint_list session_endpoints();
 endpoint_list txn_endpoints();

@@ -129,7 +129,7 @@ json::object origin() {
 
 double distance(const call& c, std::string_view from, std::string_view to) {
   constexpr auto unknown = std::numeric_limits<double>::infinity();
-  // An agent is nearest to itself, wherever it is.
+  // An agent's distance to itself is zero, whatever its coordinates are.
   if (const auto on = from == to ? c.merged->find_host(to) : nullptr;
       on && on->checks.contains(groups::host_is_alive))
     return 0;

@@ -1,4 +1,4 @@
-// Partition 0's group as Consul's Raft, and what operators ask of it.
+// Consul's operator API, which presents partition 0 as Consul's Raft group.
 #include <algorithm>
 
 #include "actors/core/base/text.hpp"
@@ -34,8 +34,8 @@ reply peers(call& c) {
   return answer(out);
 }
 
-/// Clients subtract from the leader's index, without a sign. What the leader
-/// told may be old, but its log has all that anybody has applied.
+/// Clients do unsigned subtraction from the leader's index. The leader's last
+/// report may be stale, but its log contains everything any member has applied.
 std::uint64_t last_index(const cluster_view& now, node_id of) {
   const bool leads = of == now.leader;
   auto out = leads || of == now.members->self ? now.applied : 0;

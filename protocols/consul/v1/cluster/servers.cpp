@@ -42,12 +42,12 @@ pb::HostedServiceRecord server_record(const cluster::member& of) {
   return out;
 }
 
-/// The node of a stored instance. It lives as long as `c.stored`.
+/// Returns a stored instance's node, which is valid as long as `c.stored`.
 const catalog::host& node_with(const call& c, const catalog::instance& one) {
   return *c.stored->find_host(one.on->name);
 }
 
-/// Null if the node does not have the `consul` service.
+/// Returns null if the node does not have the `consul` service.
 const pb::HostedServiceRecord* server_service_on(const catalog::host& node) {
   const auto found = node.services.find(catalog::server_service);
   return found != node.services.end()
@@ -63,7 +63,7 @@ bool is_registered_by(const catalog::host& node, const cluster::member& one) {
          && service->port() == one.cluster_port;
 }
 
-/// Null if no current member has registered the node.
+/// Returns null if no current member has registered the node.
 const cluster::member* registrant_of(const catalog::host& node,
                                      const cluster::member_list& members) {
   for (const auto& each : members.all)
@@ -81,7 +81,7 @@ bool has_node_settings(const call& c) {
   return !c.at.node_id.empty() || !c.at.node_meta.empty();
 }
 
-/// The node that has this ID under another name than `name`, or null.
+/// Returns the node that has this ID under a name other than `name`, or null.
 const catalog::host* other_node_with_id(const call& c, const std::string& id,
                                         std::string_view name) {
   const catalog::host* out = nullptr;

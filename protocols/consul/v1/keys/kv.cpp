@@ -29,7 +29,7 @@ void refuse_conflicts(const call& c,
   refuse(400, "Conflicting flags: " + text + '\n');
 }
 
-/// Costs what it shows: what is in a folder is jumped over.
+/// The cost is proportional to the output, because folder contents are skipped.
 void list_keys(call& c, key_listing& into) {
   std::string_view folder_of_configs;
   if (c.name.empty() && !into.has_values() && c.get("separator") == "/"
@@ -193,7 +193,7 @@ void write_key(common::json_out& out, std::string_view name,
       .end();
 }
 
-/// Without ACLs, this API would be a way around Nacos' accounts.
+/// Without ACLs, this API would bypass the Nacos accounts.
 bool serves_configs(const door& at) {
   return !at.config_prefix.empty() && (at.acl_enabled || !at.has_accounts);
 }
@@ -202,7 +202,7 @@ bool has_keys_below_config_prefix(const call& c) {
   return c.stored->keys().newest_below(c.at.config_prefix) != 0;
 }
 
-/// Keys that were there first go before configs.
+/// Existing plain keys take precedence over configs.
 bool is_config(const call& c, std::string_view key) {
   return serves_configs(c.at) && key.starts_with(c.at.config_prefix)
          && !has_keys_below_config_prefix(c);

@@ -72,7 +72,7 @@ pb::SessionRecord read_session(const call& c, const json::object& given) {
   nanoseconds delay = 15s;
   if (given.contains("LockDelay"))
     delay = std::max(nanoseconds{integer_of(given, "LockDelay")}, 0ns);
-  if (delay < 1us) // nobody means so few nanoseconds
+  if (delay < 1us) // such a small value is not meant as nanoseconds
     delay = std::chrono::seconds{delay.count()};
   out.set_lock_delay_ns(static_cast<std::uint64_t>(delay.count()));
   if (const auto behavior = text_of(given, "Behavior"); behavior == "delete")
@@ -112,7 +112,7 @@ reply create(call& c) {
   return after(std::move(change), std::move(said), "apply failed: ");
 }
 
-/// Null: there is none.
+/// Returns null if the session does not exist.
 std::shared_ptr<const catalog::session> session_to_change(const call& c) {
   auto one = c.stored->sessions().find(c.named(missing_session));
   if (one)

@@ -35,7 +35,7 @@ constexpr field any_op[] = {{"KV", as::object, kv_op},
                             {"Service", as::object, service_op},
                             {"Check", as::object, check_op}};
 
-/// In the order of their numbers.
+/// The verbs, in the order of their numeric values.
 constexpr auto kv_verbs = std::to_array<std::string_view>(
     {"set", "cas", "lock", "unlock", "delete", "delete-cas", "delete-tree",
      "get", "get-or-empty", "get-tree", "check-index", "check-session",
@@ -53,7 +53,7 @@ Verb verb_of(const json::object& op, std::span<const std::string_view> verbs,
   return static_cast<Verb>(found - verbs.begin());
 }
 
-/// Reads operations, and refuses those that the token may not do.
+/// Parses operations, and rejects those that the token does not permit.
 struct txn_reader {
   const call& c;
   bool writes = false;
@@ -88,7 +88,7 @@ struct txn_reader {
       c.require(action::list, kind::key, op.key());
   }
 
-  /// True if it writes.
+  /// Returns true if the operation writes.
   template <class Op>
   bool row(const json::object& given, Op& op, const std::string& of) {
     writes |= text_of(given, "Verb") != "get";
@@ -180,9 +180,9 @@ reply show_read(call& c, const pb::TxnResult& said, bool was_run) {
   return out;
 }
 
-/// Tries the reads of trees on this node, so that replicas do not spend time on
-/// a write that fails because it reads too much. No failures: it may be
-/// proposed.
+/// Runs the tree reads on this node first, so that replicas do not spend time
+/// on a write that fails because it reads too much. If the result has no
+/// failures, the transaction can be proposed.
 pb::TxnResult try_tree_reads(const call& c, const pb::Txn& txn) {
   pb::Txn trial;
   bool has_trees = false;

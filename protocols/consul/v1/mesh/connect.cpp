@@ -1,4 +1,4 @@
-// Mesh and peering, as a Consul answers that has both switched off.
+// The mesh and peering routes, which respond like a Consul with both disabled.
 #include <memory>
 
 #include <openssl/pem.h>
@@ -17,7 +17,7 @@ constexpr std::string_view roots = "ca";
 constexpr std::string_view active = "root";
 constexpr std::chrono::seconds root_lasts = std::chrono::days{3'650};
 
-/// In PEM. Its key is thrown away: nothing is signed with it.
+/// Returns a PEM certificate. Its key is discarded, because it signs nothing.
 std::string self_signed(const std::string& name) {
   const std::shared_ptr<EVP_PKEY> key(
       EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"), EVP_PKEY_free);
@@ -153,7 +153,7 @@ reply chain(call& c) {
       .of_documents(c, entries_of("proxy-defaults"));
 }
 
-/// Of peers and of what gateways lead to: without a mesh there are none.
+/// Lists peers or gateway services, which do not exist without a mesh.
 reply none(call& /*c*/) {
   return {.type = json_type, .body = "[]", .index = 1};
 }
@@ -173,7 +173,7 @@ reply peering(call& c) {
 }
 
 reply end_peering(call& /*c*/) {
-  return text_reply(); // as for any that is not there
+  return text_reply(); // as for any that does not exist
 }
 
 reply no_peering(call& /*c*/) {

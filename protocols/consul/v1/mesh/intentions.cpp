@@ -1,4 +1,4 @@
-// Which service may call which. Each destination's are one configuration entry.
+// Intentions between services, stored as one config entry per destination.
 #include <algorithm>
 #include <initializer_list>
 #include <map>
@@ -50,7 +50,7 @@ json::object intention_of(const json::object& entry,
        {"ModifyIndex", index_of(entry, "ModifyIndex")}});
 }
 
-/// Entries by their names.
+/// Config entries by name.
 using entry_map = std::map<std::string_view, const catalog::document*>;
 
 entry_map entries_to(const call& c,
@@ -71,7 +71,7 @@ entry_map entries_with(const call& c, std::string_view by,
   return out;
 }
 
-/// The most exact first.
+/// Returns the most specific intentions first.
 std::vector<json::object> intentions_in(const entry_map& all) {
   std::vector<json::object> out;
   for (const auto& each : all) {
@@ -184,8 +184,8 @@ reply check(call& c) {
       {{"Allowed", verdict_for(c, source, destination).value_or(by_default)}});
 }
 
-/// By the path's id, or else by the parameters. Consul reports a malformed id
-/// with 400 on reads and with 500 on writes.
+/// Finds an intention by the ID in the path, or else by the parameters. Consul
+/// reports a malformed ID with 400 on reads and with 500 on writes.
 json::object named_intention(const call& c, unsigned malformed_status = 500) {
   const auto source = c.name.empty() ? required(c, "source") : "";
   const auto destination = c.name.empty() ? required(c, "destination") : "";
@@ -223,8 +223,8 @@ json::object source_of(const json::object& given, std::string_view name,
        {"LegacyMeta", object_of(given, "Meta")}});
 }
 
-/// Takes one source from a destination's entry and adds one; either may be
-/// none.
+/// Removes one source from a destination's entry and adds another. Both are
+/// optional.
 reply replace(const call& c, const std::string& destination,
               const std::string& gone, const std::optional<json::object>& added,
               reply said) {
@@ -334,7 +334,7 @@ void settle_intentions(json::object& entry) {
       intention_api::require_action(
           permissions[at], place + ".Permissions[" + std::to_string(at) + ']');
     one["Type"] = "consul";
-    // Consul's numbers: an exact destination counts more than an exact source.
+    // As in Consul, an exact destination outranks an exact source.
     one["Precedence"] = (text_of(entry, "Name") == intention_api::any ? 6 : 9)
                         - (name == intention_api::any ? 1 : 0);
   }

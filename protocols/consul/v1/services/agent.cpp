@@ -1,4 +1,4 @@
-// Services and checks of the agent that stands for the caller's host.
+// The services and checks of the agent that represents the caller's host.
 #include <algorithm>
 #include <type_traits>
 
@@ -20,14 +20,14 @@ namespace agent_service_api {
 using host_ptr = std::shared_ptr<const catalog::host>;
 using status = pb::CheckRecord::Status;
 
-/// Empty while nothing stands on it.
+/// Returns an empty host if nothing is registered on it.
 host_ptr callers_host(const call& c) {
   const auto on = c.stored->find_host(agent_host(c).name());
   return on ? on : std::make_shared<catalog::host>();
 }
 
-/// Whether it names another address than it came from: through a load balancer,
-/// which may give one client several.
+/// Whether the service's address differs from the one that registered it. That
+/// happens behind a load balancer, which may give one client several addresses.
 bool is_from_afar(const catalog::host& on, const pb::HostedServiceRecord& one) {
   return !one.address().empty() && !means_own_host(one.address())
          && one.address() != on.record->address()
@@ -39,9 +39,9 @@ bool is_from_afar(const catalog::host& on, const pb::CheckRecord& one) {
   return about != on.services.end() && is_from_afar(on, *about->second);
 }
 
-/// What the caller's host has of that id, else the only one in the cluster.
-/// Never one that runs where it was registered: many hosts use one id, and who
-/// deregisters twice would remove another one's. Null: there is none.
+/// Finds the ID on the caller's host, or else its only match in the cluster, or
+/// returns null. It never picks another host's local instance: many hosts use
+/// the same ID, and deregistering twice would remove another host's instance.
 template <class Map>
 typename Map::mapped_type find_own(const call& c, Map catalog::host::*all,
                                    std::string_view id) {
@@ -189,7 +189,7 @@ bool wants_maintenance(const call& c) {
   return *wanted;
 }
 
-/// Of the whole host, without a service.
+/// If `service` is empty, this applies to the whole host.
 reply maintain(call& c, bool is_on, const pb::HostRecord& host,
                const std::string& service) {
   const std::string what = service.empty() ? "Node" : "Service";
@@ -227,7 +227,7 @@ reply maintain_node(call& c) {
   return maintain(c, is_on, host, {});
 }
 
-// -- what the agent has -------------------------------------------------------
+// -- reads -------------------------------------------------------------------
 
 reply services(call& c) {
   const auto fits = service_filter(c);
@@ -276,7 +276,7 @@ reply service(call& c) {
   return said;
 }
 
-/// Of an instance or of several; the worse one is the greater.
+/// The health of one or more instances. A greater value is worse.
 enum class health : std::uint8_t { passing, warning, critical, maintenance };
 constexpr std::array<std::pair<std::string_view, unsigned>, 4> health_words{
     {{"passing", 200},
@@ -284,7 +284,7 @@ constexpr std::array<std::pair<std::string_view, unsigned>, 4> health_words{
      {"critical", 503},
      {"maintenance", 503}}};
 
-/// In the form of Go's client, with nothing of its definition.
+/// Formats a check as the Go client does, with an empty definition.
 json::object show_for_health(const pb::CheckRecord& one) {
   static const auto no_definition = parse_object(
       R"({"Interval":"0s","Timeout":"0s","DeregisterCriticalServiceAfter":"0s",)"

@@ -16,11 +16,11 @@ namespace {
 namespace agent_state {
 
 /// Documents for checks whose service has changed its name or tags. The body is
-/// a `CheckRecord` with only those that the check was registered with.
+/// a `CheckRecord` with only the name and tags at the check's registration.
 constexpr std::string_view registered_with = "check-service";
-/// Of those documents in one registration. Further checks follow the catalog.
+/// The limit per registration. Checks beyond it follow the catalog.
 constexpr std::size_t registered_with_bytes_max = std::size_t{1} << 20U;
-/// Common to that kind and `catalog::check_notes`.
+/// The common prefix of that kind and `catalog::check_notes`.
 constexpr std::string_view kinds_prefix = "check-";
 constexpr std::size_t documents_per_page = 64;
 
@@ -52,7 +52,7 @@ const pb::CheckRecord* find_check(const catalog::host* on,
   return found == on->checks.end() ? nullptr : found->second.get();
 }
 
-/// The reverse of `catalog::document_name_of`.
+/// The inverse of `catalog::document_name_of`.
 const pb::CheckRecord* check_named(const catalog::book& in,
                                    std::string_view name) {
   const auto colon = name.find(':');
@@ -209,7 +209,7 @@ const pb::CheckRecord& agent_view(const catalog::book& in,
 pb::CatalogChange heartbeat_change(const call& c, const pb::CheckRecord& check,
                                    pb::CheckRecord::Status status,
                                    std::string output) {
-  // Other bytes than UTF-8 are refused in an update, so they must not be kept.
+  // An update rejects invalid UTF-8, so such output must not be deferred.
   const bool defers = c.at.check_update_interval > milliseconds{0}
                       && status == check.status() && is_utf8(output);
   const auto& latest = catalog::latest_output(*c.stored, check);

@@ -63,7 +63,7 @@ reply put(call& c) {
     auto& service = *what.add_services() = read_service(described, 500);
     service.set_host(host.name());
     vet_service(c, service);
-    // Tags that are overridden leave it its agent's.
+    // A tag override leaves the service registered by its agent.
     if (const auto on = c.stored->find_host(host.name());
         on && on->services.contains(service.id()))
       service.set_by_agent(on->services.at(service.id())->by_agent());
@@ -89,7 +89,7 @@ reply put(call& c) {
   return register_all(c, std::move(what), flag_reply(true));
 }
 
-/// Whoever may write that may take it off any node; empty: there is none.
+/// Returns the service, if any. Its writers can deregister it from any node.
 std::string service_meant(const call& c, const pb::Deregistration& what) {
   const auto on = c.stored->find_host(what.host());
   if (!on)
@@ -133,7 +133,7 @@ reply nodes(call& c) {
   return json_reply(std::move(body)).of(*c.merged, groups::all_hosts);
 }
 
-/// One name of another door that consul-template refuses would end it.
+/// consul-template exits on a name that it rejects, which other APIs may allow.
 bool is_listed(const pb::HostedServiceRecord& one) {
   return one.create_index() != 0 || is_made_of(one.name(), "_-.");
 }

@@ -90,7 +90,7 @@ std::uint32_t count_of(const json::object& given, std::string_view name) {
       std::clamp<std::int64_t>(integer_of(given, name), 0, output_bytes_max));
 }
 
-/// The field that names its target; `TTL` or `Alias` if none does.
+/// Returns the field that names the check's target, or else `TTL` or `Alias`.
 std::string kind_of(const json::object& given) {
   const auto set = without_empty(given);
   const auto invalid = [](const std::string& why) {
@@ -178,7 +178,7 @@ pb::Probe read_probe(const call& c, const json::object& given,
   return out;
 }
 
-/// An alias tells what it mirrors.
+/// An alias check reveals its target's state, so it needs read permission.
 void require_mirrored(const call& c, const pb::Probe& probe) {
   if (probe.alias_host().empty())
     return;
@@ -240,7 +240,7 @@ void check_meta(const json::object& given) {
   }
 }
 
-/// Clients send an empty one for none.
+/// Clients send an empty check to mean that there is none.
 std::vector<json::object> checks_in(const json::object& service) {
   auto all = objects_of(service, "Checks");
   all.insert(all.begin(), object_of(service, "Check"));
@@ -292,7 +292,7 @@ std::uint32_t sidecar_port(const catalog::host* on, const std::string& id) {
   return port;
 }
 
-/// What it does not say follows from its service.
+/// Fills in the sidecar's missing fields from its service.
 json::object complete_sidecar(json::object given, const json::object& service,
                               const std::string& service_id,
                               const catalog::host* on) {

@@ -12,17 +12,17 @@ namespace muster::consul::v1 {
 
 namespace {
 
-/// Of a service's render cache; the API has the first two.
+/// The slot in a service's render cache; the HTTP API uses the first two.
 constexpr std::size_t dns_slot = 2;
 
-/// Points into the book that it was made of.
+/// Points into the snapshot that it was built from.
 struct entry {
   listed_instance shown;
   const catalog::instance* of = nullptr;
 };
 static_assert(std::is_trivially_copyable_v<entry>);
 
-/// RFC 1464.
+/// Formats the node's metadata according to RFC 1464.
 std::vector<std::string> txt_records(const pb::HostRecord& one) {
   std::vector<std::string> out;
   for (const auto& [key, value] : one.meta()) {
@@ -42,7 +42,7 @@ listed_node listed(const pb::HostRecord& one) {
   return {one.name(), one.address(), txt_records(one)};
 }
 
-/// As bytes, so that they can be kept with their service.
+/// Serializes the instances so that they can be cached with their service.
 std::string pack(const instances& all, bool with_critical = false) {
   std::string out;
   for (const auto* each : all) {
@@ -197,7 +197,7 @@ public:
     });
   }
 
-  /// Consul names the first one only.
+  /// Like Consul, this returns only the first service.
   std::vector<std::string>
   services_at(const dns::ip_address& address) const override {
     return asking([text = address.text()](call& c) {
@@ -223,7 +223,7 @@ public:
   }
 
 private:
-  /// What is refused, or does not parse, is not there.
+  /// A rejected or unparsable query is treated as not found.
   template <class Read>
   std::invoke_result_t<Read, call&> asking(Read read) const {
     call c{*at_, none_};

@@ -24,8 +24,8 @@ bool wants_passing(const call& c) {
   return *value;
 }
 
-/// The service whose answer is the same for all who ask so; null: there is
-/// none.
+/// Returns the service if the response is the same for every such request, and
+/// otherwise null.
 std::shared_ptr<const catalog::service> asked_plainly(const call& c) {
   for (const auto* narrows :
        {"tag", "filter", "near", "node-meta", "peer", "sg", "sameness-group"})
@@ -119,7 +119,7 @@ reply checks(call& c) {
     for (const auto* each : checks_of(*one))
       if (common::same_letters(each->service_name(), name))
         all.push_back(each);
-  // By their ids within each node; the nodes may be in the order of `near`.
+  // Sort by ID within each node; the nodes may be ordered by `near`.
   for (auto first = all.begin(); first != all.end();) {
     const auto last = std::find_if(first, all.end(), [&](const auto* each) {
       return each->host() != (*first)->host();

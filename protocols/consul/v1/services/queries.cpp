@@ -53,12 +53,12 @@ bool is_template(const json::object& query) {
   return !text_of(object_of(query, "Template"), "Type").empty();
 }
 
-/// Others are known to whoever has their id.
+/// A query without a name is accessible to anyone who has its ID.
 bool has_name(const json::object& query) {
   return !text_of(query, "Name").empty() || is_template(query);
 }
 
-/// Fills in the texts of a template for the name that was asked for.
+/// Interpolates a template's strings for the requested name.
 class renderer {
 public:
   renderer(const json::object& query, std::string_view name)
@@ -290,7 +290,7 @@ reply execute(call& c) {
   for (const auto* each : found)
     nodes.push_back(parse_object(written(
         [&](json_out& out) { write_health(out, *each, c.at.datacenter); })));
-  // Consul, too, passes over datacenters that it does not know.
+  // Consul also skips datacenters that it does not know.
   return at_once(c,
                  {{"Service", text_of(object_of(*query, "Service"), "Service")},
                   {"Nodes", nodes},

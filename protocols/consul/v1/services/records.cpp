@@ -12,7 +12,7 @@ namespace muster::consul::v1 {
 namespace {
 
 constexpr std::int64_t port_max = 65'535;
-/// Of all tags of a service. Each of its checks stores a copy.
+/// The limit for all tags of a service, because each check stores a copy.
 constexpr std::size_t tags_length_max = std::size_t{256} << 10U;
 /// The default ID and name of a check contain those of its service.
 constexpr std::size_t check_name_length_max = 2 * name_length_max;
@@ -36,7 +36,7 @@ std::uint32_t port_of(const json::object& given, unsigned status) {
   return static_cast<std::uint32_t>(port);
 }
 
-/// Go's client sends zeros for none.
+/// The Go client sends zeros if no weights are set.
 void read_weights(const json::object& given, unsigned status,
                   pb::HostedServiceRecord& into) {
   auto passing = integer_of(given, "Passing");
@@ -78,7 +78,7 @@ void require_about(const call& c, const catalog::host& on,
     c.require(action::write, kind::service, one->second->name());
 }
 
-/// Names keep theirs, so that none is given twice.
+/// A name keeps its virtual IP, so that no address is assigned twice.
 pb::CatalogChange give_virtual_ips(const call& c, pb::Registration& what) {
   edit given(c);
   std::map<std::string, std::string> addresses;
@@ -237,7 +237,7 @@ void vet_host(const call& c, const pb::HostRecord& record) {
       !record.id().empty() && !why.empty())
     refuse(500, "Bad node ID: " + std::string(why));
   c.require(action::write, kind::node, record.name());
-  // It would be renamed, and lose all that is on it.
+  // The other node would be renamed and lose its services and checks.
   if (const auto* other =
           c.who ? host_with_id(*c.stored, record.id()) : nullptr)
     c.require(action::write, kind::node, other->record->name());
@@ -257,7 +257,7 @@ void vet_service(const call& c, const pb::HostedServiceRecord& record) {
     require_about(c, *on, record.id());
 }
 
-/// A service that is not stored comes with the same request, or that fails.
+/// A service that is not stored must be in the same request, or that fails.
 void vet_check(const call& c, const pb::CheckRecord& record) {
   if (record.id().empty())
     refuse(500, "Must provide check ID or name");
@@ -306,7 +306,7 @@ reply register_all(call& c, pb::Registration what, reply said,
       .effect =
           slow_work([resolve = c.at.resolve, name] { return resolve(name); }),
       .then = [what, said, complete](call& next, const outcome& found) mutable {
-        // Without an answer it is what it was, or else its host's address.
+        // If the lookup fails, the previous address or else the host's is used.
         if (found.code == errc::ok)
           what.mutable_services(0)->set_resolved_address(found.data);
         return propose(next, what, said, complete);

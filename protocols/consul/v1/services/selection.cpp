@@ -15,7 +15,7 @@ namespace muster::consul::v1 {
 
 namespace {
 
-/// `ORDER@@web` is understood, too.
+/// Also accepts Nacos names such as `ORDER@@web`.
 std::string spelled(const catalog::book& in, std::string_view service) {
   return service.contains("@@") && !in.find_service(service)
              ? catalog::name_in_catalog(catalog::meant_service(service))
@@ -81,7 +81,7 @@ instances instances_of(call& c, std::string_view service, bool in_mesh) {
     for (const auto& each : found->instances)
       add(each);
   }
-  // Other doors tell `Web` from `web`.
+  // Other APIs distinguish `Web` from `web`.
   const auto is_spelled = [service](const auto* one) {
     return one->what->name() == service;
   };
@@ -173,7 +173,7 @@ reply of_service(const call& c, reply said, bool in_mesh) {
   return std::move(said).of(*c.merged, groups::index_of_service(name));
 }
 
-/// The greatest stamp alone would not tell of a change of the other groups.
+/// The greatest stamp alone would not reflect a change in the other groups.
 reply of_groups(const call& c, reply said,
                 std::initializer_list<std::string_view> all) {
   std::uint64_t digits = 0;
