@@ -15,7 +15,7 @@ using net::tcp_socket;
 
 namespace {
 
-/// For clients of another protocol, browsers above all.
+/// The response for clients of another protocol, mainly browsers.
 constexpr std::string_view http1_answer =
     "HTTP/1.1 505 HTTP Version Not Supported\r\n"
     "Content-Type: text/plain\r\nContent-Length: 31\r\n"
@@ -33,7 +33,7 @@ http2::session_settings settings_of(const server_settings& s) {
   return out;
 }
 
-/// gRPC's text form of an address; products make ids of it.
+/// Formats the address as gRPC does; products derive IDs from it.
 std::string peer_text(const tcp_socket& socket) {
   boost::system::error_code ec;
   const auto from = socket.remote_endpoint(ec);
@@ -51,7 +51,7 @@ std::string peer_text(const tcp_socket& socket) {
 
 } // namespace
 
-/// A client whose first bytes are awaited.
+/// A client that has not sent its first bytes yet.
 struct greeter::guest {
   guest(std::shared_ptr<greeter> g, net::byte_stream s, net::admission::place p)
       : place(std::move(p)), to(std::move(s)),

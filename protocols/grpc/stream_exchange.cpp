@@ -7,9 +7,9 @@ namespace muster::rpc {
 
 namespace {
 
-/// How long a message that is on its way may hold back the end of its stream.
+/// How long a message in flight may delay the end of its stream.
 constexpr milliseconds write_patience{1'000};
-/// So much is handed on before the client has taken it.
+/// How much is passed on before the client has consumed it.
 constexpr std::size_t ahead_bytes = 64U << 10U;
 
 } // namespace
@@ -23,12 +23,12 @@ stream_exchange::stream_exchange(std::shared_ptr<server_core> core,
 
 void stream_exchange::open(const stream_handler& make) {
   events_ = make(shared_from_this());
-  // At once: some clients wait for it before they give the stream to anybody.
+  // Send headers now, because some clients wait for them before using a stream.
   respond(*to_, std::exchange(metadata_.head, {}));
   to_->take_head();
 }
 
-// -- what comes ---------------------------------------------------------------
+// -- input -------------------------------------------------------------------
 
 void stream_exchange::on_data(std::string_view bytes) {
   to_->release(bytes.size());
@@ -69,7 +69,7 @@ void stream_exchange::on_close(http2::reset_code) {
     events->on_end();
 }
 
-// -- what goes ----------------------------------------------------------------
+// -- output ------------------------------------------------------------------
 
 stream_exchange::written stream_exchange::enqueue(message& one) {
   const auto now = clock::now();
@@ -141,7 +141,7 @@ void stream_exchange::begin_close(error status) {
   unsent_.update(queue_, queued_bytes_);
 }
 
-/// The messages that may go out now.
+/// Returns the messages that can be sent now.
 stream_exchange::due stream_exchange::take_due() {
   const std::lock_guard lock(mutex_);
   due out{.ready = {}, .closing = closing_};

@@ -16,11 +16,11 @@
 
 namespace muster::rpc {
 
-/// One bidirectional stream. The HTTP/2 stream holds it, and so may the
-/// product, which can do no harm after the end.
+/// One bidirectional stream. The HTTP/2 stream owns it. The product may share
+/// ownership, because calls after the end are harmless.
 ///
-/// `write` and `close` come from anywhere and only queue; the connection's
-/// thread sends, a little ahead of what the client takes.
+/// Any thread may call `write` and `close`, which only queue. The connection's
+/// thread sends the data, staying slightly ahead of the client.
 class stream_exchange final
     : public stream,
       public http2::exchange,
@@ -29,10 +29,10 @@ public:
   stream_exchange(std::shared_ptr<server_core> core,
                   std::shared_ptr<outbox> home, http2::stream& to, coding of);
 
-  /// Once, right after making it.
+  /// Call it once, immediately after construction.
   void open(const stream_handler& make);
 
-  /// Sends or ends what is due; on the connection's thread.
+  /// Sends pending data or ends the stream. Runs on the connection's thread.
   void go_on();
 
   std::string_view peer() const noexcept override { return *peer_; }
@@ -51,11 +51,11 @@ private:
   using clock = std::chrono::steady_clock;
   struct due {
     std::list<message> ready;
-    bool closing;          ///< nothing comes after those
+    bool closing;          ///< no messages follow these
     bool has_room = false; ///< the queue is at most half full
   };
-  /// What became of a message; the thread has something to do after `begun`
-  /// and `given_up`.
+  /// The result of a write. After `begun` and `given_up`, the connection's
+  /// thread has work to do.
   enum class written : std::uint8_t { queued, begun, refused, given_up };
 
   void on_data(std::string_view bytes) override;
@@ -65,7 +65,7 @@ private:
   void on_close(http2::reset_code why) override;
 
   written enqueue(message& one);
-  /// No more writes. `mutex_` is held.
+  /// Rejects further writes. The caller must hold `mutex_`.
   void begin_close(error status);
   due take_due();
   void finish();
@@ -73,19 +73,19 @@ private:
   const std::shared_ptr<server_core> core_;
   const std::shared_ptr<outbox> home_;
   const std::shared_ptr<const std::string> peer_;
-  // Of the connection's thread:
+  // Only the connection's thread uses these members.
   http2::stream* to_; ///< null once it is gone
   message_reader reader_;
   std::shared_ptr<stream_events> events_;
   std::function<void()> on_writable_;
   bool finished_ = false;
 
-  std::mutex mutex_;         ///< for all that follows
+  std::mutex mutex_;         ///< guards all following members
   answer_metadata metadata_; ///< its head: until the stream is open
   std::list<message> queue_;
   std::size_t queued_bytes_ = 0;
-  clock::time_point began_; ///< when what is being sent was begun
-  bool sending_ = false;    ///< the client has not taken everything yet
+  clock::time_point began_; ///< when the current send started
+  bool sending_ = false;    ///< the client has not read everything yet
   bool closing_ = false;
   bool stalled_ = false;
   error status_;

@@ -23,9 +23,9 @@ using std::chrono::steady_clock;
 
 namespace {
 
-/// At a time, of one client. Browsers open a hundred at most, proxies more.
+/// Concurrent streams per client. Browsers open at most 100; proxies open more.
 constexpr std::uint32_t streams_max = 256;
-/// Parts of an answer that are made ahead of what its client takes.
+/// How much of a response is generated before the client has consumed it.
 constexpr std::size_t ahead_max = 64 << 10;
 
 std::optional<method> method_of(std::string_view name) {
@@ -64,7 +64,7 @@ void http2_exchange::begin() {
     wait_for_body();
 }
 
-/// Makes the request's views. False: refused.
+/// Builds the request's views. Returns false if the request is rejected.
 bool http2_exchange::read_head() {
   auto& r = request_;
   r.peer_ip = *peer_;
@@ -116,12 +116,12 @@ bool http2_exchange::read_field(const http2::field& one) {
   return true;
 }
 
-/// Finds the row and checks the announced length. False: refused.
+/// Finds the route and checks the declared length. Returns false on rejection.
 bool http2_exchange::take_head() {
   if (!call_.find(request_))
     return false;
   body_max_ = call_.body_bytes_max();
-  // libnghttp2 sees to it that it is a number, and the body's size.
+  // libnghttp2 verifies that it is a number and that the body matches it.
   std::size_t length = 0;
   const auto stated = request_.header("content-length");
   std::from_chars(stated.data(), stated.data() + stated.size(), length);
@@ -174,9 +174,9 @@ void http2_exchange::on_end() {
       [me = shared_from_this()] { return me->answer(); });
 }
 
-// -- answering ----------------------------------------------------------------
+// -- responding --------------------------------------------------------------
 
-/// Says why the request is refused. Whatever still comes of it is read over.
+/// Sends the rejection. The rest of the request is read and discarded.
 void http2_exchange::reject() {
   send(call_.reject(request_));
   forget_request();
@@ -195,7 +195,7 @@ asio::awaitable<void> http2_exchange::answer() {
   forget_request();
 }
 
-/// The answer may take long to be sent.
+/// Frees the request early, because sending the response may take a long time.
 void http2_exchange::forget_request() {
   call_.next();
   request_.reset();
@@ -256,12 +256,12 @@ void http2_exchange::finish_live(bool whole) {
     to_->finish();
     watch_progress();
   } else {
-    // Else the client would take a part for the whole.
+    // Otherwise the client would take the partial body for a complete one.
     to_->reset(http2::reset_code::internal_error);
   }
 }
 
-/// False: the client is gone, or takes nothing.
+/// Returns false if the client has disconnected or stopped reading.
 asio::awaitable<bool> http2_exchange::wait_for_room() {
   while (to_ != nullptr && to_->body().size() > ahead_max) {
     to_->tell_when_sent(ahead_max / 2);
@@ -276,7 +276,7 @@ asio::awaitable<bool> http2_exchange::wait_for_room() {
   co_return to_ != nullptr;
 }
 
-/// A client that takes nothing of its answer is not waited for.
+/// Times out a client that stops reading its response.
 void http2_exchange::watch_progress() {
   unsent_ = to_->body().size();
   to_->expire_after(home_->core().settings.limits.write_timeout);
@@ -297,7 +297,7 @@ void http2_exchange::on_expired() {
   }
 }
 
-/// Held requests end as if their client had gone, but with an answer.
+/// Long polls end as if their client had disconnected, but get a response.
 void http2_exchange::on_drain() {
   if (phase_ == phase::handling && call_.is_held())
     set_gone();

@@ -14,11 +14,11 @@
 
 namespace muster::http {
 
-/// What HTTP/2 sessions may take of a server with these settings.
+/// Derives the limits of HTTP/2 sessions from the server's settings.
 http2::session_settings http2_settings(const server_settings& server);
 
-/// One request over HTTP/2: what `session` does for those over HTTP/1.1. Its
-/// stream holds it, and its handler until there is an answer.
+/// One HTTP/2 request; the counterpart of `session` for HTTP/1.1. Its stream
+/// owns it, and its handler shares ownership until the response is ready.
 class http2_exchange final
     : public http2::exchange,
       public requester,
@@ -26,7 +26,7 @@ class http2_exchange final
 public:
   http2_exchange(std::shared_ptr<worker> home, http2::stream& to);
 
-  /// Reads the head; once.
+  /// Parses the request headers. Call it once.
   void begin();
 
 private:
@@ -61,13 +61,13 @@ private:
   request request_;
   request_call call_;
   std::string body_;
-  std::string path_;               ///< decoded, where it had to be
-  std::string cookies_;            ///< of several fields
-  std::list<std::string> mended_;  ///< fields that were no UTF-8
-  std::optional<net::timer> room_; ///< cancelled when there is some
+  std::string path_;               ///< the decoded path, if it needed decoding
+  std::string cookies_;            ///< joined from several fields
+  std::list<std::string> mended_;  ///< repaired fields that were not UTF-8
+  std::optional<net::timer> room_; ///< cancelled when the queue has space
   std::size_t body_max_ = 0;
   std::size_t announced_ = 0; ///< Content-Length
-  std::size_t unsent_ = 0;    ///< at the last look
+  std::size_t unsent_ = 0;    ///< at the last progress check
   io_time body_until_{};
   phase phase_ = phase::reading;
   bool is_live_ = false;

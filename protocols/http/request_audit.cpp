@@ -27,7 +27,7 @@ record::Outcome outcome_of(unsigned status, const response& answer,
   return is_done ? record::DONE : record::FAILED;
 }
 
-/// `role=dev username=ann`
+/// Formats the audited parameters as `role=dev username=ann`.
 std::string detail_of(const audit_words& words, const request& asked) {
   std::string out;
   for (const auto name : words.params)

@@ -30,7 +30,7 @@ using std::chrono::steady_clock;
 
 namespace {
 
-/// This thread's permit for one request, given back however it ends.
+/// This thread's permit for one request, released however the request ends.
 class permit {
 public:
   permit(worker& home, bool held) : home_(home), held_(held) {}
@@ -47,7 +47,7 @@ private:
   bool taken_ = false;
 };
 
-/// Whether a path means another thing once it is decoded.
+/// Whether decoding changes the meaning of a path.
 bool hides_slashes(std::string_view raw, std::string_view decoded) {
   return decoded.find('\\') != decoded.npos
          || std::ranges::count(raw, '/') != std::ranges::count(decoded, '/');
@@ -57,7 +57,7 @@ bool hides_slashes(std::string_view raw, std::string_view decoded) {
 
 bool set_path(request& asked, std::string_view target, std::string& decoded) {
   if (!target.starts_with('/') && target != "*") {
-    // absolute-form (RFC 9112, 3.2.2); its authority is of no interest
+    // This is the absolute-form (RFC 9112, 3.2.2). Its authority is ignored.
     const auto scheme = target.find("://");
     if (scheme == target.npos || target.find_first_of("/?") < scheme)
       return false;
@@ -223,7 +223,7 @@ asio::awaitable<response> request_call::answer(request& asked, requester& by) {
   co_return r;
 }
 
-/// Sets the refusal if there is no answer.
+/// Sets `refusal_` if there is no response.
 asio::awaitable<response> request_call::call(request& asked, requester& by) {
   const auto& row = *route_->row;
   auto& core = home_.core();
@@ -251,7 +251,7 @@ asio::awaitable<response> request_call::call(request& asked, requester& by) {
   co_return response{};
 }
 
-/// Who waits is a client that stays. False: refused, there are too many.
+/// A waiting request counts as a long-lived client. False means too many.
 bool request_call::take_place() {
   const auto& traffic = home_.core().settings.traffic;
   if (!traffic)
@@ -303,7 +303,7 @@ asio::awaitable<response> request_call::handle(request& asked, requester& by) {
   co_return made;
 }
 
-/// Holds no thread, and no more than some: others are answered at once.
+/// Blocks no thread. Beyond a limit, requests get their response without delay.
 asio::awaitable<void> request_call::delay(requester& by) {
   auto& traffic = *home_.core().settings.traffic;
   if (body_permits_ > traffic.limits().delayed_bytes_max || by.gone())
@@ -372,7 +372,7 @@ void request_call::take_id(const request& asked) {
     id_ = common::draw_request_id();
 }
 
-/// Tells the client by what it finds its request in logs and traces.
+/// Adds the IDs with which the client can find its request in logs and traces.
 void request_call::add_ids(const request& asked, response& to) const {
   home_.core().settings.cors.add_headers(asked, to);
   if (!id_.empty())

@@ -31,8 +31,8 @@ bool is_known_path(const common::router::found& found) {
   return found.route != nullptr || !found.allow.empty();
 }
 
-/// The first two segments, because APIs share a first one such as `/v1`; only
-/// the first if the second is a variable.
+/// Returns the first two segments, because APIs share a first one such as
+/// `/v1`. Returns only the first if the second is a variable.
 std::string_view mount_prefix(std::string_view pattern) {
   const auto second = pattern.find('/', 1);
   if (second == pattern.npos)
@@ -87,7 +87,7 @@ request_dispatcher::find(http::request& request) const {
   return out;
 }
 
-/// The steps of the chain before authentication, and those only HTTP has.
+/// Runs the chain's steps before authentication, and the HTTP-only checks.
 std::optional<refusal>
 request_dispatcher::find_obstacle(const common::route& row,
                                   const http::request& request) const {
@@ -146,7 +146,7 @@ bool request_dispatcher::has_valid_token(const common::bound_route& to,
   const common::scope where = to.row->needs.where;
   if (!auth_.guards(where))
     return false;
-  // A copy, because a request caches its parameters, and the form is missing.
+  // Use a copy: a request caches its parameters, and the form is still missing.
   http::request copy;
   copy.query = head.query;
   copy.headers = head.headers;
@@ -161,7 +161,7 @@ response request_dispatcher::refuse(const refusal& why,
                                     const http::request& request) const {
   const auto& product = owner != nullptr ? *owner : router_.first_product();
   auto answer = product.refuse(why, request);
-  // RFC 9110, 15.5.6; a product may state it itself.
+  // RFC 9110, 15.5.6 requires this header; a product may have set it already.
   if (!answer.rendered && answer.status == 405 && !states_allow(answer))
     answer.headers.emplace_back("Allow", why.allow);
   if (!answer.rendered

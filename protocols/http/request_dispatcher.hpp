@@ -19,19 +19,19 @@
 #include "protocols/common/requests/router.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 
-/// From a request's head to the row that answers it, or to a refusal.
+/// Maps a request's headers to the route that handles it, or to a rejection.
 namespace muster::http {
 
-/// Whether a request may go on to its handler.
+/// Whether a request may proceed to its handler.
 struct admission {
   std::optional<common::refusal> refused = {};
-  /// That is not known before `log_in` has looked at a password.
+  /// Set if `log_in` must verify a password before the decision.
   bool needs_log_in = false;
-  /// Who was let in, to look again at a request that lasts.
+  /// The admitted caller, for rechecking a long-running request.
   common::admitted who = {};
 };
 
-/// The products of one listener. Immutable, any thread.
+/// The products of one listener. The class is immutable and thread-safe.
 class request_dispatcher {
 public:
   request_dispatcher(
@@ -48,11 +48,11 @@ public:
   /// Fills `request.path_values` and `request.context_path`.
   match find(http::request& request) const;
 
-  /// What stands against calling the row: a node that is still starting, a
-  /// compatibility switch, the limit of the caller's address, the permission,
-  /// then the other limits. Fills `request.caller`.
+  /// Checks, in this order, whether the node is still starting, the route's
+  /// compatibility switch, the limit for the caller's address, the permission
+  /// and the other limits. Fills `request.caller`.
   admission check(const common::bound_route& to, http::request& request) const;
-  /// The rest of it, where a password has to be looked at.
+  /// Completes `check` when a password must be verified.
   boost::asio::awaitable<admission> log_in(const common::bound_route& to,
                                            http::request& request) const;
 
@@ -64,22 +64,22 @@ public:
   pipeline::chain chain() const noexcept {
     return {node_, auth_, traffic_.get()};
   }
-  /// What a request to the row asks for, in the words of permissions.
+  /// Returns the names of the requested resources as permissions spell them.
   static std::vector<std::string> name_resources(const common::bound_route& to,
                                                  const http::request& request) {
     return pipeline::http_view(*to.row, *to.owner, request).resources();
   }
 
-  /// The refusal in the form of `owner` (null: the first product's).
+  /// Formats a rejection for `owner`, or for the first product if that is null.
   response refuse(const common::refusal& why, const common::product* owner,
                   const http::request& request) const;
 
-  /// Labels of the rows, in the order of `bound_route::index`.
+  /// Returns the routes' metric labels in the order of `bound_route::index`.
   std::vector<common::request_metrics::row_labels> labels() const;
   std::size_t rows() const noexcept { return rows_; }
 
 private:
-  /// The start of paths, in whole segments, that a mounted API responds to.
+  /// A path prefix, in whole segments, that a mounted API serves.
   struct mount_point {
     std::string_view prefix;
     const common::router* api = nullptr;

@@ -12,12 +12,12 @@
 #include "protocols/http/session.hpp"
 #include "protocols/http/websocket.hpp"
 
-/// Answers that are made while they are sent.
+/// Streaming responses, which are generated while they are sent.
 namespace muster::http {
 
 using std::chrono::steady_clock;
 
-/// Puts parts into the connection's output, each with its length unless the
+/// Writes parts to the connection's output, in chunked encoding unless the
 /// client speaks HTTP/1.0.
 class session::parts_writer final : public body_writer {
 public:
@@ -27,7 +27,7 @@ public:
     if (broken_ || to_.gone())
       co_return false;
     if (bytes.empty())
-      co_return true; // a chunk without bytes would be the last one
+      co_return true; // an empty chunk would end the body
     auto& out = to_.scratch_->out;
     if (chunked_)
       append_size(out, bytes.size());
@@ -38,7 +38,7 @@ public:
     co_return !broken_;
   }
 
-  /// Whether all of it has been taken; says that it was all.
+  /// Ends the body, and returns whether the client has accepted all of it.
   asio::awaitable<bool> finish() {
     if (broken_)
       co_return false;
@@ -62,7 +62,7 @@ private:
   bool broken_ = false;
 };
 
-/// Sends what is queued. False: the client takes nothing, or is gone.
+/// Sends the queue. Returns false if the client is gone or stopped reading.
 asio::awaitable<bool> session::flush() {
   std::string_view none;
   if (send_some(none) == sent::all)
@@ -77,7 +77,7 @@ asio::awaitable<void> session::send_live(const response& r) {
   }
   if (co_await flush()) {
     talks_ = true;
-    // The client waits for the answer before it says more.
+    // The client waits for the response before it sends more.
     websocket_call call{stream_,      scratch_->request,
                         r.live->talk, [this] { set_gone(); },
                         ending_,      unsent_};
@@ -86,7 +86,7 @@ asio::awaitable<void> session::send_live(const response& r) {
   live_ = live::over;
 }
 
-/// False: the connection is over.
+/// Returns false if the connection must be closed.
 asio::awaitable<bool> session::send_parts(const response& r) {
   auto& s = *scratch_;
   const bool chunked = !s.parser->is_http_1_0();
@@ -99,7 +99,7 @@ asio::awaitable<bool> session::send_parts(const response& r) {
   parts_writer to(*this, chunked);
   bool whole = false;
   try {
-    // The head goes out at once: the first part may be long in coming.
+    // Send the headers at once, because the first part may take a long time.
     if (co_await flush()) {
       co_await r.live->body(to);
       whole = true;
@@ -109,7 +109,7 @@ asio::awaitable<bool> session::send_parts(const response& r) {
   }
   if (whole && co_await to.finish())
     co_return keep;
-  // Else the client would take a part for the whole.
+  // Otherwise the client would take the partial body for a complete one.
   cut_off_ = true;
   boost::system::error_code ignored;
   stream_.socket().set_option(asio::socket_base::linger(true, 0), ignored);

@@ -13,7 +13,7 @@
 
 #include "protocols/net/waiting.hpp"
 
-/// A connection's output, its deadlines, and its end.
+/// A connection's output, deadlines and shutdown.
 namespace muster::http {
 
 using std::chrono::steady_clock;
@@ -25,11 +25,10 @@ constexpr milliseconds linger_time{2000};
 
 } // namespace
 
-// -- writing
-// -------------------------------------------------------------------
+// -- writing -----------------------------------------------------------------
 
-/// Sends without waiting. `tail` comes behind the output; what was sent of it
-/// is taken off.
+/// Sends without blocking. `tail` follows the buffered output, and is advanced
+/// past the bytes that were sent.
 session::sent session::send_some(std::string_view& tail) {
   auto& out = scratch_->out;
   for (;;) {
@@ -55,7 +54,7 @@ session::sent session::send_some(std::string_view& tail) {
   }
 }
 
-/// Sends the rest as the client takes it. False: it takes nothing, or is gone.
+/// Sends the rest. Returns false if the client disconnected or stopped reading.
 asio::awaitable<bool> session::send_rest(std::string_view tail,
                                          const response* tail_of) {
   const auto left = [&] {
@@ -101,7 +100,7 @@ void session::charge_unsent(const response* tail_of) {
   });
 }
 
-/// On any thread. Whatever waits for the socket fails and ends the session.
+/// Called on any thread. Pending socket operations fail and end the session.
 void session::on_evicted() {
   asio::post(worker_->io(), [weak = weak_from_this()] {
     const auto me = weak.lock();
@@ -119,8 +118,8 @@ void session::on_evicted() {
   });
 }
 
-/// Closing with unread bytes would destroy the answer on its way (RFC 9112,
-/// 9.6): send our end first, then take in what still comes, for a while.
+/// Closing with unread input would destroy the response in transit (RFC 9112,
+/// 9.6), so this shuts down the sending side and drains the input for a while.
 asio::awaitable<void> session::linger() {
   boost::system::error_code ec;
   stream_.end();
@@ -139,8 +138,7 @@ asio::awaitable<void> session::linger() {
   }
 }
 
-// -- deadlines, the client's end, the server's end
-// --------------------------------
+// -- deadlines, disconnects and shutdown -------------------------------------
 
 void session::sweep(io_time now) {
   if (now >= deadline_) {
@@ -158,7 +156,7 @@ void session::sweep(io_time now) {
 void session::drain() {
   ending_ = true;
   if (phase_ == phase::handling) {
-    // What is not held is answered soon, and whole.
+    // Requests other than long polls get their complete response soon.
     if (call_.is_held())
       set_gone();
   } else if (phase_ == phase::idle || phase_ == phase::head) {
@@ -203,7 +201,7 @@ void session::look_for_close() {
     set_gone();
 }
 
-/// Pipelined bytes stand before the end of the stream: ask the kernel.
+/// Asks the kernel, because pipelined bytes may precede the end of the stream.
 bool session::closed_by_peer() {
   pollfd state{stream_.socket().native_handle(), POLLRDHUP, 0};
   return state.fd < 0 || ::poll(&state, 1, 0) > 0;

@@ -27,11 +27,11 @@ using boost::system::error_code;
 namespace {
 
 constexpr std::size_t message_bytes_max = 1 << 20;
-/// A client that says nothing for half of it is pinged, then cut off.
+/// A silent client is pinged after half of this time, and then disconnected.
 constexpr std::chrono::seconds silence_max{60};
 constexpr std::chrono::seconds handshake_max{10};
 
-/// A connection as Beast wants it: in the clear or by TLS.
+/// Adapts a plain or TLS connection to Beast's stream interface.
 class socket_layer {
 public:
   using executor_type = net::executor;
@@ -53,7 +53,7 @@ public:
   }
 
 private:
-  /// Waits first, so that nothing is completed within the call that began it.
+  /// Waits first, so that no operation completes in the call that starts it.
   template <class Buffers, bool Reads>
   struct transfer {
     net::byte_stream& over;
@@ -109,7 +109,7 @@ private:
   common::send_budget::claim& unsent_;
 };
 
-/// What Beast calls when both sides have closed.
+/// Beast calls this when both sides have closed.
 void beast_close_socket(socket_layer& layer) {
   error_code ignored;
   layer.stream().socket().close(ignored);
@@ -163,7 +163,7 @@ public:
     co_return !ec;
   }
 
-  /// Reads until the client closes: also its pings are answered by that.
+  /// Reads until the client closes. Reading also responds to its pings.
   asio::awaitable<void> read_all() {
     beast::flat_buffer bytes;
     for (error_code ec; !ec; bytes.consume(bytes.size())) {
@@ -184,7 +184,7 @@ public:
       co_await stream_.async_close(call_.ending ? close_code::going_away
                                                 : close_code::normal,
                                    resume(ec));
-    // Whoever still reads has this object.
+    // The pending read still uses this object.
     call_.over.socket().cancel(ec);
     while (!closed_)
       co_await read_over_.async_wait(resume(ec));

@@ -15,14 +15,14 @@ struct websocket_call {
   const std::function<asio::awaitable<void>(websocket&)>& with;
   /// Called once when the client has closed.
   std::function<void()> on_gone;
-  /// True: the server stops.
+  /// Becomes true when the server is stopping.
   const bool& ending;
-  /// The connection's; holds a message while it is being sent.
+  /// The connection's send budget claim, which covers a message being sent.
   common::send_budget::claim& unsent;
 };
 
-/// Answers the request, lets the handler talk, then closes. Returns when the
-/// connection is over. What the handler throws goes on to the caller.
+/// Completes the handshake, runs the handler and closes the connection. Returns
+/// when the connection has ended, and propagates the handler's exceptions.
 asio::awaitable<void> serve_websocket(websocket_call call);
 
 } // namespace muster::http

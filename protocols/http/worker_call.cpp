@@ -24,7 +24,7 @@ asio::awaitable<result<response>> worker_call::run() {
   response made;
   const auto queued_at = context_.node.time().steady();
   std::function<asio::awaitable<void>()> task = [&]() -> asio::awaitable<void> {
-    // Time in the queue is not taken from the handler.
+    // Time spent in the queue does not count against the handler's deadline.
     context_.request.meta.deadline += context_.node.time().steady() - queued_at;
     made = co_await context_.admission->call(context_);
   };

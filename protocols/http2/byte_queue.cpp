@@ -9,8 +9,8 @@ namespace muster::http2 {
 
 namespace {
 
-/// Bytes and pieces that have gone are forgotten when there are so many, and
-/// more than are left: so each is moved about once.
+/// Consumed bytes and pieces are discarded once there are this many and they
+/// outnumber the remaining ones, so each is moved about once.
 constexpr std::size_t gone_bytes = 16 << 10;
 constexpr std::size_t gone_pieces = 64;
 

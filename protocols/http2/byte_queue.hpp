@@ -15,20 +15,20 @@ class unsent_memory;
 
 namespace muster::http2 {
 
-/// Bytes on their way out, in order. Short ones are copied into one text, long
-/// ones that somebody shares are only pointed at. One thread at a time.
+/// A queue of outgoing bytes. Short pieces are copied into one buffer, and long
+/// shared ones are only referenced. The class is not thread-safe.
 class byte_queue {
 public:
   using shared_text = std::shared_ptr<const std::string>;
 
-  /// `kept`: memory that an empty queue keeps for the next bytes.
+  /// `kept` is the capacity that an empty queue retains.
   explicit byte_queue(std::size_t kept = 1024) : kept_(kept) {}
 
-  /// From this size on, bytes are not copied if they need not be.
+  /// Shared pieces of at least this size are not copied.
   static constexpr std::size_t long_size = 4096;
 
   void add(std::string_view bytes) { text_.append(bytes); }
-  /// A part of a text that stays as it is while it is queued.
+  /// Adds part of a string, which must not change while it is queued.
   void add(const shared_text& whole, std::string_view part);
   void add(shared_text whole) { add(whole, *whole); }
 
@@ -41,30 +41,30 @@ public:
   std::size_t held() const noexcept { return text_.size() + whole_bytes_; }
   void describe(common::unsent_memory& into) const;
 
-  /// The first `bytes`, which must be there, go to the end of `other`.
+  /// Moves the first `bytes`, which must exist, to the end of `other`.
   void move_to(byte_queue& other, std::size_t bytes);
 
-  /// The first bytes in as many pieces as fit into `into`; how many pieces.
+  /// Fills `into` with the first pieces and returns their number.
   std::size_t peek(std::span<iovec> into) const;
   void drop(std::size_t bytes);
   void clear();
 
 private:
   struct piece {
-    std::size_t at; ///< stands before this byte of `text_`
+    std::size_t at; ///< inserted before this byte of `text_`
     shared_text whole;
     std::string_view part;
   };
-  /// Bytes of `text_` before the first long piece.
+  /// Returns the number of bytes in `text_` before the first long piece.
   std::size_t text_run() const noexcept;
   void pop_long() noexcept;
   void forget_gone();
 
   std::size_t kept_;
   std::string text_;
-  std::size_t text_at_ = 0; ///< what is before it has gone
+  std::size_t text_at_ = 0; ///< earlier bytes have been consumed
   std::vector<piece> long_;
-  std::size_t long_at_ = 0; ///< likewise
+  std::size_t long_at_ = 0; ///< earlier pieces have been consumed
   std::size_t long_bytes_ = 0;
   std::size_t whole_bytes_ = 0; ///< of the texts that `long_` refers to
 };

@@ -13,11 +13,11 @@ namespace muster::http2 {
 
 namespace {
 
-/// Of the ping that follows the first GOAWAY.
+/// The payload of the ping that follows the first GOAWAY.
 constexpr std::array<std::uint8_t, 8> notice_mark{'g', 'o', 'i', 'n', 'g'};
 constexpr std::int32_t any_stream = std::numeric_limits<std::int32_t>::max();
 constexpr std::size_t frame_head_size = 9;
-/// Answers to pings and settings that may wait for the socket.
+/// The limit for queued acknowledgments of pings and settings.
 constexpr std::size_t confirmations_max = 10'000;
 
 session& session_of(void* to) {
@@ -32,7 +32,7 @@ std::string_view view_of(const std::uint8_t* bytes, std::size_t size) {
   return {reinterpret_cast<const char*>(bytes), size};
 }
 
-/// Without the spaces and tabs around it, as HTTP/1.1 reads a header's value.
+/// Trims spaces and tabs, as HTTP/1.1 does for header values.
 std::string_view field_value(const std::uint8_t* bytes, std::size_t size) {
   const auto is_space = [](char c) { return c == ' ' || c == '\t'; };
   auto value = view_of(bytes, size);
@@ -47,7 +47,7 @@ bool ends_stream(const nghttp2_frame* frame) {
   return (frame->hd.flags & NGHTTP2_FLAG_END_STREAM) != 0;
 }
 
-/// Nothing may be thrown through libnghttp2: the connection ends instead.
+/// Exceptions must not pass through libnghttp2, so they end the connection.
 template <class F>
 int guarded(F f) {
   try {
@@ -57,7 +57,7 @@ int guarded(F f) {
   }
 }
 
-/// Both are made once and shared by all sessions.
+/// The callbacks and the options are created once and shared by all sessions.
 const nghttp2_session_callbacks* shared_callbacks() {
   static const auto* const made = [] {
     using own = callbacks;
@@ -87,14 +87,14 @@ const nghttp2_option* shared_options() {
     nghttp2_option* o = nullptr;
     if (nghttp2_option_new(&o) != 0)
       throw std::bad_alloc();
-    // What was received is released when it was used.
+    // The window is updated only when received data has been consumed.
     nghttp2_option_set_no_auto_window_update(o, 1);
-    // Kept for the priorities of RFC 7540 only, which are void.
+    // Closed streams are only needed for the obsolete RFC 7540 priorities.
     nghttp2_option_set_no_closed_streams(o, 1);
     // Clients pass on values with whitespace around them; on_header trims it.
     nghttp2_option_set_no_rfc9113_leading_and_trailing_ws_validation(o, 1);
     nghttp2_option_set_max_outbound_ack(o, confirmations_max);
-    // Resets are counted by the session, which knows their time.
+    // The session limits resets itself, using its own clock.
     nghttp2_option_set_stream_reset_rate_limit(
         o, std::numeric_limits<std::uint32_t>::max(),
         std::numeric_limits<std::uint32_t>::max());
@@ -126,7 +126,7 @@ nghttp2_session* callbacks::make_session(session& of) {
   return h2;
 }
 
-// -- what comes ---------------------------------------------------------------
+// -- input -------------------------------------------------------------------
 
 int callbacks::on_begin_headers(nghttp2_session* h2, const nghttp2_frame* frame,
                                 void* to) {
@@ -143,7 +143,7 @@ int callbacks::on_begin_headers(nghttp2_session* h2, const nghttp2_frame* frame,
   });
 }
 
-/// Trailers of requests say nothing here: they are read over.
+/// Request trailers are ignored.
 int callbacks::on_header(nghttp2_session* h2, const nghttp2_frame* frame,
                          const std::uint8_t* name, std::size_t name_size,
                          const std::uint8_t* value, std::size_t value_size,
@@ -182,7 +182,7 @@ int callbacks::on_data(nghttp2_session* h2, std::uint8_t, std::int32_t id,
   });
 }
 
-/// A request's head, the end of one, or both.
+/// Handles a request's headers, its end, or both.
 int callbacks::on_request(stream& one, const nghttp2_frame* frame) {
   return guarded([&] {
     one.complete_ = ends_stream(frame);
@@ -229,16 +229,16 @@ int callbacks::on_frame(nghttp2_session* h2, const nghttp2_frame* frame,
 int callbacks::on_stream_close(nghttp2_session* h2, std::int32_t id,
                                std::uint32_t error, void* to) {
   if (auto* one = stream_of(h2, id)) {
-    // What is not released here is lost to the connection's window.
+    // Bytes that are not released here are lost from the connection's window.
     nghttp2_session_consume_connection(h2, one->unreleased_);
     session_of(to).end_stream(*one, static_cast<reset_code>(error));
   }
   return 0;
 }
 
-// -- what goes ----------------------------------------------------------------
+// -- output ------------------------------------------------------------------
 
-/// How much of the body the next frame takes; `send_body` puts it there.
+/// Returns the size of the next body frame; `send_body` writes the data.
 ssize_t callbacks::read_body(nghttp2_session* h2, std::int32_t id,
                              std::uint8_t*, std::size_t size,
                              std::uint32_t* flags, nghttp2_data_source* source,
@@ -255,7 +255,7 @@ ssize_t callbacks::read_body(nghttp2_session* h2, std::int32_t id,
   if (one.finished_ && left <= size) {
     *flags |= NGHTTP2_DATA_FLAG_EOF;
     if (one.trailers_.count() > 0) {
-      // Submitted any earlier they would overtake the body.
+      // Trailers submitted any earlier would overtake the body.
       *flags |= NGHTTP2_DATA_FLAG_NO_END_STREAM;
       const name_values trailers(one.trailers_);
       nghttp2_submit_trailer(h2, id, trailers.data(), trailers.size());
@@ -293,7 +293,7 @@ int callbacks::on_frame_send(nghttp2_session* h2, const nghttp2_frame* frame,
   case NGHTTP2_HEADERS:
   case NGHTTP2_DATA:
     me.on_answer();
-    // An answer before the end of its request: both sides may forget the
+    // The response ended before its request, so both sides can discard the
     // stream (RFC 9113, 8.1).
     if (ends_stream(frame)
         && nghttp2_session_get_stream_remote_close(h2, id) == 0)
@@ -304,7 +304,7 @@ int callbacks::on_frame_send(nghttp2_session* h2, const nghttp2_frame* frame,
       me.count_reset();
     break;
   case NGHTTP2_GOAWAY:
-    // Submitted with the notice it would leave before it.
+    // A ping submitted together with the GOAWAY would be sent before it.
     if (me.draining_ && frame->goaway.last_stream_id == any_stream)
       nghttp2_submit_ping(h2, NGHTTP2_FLAG_NONE, notice_mark.data());
     break;
@@ -314,7 +314,7 @@ int callbacks::on_frame_send(nghttp2_session* h2, const nghttp2_frame* frame,
   return 0;
 }
 
-/// An answer whose head cannot be sent (too long) would leave its stream open.
+/// A response whose headers are too long to send would leave its stream open.
 int callbacks::on_frame_not_send(nghttp2_session* h2,
                                  const nghttp2_frame* frame, int, void*) {
   const auto id = frame->hd.stream_id;

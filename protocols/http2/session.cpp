@@ -17,18 +17,17 @@ using net::io_time;
 
 namespace {
 
-/// A client that sends without end lets others have their turn after so many
+/// A client that sends continuously yields to other connections after this many
 /// reads.
 constexpr int reads_max = 8;
-/// Pieces that one system call takes.
+/// The maximum number of buffers per system call.
 constexpr std::size_t pieces_max = 64;
-/// Closing with unread bytes would destroy the last answers on their way: so
-/// long the client may go on sending.
+/// How long input is drained before closing. Closing with unread input would
+/// destroy the last responses in transit.
 constexpr milliseconds linger_time{1'000};
-/// A client that does not answer the ping between both GOAWAYs is not waited
-/// for any longer.
+/// How long to wait for the client to acknowledge the ping between the GOAWAYs.
 constexpr milliseconds notice_time{1'000};
-/// gRPC's own: so many pings may come too early.
+/// The number of early pings that are tolerated, as in gRPC.
 constexpr unsigned early_pings_max = 2;
 
 io_time clock_now() {
@@ -118,8 +117,8 @@ void session::on_writable() {
   end_turn();
 }
 
-/// At the end of this turn, or in one of its own once what is queued for the
-/// thread now has run: it may have more for this client.
+/// Sends at the end of this turn, or else in a new turn after the thread's
+/// queued work, which may produce more output for this client.
 void session::send_soon() {
   if (in_turn_ || phase_ == phase::closed || std::exchange(turn_due_, true))
     return;
@@ -216,7 +215,7 @@ void session::make_frames() {
   }
 }
 
-/// False if something is left.
+/// Returns false if some output is still unsent.
 bool session::write_out() {
   std::array<iovec, pieces_max> pieces;
   while (!out_.empty()) {
@@ -277,7 +276,7 @@ void session::describe_unsent(common::unsent_memory& into) const {
     one->body_.describe(into);
 }
 
-/// On any thread.
+/// Called on any thread.
 void session::on_evicted() {
   asio::post(to_.socket().get_executor(), [weak = weak_from_this()] {
     const auto me = weak.lock();
@@ -298,8 +297,8 @@ stream& session::open_stream(std::int32_t id) {
   return one;
 }
 
-/// Its owner is told after this turn: it may do there what is not to be done
-/// from within nghttp2.
+/// The stream's owner is notified after this turn, so that it can do things
+/// that are not allowed inside an nghttp2 callback.
 void session::end_stream(stream& one, reset_code why) {
   one.closed_ = true;
   one.closed_with_ = why;
@@ -338,14 +337,14 @@ void session::tell_owners() {
   telling_.clear();
 }
 
-// -- the end ------------------------------------------------------------------
+// -- shutdown ----------------------------------------------------------------
 
 void session::drain() {
   if (phase_ == phase::greeting)
     return abort();
   if (phase_ != phase::open || std::exchange(draining_, true))
     return;
-  // Streams that were ended before are to reach the client before the notice.
+  // Streams that have already ended must reach the client before the GOAWAY.
   begin_turn();
   write_all();
   if (phase_ == phase::open) {
@@ -359,7 +358,7 @@ void session::drain() {
   end_turn();
 }
 
-/// The client knows the notice, or had its time.
+/// Runs when the client has acknowledged the first GOAWAY, or has timed out.
 void session::refuse_streams() {
   refuse_at_ = io_time::max();
   nghttp2_submit_goaway(h2_, NGHTTP2_FLAG_NONE,
@@ -401,7 +400,7 @@ void session::close() {
   home_->sessions_.erase(listed_);
 }
 
-// -- bounds and times ---------------------------------------------------------
+// -- limits and timers -------------------------------------------------------
 
 void session::count_reset() {
   if (!resets_.take(home_->settings.resets, now_))
@@ -424,15 +423,15 @@ void session::on_settings(bool confirmed) {
     send_away(reset_code::enhance_your_calm, "too_many_settings");
 }
 
-/// Something of an answer is sent: pings may count anew.
+/// Sending part of a response resets the ping limits.
 void session::on_answer() {
   early_pings_ = 0;
   pinged_ = {};
   chatter_.renew(home_->settings.chatter);
 }
 
-/// The timer is set again only for an earlier time; if it comes too early, it
-/// looks for the next one.
+/// The timer is rearmed only for an earlier time. If it fires too early, it
+/// finds the next deadline itself.
 void session::wake_at(io_time when) {
   if (when >= armed_ || phase_ == phase::closed)
     return;
@@ -461,7 +460,7 @@ void session::on_time() {
   wake_at(next);
 }
 
-/// Pings who was silent for long; gives the time of the next look.
+/// Pings a client after a long silence. Returns the time of the next check.
 io_time session::check_client() {
   const auto& s = home_->settings;
   if (refuse_at_ <= now_)
@@ -479,7 +478,7 @@ io_time session::check_client() {
   return std::min(due, refuse_at_);
 }
 
-/// Sends away who had no request for long.
+/// Closes a connection that has had no request for a long time.
 io_time session::check_idle() {
   const auto longest = home_->settings.idle_timeout;
   if (longest == milliseconds{0} || !streams_.empty() || leaving_)
@@ -499,7 +498,7 @@ io_time session::check_streams() {
       if (one.owner_)
         one.owner_->on_expired();
       else
-        close(); // in the middle of a head nothing else can be done
+        close(); // the only option in the middle of a header block
     }
     next = std::min(next, one.expires_);
   }

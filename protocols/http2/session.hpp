@@ -18,26 +18,26 @@
 
 namespace muster::http2 {
 
-/// One connection that speaks HTTP/2, over libnghttp2. It knows no more of the
-/// requests than their heads and bodies.
+/// One HTTP/2 connection, based on libnghttp2. It treats requests only as
+/// headers and bodies.
 ///
-/// All that is done in one turn of its thread (requests that came together,
-/// answers given meanwhile) goes out in one system call. Owned by its worker;
-/// only for the worker's thread.
+/// All output of one event loop iteration (for requests that arrived together
+/// and responses completed meanwhile) is sent in one system call. Its worker
+/// owns the session, and only the worker's thread may use it.
 class session final : public std::enable_shared_from_this<session> {
 public:
-  /// `name`: how the owner calls the client.
+  /// `name` is the owner's name for the client.
   session(std::shared_ptr<worker> home, net::byte_stream to, std::string name,
           net::admission::place place);
   ~session();
   session(const session&) = delete;
 
-  /// Once. Nothing is sent before the client has: it may speak HTTP/1.1, and
-  /// gets `instead` then. `received`: what was read already.
+  /// Call it once, with the bytes already read in `received`. The client must
+  /// send first, because it gets `instead` if it speaks HTTP/1.1.
   void start(std::string_view instead = {}, std::string_view received = {});
 
-  /// Two steps (RFC 9113, 6.8): no new streams from the client's next round
-  /// trip on, then none.
+  /// Shuts down in two steps (RFC 9113, 6.8): it warns the client, and refuses
+  /// new streams after one round trip.
   void drain();
   void abort();
 
@@ -46,13 +46,13 @@ private:
   friend struct callbacks;
 
   enum class phase : std::uint8_t {
-    greeting, ///< until the client's preface is whole
+    greeting, ///< until the client's preface is complete
     open,
     lingering, ///< all is sent, the client may still be sending
     closed,
   };
 
-  // Turns: something came, the socket has room, something is to be sent.
+  // Event handlers for readable and writable sockets and for pending output.
   void wait_readable();
   void on_readable();
   void wait_writable();
@@ -80,13 +80,13 @@ private:
   void end_stream(stream& one, reset_code why);
   void end_streams();
 
-  // The end.
+  // Shutdown.
   void refuse_streams();
   void send_away(reset_code why, std::string_view text);
   void linger();
   void close();
 
-  // Bounds and times.
+  // Limits and timers.
   void count_reset();
   void on_ping();
   void on_settings(bool confirmed);
@@ -97,7 +97,7 @@ private:
   net::io_time check_idle();
   net::io_time check_streams();
 
-  const net::admission::place place_; ///< given back last of all
+  const net::admission::place place_; ///< released last
   const std::shared_ptr<worker> home_;
   const std::shared_ptr<const std::string> name_;
   net::byte_stream to_;
@@ -106,21 +106,21 @@ private:
   std::string_view instead_;
   nghttp2_session* h2_ = nullptr;
   std::vector<std::unique_ptr<stream>> streams_;
-  std::vector<std::unique_ptr<stream>> ended_; ///< whose owners do not know yet
+  std::vector<std::unique_ptr<stream>> ended_; ///< owners not yet notified
   std::vector<std::unique_ptr<stream>> telling_;
-  std::vector<std::int32_t> sent_; ///< whose owners asked to be told
+  std::vector<std::int32_t> sent_; ///< streams that requested `on_sent`
   byte_queue out_;
   idle_reset_filter filter_;
   allowance resets_;
   allowance chatter_;
 
-  net::io_time now_;   ///< when this turn began
-  net::io_time heard_; ///< when something came
-  net::io_time idle_;  ///< since when there is no stream, if there is none
-  net::io_time stuck_; ///< since when the socket takes nothing, if `blocked_`
-  net::io_time pinged_{}; ///< by the client, since it got an answer
+  net::io_time now_;      ///< when this turn began
+  net::io_time heard_;    ///< when data last arrived
+  net::io_time idle_;     ///< when the last stream ended, if none is open
+  net::io_time stuck_;    ///< when the socket became full, if `blocked_`
+  net::io_time pinged_{}; ///< the client's last ping since a response
   net::io_time armed_ = net::io_time::max(); ///< the timer
-  /// Unless what is awaited comes before: a preface, a confirmation, the end.
+  /// The deadline for the awaited preface, acknowledgment or end of connection.
   net::io_time close_at_ = net::io_time::max();
   net::io_time refuse_at_ = net::io_time::max(); ///< the second GOAWAY
   std::size_t greeted_ = 0; ///< bytes of the client's preface
@@ -131,7 +131,7 @@ private:
   bool in_turn_ = false;
   bool turn_due_ = false;
   bool blocked_ = false;
-  bool pinging_ = false;  ///< the client owes a sign of life
+  bool pinging_ = false;  ///< waiting for the client after a ping
   bool draining_ = false; ///< the first GOAWAY is on its way
   bool leaving_ = false;  ///< closes as soon as all is written
   /// Last, because other threads may call `on_evicted` until it is destroyed.

@@ -15,18 +15,18 @@ class send_budget;
 
 namespace muster::http2 {
 
-/// So much at once, and so much more every second.
+/// A burst size and a refill rate.
 struct rate {
   double burst;
   double per_second;
 };
 
-/// What is left of a rate. Takes the time from its caller.
+/// A token bucket for a `rate`. The caller supplies the time.
 class allowance {
 public:
   explicit allowance(const rate& of) : left_(of.burst) {}
 
-  /// False if nothing is left.
+  /// Returns false if no token is left.
   bool take(const rate& of, net::io_time now) {
     const std::chrono::duration<double> since = now - seen_;
     seen_ = now;
@@ -43,42 +43,42 @@ private:
   net::io_time seen_{};
 };
 
-/// What a connection may take of the server, and how long it is waited for.
+/// The resource limits and timeouts of a connection.
 struct session_settings {
-  std::uint32_t streams_max = 1'000; ///< at a time
-  /// How much a client may send before the server has used it.
+  std::uint32_t streams_max = 1'000; ///< concurrent streams
+  /// How much a client may send before the server has consumed it.
   std::uint32_t stream_window = 1U << 20U;
   std::uint32_t connection_window = 4U << 20U;
-  /// Of a request, as RFC 9113 counts it; the stream is reset above.
+  /// The header size limit, as RFC 9113 counts it. Larger requests are reset.
   std::size_t head_bytes_max = 64U << 10U;
-  /// Longer heads are cut off there instead, and answered (`stream::is_cut`).
+  /// Truncates oversized headers and responds instead (`stream::is_cut`).
   bool answers_long_heads = false;
-  /// Made ahead of what the client's socket takes.
+  /// The limit for output that is generated before the socket accepts it.
   std::size_t out_bytes_max = 256U << 10U;
   /// For responses that wait for their client; null means no limit.
   std::shared_ptr<common::send_budget> send_budget;
 
-  /// From the first byte on, until the client has confirmed our settings.
+  /// The time from the first byte until the client acknowledges our settings.
   milliseconds start_timeout{10'000};
-  /// From the first byte of a request's head to its last one.
+  /// The time from the first to the last byte of a request's headers.
   milliseconds head_timeout{10'000};
-  /// A client without a request for so long is sent away; 0 = it may stay.
+  /// A connection without a request for this long is closed; 0 disables that.
   milliseconds idle_timeout{0};
-  /// A socket that takes nothing for so long is closed.
+  /// A socket that accepts no data for this long is closed.
   milliseconds write_timeout{30'000};
-  /// When nothing comes for so long the client is pinged; it has `ping_timeout`
-  /// to send something.
+  /// The client is pinged after this much silence, and must then send something
+  /// within `ping_timeout`.
   milliseconds ping_every{2 * 60 * 60 * 1000};
   milliseconds ping_timeout{20'000};
-  /// A client that pings more often, without getting answers meanwhile, is told
-  /// so and sent away; 0 = as often as it likes.
+  /// A client that pings more often without receiving responses in between is
+  /// disconnected with an error. 0 means no limit.
   milliseconds client_ping_min{0};
 
-  /// Streams that either side resets. A burst of calls that all run into their
-  /// deadlines is no attack.
+  /// Limits stream resets by either side. It allows for a burst of calls that
+  /// all exceed their deadlines, which is not an attack.
   rate resets{5'000, 500};
-  /// Frames that only make work: pings, settings. Renewed by each answer, since
-  /// some clients ping after each.
+  /// Limits control frames, such as pings and settings. Each response refills
+  /// the allowance, because some clients ping after every response.
   rate chatter{5'000, 500};
 };
 

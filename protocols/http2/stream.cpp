@@ -95,7 +95,7 @@ void stream::release(std::size_t bytes) {
 }
 
 void stream::expire_after(milliseconds time) {
-  // Clients may say anything; the clock counts nanoseconds.
+  // Clients can send any timeout, which could overflow the nanosecond clock.
   constexpr std::chrono::hours longest{24 * 365};
   expires_ =
       std::chrono::steady_clock::now() + std::min<milliseconds>(time, longest);

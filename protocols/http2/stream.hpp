@@ -28,8 +28,8 @@ enum class reset_code : std::uint32_t {
   enhance_your_calm = 11,
 };
 
-/// Whoever answers one request. Made when its head is there, called on its
-/// connection's thread, and must not block.
+/// Handles one request. It is created when the headers have arrived, is called
+/// on the connection's thread, and must not block.
 class exchange {
 public:
   virtual ~exchange() = default;
@@ -38,60 +38,59 @@ public:
   virtual void on_data(std::string_view bytes) = 0;
   /// The request is complete.
   virtual void on_end() = 0;
-  /// Asked for by `stream::tell_when_sent`.
+  /// Called as requested by `stream::tell_when_sent`.
   virtual void on_sent() {}
   /// The time given to `stream::expire_after` has passed.
   virtual void on_expired() {}
-  /// The server stops: whoever only waits for something is to end.
+  /// The server is stopping, so a handler that is only waiting must finish.
   virtual void on_drain() {}
-  /// The last call; the stream is gone after it. `no_error` if both sides ended
-  /// it.
+  /// The last call, after which the stream is destroyed. `why` is `no_error` if
+  /// both sides ended the stream.
   virtual void on_close(reset_code why) = 0;
 };
 
-/// The server's side of a request. Owned by its session; only for the
-/// connection's thread, until `exchange::on_close` has come back. Whatever
-/// cannot be done any more is ignored.
+/// The server side of a request. Its session owns it. Only the connection's
+/// thread may use it, and only until `exchange::on_close` returns. Calls that
+/// come too late are ignored.
 class stream {
 public:
   stream(session& on, std::int32_t id) : session_(on), id_(id) {}
   stream(const stream&) = delete;
 
-  /// Pseudo-fields (":path") included.
+  /// Includes pseudo-headers such as ":path".
   const field_list& head() const noexcept { return head_; }
-  /// For somebody who outlives the stream.
+  /// Moves the headers out, for callers that outlive the stream.
   field_list take_head() noexcept { return std::move(head_); }
-  /// How the owner calls the client.
+  /// Returns the owner's name for the client.
   const std::shared_ptr<const std::string>& client() const noexcept;
-  /// Where everything of this stream is done.
+  /// Returns the executor that runs all work of this stream.
   net::executor thread() const;
-  /// Whether the request is complete.
   bool is_complete() const noexcept { return complete_; }
-  /// Whether fields of the head are missing, since it was too long.
+  /// Whether header fields were dropped because they exceeded the size limit.
   bool is_cut() const noexcept { return cut_; }
 
-  /// Asks for the body (100 Continue), for clients that wait for that.
+  /// Sends 100 Continue, for clients that wait for it before sending the body.
   void ask_for_body();
-  /// The head of the answer, ":status" first. Once.
+  /// Sends the response headers, with ":status" first. Call it once.
   void respond(std::span<const field> head);
   void respond(const field_list& head);
-  /// The whole answer in one head, without a body.
+  /// Sends a response that consists only of headers.
   void respond_only(std::span<const field> head);
   void respond_only(const field_list& head);
-  /// What is added here goes out after the next `send` or `finish`.
+  /// Data added to this queue is sent after the next `send` or `finish`.
   byte_queue& body() noexcept { return body_; }
   void send();
-  /// `exchange::on_sent` comes as soon as no more than `bytes` of the body are
-  /// left here, unless that ends the stream.
+  /// Requests `exchange::on_sent` once at most `bytes` of the body are still
+  /// queued, unless the stream ends at that point.
   void tell_when_sent(std::size_t bytes = 0);
-  /// The answer ends with what was queued, and these.
+  /// Ends the response after the queued data and these trailers.
   void finish(std::span<const field> trailers = {});
-  /// Ends the stream now; what was queued is dropped.
+  /// Ends the stream immediately and drops the queued data.
   void reset(reset_code why);
 
-  /// Bytes of the request that were used up.
+  /// Marks request bytes as consumed, which reopens the flow control window.
   void release(std::size_t bytes);
-  /// `exchange::on_expired` comes then, once; a new time replaces the old one.
+  /// Schedules one call of `exchange::on_expired`, replacing any earlier timer.
   void expire_after(milliseconds time);
   void expire_never() { expires_ = net::io_time::max(); }
 

@@ -12,18 +12,18 @@
 
 namespace muster::otlp {
 
-/// Takes spans from any thread, and sends them on one of its own. What does not
-/// fit into the queue is dropped and counted.
+/// Accepts spans from any thread and sends them on its own thread. Spans that
+/// do not fit into the queue are dropped and counted.
 class exporter final : public trace::sink {
 public:
-  /// Of spans.
+  /// Span counters.
   struct counts {
     std::atomic<std::uint64_t> exported, queue_full, undelivered, rejected;
   };
 
   exporter(std::unique_ptr<transport> by, const batching& rules,
            texts resource);
-  /// Sends what is left, for `stop_timeout` at most.
+  /// Sends the remaining spans, waiting at most `stop_timeout`.
   ~exporter() override;
 
   void take(std::unique_ptr<trace::span_record> finished) noexcept override;
@@ -31,7 +31,7 @@ public:
 
 private:
   void run(const std::stop_token& stop);
-  /// Waits for it. Empty: all was sent, and no more is to come.
+  /// Waits for a batch. An empty one means that all is sent and no more follow.
   batch next();
   delivery deliver(const std::string& request, const std::stop_token& stop);
   void account(const delivery& done, std::uint64_t spans);
@@ -41,7 +41,7 @@ private:
   const batching rules_;
   const texts resource_;
   counts counts_;
-  steady_time quiet_until_{}; ///< of the log
+  steady_time quiet_until_{}; ///< suppresses log messages
 
   /// Spans end on every thread, also in the actor system and after it has
   /// stopped, so an actor cannot own the queue.

@@ -19,17 +19,17 @@ using enum delivery::verdict;
 
 constexpr const char* method =
     "/opentelemetry.proto.collector.trace.v1.TraceService/Export";
-/// gRPC's own two minutes would lose what a receiver that is back could take.
+/// gRPC's default of two minutes would drop spans after the receiver is back.
 constexpr int reconnect_ms_max = 2'000;
 
-/// Empty without a name.
+/// Returns an empty string if the file name is empty.
 std::string content_of(const std::string& file) {
   std::ifstream in(file, std::ios::binary);
   return {std::istreambuf_iterator<char>(in), {}};
 }
 
 std::shared_ptr<grpc::Channel> channel_to(const receiver& to) {
-  // It would write to stderr, in a form of its own, at every try.
+  // By default, gRPC would write to stderr in its own format on every attempt.
   gpr_set_log_function([](gpr_log_func_args* line) {
     spdlog::debug("gRPC: {}", line->message);
   });

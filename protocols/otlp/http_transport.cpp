@@ -17,7 +17,7 @@ namespace {
 
 using enum delivery::verdict;
 
-/// Seconds, or a date (RFC 9110, 10.2.3).
+/// Parses a number of seconds or a date (RFC 9110, 10.2.3).
 milliseconds retry_delay(const std::string& retry_after) {
   std::tm until{};
   if (::strptime(retry_after.c_str(), "%a, %d %b %Y %T GMT", &until) != nullptr)
@@ -89,7 +89,7 @@ result<outbound::trust_store_ptr> read_papers(const receiver& of) {
 } // namespace
 
 result<std::unique_ptr<transport>> open_transport(const receiver& to) {
-  // Also for gRPC, which would not say what is wrong with them.
+  // Read the TLS files for gRPC too, which would not explain an error in them.
   auto papers = read_papers(to);
   if (!papers)
     return std::unexpected(papers.error());

@@ -4,7 +4,7 @@ namespace muster::probing {
 
 namespace {
 
-/// Half of what the process may ask at once: members have names, too.
+/// Half of the process's concurrent lookups; the rest is for member names.
 constexpr std::size_t asked_max = 32;
 constexpr milliseconds fresh_for{2'000};
 constexpr milliseconds kept_for{600'000};

@@ -8,16 +8,16 @@
 
 namespace muster::probing {
 
-/// Addresses of names, for a thread that must not wait.
+/// Caches resolved host names for a thread that must not block.
 class name_cache {
 public:
   struct answer {
-    /// The last that were known, so that a name server's outage fails no check.
+    /// The last known addresses, so that a DNS outage does not fail checks.
     ip_addresses addresses;
-    bool is_final = false; ///< else it is worth asking again in a moment
+    bool is_final = false; ///< if false, the caller should retry soon
   };
 
-  /// Without an answerer the system is asked.
+  /// Uses the system resolver if `by` is empty.
   explicit name_cache(name_look_up::answerer by) : by_(std::move(by)) {}
 
   answer find(const std::string& name, steady_time now);

@@ -9,17 +9,17 @@
 
 namespace muster::probing {
 
-/// Ranges of IP addresses. `::ffff:10.0.0.1` is `10.0.0.1`, and no other range
-/// of IPv6 holds addresses of IPv4. Immutable, any thread.
+/// An immutable, thread-safe set of IP ranges. `::ffff:10.0.0.1` is treated as
+/// `10.0.0.1`; no other IPv6 range contains IPv4 addresses.
 class networks {
 public:
-  /// Such as `10.0.0.0/8, ::1`. `invalid_argument` names what is neither.
+  /// Parses a list like `10.0.0.0/8, ::1`; `invalid_argument` names bad items.
   static result<networks> parse(std::string_view list);
 
   bool empty() const noexcept { return ranges_.empty(); }
-  /// There are some, and none reaches beyond this machine.
+  /// Whether the set is non-empty and contains only loopback addresses.
   bool is_loopback_only() const;
-  /// False for what is no address in numbers.
+  /// Returns false if `ip` is not a numeric address.
   bool contains(std::string_view ip) const;
 
 private:
@@ -30,14 +30,14 @@ private:
   std::vector<range> ranges_;
 };
 
-/// Whether a check may connect there. If none are `allowed` by name, all are
-/// but link-local, unspecified, multicast and broadcast addresses.
+/// Whether a check may connect to `ip`. If `allowed` is empty, all addresses
+/// are allowed except link-local, unspecified, multicast and broadcast ones.
 bool may_be_checked(const networks& allowed, std::string_view ip);
 
-/// In numbers, and so no name.
+/// Whether `host` is a numeric address rather than a name.
 bool is_address(std::string_view host);
 
-/// `localhost`, a name below it, or a loopback address.
+/// Whether `host` is `localhost`, a subdomain of it, or a loopback address.
 bool is_loopback(std::string_view host);
 
 } // namespace muster::probing
