@@ -11,25 +11,25 @@
 #include "muster/audit.pb.h"
 #include "protocols/common/requests/route.hpp"
 
-/// What all doors tell the audit log alike.
+/// Builds audit records in the same way for all APIs.
 namespace muster::common {
 
-/// A request that was answered.
+/// A completed request.
 struct audited_request {
   const permission& needs;
   pb::AuditRecord::Outcome outcome = pb::AuditRecord::DONE;
   const access::caller& who;
-  /// Whom it says it is from: counts only if nobody was recognised, and not for
-  /// what was done.
+  /// The user that the request claims to be. It is used only if nobody was
+  /// authenticated, and never for a request that succeeded.
   std::string_view claimed = {};
-  /// What it does, if it is a change.
+  /// The operation, if the request is a change.
   pb::AuditRecord::Operation changes = pb::AuditRecord::UPDATE;
   /// For a product that classifies the request itself.
   std::optional<pb::AuditRecord::Subject> subject = {};
 };
 
-/// Whether the audit log keeps it: a change, an attempt to log in, or anything
-/// that was refused.
+/// Whether the audit log records the request. It records changes, login
+/// attempts and all rejected requests.
 bool is_audited(const audited_request& what);
 
 /// How a request arrived and what its response was.

@@ -20,27 +20,27 @@ using boost::asio::awaitable;
 
 namespace {
 
-/// Its name among the secrets of the cluster.
+/// The key's name among the cluster's secrets.
 constexpr std::string_view token_key_name = "token-key";
 
 std::unexpected<error> refuse(std::string_view why) {
   return fail(errc::unauthenticated, std::string(why));
 }
 
-/// Passwords do not stay in memory that is free.
+/// Wipes a password so that it does not remain in freed memory.
 struct wiped_at_the_end {
   std::string& text;
   ~wiped_at_the_end() { OPENSSL_cleanse(text.data(), text.size()); }
 };
 
-/// Nacos does not write into a token for which password it is: its age has to
-/// tell.
+/// Nacos tokens do not identify the password they were issued for, so their age
+/// must be compared with the last password change.
 accounts::password_change last_change(const accounts::user& of) {
   return {of.credentials, wall_time{milliseconds{static_cast<milliseconds::rep>(
                               of.modify_time_ms)}}};
 }
 
-/// What to ask the checker: of a user who does not exist, too.
+/// Builds the password check, which also runs for users that do not exist.
 password_question question_of(const accounts::book* book, std::string user,
                               std::string password) {
   password_question out{std::move(user), {}, std::move(password), {}};
@@ -101,7 +101,7 @@ void authenticator::stop() {
     directory_->stop();
 }
 
-/// In a time that does not tell where they differ.
+/// Compares in constant time, to hide the position of a difference.
 bool authenticator::is_server(std::string_view shown) const noexcept {
   return !server_header_.empty() && shown.size() == server_secret_.size()
          && CRYPTO_memcmp(shown.data(), server_secret_.data(), shown.size())
@@ -121,7 +121,7 @@ std::string authenticator::draw_password() {
   return accounts::draw_password();
 }
 
-/// Null: no key has been drawn yet, so no token can be right.
+/// Returns null if no key has been generated yet; no token is valid then.
 std::shared_ptr<const accounts::tokens> authenticator::tokens() const {
   if (configured_)
     return configured_;
@@ -168,7 +168,7 @@ std::optional<identity> authenticator::by_directory(const accounts::book& book,
   const auto known =
       directory_ ? directory_->find(user, password) : std::nullopt;
   const auto same = known ? book.users().find(known->name) : nullptr;
-  // Who was removed is made anew, if the directory still knows them.
+  // A deleted user is created again if the directory still knows them.
   if (!same || same->credentials != known->credentials)
     return std::nullopt;
   return identity_of(book, known->name, known->credentials);
@@ -187,7 +187,7 @@ result<identity> authenticator::by_token(std::string_view token) const {
     return refuse(unknown_user);
   if (!with->made_since(**said, last_change(*user)))
     return refuse("token expired!");
-  // It may be for a later password than this node knows of.
+  // The token may be for a newer password than this node knows.
   return identity{.who = book->directory()->find(user->name),
                   .by = credential::token,
                   .credentials =
@@ -213,8 +213,8 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
   const bool has_password = !question.hash.empty();
   if (has_password && checker_.remembers(question))
     co_return identity_of(*book, user, credentials);
-  // Whom the directory knows may begin many clients at the same time. What it
-  // is asked again is a try, too: it counts them itself.
+  // A cached directory user may start many clients at once. Any other directory
+  // query counts as an attempt, because the directory counts it too.
   const bool is_try = !by_directory(*book, user, password)
                       && (directory_ || checker_.is_new(question));
   if (is_try)
@@ -283,7 +283,7 @@ authenticator::ask_directory(const std::string& user,
     directory_->remember(user, {}, {});
   } else if (known.error().code == errc::already_exists
              || known.error().code == errc::invalid_argument) {
-    known = refuse(known.error().message); // nobody can have that name here
+    known = refuse(known.error().message); // the name cannot be used here
   }
   co_return known;
 }
@@ -324,7 +324,7 @@ bool authenticator::still_counts(const identity& shown) const {
   return user && user->credentials <= shown.credentials;
 }
 
-/// Several nodes may draw at once: the first one counts, for all of them.
+/// If several nodes generate a key at once, all of them use the first one.
 awaitable<result<void>> authenticator::draw_key() {
   pb::Command command;
   auto& draw = *command.mutable_secret_draw();

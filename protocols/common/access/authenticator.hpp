@@ -26,99 +26,99 @@ class Command;
 class UserAdopt;
 } // namespace muster::pb
 
-/// Who somebody is, by what they show.
+/// Authenticates callers by their credentials.
 namespace muster::common {
 
-/// Somebody who is known, and how long what they showed lasts.
+/// An authenticated user and the validity of their credentials.
 struct identity {
   access::principal_ptr who;
   access::credential by = access::credential::none;
-  /// Where in the log the password was last set when they showed this.
+  /// The log index of the last password change at the time of authentication.
   log_index credentials;
-  /// None: for as long as the password is the same.
+  /// If empty, the identity is valid until the password changes.
   std::optional<std::chrono::sys_seconds> until;
 };
 
 struct authenticator_settings {
-  /// None: one is drawn, and kept in the cluster.
+  /// If empty, a key is generated and stored in the cluster.
   std::optional<accounts::signing_key> token_key;
-  /// Still counts, while a cluster changes its key.
+  /// This key is still accepted during a key rotation.
   std::optional<accounts::signing_key> previous_token_key;
   std::chrono::seconds token_ttl{18'000};
   accounts::login_limits login_limits = {};
   accounts::checker_limits checker_limits = {};
-  /// What new passwords have to be like.
+  /// The requirements for new passwords.
   accounts::password_policy passwords = {};
-  /// The header by which other servers are known, and what it says. If one of
-  /// them is empty, none is.
+  /// The name and value of the header that identifies other servers. If either
+  /// is empty, no caller is accepted as a server.
   std::string server_header = {};
   std::string server_secret = {};
-  /// Asked for users and passwords that are not right here. May be null.
+  /// Consulted for credentials that are not valid locally. May be null.
   std::shared_ptr<company_directory> directory = {};
 };
 
-/// What all doors ask who shows credentials. Any thread; the node outlives it.
+/// The authenticator of all APIs. It is thread-safe; the node must outlive it.
 class authenticator {
 public:
-  /// Nacos' words for a wrong user and for a wrong password, which are not told
-  /// apart.
+  /// Nacos' message for both an unknown user and a wrong password, which are
+  /// not distinguished.
   static constexpr std::string_view unknown_user =
       "User not found! Please check user exist or password is right!";
 
   authenticator(const authenticator_settings& s, api::node& node);
   authenticator(const authenticator&) = delete;
 
-  /// At once; `unauthenticated` with Nacos' reason. None: the password has to
-  /// be looked at, which takes time (`log_in`). A cached password is subject to
-  /// the login throttle (`resource_exhausted`), so it is accepted only with the
-  /// caller's address in `from`.
+  /// Returns at once, on failure with `unauthenticated` and Nacos' message.
+  /// Returns nothing if the password needs the slow check of `log_in`. A cached
+  /// password is subject to the login throttle (`resource_exhausted`), so it is
+  /// accepted only with the caller's address in `from`.
   std::optional<result<identity>> recognise(const shown_credentials& shown,
                                             std::string_view from = {});
 
-  /// Looks at a password, on a thread of its own; where that is not right, asks
-  /// the company's directory, if there is one. `resource_exhausted`: too many
-  /// tries from there, or at once; `unavailable`: the directory is away. On a
-  /// thread with an actor bridge.
+  /// Verifies a password on a separate thread and falls back to the company
+  /// directory, if any. Fails with `resource_exhausted` after too many attempts
+  /// from that address or at once, and with `unavailable` if the directory is
+  /// down. Call it on a thread with an actor bridge.
   boost::asio::awaitable<result<identity>>
   log_in(std::string user, std::string password, std::string from);
 
-  /// The user for whom another system vouches, made or given other roles if
-  /// need be. Whoever calls it has proof of who that is. `already_exists`: the
-  /// name is somebody else's here; `not_found`: it has to exist and does not.
-  /// On a thread with an actor bridge.
+  /// Returns a user that another system authenticated, creating the user or
+  /// updating its roles if needed. The caller must have verified the identity.
+  /// Fails with `already_exists` if the name is another user's, or `not_found`
+  /// if a required user is missing. Call it on a thread with an actor bridge.
   boost::asio::awaitable<result<identity>> adopt(pb::UserAdopt who);
 
-  /// Whether it still counts: the user is there, the password was not set anew,
-  /// the token has not ended. For streams and requests that last.
+  /// Whether the user still exists, the password is unchanged and the token has
+  /// not expired. Streams and long-running requests check this.
   bool still_counts(const identity& shown) const;
-  /// The same user with the rights of now; null: not there any more.
+  /// Returns the user with current permissions, or null if it no longer exists.
   access::principal_ptr who_now(const identity& shown) const;
 
-  /// The header by which other servers are known; empty: there is none.
+  /// Returns the header that identifies other servers, or an empty view.
   std::string_view server_header() const noexcept { return server_header_; }
-  /// Whether that header says the right thing.
+  /// Whether `shown` is the correct value of that header.
   bool is_server(std::string_view shown) const noexcept;
 
-  /// What is stored of a new password, made on a thread of its own.
-  /// `invalid_argument`: it is not what a new password has to be like.
+  /// Hashes a new password on a separate thread. Fails with `invalid_argument`
+  /// if it violates the password policy.
   boost::asio::awaitable<result<std::string>> hash(std::string password);
-  /// A new password for somebody who gave none.
+  /// Generates a random password for a user who provided none.
   static std::string draw_password();
 
-  /// A token for somebody who has just been recognised. Draws the cluster's key
-  /// if there is none yet, which takes a thread with an actor bridge.
+  /// Issues a token for a newly authenticated user. It generates the cluster's
+  /// key if there is none yet, which requires a thread with an actor bridge.
   boost::asio::awaitable<result<std::string>> make_token(identity of);
   std::chrono::seconds token_ttl() const noexcept { return token_ttl_; }
-  /// Keys for another purpose that all nodes have: tokens::derive_keys(). Draws
-  /// as make_token() does.
+  /// Derives cluster-wide keys for another purpose; see tokens::derive_keys().
+  /// Like make_token(), it may generate the cluster's key.
   boost::asio::awaitable<result<std::vector<std::string>>>
   derive_keys(std::string purpose);
 
-  /// Before the threads of front-ends stop.
+  /// Call it before the front ends' threads stop.
   void stop();
 
 private:
-  /// Tokens by the key that the cluster has drawn.
+  /// Tokens signed with the key that the cluster generated.
   struct drawn_tokens {
     std::string key;
     accounts::tokens with;
@@ -127,10 +127,10 @@ private:
   using tokens_ptr = std::shared_ptr<const accounts::tokens>;
 
   tokens_ptr tokens() const;
-  /// The same, with a key that is drawn if there is none. Never null.
+  /// Generates the key first if there is none, so the result is never null.
   boost::asio::awaitable<result<tokens_ptr>> tokens_with_key();
   result<identity> by_token(std::string_view token) const;
-  /// Whom the directory has let in a short while ago.
+  /// Returns a user that the directory has recently authenticated.
   std::optional<identity> by_directory(const accounts::book& book,
                                        std::string_view user,
                                        std::string_view password);
@@ -141,7 +141,7 @@ private:
   bool is_throttled(std::string_view user, std::string_view from);
   result<void> begin_try(const std::string& user, const std::string& from);
   void give_try_back(const std::string& user, const std::string& from);
-  /// Has the accounts changed; on a thread with an actor bridge.
+  /// Proposes an account change. Call it on a thread with an actor bridge.
   boost::asio::awaitable<result<void>> change(pb::Command command);
   boost::asio::awaitable<result<void>> draw_key();
 
@@ -150,7 +150,7 @@ private:
   const accounts::password_policy passwords_;
   const std::string server_header_;
   const std::string server_secret_;
-  /// By the key of the settings; null: there is none.
+  /// Tokens signed with the configured key, or null if there is no such key.
   std::shared_ptr<const accounts::tokens> configured_;
   mutable std::atomic<std::shared_ptr<const drawn_tokens>> drawn_;
   accounts::password_checker checker_;

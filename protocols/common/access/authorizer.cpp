@@ -24,7 +24,7 @@ bool authorizer::guards(scope where) const noexcept {
   return true;
 }
 
-/// As in Nacos, whose servers have no business with the console.
+/// As in Nacos, the server identity gives no access to the console.
 bool authorizer::is_server(scope where,
                            const shown_credentials& shown) const noexcept {
   return where != scope::console && who_is_ && who_is_->is_server(shown.server);
@@ -77,7 +77,7 @@ authorizer::log_in(access::door through, std::string_view from,
 access::caller authorizer::renew(const admitted& before) const {
   auto now = before.caller;
   if (now.who == access::anybody())
-    return now; // nobody was asked
+    return now; // no authentication was required
   if (before.by.who) {
     now.who = who_is_->still_counts(before.by) ? who_is_->who_now(before.by)
                                                : nullptr;
@@ -96,7 +96,7 @@ bool authorizer::may_all(const access::caller& who, action what,
 }
 
 result<void> authorizer::refuse() const {
-  // With accounts it says what Nacos says.
+  // With accounts, the message is the same as in Nacos.
   return fail(
       errc::permission_denied,
       node_.accounts()

@@ -13,38 +13,37 @@
 #include "protocols/common/access/authenticator.hpp"
 #include "protocols/common/requests/route.hpp"
 
-/// Who asks, and whether they may do what a route or message needs.
+/// Identifies callers and checks the permissions of routes and messages.
 namespace muster::common {
 
-/// Nacos' three switches of `core.auth`.
+/// Nacos' three `core.auth` switches.
 struct auth_switches {
   bool open = false;
   bool admin = false;
   bool console = false;
   bool metrics = false; ///< Muster's own
-  /// Whoever shows nothing, if they may do something all the same.
+  /// The principal for anonymous callers, if they have any permissions.
   access::principal_ptr nobody = nullptr;
 
-  /// Whether anything but metrics asks who somebody is.
+  /// Whether anything other than metrics requires authentication.
   bool any() const noexcept { return open || admin || console; }
 };
 
-/// A caller, and what it showed.
+/// A caller and the identity that it proved.
 struct admitted {
   access::caller caller;
-  identity by; ///< nobody, where nothing was asked for or shown
+  identity by; ///< empty if no credentials were needed or sent
 };
 
-/// What all doors ask before a handler runs. Any thread; the node outlives it.
-///
-/// A scope whose switch is off asks for no credentials, and everybody may do
-/// everything there. With the switch on the node's accounts count; without
-/// accounts nobody can be told apart, so whoever needs a permission is refused.
-/// It never passes because something is missing.
+/// Every API consults the authorizer before it runs a handler. It is
+/// thread-safe, and the node must outlive it. A scope whose switch is off needs
+/// no credentials and allows everything. With the switch on, the node's
+/// accounts apply; if there are none, every request that needs a permission is
+/// denied. Missing data never grants access.
 class authorizer {
 public:
-  /// `who_is` may be null: then credentials are not looked at, and who shows
-  /// some is as unknown as who shows none.
+  /// `who_is` may be null. Credentials are then ignored, and every caller is
+  /// anonymous.
   authorizer(auth_switches switches, const api::node& node,
              std::shared_ptr<authenticator> who_is = nullptr) noexcept
       : switches_(std::move(switches)), node_(node),
@@ -52,33 +51,33 @@ public:
     // nop
   }
 
-  /// Whether that scope asks who somebody is.
+  /// Whether the scope requires authentication.
   bool guards(scope where) const noexcept;
 
-  /// The header by which other servers are known, for `shown.server`; empty:
-  /// there is none.
+  /// Returns the name of the header that identifies other servers, for
+  /// `shown.server`. It is empty if none is configured.
   std::string_view server_header() const noexcept {
     return who_is_ ? who_is_->server_header() : std::string_view{};
   }
 
-  /// The caller of one request or stream, by the accounts of this moment.
-  /// `from` is the connection's other end. `unauthenticated`: what was shown is
-  /// wrong. None: a password has to be looked at first (`log_in`).
+  /// Identifies the caller of a request or stream using the current accounts.
+  /// `from` is the peer address. Fails with `unauthenticated` for invalid
+  /// credentials. Returns nothing if `log_in` must verify a password first.
   std::optional<result<admitted>>
   recognise(scope where, access::door through, std::string_view from,
             const shown_credentials& shown) const;
-  /// Does that. On a thread with an actor bridge; `from` lives until then.
+  /// Needs a thread with an actor bridge. `from` must outlive the coroutine.
   boost::asio::awaitable<result<admitted>> log_in(access::door through,
                                                   std::string_view from,
                                                   std::string user,
                                                   std::string password) const;
-  /// The caller with the rights of now, for what lasts. Null within: whoever
-  /// that was is nobody any more.
+  /// Returns the caller with current permissions, for long-running requests.
+  /// Its principal is null if the identity is no longer valid.
   access::caller renew(const admitted& before) const;
 
-  /// `permission_denied` with the reason, or success. `name_resources()` gives
-  /// the names of what is asked for, as `resource_namer` does; it is called
-  /// only if they matter.
+  /// Returns success, or `permission_denied` with the reason.
+  /// `name_resources()` returns the names of the requested resources, like a
+  /// `resource_namer`; it is called only if they affect the decision.
   template <class Namer>
   result<void> decide(const permission& needs, const access::caller& who,
                       Namer&& name_resources) const {

@@ -11,21 +11,21 @@ class UserAdopt;
 
 namespace muster::common {
 
-/// A company's directory, which knows users and their passwords. Any thread.
+/// An external directory that verifies users and passwords. It is thread-safe.
 class company_directory {
 public:
-  /// How the user is to be adopted; `unauthenticated`: no. `unavailable`,
-  /// `resource_exhausted`: it cannot be asked now; the text is for the client.
-  /// Must not throw.
+  /// Receives the user to adopt, or `unauthenticated` for invalid credentials.
+  /// `unavailable` and `resource_exhausted` mean that the directory cannot be
+  /// queried now; their message is for the client. It must not throw.
   using answer = std::move_only_function<void(result<pb::UserAdopt>)>;
 
   virtual ~company_directory() = default;
 
-  /// Calls `then` once, on any thread, and also at once.
+  /// Calls `then` exactly once, on any thread, possibly before returning.
   virtual void log_in(std::string name, std::string password, answer then) = 0;
 
-  /// Returns when everybody who waits is answered; later ones are refused. Not
-  /// to be called by an answer.
+  /// Returns once all pending logins have completed, and rejects later ones. It
+  /// must not be called from an `answer` callback.
   virtual void stop() = 0;
 };
 

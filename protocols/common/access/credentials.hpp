@@ -4,12 +4,12 @@
 
 namespace muster::common {
 
-/// What a client shows of itself. The views live as long as the request.
+/// The credentials in a request. The views are valid as long as the request.
 struct shown_credentials {
-  std::string_view token = {}; ///< counts before user and password
+  std::string_view token = {}; ///< takes precedence over user and password
   std::string_view user = {};
   std::string_view password = {};
-  /// What only other servers know (`authenticator::server_header`).
+  /// The secret that only other servers know (`authenticator::server_header`).
   std::string_view server = {};
 
   bool empty() const noexcept { return token.empty() && user.empty(); }

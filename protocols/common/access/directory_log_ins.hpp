@@ -17,32 +17,32 @@
 
 namespace muster::common {
 
-/// Asks a company's directory no more than it has to. Old clients of Nacos send
-/// user and password with every call: what is being asked is not asked twice,
-/// and who was let in is known for a while. Any thread.
+/// Minimizes queries to the company directory, because old Nacos clients send
+/// their password with every call. Identical concurrent queries are merged, and
+/// successful logins are cached for a while. The class is thread-safe.
 class directory_log_ins {
 public:
-  /// Who somebody is here.
+  /// The local account of a directory user.
   struct known_user {
     std::string name;
-    log_index credentials; ///< of the user when they were let in
+    log_index credentials; ///< the user's value at the time of the login
   };
 
-  /// `time` has to outlive it. Of the limits those of callers and of what is
-  /// remembered count.
+  /// `time` must outlive this object. Only the limits on waiting callers and on
+  /// the cache are used from `limits`.
   directory_log_ins(std::shared_ptr<company_directory> whom,
                     const accounts::checker_limits& limits, const clock& time);
   directory_log_ins(const directory_log_ins&) = delete;
   directory_log_ins& operator=(const directory_log_ins&) = delete;
   ~directory_log_ins() { stop(); }
 
-  /// Whom the directory let in with that name and password a short while ago.
+  /// Returns the user if the directory recently accepted these credentials.
   std::optional<known_user> find(std::string_view name,
                                  std::string_view password);
   void remember(std::string_view name, std::string_view password,
                 known_user who);
 
-  /// As `company_directory::log_in`.
+  /// See `company_directory::log_in`.
   void ask(std::string name, std::string password,
            company_directory::answer then);
 
@@ -51,7 +51,7 @@ public:
 private:
   using answers = std::vector<company_directory::answer>;
 
-  /// Whether the directory has to be asked: else somebody else has done so.
+  /// Returns true if the caller must send the query, false if one is pending.
   result<bool> enter(const accounts::password_digest& id,
                      company_directory::answer& then);
   answers leave(const accounts::password_digest& id);
@@ -63,7 +63,7 @@ private:
 
   std::mutex mutex_;
   std::size_t callers_ = 0;
-  /// Who waits for the directory.
+  /// The callbacks that are waiting for the directory.
   std::unordered_map<accounts::password_digest, answers,
                      accounts::password_digest_hash>
       open_;

@@ -121,7 +121,7 @@ std::string oidc_log_in::cookie_name() const {
   return "muster_oidc_" + settings().values.name;
 }
 
-/// `Lax`: the browser comes from the provider's site.
+/// The cookie is `Lax` because the browser returns from the provider's site.
 std::string oidc_log_in::cookie_with(const std::string& value,
                                      std::chrono::seconds lasts) const {
   const auto& back = settings().redirect;

@@ -21,12 +21,12 @@ using oidc_transport =
     std::function<boost::asio::awaitable<result<oidc::http_answer>>(
         const oidc::http_request&, const std::stop_token&)>;
 
-/// Log-in by an OpenID Connect provider, for products whose clients are
-/// browsers. Any thread with an actor bridge; the authenticator and the clock
+/// OpenID Connect login for products whose clients are browsers. It can be used
+/// on any thread with an actor bridge. The authenticator and the clock must
 /// outlive it.
 ///
-/// Nothing of a log-in is kept here, so that the browser may come back to
-/// another node: a sealed cookie has it.
+/// All login state is in a sealed cookie, so the browser may return to a
+/// different node.
 class oidc_log_in {
 public:
   oidc_log_in(oidc::configuration from, oidc_transport by,
@@ -38,24 +38,24 @@ public:
     return provider_.settings();
   }
 
-  /// Where the browser goes, and what it keeps: the value of `Set-Cookie`.
+  /// The redirect target and the `Set-Cookie` value for the browser.
   struct redirection {
     std::string location;
     std::string cookie;
   };
   boost::asio::awaitable<result<redirection>> begin();
 
-  /// Who came back. `cookie`: the value of the one called cookie_name().
-  /// `permission_denied`: nobody who may come in. Other codes: try again later.
-  /// The texts are for whoever logs in; the log says more.
+  /// Completes a login. `cookie` is the value of the cookie_name() cookie.
+  /// `permission_denied` rejects the user; other errors are temporary. Error
+  /// messages are meant for the user, and the log has the details.
   boost::asio::awaitable<result<identity>> finish(oidc::callback with,
                                                   std::string cookie);
 
   std::string cookie_name() const;
-  /// The value of `Set-Cookie` that takes it from the browser.
+  /// Returns the `Set-Cookie` value that deletes the cookie.
   std::string no_cookie() const;
 
-  /// Breaks off what is under way. Before the threads of front-ends stop.
+  /// Cancels pending logins. Call it before the front ends' threads stop.
   void stop();
 
 private:
@@ -67,7 +67,7 @@ private:
                                                      std::string cookie);
   std::string cookie_with(const std::string& value,
                           std::chrono::seconds lasts) const;
-  /// Tells the operator, but not so often that strangers could fill the log.
+  /// Logs the error, at a limited rate so that callers cannot fill the log.
   void note(const error& why);
 
   authenticator& who_is_;

@@ -56,7 +56,7 @@ awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
   for (const auto& key : keys)
     groups[{key.space, key.group}].emplace_back(key.name);
   for (auto& [where, names] : groups) {
-    // The request's own deadline is that of the hold; registering is quick.
+    // The request's deadline is for the long poll; registering is quick.
     api::open_config_group open;
     open.meta.trace = by.meta.trace;
     open.space = where.first;
@@ -71,7 +71,7 @@ awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
   co_return result<void>{};
 }
 
-/// The item that the news speak of and that differs now.
+/// Returns the item that the events refer to, if it differs now.
 awaitable<result<config_wait::items>> config_wait::compare_fired(
     std::vector<std::shared_ptr<const api::config_fired>> fired) {
   items changed;
@@ -91,7 +91,7 @@ awaitable<result<config_wait::items>> config_wait::compare_fired(
   co_return changed;
 }
 
-/// After a lost or overflowed watch everything is compared anew.
+/// After a watch was lost or overflowed, all items are compared again.
 awaitable<result<config_wait::items>> config_wait::look_again() {
   auto fired = inbox_->take_configs();
   const auto overflow = inbox_->take_overflow();
@@ -112,7 +112,7 @@ awaitable<result<config_wait::items>> config_wait::hold(steady_time until) {
   const auto done = co_await watch();
   if (!done)
     co_return std::unexpected(done.error());
-  // Compared before; again now, for changes that came in between.
+  // Compare again, to catch changes made before the watches were registered.
   auto changed = co_await compare();
   while (changed && changed->empty() && !over_) {
     co_await inbox_->wait(until, client_);

@@ -12,20 +12,20 @@
 
 namespace muster::common {
 
-/// Registers `inbox` for changes of these configs, at their groups' actors. All
-/// are registered when this returns; compare only then.
+/// Subscribes `inbox` to changes of these configs at their group actors.
+/// Compare the configs only after this returns with all subscriptions active.
 awaitable<result<void>> watch_configs(asker by, actor_bridge::inbox& inbox,
                                       std::span<const key_view> keys);
 
-/// Finds out which of several configs are not what a client has, and waits for
-/// that: what long polls and blocking queries are made of. One for each
-/// request, on its thread; all that it was given must outlive it.
+/// Finds the configs that differ from a client's copies, or waits for one to
+/// differ, for long polls and blocking queries. Each request has its own, used
+/// on the request's thread. The constructor's arguments must outlive it.
 class config_wait {
 public:
-  /// Whether the client would now get something else for the item; null: there
-  /// is no such config. With many items, a worker thread may call it.
+  /// Whether the client's copy of the item is out of date. The snapshot is null
+  /// for a missing config. With many items, a worker thread may call it.
   using judge = std::function<bool(std::size_t item, const config_snapshot*)>;
-  /// Numbers of items.
+  /// Item indexes.
   using items = std::vector<std::size_t>;
 
   config_wait(asker by, http::client_link& client, std::vector<key_view> keys,
@@ -33,11 +33,11 @@ public:
       : by_(by), client_(client), keys_(std::move(keys)),
         differs_(std::move(differs)) {}
 
-  /// All that differ now.
+  /// Returns the items that differ now.
   awaitable<result<items>> compare();
-  /// Waits until one differs, `until` passes, the client goes or the node
-  /// stops; nothing in the latter cases. A change that comes while others are
-  /// held is told alone.
+  /// Waits until an item differs. Returns no items if `until` passes, the
+  /// client disconnects or the node stops first. A change that arrives while
+  /// other items are being watched is reported on its own.
   awaitable<result<items>> hold(steady_time until);
 
 private:
@@ -54,7 +54,7 @@ private:
   const std::vector<key_view> keys_;
   const judge differs_;
   std::unique_ptr<actor_bridge::inbox> inbox_;
-  bool over_ = false; ///< a wait ended without any news
+  bool over_ = false; ///< a wait ended without an event
 };
 
 } // namespace muster::common

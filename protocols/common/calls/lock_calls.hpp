@@ -7,7 +7,7 @@
 #include "muster/lock.pb.h"
 #include "protocols/common/calls/node_calls.hpp"
 
-/// Locks, for all doors that offer them. Coroutines are as in node_calls.hpp.
+/// Locks for all APIs that offer them. The coroutines follow node_calls.hpp.
 namespace muster::common {
 
 class metrics_registry;
@@ -16,14 +16,14 @@ inline constexpr partition_id lock_partition{0};
 
 struct lock_outcome {
   bool is_done = false;
-  std::optional<pb::LockRecord> holder; ///< afterwards
+  std::optional<pb::LockRecord> holder; ///< after the change
 };
 
-/// The time that is given to who asks for that much; below 0: the default.
+/// Returns the TTL granted for a requested one; negative selects the default.
 std::uint32_t lock_ttl_ms(std::int64_t wanted) noexcept;
 
 awaitable<result<lock_outcome>> change_lock(asker by, pb::LockChange change);
-/// As this node has them applied.
+/// Reads the locks from this node's applied state.
 awaitable<result<pb::Locks>> read_locks(asker by, pb::LocksRead what);
 
 /// Registers the counters of `change_lock`.

@@ -42,7 +42,7 @@ milliseconds token_bucket::take(const rate& of, steady_time now) noexcept {
   return milliseconds{0};
 }
 
-/// What one lock guards.
+/// A shard of the keys, guarded by one mutex.
 struct alignas(64) rate_limiter::part {
   struct entry {
     std::string key;
@@ -53,7 +53,7 @@ struct alignas(64) rate_limiter::part {
   };
   /// Every I/O thread counts here; an actor would add a hop to each request.
   mutable std::mutex mutex;
-  std::list<entry> all; ///< who came least recently first
+  std::list<entry> all; ///< least recently used first
   std::unordered_map<std::string_view, std::list<entry>::iterator> known;
 
   entry& entry_of(std::string key, std::size_t keys_max) {

@@ -8,55 +8,55 @@
 
 #include "actors/core/base/clock.hpp"
 
-/// How often something may be done.
+/// Rate limiting.
 namespace muster::common {
 
-/// So many at once, and one more each time that its share of `per` has passed.
+/// Allows a burst of `count`, and refills at `count` per `per`.
 struct rate {
-  std::uint32_t count = 1; ///< 0: none ever
+  std::uint32_t count = 1; ///< 0 allows nothing
   milliseconds per{1000};  ///< 1 ms to a day
   bool operator==(const rate&) const = default;
 };
 
-/// A token bucket, full at first. Pure: time is given, and one that went back
-/// counts as standing still. Always asked with the same rate; not for several
-/// threads at once.
+/// A token bucket that starts full. The caller supplies the time; if that goes
+/// backward, no time has passed. Every call must use the same rate. The class
+/// is not thread-safe.
 class token_bucket {
 public:
-  /// Zero: there was a token, and it is taken. Else how long until there is
-  /// one; nothing is taken.
+  /// Takes a token and returns zero. If there is none, takes nothing and
+  /// returns the time until the next one.
   milliseconds take(const rate& of, steady_time now) noexcept;
 
 private:
-  /// What is not there, in shares: a token is as many of them as `per` has
-  /// milliseconds, and `count` come back each millisecond. So nothing is
-  /// rounded.
+  /// The deficit in fractions of a token, which avoids rounding. A token is
+  /// worth `per` (in milliseconds) units, and `count` units return every
+  /// millisecond.
   std::int64_t missing_ = 0;
   steady_time at_{};
 };
 
-/// Which rule a key belongs to: the same text may be an address and a user.
+/// Identifies a key's rule, because an address and a user may have equal text.
 using rule_number = std::uint8_t;
 
-/// Token buckets by rule and key (an address, a user). Any thread: keys are
-/// spread over locks.
+/// Token buckets by rule and key (such as an address or a user). The class is
+/// thread-safe, with the keys sharded over several locks.
 ///
-/// Bounded: beyond `keys_max` who came least recently goes, and would begin
-/// anew. Each lock has its part of the keys, so that may be a little earlier.
+/// Beyond `keys_max`, the least recently used key is evicted and starts over.
+/// The limit applies per shard, so eviction may begin slightly earlier.
 class rate_limiter {
 public:
   static constexpr std::size_t keys_max_usual = 100'000;
   static constexpr std::size_t locks_usual = 64;
 
-  /// At least one key for each lock.
+  /// Each lock gets a capacity of at least one key.
   explicit rate_limiter(std::size_t keys_max = keys_max_usual,
                         std::size_t locks = locks_usual);
   ~rate_limiter();
   rate_limiter(const rate_limiter&) = delete;
   rate_limiter& operator=(const rate_limiter&) = delete;
 
-  /// As `token_bucket::take`. A rule always comes with the same rate.
-  /// For `grace` after a key's first request, nothing is refused.
+  /// See `token_bucket::take`. A rule must always be used with the same rate.
+  /// Nothing is rejected for `grace` after a key's first request.
   milliseconds take(rule_number rule, std::string_view key, const rate& of,
                     steady_time now, milliseconds grace = {});
 

@@ -24,7 +24,7 @@ std::string text_of(std::string_view whose, std::uint32_t limit) {
   return "tps" + std::string(whose) + " over limit :" + std::to_string(limit);
 }
 
-/// Most are always 0: those are left out.
+/// Omits zero values, because most series are always zero.
 void add(MetricFamily& to, std::string_view point, const char* of,
          std::uint64_t value) {
   if (value == 0)
@@ -151,7 +151,7 @@ std::optional<overload> traffic_control::go_on(std::string_view point,
   return find(point).take(time_.steady());
 }
 
-// -- clients that stay --------------------------------------------------------
+// -- long-lived clients ------------------------------------------------------
 
 result<traffic_control::place> traffic_control::enter(std::string key) {
   if (clients_.fetch_add(1) >= clients_max_.load()) {
@@ -202,7 +202,7 @@ bool traffic_control::lets_exceed(std::string_view address) {
   return true;
 }
 
-// -- figures ------------------------------------------------------------------
+// -- metrics -----------------------------------------------------------------
 
 std::vector<MetricFamily> traffic_control::Collect() const {
   MetricFamily refused{

@@ -24,30 +24,30 @@ namespace muster::pipeline {
 class request_access;
 } // namespace muster::pipeline
 
-/// One declarative table per product; router, authorizer, metrics labels
-/// and the list of APIs are made from it.
+/// Each product declares one route table, from which the router, the
+/// authorizer, the metric labels and the API list are derived.
 namespace muster::common {
 
 class metrics_registry;
 struct route;
 
-/// What the handlers of one product share beside the node; each product derives
-/// its own, and its handlers know which. Used by all threads at once.
+/// The dependencies that a product's handlers share, other than the node. Each
+/// product derives its own type. All threads use it concurrently.
 struct product_parts {
   virtual ~product_parts() = default;
 };
 
-/// What a route works with. Lives until the handler's coroutine has ended.
+/// The context of a request. It lives until the handler's coroutine has ended.
 struct context {
   api::node& node;
   http::request& request;
-  /// Long polls give it to `inbox::wait`, so that they end with their client.
+  /// Long polls pass it to `inbox::wait`, so they end when the client leaves.
   http::client_link& client;
-  /// Of the whole process, for the route that shows it; null = none is kept.
+  /// The process-wide registry, for the metrics route. Null if there is none.
   const metrics_registry* metrics = nullptr;
   /// `product::parts` of the route's product.
   const product_parts* parts = nullptr;
-  /// The row, for a handler that serves several.
+  /// The matched route, for handlers that serve several routes.
   const route* row = nullptr;
   /// The admission of this request. Set by the listener.
   pipeline::request_access* admission = nullptr;
@@ -55,45 +55,45 @@ struct context {
   bool client_gone() const noexcept { return client.gone(); }
 };
 
-/// Exceptions that leave a handler are answered 500 and counted; they are bugs.
+/// An exception that escapes a handler is a bug. It is counted and returns 500.
 using handler = boost::asio::awaitable<http::response> (*)(context&);
 
-/// Which switch guards a route. `always` = no switch, every caller passes
-/// (login, state, health).
+/// Selects the authentication switch that guards a route. `always` has no
+/// switch and admits every caller (login, state, health).
 enum class scope : std::uint8_t {
   open,
   admin,
   console,
   always,
-  accounts, ///< guarded as soon as one of the first three is
+  accounts, ///< guarded if any of the first three is
   metrics,
-  /// The product has tokens of its own, and sets the caller by them.
+  /// The product sets the caller from its own tokens.
   product,
   /// Like `always`, but the request limits apply.
   anonymous,
 };
 using access::action;
-/// What names the resource the permission is asked for. Requests say it in
-/// words of their product, which translates them (`resource_namer`).
+/// The kind of resource that a permission applies to. Each product's
+/// `resource_namer` derives the resource names from the request.
 enum class resource : std::uint8_t {
   none,
-  identity,       ///< nothing: it suffices to be somebody
+  identity,       ///< no resource; authentication is enough
   fixed,          ///< `permission::fixed_name`
   config,         ///< one config
   config_list,    ///< a list of configs
-  config_pattern, ///< a pattern that names of configs fit
+  config_pattern, ///< a pattern for config names
   naming,         ///< one service
   naming_group,   ///< a group of services
-  naming_pattern, ///< a pattern that names of services fit
+  naming_pattern, ///< a pattern for service names
 };
 
-/// What the audit log keeps of requests that were let in. It keeps all that
-/// were refused.
+/// Selects which admitted requests the audit log records. Rejected requests are
+/// always recorded.
 enum class audited : std::uint8_t {
   by_action, ///< those that need `write`
-  change,    ///< of accounts, though it needs nobody
+  change,    ///< an account change that needs no login
   log_in,
-  nothing, ///< a sign of life
+  nothing, ///< a heartbeat
 };
 
 /// A member without a default: an initializer that omits it does not compile.
@@ -123,8 +123,8 @@ struct permission {
   stated<scope> where;
   stated<action> what;
   resource of = resource::none;
-  /// For `resource::fixed`. Else what the audit log calls the resource, where
-  /// requests name none.
+  /// The name for `resource::fixed`. Otherwise, the resource in the audit log
+  /// for requests that name none.
   std::string_view fixed_name = {};
   audited recorded = audited::by_action;
   strict_rule strict = strict_rule::login;
@@ -173,29 +173,29 @@ inline constexpr unsigned check_target = 1U << 1U;
 inline constexpr unsigned probe = io_thread | check_target;
 } // namespace route_trait
 
-/// Which compatibility switch turns a route off.
+/// The compatibility switch that disables a route.
 enum class compat_switch : std::uint8_t { none, client, admin, console };
 inline constexpr std::size_t compat_switch_count = 4;
 
 struct route {
   http::method verb;
-  /// Path below the context path, starting with '/'; `{name}` matches one
-  /// segment that is not empty, `{name...}` at the end all that follows,
-  /// slashes included, also nothing. Compared byte by byte with the decoded
-  /// path: no
-  /// ";matrix", and what `path_rules` say. A pattern without `{}` wins over one
-  /// with, and that over one with `{name...}`.
+  /// The path below the context path, starting with '/'. `{name}` matches one
+  /// non-empty segment. A final `{name...}` matches the rest, which may be
+  /// empty or contain slashes. The pattern is compared bytewise with the
+  /// decoded path, subject to `path_rules` and without ";matrix" support. A
+  /// literal pattern takes precedence over one with `{name}`, and that over
+  /// `{name...}`.
   std::string_view pattern;
   permission needs;
   compat_switch switched_by = compat_switch::none;
   handler call = nullptr;
-  /// Largest body taken, bytes; 0 = the listener's default
-  /// (`http::limits::body_bytes_default`). Never more than what the listener
-  /// takes at all (`body_bytes_max` there).
+  /// The body size limit in bytes, or 0 for the listener's default
+  /// (`http::limits::body_bytes_default`). The listener's own `body_bytes_max`
+  /// caps it.
   std::size_t body_bytes_max = 0;
-  /// Held requests: not counted as slow, given a longer deadline.
+  /// Long polls get a longer deadline and are not counted as slow.
   bool long_poll = false;
-  /// What rules of limits call its requests; empty = none is for them.
+  /// The name by which rate limit rules select this route; empty if none does.
   std::string_view point = {};
   unsigned traits = 0; ///< of `route_trait`
   /// Parameters that turn an `io_thread` request into a bulk operation, which
@@ -212,11 +212,11 @@ struct route {
   }
 };
 
-/// Why a request is answered without its handler.
+/// The reason for responding to a request without calling its handler.
 enum class refusal_kind : std::uint8_t {
   malformed,       ///< 400 not HTTP, bad path, too many parameters
-  unauthenticated, ///< 401 nobody known asks, and only somebody may
-  forbidden,       ///< 403 the authorizer said no
+  unauthenticated, ///< 401 authentication is required
+  forbidden,       ///< 403 denied by the authorizer
   not_found,       ///< 404
   wrong_method,    ///< 405
   timed_out,       ///< 408 head or body came too slowly
@@ -227,68 +227,68 @@ enum class refusal_kind : std::uint8_t {
   failed,          ///< 500 a handler threw
   unsupported,     ///< 501 a method or transfer coding we do not know
   busy,            ///< 503 over a limit; nothing was done
-  over_limit,      ///< 429 its caller, or all of them, ask too often
+  over_limit,      ///< 429 a per-caller or global rate limit was exceeded
 };
 
 unsigned status_of(refusal_kind kind) noexcept;
 
 struct refusal {
   refusal_kind kind = refusal_kind::malformed;
-  /// A sentence for a person.
+  /// A human-readable explanation.
   std::string detail;
-  /// The route, where one was found.
+  /// The route, if one matched.
   const route* where = nullptr;
-  /// Methods that the path knows, for 405.
+  /// The methods that the path supports, for 405.
   std::string allow;
-  /// When to come again, for `busy` and `over_limit`.
+  /// The retry delay, for `busy` and `over_limit`.
   std::chrono::seconds retry_after{1};
   /// For `busy`: the node is starting or cannot write to its storage.
   bool is_closed = false;
 };
 
-/// The body of a refusal in the product's own form. `request` has target, path
-/// and method where these were read, else they are empty. The listener adds
-/// `Allow` and `Retry-After`. Must not throw.
+/// Formats a rejection in the product's own format. The target, path and method
+/// of `request` are empty if they were not parsed. The listener adds `Allow`
+/// and `Retry-After`. The function must not throw.
 using refuser = http::response (*)(const refusal&, const http::request&);
 
-/// `{"status":…,"error":…,"message":…,"path":…}`, for requests that belong to
-/// no product.
+/// Formats `{"status":…,"error":…,"message":…,"path":…}`, for requests that
+/// belong to no product.
 http::response plain_refusal(const refusal& why, const http::request& request);
 
-/// Where products differ about paths.
+/// Path matching rules that differ between products.
 struct path_rules {
-  /// An encoded slash (%2F) or backslash belongs to the value of its segment;
-  /// else such a path is refused, since it means two things.
+  /// If set, an encoded slash (%2F) or backslash is part of its segment's
+  /// value. Otherwise such a path is rejected as ambiguous.
   bool slashes_in_values = false;
-  /// "/a/" is "/a".
+  /// If set, "/a/" matches "/a".
   bool ignores_last_slash = false;
-  /// HEAD finds the row of GET.
+  /// If set, a HEAD request matches the GET route.
   bool head_like_get = true;
 };
 
-/// Names what a request asks for, in the form that the product's permissions
-/// are written in: at least one name, and the caller must be allowed all of
-/// them. It reads the request as the row's handler does, or one thing would be
-/// checked and another one given. Must not throw.
+/// Returns the names of the requested resources as the product's permissions
+/// spell them. There is at least one, and the caller needs access to all. It
+/// must parse the request exactly as the handler does, or one resource would be
+/// authorized and another one served. It must not throw.
 using resource_namer = std::vector<std::string> (*)(const route& row,
                                                     const http::request&);
 
-/// Reads from a request who sent it, as the product's clients say it. Called
-/// only if that matters. Must not throw.
+/// Extracts the credentials from a request in the product's format. It is
+/// called only if they are needed, and must not throw.
 using credential_reader = shown_credentials (*)(const http::request&);
 
-/// The token of `Authorization: Bearer` (RFC 6750), and nothing else.
+/// Reads only the token of `Authorization: Bearer` (RFC 6750).
 shown_credentials read_bearer(const http::request& request);
-/// The token in such a header's value; empty if it holds another thing.
+/// Returns the token in such a header value; empty for any other scheme.
 std::string_view bearer_token(std::string_view value) noexcept;
 
-/// What the audit log tells of a product's requests. Views of static data.
+/// Describes a product's requests to the audit log. The views are static data.
 struct audit_words {
-  /// Parameters that say what a request to a fixed resource is about. Never one
-  /// that may hold a secret or a content.
+  /// The parameters that identify the subject of a request to a fixed resource.
+  /// Never list one that may contain a secret or content.
   std::span<const std::string_view> params = {};
-  /// Whether the body of an answer says that nothing was done, though its
-  /// status is that of a success. Null: none does.
+  /// Detects a response whose body reports a failure despite a success status.
+  /// Null if the product has no such responses.
   bool (*says_not_done)(std::string_view body) = nullptr;
 };
 
@@ -296,7 +296,7 @@ struct audit_words {
 struct product_caller {
   /// The rejection in the product's format; none if the caller is accepted.
   std::optional<http::response> rejection = {};
-  /// For the handler, which knows its type.
+  /// The product's principal; the handler knows its type.
   std::shared_ptr<const void> principal = {};
   /// `request.caller` is one of the node's accounts, so the limit per user
   /// applies.
@@ -310,15 +310,15 @@ using product_authenticator =
 /// One product on a listener. Views must outlive the server.
 struct product {
   std::string_view name;
-  /// "/nacos"; routes are reachable with and without it. Empty = none. A
-  /// request that matches no route goes to the product whose context path is
-  /// the longest prefix of its path; the first product takes the rest.
+  /// A prefix such as "/nacos", or empty. Routes match with and without it. An
+  /// unmatched request goes to the product whose context path is the longest
+  /// prefix of its path, or else to the first product.
   std::string context_path;
   std::span<const route> routes;
   refuser refuse = &plain_refusal;
   std::shared_ptr<const product_parts> parts = {};
   path_rules paths = {};
-  /// Null: all its permissions are for `resource::fixed`.
+  /// Null if all of the product's permissions are for `resource::fixed`.
   resource_namer name_resources = nullptr;
   credential_reader read_credentials = &read_bearer;
   audit_words audit = {};
