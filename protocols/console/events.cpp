@@ -31,13 +31,13 @@ namespace {
 using boost::asio::awaitable;
 
 constexpr std::size_t calls_max = 32;
-/// A call is made again after twenty times what it took, within these bounds:
-/// a long list must not cost the node more than a short one.
+/// A call is repeated after twenty times its duration, within these limits, so
+/// that a long list does not cost the node more than a short one.
 constexpr milliseconds pause_min{1'000}, pause_max{5'000};
 constexpr int pause_factor = 20;
 /// Replaces `pause_min` after an event.
 constexpr milliseconds event_pause_min{100};
-/// So that the page, and proxies, can tell a quiet node from a dead one.
+/// Heartbeats let the page and proxies tell a quiet node from a dead one.
 constexpr milliseconds beat_every{3'000};
 
 /// A table of partition 0 that the responses below a path are made from.
@@ -63,8 +63,8 @@ constexpr row_source row_sources[] = {
     {"/nacos/v3/console/core/namespace", table_id::name_space, false},
     {"/openapi/v1/", model::apollo::notice_table, false}};
 
-/// Used by the connection's thread. Calls are made side by side, so that one
-/// which waits for a silent member holds up no other.
+/// Used on the connection's thread. Calls run concurrently, so that one that
+/// waits for an unresponsive member does not delay the others.
 class event_stream final : private frontend::watcher {
 public:
   event_stream(common::context& page, std::vector<call> calls)
@@ -82,8 +82,8 @@ public:
 private:
   struct watched {
     call wanted;
-    steady_time due = {};                 ///< never, while it is under way
-    std::optional<std::size_t> told = {}; ///< hash of the last answer
+    steady_time due = {};                 ///< never, while the call is running
+    std::optional<std::size_t> told = {}; ///< hash of the last response
     steady_time earliest = {};            ///< replaces `due` once `has_changed`
     std::vector<table_id> tables = {};
     bool is_event_driven = false;
@@ -92,10 +92,10 @@ private:
 
   void watch_rows(std::size_t index);
   void on_change(const frontend::row_change& change, std::size_t tag) override;
-  /// `name` is a literal.
+  /// `name` must be a string literal.
   void tell(std::string_view name, std::string data);
   awaitable<void> look_at(std::size_t index);
-  /// Gives when the next one is due.
+  /// Returns the time at which the next call is due.
   steady_time begin_due_calls();
   awaitable<frontend::next_call> step(frontend::stream_sink& to);
 
@@ -103,7 +103,7 @@ private:
   const common::held_permit place_;
   common::actor_bridge& bridge_ = common::actor_bridge::here();
   std::vector<watched> watched_;
-  /// At most an answer of each call: none begins while the client is slow.
+  /// At most one response per call, because none starts while the client lags.
   std::vector<std::pair<std::string_view, std::string>> unsent_;
   std::string session_;
   api::account_book_ptr accounts_;
@@ -152,7 +152,7 @@ awaitable<void> event_stream::look_at(std::size_t index) {
   const milliseconds pause = (now() - began) * pause_factor;
   std::string data;
   std::function<void()> encode = [&] {
-    // Refusals tell the time, which is no news.
+    // Rejections contain a timestamp, which must not count as a change.
     const auto hash = said.status == 403
                           ? said.status
                           : std::hash<std::string>{}(said.body) + said.status;
@@ -205,7 +205,7 @@ awaitable<frontend::next_call> event_stream::step(frontend::stream_sink& to) {
   if (page_.client_gone() || failure_)
     co_return std::nullopt;
   const auto& to_apis = *parts_of(page_).to_apis;
-  // Strangers must not hold the places of those who are logged in.
+  // Anonymous callers must not occupy the slots of logged-in users.
   const bool may_stay = !to_apis.asks_who() || to_apis.user_of(page_.request);
   if (auto json = session_json(page_); json != session_) {
     session_ = std::move(json);
@@ -236,7 +236,7 @@ awaitable<void> event_stream::run(http::body_writer& to) {
   } catch (...) {
     failure_ = std::current_exception();
   }
-  // They use the request, which goes when this ends.
+  // The calls use the request, which is destroyed when this returns.
   boost::system::error_code ignored;
   if (under_way_ != 0)
     co_await all_done_.async_wait(

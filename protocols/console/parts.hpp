@@ -14,24 +14,24 @@ class watch_group;
 
 namespace muster::console {
 
-/// What the console's requests share. Made by the wiring, immutable then.
+/// The dependencies of console requests. They are immutable after startup.
 struct parts final : common::product_parts {
   std::unique_ptr<const relay> to_apis;
 
-  // What the page needs for its command lines, and to know what there is.
+  // The page uses these to build command lines and to detect features.
   std::string context_path; ///< of Nacos' APIs
   bool is_tls = false;
   bool has_audit = false;
-  std::string provider_url; ///< where a log-in by OpenID Connect begins
+  std::string provider_url; ///< the start of an OpenID Connect login
   struct consul_door {
     std::uint16_t port = 0;
     bool has_acl = false;
     std::string config_prefix; ///< of keys that are configs; empty: none is
   };
   std::optional<consul_door> consul;
-  std::uint16_t apollo_port = 0; ///< 0: that door is off
+  std::uint16_t apollo_port = 0; ///< 0 if the Apollo API is disabled
 
-  /// One for each page that is in sight somewhere.
+  /// Each visible page holds one permit.
   mutable common::permits streams{128};
   std::shared_ptr<frontend::watch_group> watchers;
 };
@@ -40,7 +40,7 @@ inline const parts& parts_of(const common::context& c) noexcept {
   return static_cast<const parts&>(*c.parts);
 }
 
-/// `{"message":…}`
+/// Returns an error response with the body `{"message":…}`.
 http::response refuse(unsigned status, std::string_view why);
 http::response json_reply(std::string json);
 

@@ -20,7 +20,7 @@ namespace {
 using common::refusal;
 using common::refusal_kind;
 
-/// Not `Authorization`, in which Consul's handlers would look for their own.
+/// This is not `Authorization`, where Consul's handlers look for their token.
 constexpr std::string_view token_header = "X-Console-Session";
 constexpr std::string_view headers_passed_on[] = {"X-Forwarded-For",
                                                   "X-Real-IP", "User-Agent"};
@@ -44,7 +44,7 @@ answer told(http::response made) {
 
 } // namespace
 
-/// The request that a call describes, and where it leads.
+/// The request that a call describes, and the route that it matches.
 class relay::attempt {
 public:
   attempt(const relay& by, const http::request& page, const call& wanted)
@@ -68,7 +68,7 @@ public:
   attempt(const attempt&) = delete;
 
   http::request request;
-  /// Null if it is refused at once.
+  /// Null if the request is rejected immediately.
   const common::bound_route* to = nullptr;
   std::optional<refusal> refused;
 
@@ -117,7 +117,7 @@ relay::tables relay::reachable(std::span<const common::product> products,
     auto& product = out.products.emplace_back(owner);
     product.routes = rows;
     product.read_credentials = &read_session;
-    // The page need not know what the settings put before a path.
+    // The page does not need to know the configured context path.
     if (owner.name == "nacos")
       product.context_path = "/nacos";
   }
@@ -151,7 +151,7 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
     co_return told(common::plain_refusal(*one.refused, request));
   const auto& original = tables_.originals[one.to->index];
   const auto& checks = why == purpose::first ? limited_ : unlimited_;
-  // A token is known at once, so no log-in is ever left to do.
+  // A token is verified immediately, so a login is never needed here.
   const auto admission = checks.check(*one.to, request);
   http::response made;
   if (admission.refused) {
@@ -159,7 +159,7 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
   } else {
     request.meta.deadline =
         page.node.time().steady() + limits_.request_deadline;
-    // The session is checked by the relay's row, all else by the original one.
+    // The relay's route checks the session; the original route checks the rest.
     pipeline::request_access admitted(unlimited_.chain(), *one.to->row,
                                       *one.to->owner, request, admission.who,
                                       page.client, limits_.rights_every);
@@ -182,7 +182,7 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
     if (const auto late = admitted.refusal(inner, made))
       made = checks.refuse(*late, one.to->owner, request);
   }
-  // Consul's handlers name their own token; the person says more.
+  // Consul's handlers set their token as the caller; the user is more useful.
   if (admission.who.by.who)
     request.caller.who = admission.who.by.who;
   if (audit_ && why == purpose::first)
@@ -199,7 +199,7 @@ bool relay::would_admit(const http::request& page, const call& wanted) const {
   attempt one(*this, page, wanted);
   if (one.refused)
     return false;
-  // A node that is busy now has not taken anybody's rights.
+  // A node that is merely busy has not revoked any permissions.
   const auto known =
       auth_.recognise(one.to->row->needs.where, access::door::http,
                       page.peer_ip, read_session(one.request));

@@ -23,7 +23,7 @@ using http::method;
 using http::response;
 
 constexpr std::size_t questions_max = 256;
-/// What the listener takes at all.
+/// Selects the listener's maximum body size.
 constexpr auto any_size = std::numeric_limits<std::size_t>::max();
 constexpr common::json_limits page_json{.text_bytes_max = any_size,
                                         .depth_max = 8,
@@ -34,8 +34,8 @@ response unkept(response answer) {
   return confined(std::move(answer));
 }
 
-/// Another site can send a form, but JSON only after a preflight, which nothing
-/// here answers. Other ports of this host get the cookies all the same.
+/// Another site can send a form, but JSON needs a preflight, which this server
+/// never approves. Other ports of this host still receive the cookies.
 std::optional<response> refuse_stranger(const http::request& asked) {
   const auto from = asked.header("Sec-Fetch-Site");
   if (!from.empty() && from != "same-origin")
@@ -75,7 +75,7 @@ awaitable<response> make_call(context& c, const json_value& body) {
   if (!wanted)
     co_return refuse(400, wanted.error().message);
   auto said = co_await parts_of(c).to_apis->make(c, *wanted);
-  // Whatever somebody has stored, no browser is to take it for a page.
+  // A browser must never render stored content as a page.
   co_return http::reply(said.status, "application/octet-stream",
                         std::move(said.body));
 }
@@ -105,7 +105,7 @@ awaitable<response> show_file(context& c) {
   co_return serve_file(c.request.path_value("file"), c.request);
 }
 
-/// None needs a permission: that of each call is asked for by the relay.
+/// These routes need no permission, because the relay authorizes each call.
 constexpr common::route page_rows[] = {
     common::route{method::get, "/", always_public, {}, &show_page}.with(
         common::route_trait::check_target),
@@ -139,7 +139,7 @@ constexpr common::route page_rows[] = {
      true},
 };
 
-/// As the browser calls this machine, if that can stand in a page as it is.
+/// Returns the host name that the browser used, if it is safe to put in a page.
 std::string host_of(const context& c) {
   auto host = c.request.header("Host");
   if (!host.ends_with(']'))

@@ -14,15 +14,15 @@ namespace muster::frontend {
 class watch_group;
 } // namespace muster::frontend
 
-/// What all of MemQuorum's requests work with, whichever way they come.
+/// The dependencies of all MemQuorum requests, on any transport.
 namespace muster::memquorum {
 
-/// What only the process can do. Any thread; none blocks.
+/// Process-level operations. They are thread-safe and do not block.
 struct process_calls {
-  /// Begins the ordered stop.
+  /// Starts a graceful shutdown.
   std::function<void()> end;
   std::function<std::string_view()> log_level;
-  /// All metrics, in Prometheus' text format.
+  /// Returns all metrics in the Prometheus text format.
   std::function<std::string()> scrape;
 };
 
@@ -35,7 +35,7 @@ struct door : common::product_parts {
   process_calls process;
 };
 
-/// What the rows of HTTP and of gRPC need.
+/// The permissions of the HTTP routes and gRPC methods.
 namespace may {
 
 using common::action;
@@ -52,7 +52,7 @@ constexpr permission on(action what, resource of, std::string_view name) {
 }
 
 inline constexpr permission anybody = common::always_public;
-/// Of the user or the topic that the request names.
+/// These apply to the user or topic that the request names.
 inline constexpr auto read = on(action::read, resource::config, "memquorum");
 inline constexpr auto write = on(action::write, resource::config, "memquorum");
 inline constexpr auto see_cluster =

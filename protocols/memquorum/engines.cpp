@@ -12,10 +12,10 @@ namespace muster::memquorum {
 namespace {
 
 constexpr partition_id first_group{0};
-/// Then the next heir is asked for, or the same one again.
+/// After this time, the transfer is retried, possibly to another successor.
 constexpr milliseconds heir_patience{1'500};
 
-/// Groups of which this node has a replica.
+/// Returns the groups of which this node has a replica.
 std::vector<partition_id> groups_here(const api::node& node) {
   std::vector<partition_id> out{first_group};
   for (const auto shard : shards_of(node, node.members()->own()))
@@ -40,7 +40,7 @@ void name_as_registered(const naming::service_view& registered, engine& one) {
   }
 }
 
-/// Who may be the leader afterwards.
+/// Returns the members that are acceptable as the new leader.
 result<std::vector<node_id>> wanted_leaders(const api::node& node,
                                             const std::string& name) {
   auto heirs = heirs_of(node, first_group);
@@ -168,7 +168,7 @@ void add_raft_metrics(const api::node& node, common::metric_list& out) {
     const auto leader = leader_of(node, group);
     const prometheus::ClientMetric::Label label{"group", group_name(group)};
     const auto* role = leader == self ? "leader" : "follower";
-    // One series, not three: MemQuorum's alert counts series.
+    // Export one series, not three, because MemQuorum's alert counts series.
     out.gauge("memquorum_raft_state",
               "1 for this node's role in the Raft group", 1,
               {label, {"state", leader.value == 0 ? "candidate" : role}});

@@ -25,12 +25,12 @@ std::string joined(const std::vector<std::uint32_t>& shards) {
   return out;
 }
 
-/// As the registry names a client that lives by heart-beats.
+/// Returns the registry's ID for a client that is kept alive by heartbeats.
 std::string client_at(std::string_view ip, std::uint16_t port) {
   return std::string(ip) + ":" + std::to_string(port) + "#true";
 }
 
-/// An engine whose member is down; null if there is none.
+/// Returns an engine whose member is down, or null if there is none.
 naming::instance_ptr dead_engine(const api::node& node) {
   const auto registered = common::view_of(node, engines_service);
   const auto members = node.members();
@@ -69,7 +69,7 @@ awaitable<bool> deregister_engine(api::node& node, std::string ip,
   co_return done.has_value();
 }
 
-/// An instance that was in its own node's care would stay for half a minute.
+/// An instance owned by its own, dead node would otherwise stay for 30 seconds.
 awaitable<bool> remove_dead_engine(frontend::job_round& round) {
   const auto dead = dead_engine(round.node());
   if (!dead)
@@ -132,7 +132,7 @@ public:
   }
 
 private:
-  /// False: it leads nothing that another could take.
+  /// Returns false if this node leads no group that another member could take.
   bool hand_over(std::size_t round) const {
     bool asked = false;
     for (std::uint64_t at = 0; at <= node_.facts().partitions; ++at) {
@@ -140,7 +140,7 @@ private:
       const auto heirs = heirs_of(node_, group);
       if (heirs.empty() || leader_of(node_, group) != node_.members()->self)
         continue;
-      // One heir has half of the time, so that a slow one is not passed over.
+      // Each successor gets half of the time, so a slow one is not skipped.
       const auto turn = at + 2 * round / hand_over_rounds;
       chosen_.hand_over(group, heirs[turn % heirs.size()]);
       asked = true;
@@ -158,7 +158,7 @@ private:
     out.ip = node_.facts().advertised_ip;
     out.port = chosen_.grpc_port;
     out.instance_id = chosen_.node_name;
-    // A gateway tries no second engine: a dead one has to go soon.
+    // A gateway never tries a second engine, so a dead one must expire quickly.
     out.metadata = {{"nodeId", chosen_.node_name},
                     {"role", std::string(role_of(node_, members->self))},
                     {"version", "1.0.0"},

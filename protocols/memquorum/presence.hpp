@@ -12,7 +12,7 @@ namespace muster::memquorum {
 struct presence_settings {
   std::string node_name;
   std::uint16_t grpc_port = 0;
-  /// Asks a group that this node leads to hand over. Must not block.
+  /// Transfers the leadership of a group that this node leads. Must not block.
   std::function<void(partition_id, node_id)> hand_over;
 };
 

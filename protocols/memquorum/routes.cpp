@@ -29,7 +29,7 @@ using common::json_out;
 using http::method;
 using http::response;
 
-/// A value may be written with escapes.
+/// The limit allows for a value that is written with escapes.
 constexpr std::size_t set_bytes_max = std::size_t{16} << 20;
 
 const door& door_of(const context& c) {
@@ -40,7 +40,7 @@ common::asker asker_of(const context& c) {
   return {c.node, c.request.meta};
 }
 
-// -- answers ------------------------------------------------------------------
+// -- responses ---------------------------------------------------------------
 
 template <class Fill>
 response object(const Fill& fill, unsigned status = 200) {
@@ -69,7 +69,7 @@ response succeed(std::string_view message) {
   });
 }
 
-// -- what requests say --------------------------------------------------------
+// -- request parsing ---------------------------------------------------------
 
 result<void> check_site(const http::request& asked) {
   if (!common::is_from_other_site(asked))
@@ -77,7 +77,7 @@ result<void> check_site(const http::request& asked) {
   return fail(errc::permission_denied, "cross-site requests are not allowed");
 }
 
-/// No body is an object without members.
+/// An empty body is treated as an empty object.
 result<common::json_document> body_of(const http::request& asked) {
   if (!is_utf8(asked.body))
     return fail(errc::invalid_argument, "the body is not UTF-8");
@@ -90,7 +90,7 @@ result<common::json_document> body_of(const http::request& asked) {
   return body;
 }
 
-/// A number counts as it is spelled.
+/// A number is used exactly as it is written.
 result<void> take_name(const common::json_value& body, std::string_view member,
                        std::string_view& into) {
   const auto* found = body.find(member);
@@ -103,7 +103,7 @@ result<void> take_name(const common::json_value& body, std::string_view member,
   return {};
 }
 
-/// Of either style. The views are into the request and `body`.
+/// The operands in either style. The views point into the request and `body`.
 struct operands {
   common::json_document body;
   std::string_view user;
@@ -231,7 +231,7 @@ response actuator_verdict(bool is_up, const char* otherwise) {
       is_up ? 200 : 503);
 }
 
-/// Asked to decide on a restart, which brings no majority back.
+/// Liveness decides on a restart, which would not restore a lost majority.
 awaitable<response> liveness(context& c) {
   co_return actuator_verdict(c.node.state() != api::node_state::impaired,
                              "DOWN");
@@ -297,7 +297,7 @@ awaitable<response> shards(context& c) {
 
 // -- administration -----------------------------------------------------------
 
-/// No page at all: one whose name was bound to this host anew is of this site.
+/// Rejects all web pages, because DNS rebinding can make any page same-origin.
 result<common::json_document> order_of(const http::request& asked) {
   if (asked.has_header("Origin"))
     return fail(
@@ -306,7 +306,7 @@ result<common::json_document> order_of(const http::request& asked) {
   return body_of(asked);
 }
 
-/// Who comes by a proxy on this machine is not here.
+/// A request that comes through a proxy on this machine is not local.
 bool is_from_here(const http::request& asked) {
   namespace ip = boost::asio::ip;
   boost::system::error_code bad;

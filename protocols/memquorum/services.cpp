@@ -23,7 +23,7 @@ awaitable<result<wire::SetResponse>> set(asker by, wire::SetRequest& asked) {
   const std::string_view value = asked.value();
   const auto done =
       co_await write_value(by, asked.userid(), asked.key(), value);
-  // `success` cannot say that nobody knows.
+  // The `success` field cannot express an unknown outcome.
   if (!done && done.error().code == errc::unknown)
     co_return std::unexpected(done.error());
   wire::SetResponse out;
@@ -42,7 +42,7 @@ awaitable<result<wire::GetResponse>> get(asker by, wire::GetRequest& asked,
   wire::GetResponse out;
   if (auto& value = *found) {
     out.set_found(true);
-    // Kafka brings any bytes, and clients refuse a string that is not UTF-8.
+    // Kafka delivers arbitrary bytes, but clients reject non-UTF-8 strings.
     out.set_value(is_utf8(*value) ? std::move(*value) : to_utf8(*value));
   }
   co_return out;
@@ -129,7 +129,7 @@ awaitable<result<wire::ReadResponse>> read(asker by, wire::ReadRequest& asked) {
   co_return out;
 }
 
-/// The request names no topic: it is for the one without a name.
+/// The request has no topic field, so it applies to the unnamed topic.
 awaitable<result<wire::SyncResponse>> sync(asker by, wire::SyncRequest& asked) {
   if (!asked.has_entry() || asked.offset() < 0)
     co_return fail(errc::invalid_argument,
@@ -148,8 +148,8 @@ awaitable<result<wire::SyncResponse>> sync(asker by, wire::SyncRequest& asked) {
 
 // -- RaftService and ClusterService -------------------------------------------
 
-/// Groups talk on the cluster's own port; whoever asks here is no member. It
-/// gets no vote, nothing is appended, and its term moves nobody.
+/// Raft runs on the cluster port, so a caller here is not a member. It gets no
+/// vote, nothing is appended, and its term is ignored.
 template <class Answer, class Request>
 awaitable<result<Answer>> turn_down(asker by, Request& /*asked*/) {
   Answer out;
@@ -212,7 +212,7 @@ errc outcome_of(const Answer& answer) {
 template <class Answer, class Request, class... Door>
 Request request_of(awaitable<result<Answer>> (*)(asker, Request&, Door...));
 
-/// Gives the door to a handler that takes it.
+/// Passes `shared` to the handlers that accept it.
 template <auto Handler>
 auto handle(asker by, auto& asked, const door& shared) {
   if constexpr (requires { Handler(by, asked); })

@@ -7,8 +7,8 @@
 
 namespace muster::memquorum {
 
-/// The four services of proto/doors/memquorum.proto. `shared` is null where
-/// methods are only listed.
+/// Returns the four services of proto/doors/memquorum.proto. `shared` is null
+/// if the methods are only listed.
 pipeline::grpc_api grpc_services(std::shared_ptr<const door> shared);
 
 } // namespace muster::memquorum

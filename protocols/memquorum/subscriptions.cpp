@@ -21,14 +21,14 @@ using model::memory_domain;
 constexpr std::uint32_t entries_at_once = 256;
 constexpr milliseconds ask_timeout{5'000};
 constexpr milliseconds keep_turn_every{memory_domain::turn_ms / 3};
-/// For a free turn, and after a failure.
+/// The poll interval while waiting for the lease, and after a failure.
 constexpr milliseconds look_every{500};
 
 std::uint64_t draw_member() {
   return std::hash<std::string>{}(common::draw_request_id()) | 1U;
 }
 
-/// One member of a group. Used by the connection's thread.
+/// One member of a consumer group. It is used on the connection's thread.
 class subscription final : public rpc::stream_events,
                            public std::enable_shared_from_this<subscription> {
 public:
@@ -87,7 +87,7 @@ private:
     return {};
   }
 
-  /// Its `next` is where this member goes on.
+  /// The lease's `next` is the position at which this member continues.
   stored::Turn& turn() { return *change_.mutable_turn(); }
 
   static awaitable<void> serve(std::shared_ptr<subscription> self) {
@@ -125,7 +125,7 @@ private:
     return !is_over_;
   }
 
-  /// Takes or keeps the turn, and stores the position. False: not done.
+  /// Acquires or renews the lease and stores the position. False means failure.
   awaitable<bool> store_turn(common::asker by) {
     const auto done = co_await change_shard(by, shard_, change_);
     if (done) {
@@ -142,7 +142,7 @@ private:
     co_return done.has_value();
   }
 
-  /// These two give the time of the next step. Who waits writes nothing.
+  /// Both return the time of the next step. A waiting member writes nothing.
   awaitable<steady_time> try_for_turn(common::asker by) {
     stored::Read what;
     what.mutable_group()->set_topic(turn().topic());
@@ -169,7 +169,7 @@ private:
         co_await read_shard(by, shard_, std::move(what), freshness::here);
     if (!found)
       co_return now() + look_every;
-    // What was read now may be newer than a right that was taken away.
+    // The entries just read may be newer than a revocation of the permission.
     const auto sent = goes_on() ? send(*found, sink) : 0;
     if (sent != 0)
       keep_at_ = now();

@@ -10,18 +10,18 @@
 #include "protocols/memquorum/door.hpp"
 #include "protocols/memquorum/shards.hpp"
 
-/// Streams of entries on their way to groups of consumers.
+/// Streams entries to consumer groups.
 namespace muster::memquorum {
 
 namespace wire = com::github::sydowma::memquorum;
 
-/// `not_found` if there is no such shard. Below zero: that of `name`.
+/// A negative `partition` selects the shard of `name`. May return `not_found`.
 result<std::uint32_t> shard_named(const api::node& node, std::int32_t partition,
                                   std::string_view name);
 
 wire::Entry to_wire(stored::Entry entry);
 
-/// Of `PartitionService.Subscribe`.
+/// Handles `PartitionService.Subscribe`.
 std::shared_ptr<rpc::stream_events>
 open_subscription(const std::shared_ptr<pipeline::grpc_call>& call);
 

@@ -27,21 +27,21 @@ namespace {
 constexpr milliseconds poll_for{100};
 constexpr milliseconds ask_timeout{5'000};
 constexpr milliseconds try_again_after{200};
-/// A node that cannot write for so long leaves its partitions to the others.
+/// A node that cannot write for this long leaves its partitions to the others.
 constexpr milliseconds patience{15'000};
 constexpr milliseconds commit_every{1'000};
 constexpr milliseconds level_every{5'000};
 constexpr milliseconds rejoin_after{1'000};
 constexpr milliseconds stop_within{2'000};
 
-/// What the thread shares with those who watch and stop it.
+/// The state that the input thread shares with those that monitor and stop it.
 struct shared_state {
   const std::shared_ptr<complaints> told = std::make_shared<complaints>();
   std::atomic<std::uint64_t> read{0}, applied{0}, refused{0}, beginnings{0};
   std::atomic<std::uint64_t> partitions{0}, lag{0};
 };
 
-/// Answers that io threads put, and the input's thread waits for.
+/// Results that I/O threads deliver and the input thread waits for.
 template <class Answer>
 struct gathering {
   std::mutex mutex;
@@ -64,8 +64,8 @@ awaitable<void> gather(api::node& node, shard_call<Answer> call,
   into->changed.notify_all();
 }
 
-/// The shards, for a thread that may wait. Once it is to stop, node and pool
-/// may be gone.
+/// Blocking access to the shards. Once a stop is requested, the node and the
+/// pool may no longer exist.
 struct shard_access {
   api::node& node;
   common::io_pool& pool;
@@ -77,7 +77,7 @@ struct shard_access {
         std::chrono::steady_clock::now());
   }
 
-  /// False if it is to stop.
+  /// Returns false if a stop was requested.
   bool pause(milliseconds time) const {
     std::mutex mutex;
     std::unique_lock lock(mutex);
@@ -86,7 +86,7 @@ struct shard_access {
     return !stop.stop_requested();
   }
 
-  /// Side by side, each again until it succeeds: all may be done twice.
+  /// Runs the calls, which are idempotent, concurrently and retries failures.
   template <class Answer>
   result<std::vector<Answer>>
   call_all(const std::vector<shard_call<Answer>>& calls) const {
@@ -132,7 +132,7 @@ struct shard_access {
     return call_all(calls);
   }
 
-  /// -> how many records were new to their shards
+  /// Returns the number of records that were new to their shards.
   result<std::uint64_t> apply(std::vector<shard_change> changes) const {
     std::vector<shard_call<model::outcome>> calls;
     calls.reserve(changes.size());
@@ -151,8 +151,8 @@ struct shard_access {
   }
 };
 
-/// From joining the group to leaving it. Whatever goes wrong ends it: the next
-/// one begins with what the shards have.
+/// One membership in the consumer group. Any error ends it, and the next one
+/// resumes from the positions stored in the shards.
 class membership {
 public:
   membership(const shard_access& shards, shared_state& shared,
@@ -182,7 +182,7 @@ public:
 private:
   using plans = std::vector<std::pair<progress*, progress::plan>>;
 
-  /// The group waits for an answer, also if something has failed before.
+  /// The group expects a response even after an earlier failure.
   result<void> take_share(const result<void>& before,
                           const std::vector<std::int32_t>& share) {
     commit();
@@ -214,7 +214,7 @@ private:
     shared_.read += records.size();
     std::map<std::int32_t, std::vector<std::vector<record>>> runs;
     for (auto& one : records) {
-      // Offsets that begin again begin a run of their own.
+      // If the offsets restart, a new run begins.
       auto& its = runs[one.partition];
       if (its.empty() || one.offset <= its.back().back().offset)
         its.emplace_back();
@@ -258,7 +258,7 @@ private:
     return {};
   }
 
-  /// -> whether the partition is another one, and is read from its beginning
+  /// Returns true if the partition was replaced and is read from its start.
   result<bool> check(progress& its) {
     const auto at = its.newest();
     const auto which = "partition " + std::to_string(at.partition());
@@ -286,7 +286,7 @@ private:
   result<void> keep_house() {
     const auto now = shard_access::now();
     looks_.tidy();
-    // One at a time; a broker that is away is no reason to leave the others.
+    // Check one at a time. An unreachable broker must not stop the others.
     const auto due = std::ranges::find_if(
         mine_, [now](const auto& one) { return one.second.is_check_due(now); });
     if (due != mine_.end())
@@ -310,7 +310,7 @@ private:
     return carry_out({{&its, its.plan_to_level()}});
   }
 
-  /// For those who watch the group's lag: nothing here reads it back.
+  /// Commits offsets only for lag monitoring; Muster never reads them back.
   void commit() {
     offsets next;
     std::int64_t lag = 0;
@@ -353,8 +353,8 @@ bool read_topic(const shard_access& shards, shared_state& shared,
   return ended.has_value();
 }
 
-/// When it closes, librdkafka may wait for a name server or a broker without
-/// any limit. Then the thread is left to the end of the process.
+/// On close, librdkafka may wait indefinitely for a name server or a broker.
+/// The thread is then abandoned until the process exits.
 struct running_input {
   running_input(frontend::job_context context,
                 std::shared_ptr<shared_state> state)
@@ -440,7 +440,7 @@ start_input(const input_settings& wanted, frontend::job_context context,
   auto given = properties_of(wanted);
   if (!given)
     return std::unexpected(given.error());
-  // Here librdkafka reads certificates, and finds what contradicts each other.
+  // Here librdkafka reads the certificates and detects conflicting settings.
   auto looks = prober::open(*given, wanted.topic);
   if (!looks)
     return fail(errc::invalid_argument,

@@ -17,9 +17,9 @@ struct input_settings {
   std::string properties_file; ///< empty: none
 };
 
-/// Reads a topic into the shards, on a thread of its own, until what it returns
-/// is dropped; that takes 2 s at most and is to be done before the pool stops.
-/// An error is one of the settings: brokers that do not answer are waited for.
+/// Consumes a topic into the shards on its own thread, until the result is
+/// destroyed. Do that before the pool stops; it takes at most 2 s. Only invalid
+/// settings cause an error, because unreachable brokers are waited for.
 result<std::shared_ptr<const void>>
 start_input(const input_settings& wanted, frontend::job_context context,
             common::metrics_registry& metrics);

@@ -6,7 +6,7 @@
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/core/handlers.hpp"
 
-/// What operators do to the cluster, as far as Muster has the like.
+/// Nacos' cluster operations, where Muster has an equivalent.
 namespace muster::nacos {
 
 namespace {
@@ -14,7 +14,7 @@ namespace {
 using common::json_out;
 using member_change = api::change_member::what;
 
-/// What these groups of Nacos hold is in partition 0. No name means all.
+/// The data of these Nacos groups is in partition 0. An empty name means all.
 constexpr std::array<std::string_view, 7> first_group_names{
     "",
     "0",
@@ -28,7 +28,7 @@ bool is_of(const context& c, std::string_view version) {
   return c.row->pattern.starts_with(version);
 }
 
-/// By its main port, or by its `raftPort`.
+/// Finds a member by its main port or its `raftPort`.
 or_error<api::member> find_member(const context& c,
                                   const std::string& address) {
   const auto members = c.node.members();
@@ -100,7 +100,7 @@ awaitable<result<void>> carry_out(context& c, api::change_member order) {
   co_return result<void>{};
 }
 
-/// Each partition draws ids from its log: none is above `currentId`.
+/// Each partition derives IDs from its log, and none exceeds `currentId`.
 template <class Take>
 void for_each_source(const context& c, Take take) {
   for (std::uint64_t p = 0; p <= c.node.facts().partitions; ++p) {
@@ -166,7 +166,7 @@ awaitable<response> member_update(context& c) {
               "or remove a member, use musterctl member"));
 }
 
-/// Nacos has switched these off, and says so in these words.
+/// Nacos has disabled these routes and responds with this message.
 awaitable<response> member_leave(context& c) {
   co_return rest_result(
       405, std::string{c.row->pattern} + " API not allow to use temporarily.",

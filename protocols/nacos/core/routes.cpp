@@ -36,7 +36,7 @@ constexpr auto spaces_read = as_admin(action::read, "console/namespaces");
 constexpr auto spaces_write = as_admin(action::write, "console/namespaces");
 constexpr auto server_read = as_admin(action::read, "nacos/admin");
 constexpr auto server_write = as_admin(action::write, "nacos/admin");
-/// What Muster's own API asks for the same changes.
+/// The permission that Muster's own API requires for the same changes.
 constexpr auto members_write = as_admin(action::write, "muster/cluster");
 /// Locks are named like services, by `lock_resource`.
 constexpr permission lock_read{scope::open, action::read, resource::naming};
@@ -135,7 +135,7 @@ constexpr common::route table[] = {
      &log_level_core},
     {method::put, "/v2/core/ops/log", server_write, compat_switch::admin,
      &log_level_core},
-    // what a console shows before the log-in
+    // what a console shows before login
     {method::get, "/v1/console/server/announcement", nobody_asked,
      compat_switch::console, &server_announcement},
     {method::get, "/v3/console/server/announcement", nobody_asked,
@@ -144,7 +144,7 @@ constexpr common::route table[] = {
      compat_switch::console, &server_guide},
     {method::get, "/v3/console/server/guide", nobody_asked, compat_switch::none,
      &server_guide},
-    // plug-ins
+    // plugins
     {method::get, "/v3/admin/core/plugin/list", server_read,
      compat_switch::none, &plugin_list},
     {method::get, "/v3/admin/core/plugin/detail", server_read,
@@ -191,7 +191,7 @@ awaitable<response> front_page(context& /*c*/) {
   co_return text_reply(200, "Muster serves the APIs of Nacos here.");
 }
 
-/// Many health checks of containers ask for these.
+/// Many container health checks request these paths.
 constexpr common::route front_rows[] = {
     {method::get, "/nacos", nobody_asked, compat_switch::none, &to_front_page},
     {method::get, "/nacos/", nobody_asked, compat_switch::none, &front_page},

@@ -16,7 +16,7 @@ using record = pb::AuditRecord;
 
 constexpr std::uint32_t good_code = 200;
 
-/// As `failure` writes it, in front of any text of a client.
+/// Reads the error code, which `failure` writes before any text from a client.
 std::uint32_t code_of(const reply& answer) {
   if (!answer.failed)
     return good_code;

@@ -9,8 +9,8 @@
 
 namespace muster::nacos::remote {
 
-/// What the audit log keeps of a message that was answered, if anything. `body`
-/// is an object; `claimed` is the user that the message's headers name.
+/// Returns the audit record of a handled message, if it needs one. `body` must
+/// be an object. `claimed` is the user named in the message's headers.
 std::optional<pb::AuditRecord>
 audit_record_of(const message_type& type, const common::json_value& body,
                 const access::caller& who, std::string_view claimed,

@@ -10,9 +10,9 @@
 
 namespace muster::nacos {
 
-/// The switches that act, with Nacos' defaults.
+/// The switches that have an effect, with Nacos' defaults.
 struct switch_values {
-  std::uint64_t changes = 0; ///< of two states the one with more is newer
+  std::uint64_t changes = 0; ///< the version; a greater value is newer
   bool checks = true;
   bool pushes = true;
   bool light_beats = true;
@@ -21,17 +21,17 @@ struct switch_values {
   naming::check_rules rules = {};
 };
 
-/// The stored switches as this node has last read them. Any thread.
+/// The stored switches as this node last read them. The class is thread-safe.
 class naming_switches {
 public:
   switch_values now() const {
-    // Each beat asks, and in most clusters nobody ever touches a switch.
+    // Every heartbeat reads this, and most clusters never change a switch.
     if (!is_changed_)
       return {};
     return *values_.load();
   }
 
-  /// Puts them in force, unless newer ones are.
+  /// Applies the switches unless newer ones are already in effect.
   void follow(const switch_values& stored) {
     auto latest = values_.load();
     const auto next = std::make_shared<const switch_values>(stored);

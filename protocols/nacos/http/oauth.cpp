@@ -18,8 +18,8 @@ using common::context;
 using common::oidc_log_in;
 using http::response;
 
-/// Before the sealed cookie of a log-in that the console has begun. It chooses
-/// only between two ways to give the same browser its token.
+/// The prefix of the sealed cookie if the console started the login. It only
+/// selects between two ways of giving the same browser its token.
 constexpr std::string_view console_mark = "console~";
 
 const oauth_parts& oauth_of(const context& c) noexcept {
@@ -45,7 +45,7 @@ response failed(const error& why) {
                        why.message);
 }
 
-/// The provider that the path names; null: there is no such one.
+/// Returns the provider that the path names, or null if it does not exist.
 oidc_log_in* asked_for(const context& c) {
   const auto& oidc = oauth_of(c).oidc;
   return oidc
@@ -135,7 +135,7 @@ awaitable<response> oauth_callback(context& c) {
   co_return answer;
 }
 
-/// Nobody is asked who they are: that is what they come for.
+/// These routes are public, because callers use them to authenticate.
 constexpr auto nobody_asked = common::always_public;
 constexpr auto logging_in = common::public_login("console/users");
 constexpr common::route table[] = {

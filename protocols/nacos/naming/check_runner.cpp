@@ -34,11 +34,11 @@ using naming_admin::naming_partition;
 /// Batches changes that need a read of the tables.
 constexpr milliseconds reload_spacing{500};
 
-/// By `check_kind`, and by `probe_result`.
+/// Indexed by `check_kind` and by `probe_result`, respectively.
 constexpr std::array kind_words{"tcp", "http", "mysql"};
 constexpr std::array result_words{"passed", "failed", "refused", "not_run"};
 
-/// Silent targets must leave descriptors to clients.
+/// Unresponsive targets must not use up the descriptors that clients need.
 std::size_t running_probes_max() {
   rlimit files{};
   ::getrlimit(RLIMIT_NOFILE, &files);
@@ -59,7 +59,7 @@ public:
                                   : std::optional(how.check_port())};
   }
 
-  /// Nothing if the instance has no checker or no port.
+  /// Returns nothing if the instance has no checker or no port.
   std::optional<check_target> target_of(const service_key& key,
                                         const pb::InstanceRecord& one) const {
     static const cluster_checker by_default{
@@ -226,7 +226,7 @@ private:
       co_await changes.wait(changes.now() + std::chrono::hours{1});
   }
 
-  /// Null stands for all services.
+  /// A null `row` marks all services.
   void mark_stale(const model::row_changed* row) {
     if (row == nullptr)
       are_services_stale_ = true;
@@ -274,7 +274,7 @@ private:
     return muster::checks::never;
   }
 
-  /// What cannot be read stays stale, and is read by a later call.
+  /// Data that cannot be read stays stale, and a later call retries it.
   awaitable<void> reload() {
     bool succeeded = true;
     if (are_switches_stale_ || are_services_stale_)
@@ -314,8 +314,8 @@ private:
     }
     has_read_tables_ = true;
     schedule_.set_rules(switches_->now().rules);
-    // Overrides expire by their service's actor, which nobody else starts if
-    // the instances went with the last process.
+    // Overrides are expired by their service's actor. Nothing else starts that
+    // actor if the instances were lost with the previous process.
     for (const auto& key : found->overridden())
       common::tell(node().namespaces(),
                    api::open_service{{}, model::to_service_key(key)});
@@ -340,7 +340,7 @@ private:
   }
 
   bool is_mine(const check_target& one) const {
-    // As Nacos names the client of a persistent instance.
+    // This is Nacos' ID for the client of a persistent instance.
     const auto client = one.ip + ':' + std::to_string(one.port) + "#false";
     return owners_->responsible(client) == owners_->self()
            && checks::may_reach(allowed_, one.ip);

@@ -38,7 +38,7 @@ public:
   /// the instance or has not done so yet.
   virtual void find_last_probe(naming::instance_address of,
                                std::function<void(last_probe)> done) = 0;
-  /// The same for a coroutine.
+  /// This overload is for coroutines.
   virtual boost::asio::awaitable<last_probe>
   find_last_probe(naming::instance_address of) = 0;
 

@@ -17,7 +17,7 @@ namespace {
 
 using common::json_out;
 
-/// By `check_kind`.
+/// Indexed by `check_kind`.
 constexpr std::array kind_names{"TCP", "HTTP", "MYSQL", "NONE"};
 
 struct probe_parts final : common::product_parts {
@@ -29,7 +29,7 @@ const char* name_of(naming::check_kind kind) {
   return kind_names.at(static_cast<std::size_t>(kind));
 }
 
-/// As it is shown; members tell it each other so, too.
+/// Formats a probe result, both for clients and for other members.
 std::string note_json(const instance_checks::last_probe& last) {
   if (!last)
     return "null";
@@ -46,7 +46,7 @@ std::string note_json(const instance_checks::last_probe& last) {
   return body;
 }
 
-/// 0: that is no note.
+/// Returns 0 if `note` is not a probe result.
 std::int64_t time_in(std::string_view note) {
   const auto json = common::parse_json(note);
   const auto* time = json ? (*json)->find("time") : nullptr;
@@ -72,7 +72,7 @@ naming::check_kind checker_of(const context& c,
              : naming::check_kind::none;
 }
 
-/// Two members have a note while a target changes hands: the newer one counts.
+/// Two members have a result while a target changes owner; the newer one wins.
 std::string probe_json(naming::check_kind checker, std::string last,
                        const api::front_end_answers& others) {
   for (const auto& each : others.answers)
@@ -116,7 +116,7 @@ awaitable<or_error<std::string>> find_probe(context& c,
 
 awaitable<http::response> instance_probe(context& c) {
   const auto& parts = static_cast<const probe_parts&>(*c.parts);
-  // What reads Nacos' names expects Nacos' parts.
+  // The code that parses Nacos names expects the Nacos dependencies.
   auto as_nacos = c;
   as_nacos.parts = parts.nacos.get();
   auto found = co_await find_probe(as_nacos, *parts.known);

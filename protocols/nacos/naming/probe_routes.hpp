@@ -7,15 +7,15 @@
 #include "actors/api/clients.hpp"
 #include "protocols/nacos/http/parts.hpp"
 
-/// The last probe of a persistent instance, which only the member knows that
-/// made it.
+/// Serves the last probe result of a persistent instance, which only the member
+/// that ran the probe knows.
 namespace muster::nacos {
 
 class instance_checks;
 
 inline constexpr std::string_view probes_topic = "probes";
 
-/// Answers what other members ask under `probes_topic`.
+/// Handles other members' queries on `probes_topic`.
 api::question_handler tells_of_probes(std::shared_ptr<instance_checks> known);
 
 common::product probes_product(std::shared_ptr<const http_parts> parts,

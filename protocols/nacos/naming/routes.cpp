@@ -27,7 +27,7 @@ constexpr permission reads(scope where) {
 constexpr permission writes(scope where) {
   return {where, action::write, resource::naming};
 }
-/// Everybody is shown the services that they may read.
+/// Each caller sees only the services that it can read.
 constexpr permission lists(scope where) {
   return {where, action::read, resource::identity, "naming/services"};
 }

@@ -177,7 +177,7 @@ struct offered {
 
 /// One version in a list.
 struct listed {
-  std::string place; ///< sorts them, and is the cursor
+  std::string place; ///< the sort key and cursor
   std::string version;
   const offered* of;
 };
@@ -186,7 +186,7 @@ bool is_v01(const call& in) {
   return in.c.row->pattern.starts_with("/v0.1/");
 }
 
-/// The one that is asked for, or all that have configs.
+/// Returns the requested namespace, or else all namespaces that have configs.
 awaitable<std::set<std::string>> spaces_of(const call& in) {
   std::set<std::string> out;
   out.insert(in.s.space);
@@ -202,8 +202,8 @@ awaitable<std::set<std::string>> spaces_of(const call& in) {
   co_return out;
 }
 
-/// Enabled servers that the caller may read; only the first of that name or id
-/// if one is given.
+/// Returns the enabled servers that the caller can read. If `named` is set,
+/// returns only the first with that name or ID.
 awaitable<std::vector<offered>> offered_servers(const call& in,
                                                 std::string_view named) {
   const auto spaces = co_await spaces_of(in);
@@ -223,7 +223,7 @@ awaitable<std::vector<offered>> offered_servers(const call& in,
   co_return out;
 }
 
-/// To the second, which sorts as text.
+/// Returns the time truncated to seconds, a format that sorts as text.
 std::string_view updated_since(const call& in) {
   constexpr std::string_view form = "0000-00-00T00:00:00";
   const auto sent = in.get("updated_since");
@@ -298,7 +298,7 @@ response list_official(const call& in) {
   for (auto i = window.begin; i < window.end; ++i) {
     const auto& of = *all[i].of;
     auto spec = co_await server_spec(of.at, of.server, all[i].version);
-    if (!spec.empty()) // else it went since it was listed
+    if (!spec.empty()) // otherwise it was deleted after the listing
       rows.push_back(
           official_form(in, mcp::detail(of.server.index, std::move(spec),
                                         of.at.space, hosts)));
@@ -328,7 +328,7 @@ response get_official(const call& in) {
   co_return official_reply(official_form(in, shown));
 }
 
-/// A node that cannot serve refuses before a handler runs.
+/// A node that cannot serve rejects the request before this handler runs.
 response tell_alive(context& c) {
   object out;
   out["status"] = "ok";
@@ -338,7 +338,7 @@ response tell_alive(context& c) {
 
 // -- tables -------------------------------------------------------------------
 
-/// The handlers ask again for each entry that they find.
+/// The handlers check the permission again for each entry that they find.
 std::string entry_named(const common::route& row,
                         const http::request& request) {
   const auto& params = request.params();

@@ -24,7 +24,7 @@ struct permissions {
   permission read{where, action::read, resource::config};
   permission write{where, action::write, resource::config};
   permission read_all{where, action::read, resource::config_list};
-  /// The handler asks for each config.
+  /// The handler checks the permission for each config.
   permission by_ids{where, action::write, resource::identity, "configs"};
   /// The handler leaves out what the caller may not read.
   permission somebody{where, action::read, resource::identity, "configs"};
@@ -39,7 +39,7 @@ constexpr permission capacity_write{scope::admin, action::write,
 constexpr permission operating{scope::admin, action::write, resource::fixed,
                                "/v3/admin/cs/ops"};
 
-/// What the listener takes at all.
+/// Selects the listener's maximum body size.
 constexpr auto any_size = std::numeric_limits<std::size_t>::max();
 
 constexpr std::string_view audited_params[] = {
@@ -197,8 +197,8 @@ constexpr common::route rows[] = {
      compat_switch::none, &serve<refuse_derby>},
 };
 
-/// A star in a search is matched only by a star in a permission, so whoever may
-/// read the pattern may read all that it finds.
+/// A star in a search is matched only by a star in a permission, so a caller
+/// that can read the pattern can read all of its results.
 std::vector<std::string> name_resources(const common::route& row,
                                         const http::request& request) {
   const auto names = names_of(request);
