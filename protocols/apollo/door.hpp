@@ -20,7 +20,7 @@ namespace muster::frontend {
 class watch_group;
 } // namespace muster::frontend
 
-/// What all of Apollo's requests work with.
+/// The dependencies of all Apollo requests.
 namespace muster::apollo {
 
 namespace ap = muster::pb::apollo;
@@ -31,12 +31,12 @@ class keeper;    // nacos/keeper.hpp
 
 /// Shared by all threads.
 struct door : common::product_parts {
-  /// In upper case, at least one. Clients that name none have the first.
+  /// At least one name, in upper case. The first is the default for clients.
   std::vector<std::string> envs;
   std::string admin_token; ///< empty: there is none
-  /// What the meta service names in place of the members; each ends with `/`.
+  /// The meta service returns these instead of the members. Each ends with `/`.
   std::vector<std::string> service_urls;
-  std::string own_address; ///< `host:port`, as other hosts reach this door
+  std::string own_address; ///< `host:port` as other hosts reach this API
   common::auth_switches auth;
   std::shared_ptr<common::authenticator> who_is;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
@@ -44,8 +44,8 @@ struct door : common::product_parts {
   std::shared_ptr<visit_log> visits;
   std::shared_ptr<common::rate_limiter> rates; ///< of tokens
   std::shared_ptr<keeper> chores;
-  /// The console's copy. Its requests show no token: their `caller` is who is
-  /// logged in, and where there are no accounts they are the user `apollo`'s.
+  /// Set in the console's copy, whose requests carry no token. Their `caller`
+  /// is the logged-in user, or the user `apollo` if there are no accounts.
   bool is_consoles = false;
 };
 

@@ -52,7 +52,7 @@ bool consul_denies(const settings& s) {
   return s.consul.acl_enabled && s.consul.default_policy == "deny";
 }
 
-/// What `core.auth.enabled` controls.
+/// Adds the access that `core.auth.enabled` controls.
 void add_client_access(exposed_api& api, const settings& s, subjects data) {
   if (!s.auth.enabled)
     open_up(api, data);
@@ -272,8 +272,8 @@ void warn_of_nacos_defaults(exposure_report& report, const settings& s) {
     warn("console", "NACOS_AUTH_CONSOLE_ENABLE");
 }
 
-/// Pages reach the node through their visitors' browsers, so neither a firewall
-/// nor a loopback address keeps them out.
+/// Web pages reach the node through their users' browsers, so neither a
+/// firewall nor a loopback address keeps them out.
 void warn_of_cors(exposure_report& report, const settings& s) {
   const auto& origins = s.cors.origins;
   if (origins.find_first_not_of(", ") == std::string::npos)
