@@ -8,7 +8,7 @@
 #include "actors/core/base/result.hpp"
 #include "actors/node/settings/settings.hpp"
 #include "actors/runtime/peer/tls_credentials.hpp"
-#include "protocols/net/tls_context.hpp"
+#include "protocols/transport/net/tls_context.hpp"
 
 /// Loads the certificates from the files that the settings name.
 namespace muster {

@@ -9,9 +9,9 @@
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
-#include "protocols/http/request_audit.hpp"
-#include "protocols/http/request_call.hpp"
-#include "protocols/http/worker_call.hpp"
+#include "protocols/transport/http/request_audit.hpp"
+#include "protocols/transport/http/request_call.hpp"
+#include "protocols/transport/http/worker_call.hpp"
 
 namespace muster::console {
 

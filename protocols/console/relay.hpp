@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "protocols/console/call.hpp"
-#include "protocols/http/request_dispatcher.hpp"
-#include "protocols/http/server.hpp"
+#include "protocols/transport/http/request_dispatcher.hpp"
+#include "protocols/transport/http/server.hpp"
 
 namespace muster::console {
 

@@ -6,9 +6,9 @@
 
 #include "doors/memquorum.pb.h"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
-#include "protocols/grpc/call.hpp"
 #include "protocols/memquorum/door.hpp"
 #include "protocols/memquorum/shards.hpp"
+#include "protocols/transport/grpc/call.hpp"
 
 /// Streams entries to consumer groups.
 namespace muster::memquorum {

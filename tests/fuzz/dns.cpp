@@ -9,9 +9,9 @@
 #include "actors/api/service_directory.hpp"
 #include "protocols/consul/dns/registered.hpp"
 #include "protocols/consul/dns/zone.hpp"
-#include "protocols/dns/questions.hpp"
-#include "protocols/dns/responder.hpp"
 #include "protocols/nacos/dns/zone.hpp"
+#include "protocols/transport/dns/questions.hpp"
+#include "protocols/transport/dns/responder.hpp"
 
 using namespace muster;
 

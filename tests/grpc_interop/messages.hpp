@@ -4,7 +4,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/grpc/call.hpp"
+#include "protocols/transport/grpc/call.hpp"
 #include "tests/grpc_interop/counts.hpp"
 
 namespace muster::test {

@@ -12,7 +12,7 @@
 #include <caf/actor_system_config.hpp>
 
 #include "protocols/common/calls/io_pool.hpp"
-#include "protocols/net/tls_context.hpp"
+#include "protocols/transport/net/tls_context.hpp"
 #include "tests/grpc_interop/services.hpp"
 
 using namespace muster;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "protocols/grpc/server.hpp"
+#include "protocols/transport/grpc/server.hpp"
 #include "tests/grpc_interop/counts.hpp"
 
 namespace muster::test {

@@ -18,6 +18,17 @@ ROOT = Path(__file__).resolve().parents[2]
 FIRST_RELEASE = "cbe8889"
 CLANG_FORMAT = "clang-format-16"
 RULES = Path(__file__).parent
+# Files of the first release that were moved and have changed too much for git to pair them.
+MOVED_OLDER_FILES = {
+    "protocols/transport/grpc/call.hpp",
+    "protocols/transport/grpc/dispatcher.cpp",
+    "protocols/transport/grpc/dispatcher.hpp",
+    "protocols/transport/grpc/server.cpp",
+    "protocols/transport/grpc/server.hpp",
+    "protocols/transport/http/server.cpp",
+    "protocols/transport/http/server.hpp",
+    "protocols/transport/http/session.cpp",
+}
 
 
 def git(*words: str) -> list[str]:
@@ -41,7 +52,8 @@ def new_files() -> list[Path]:
                  "git fetch --unshallow\n0 passed, 1 failed, 0 skipped")
     names = git("diff", "-z", "--find-renames", "--name-only", "--diff-filter=A", FIRST_RELEASE)
     names += git("ls-files", "-z", "--others", "--exclude-standard")
-    return sorted(ROOT / name for name in set(names) if (ROOT / name).is_file())
+    return sorted(ROOT / name for name in set(names) - MOVED_OLDER_FILES
+                  if (ROOT / name).is_file())
 
 
 def run(*command: str | Path) -> list[str]:

@@ -5,9 +5,9 @@
 # cpu: 0.3
 # seconds: 10
 # minutes: 10
-# covers: protocols/apollo/ protocols/conflux/ protocols/console/ protocols/consul/ protocols/dns/
+# covers: protocols/apollo/ protocols/conflux/ protocols/console/ protocols/consul/ protocols/transport/dns/
 # covers: protocols/memquorum/ protocols/nacos/ tests/cross_api/ tests/apollo/ tests/conflux/
-# covers: protocols/http/
+# covers: protocols/transport/http/
 # asan: yes
 # tsan: yes
 exec python3 "$ROOT/tests/cross_api/run.py" "$@"

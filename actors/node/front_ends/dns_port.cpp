@@ -14,11 +14,11 @@
 #include "protocols/consul/dns/zone.hpp"
 #include "protocols/consul/http/effects.hpp"
 #include "protocols/consul/v1/services/dns_catalog.hpp"
-#include "protocols/dns/server/server.hpp"
-#include "protocols/dns/services.hpp"
-#include "protocols/dns/without_metadata.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/dns/zone.hpp"
+#include "protocols/transport/dns/server/server.hpp"
+#include "protocols/transport/dns/services.hpp"
+#include "protocols/transport/dns/without_metadata.hpp"
 
 namespace muster {
 

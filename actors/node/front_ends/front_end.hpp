@@ -18,7 +18,7 @@
 #include "protocols/common/limits/traffic_control.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/frontend/jobs/job.hpp"
-#include "protocols/net/greeting.hpp"
+#include "protocols/transport/net/greeting.hpp"
 
 namespace muster::common {
 class oidc_log_in;

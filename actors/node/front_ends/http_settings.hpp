@@ -8,7 +8,7 @@
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
 #include "actors/settings/values.hpp"
-#include "protocols/http/server.hpp"
+#include "protocols/transport/http/server.hpp"
 
 namespace muster {
 

@@ -22,7 +22,6 @@
 #include "protocols/console/routes.hpp"
 #include "protocols/console/session.hpp"
 #include "protocols/consul/http/routes.hpp"
-#include "protocols/http/server.hpp"
 #include "protocols/muster/health.hpp"
 #include "protocols/muster/import.hpp"
 #include "protocols/muster/lock_jobs.hpp"
@@ -45,6 +44,7 @@
 #include "protocols/nacos/naming/probe_routes.hpp"
 #include "protocols/nacos/naming/routes.hpp"
 #include "protocols/nacos/udp/pusher.hpp"
+#include "protocols/transport/http/server.hpp"
 
 namespace muster {
 

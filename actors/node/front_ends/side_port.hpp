@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/node/front_ends/front_end.hpp"
-#include "protocols/http/server.hpp"
+#include "protocols/transport/http/server.hpp"
 
 namespace muster {
 

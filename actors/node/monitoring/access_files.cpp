@@ -13,7 +13,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/http/access_log.hpp"
+#include "protocols/transport/http/access_log.hpp"
 #include "storage/journal/line_file.hpp"
 
 namespace muster {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/dns/address.hpp"
+#include "protocols/transport/dns/address.hpp"
 
 /// The source of instances and nodes for the names below `consul.`.
 namespace muster::consul {

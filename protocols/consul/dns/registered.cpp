@@ -5,7 +5,7 @@
 
 #include "actors/core/catalog/names.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/dns/live_hosts.hpp"
+#include "protocols/transport/dns/live_hosts.hpp"
 
 namespace muster::consul {
 

@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "protocols/consul/dns/catalog.hpp"
-#include "protocols/dns/services.hpp"
+#include "protocols/transport/dns/services.hpp"
 
 namespace muster::consul {
 

@@ -10,7 +10,7 @@
 
 #include "actors/core/base/result.hpp"
 #include "protocols/consul/dns/catalog.hpp"
-#include "protocols/dns/zone.hpp"
+#include "protocols/transport/dns/zone.hpp"
 
 /// Consul's DNS names, such as `service.service.consul` and `host.node.consul`.
 namespace muster::consul {

@@ -5,7 +5,7 @@
 #include "actors/core/base/percent.hpp"
 #include "protocols/common/text/gzip.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/dns/address.hpp"
+#include "protocols/transport/dns/address.hpp"
 
 namespace muster::consul {
 

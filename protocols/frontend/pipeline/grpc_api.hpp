@@ -16,7 +16,7 @@
 #include "protocols/common/metrics.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
-#include "protocols/grpc/server.hpp"
+#include "protocols/transport/grpc/server.hpp"
 
 /// gRPC method tables, and the chain around their handlers.
 namespace muster::pipeline {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "protocols/frontend/watch/watcher.hpp"
-#include "protocols/grpc/call.hpp"
+#include "protocols/transport/grpc/call.hpp"
 
 /// Long polls and streams on top of a `watcher`. All run on the watcher's
 /// thread, and their arguments outlive them.

@@ -8,9 +8,9 @@
 
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/dns/domain.hpp"
-#include "protocols/dns/live_hosts.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/transport/dns/domain.hpp"
+#include "protocols/transport/dns/live_hosts.hpp"
 
 namespace muster::nacos {
 

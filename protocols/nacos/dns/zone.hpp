@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/dns/services.hpp"
-#include "protocols/dns/zone.hpp"
+#include "protocols/transport/dns/services.hpp"
+#include "protocols/transport/dns/zone.hpp"
 
 /// Serves Nacos services as DNS names: `service[.group[.namespace]].SUFFIX`.
 namespace muster::nacos {

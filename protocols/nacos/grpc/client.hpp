@@ -11,8 +11,8 @@
 #include "actors/api/connection.hpp"
 #include "actors/core/base/clock.hpp"
 #include "protocols/common/access/authorizer.hpp"
-#include "protocols/grpc/call.hpp"
 #include "protocols/nacos/codec/client_caches.hpp"
+#include "protocols/transport/grpc/call.hpp"
 
 namespace muster::nacos::remote {
 

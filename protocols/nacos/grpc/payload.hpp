@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/grpc/call.hpp"
+#include "protocols/transport/grpc/call.hpp"
 
 /// The envelope of every Nacos gRPC message, coded by hand: three tiny messages
 /// of a proto file without package.

@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "actors/api/connection.hpp"
-#include "protocols/grpc/call.hpp"
+#include "protocols/transport/grpc/call.hpp"
 
 /// What the server sends on a stream. Pure functions, any thread.
 namespace muster::nacos::remote {

@@ -14,9 +14,9 @@
 #include "protocols/common/access/authorizer.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/limits/traffic_control.hpp"
-#include "protocols/grpc/server.hpp"
 #include "protocols/nacos/codec/request_rules.hpp"
 #include "protocols/nacos/grpc/fuzzy_limits.hpp"
+#include "protocols/transport/grpc/server.hpp"
 
 namespace muster::nacos::remote {
 

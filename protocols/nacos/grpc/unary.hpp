@@ -4,9 +4,9 @@
 #include <string_view>
 
 #include "protocols/common/limits/limits.hpp"
-#include "protocols/grpc/call.hpp"
 #include "protocols/nacos/grpc/bi_stream.hpp"
 #include "protocols/nacos/grpc/metrics.hpp"
+#include "protocols/transport/grpc/call.hpp"
 
 namespace muster::nacos::remote {
 

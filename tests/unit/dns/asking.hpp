@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "actors/core/naming/view.hpp"
-#include "protocols/dns/responder.hpp"
+#include "protocols/transport/dns/responder.hpp"
 #include "tests/support/stepped_clock.hpp"
 
 namespace muster::api {

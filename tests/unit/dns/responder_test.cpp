@@ -1,8 +1,8 @@
 #include <doctest/doctest.h>
 
-#include "protocols/dns/domain.hpp"
-#include "protocols/dns/questions.hpp"
-#include "protocols/dns/server/framing.hpp"
+#include "protocols/transport/dns/domain.hpp"
+#include "protocols/transport/dns/questions.hpp"
+#include "protocols/transport/dns/server/framing.hpp"
 #include "tests/unit/dns/asking.hpp"
 
 using namespace dns_test;

@@ -13,7 +13,7 @@
 #include <doctest/doctest.h>
 
 #include "protocols/common/calls/io_pool.hpp"
-#include "protocols/grpc/server.hpp"
+#include "protocols/transport/grpc/server.hpp"
 #include "tests/unit/http/fake_node.hpp"
 
 /// A server of a few methods on a free port.

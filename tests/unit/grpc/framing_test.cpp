@@ -8,7 +8,7 @@
 
 #include <zlib.h>
 
-#include "protocols/grpc/framing.hpp"
+#include "protocols/transport/grpc/framing.hpp"
 
 using namespace muster;
 using namespace muster::rpc;

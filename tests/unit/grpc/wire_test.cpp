@@ -10,7 +10,7 @@
 #include <boost/asio/ip/tcp.hpp>
 
 #include "actors/tls/certificates.hpp"
-#include "protocols/net/tls_context.hpp"
+#include "protocols/transport/net/tls_context.hpp"
 #include "tests/support/grpc_client.hpp"
 #include "tests/support/http2_client.hpp"
 #include "tests/support/temporary_directory.hpp"

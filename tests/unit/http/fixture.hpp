@@ -8,7 +8,7 @@
 #include <string_view>
 #include <thread>
 
-#include "protocols/http/server.hpp"
+#include "protocols/transport/http/server.hpp"
 #include "tests/unit/http/fake_node.hpp"
 #include "tests/unit/http/raw_client.hpp"
 

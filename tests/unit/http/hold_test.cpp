@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "protocols/net/listener.hpp"
+#include "protocols/transport/net/listener.hpp"
 #include "tests/unit/http/fixture.hpp"
 
 using namespace muster;

@@ -11,7 +11,7 @@
 #include <doctest/doctest.h>
 #include <openssl/ssl.h>
 
-#include "protocols/net/tls_context.hpp"
+#include "protocols/transport/net/tls_context.hpp"
 #include "tests/support/http2_client.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/http/fixture.hpp"

@@ -8,7 +8,7 @@
 #include <openssl/ssl.h>
 
 #include "protocols/common/limits/send_budget.hpp"
-#include "protocols/net/tls_context.hpp"
+#include "protocols/transport/net/tls_context.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/http/fixture.hpp"
 

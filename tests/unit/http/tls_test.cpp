@@ -7,7 +7,7 @@
 #include <openssl/pkcs12.h>
 #include <openssl/ssl.h>
 
-#include "protocols/net/tls_context.hpp"
+#include "protocols/transport/net/tls_context.hpp"
 #include "tests/support/test_authority.hpp"
 #include "tests/unit/http/fixture.hpp"
 

@@ -3,7 +3,7 @@
 #include <random>
 #include <string>
 
-#include "protocols/http2/idle_resets.hpp"
+#include "protocols/transport/http2/idle_resets.hpp"
 
 namespace {
 

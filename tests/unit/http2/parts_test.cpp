@@ -7,9 +7,9 @@
 #include <random>
 #include <string>
 
-#include "protocols/http2/byte_queue.hpp"
-#include "protocols/http2/fields.hpp"
-#include "protocols/http2/settings.hpp"
+#include "protocols/transport/http2/byte_queue.hpp"
+#include "protocols/transport/http2/fields.hpp"
+#include "protocols/transport/http2/settings.hpp"
 
 using namespace muster;
 using namespace muster::http2;

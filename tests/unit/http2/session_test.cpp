@@ -10,7 +10,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "protocols/http2/session.hpp"
+#include "protocols/transport/http2/session.hpp"
 #include "tests/support/http2_client.hpp"
 
 using namespace muster;

@@ -8,11 +8,11 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/http/server.hpp"
 #include "protocols/muster/routes.hpp"
 #include "protocols/nacos/http/audit.hpp"
 #include "protocols/nacos/http/oauth.hpp"
 #include "protocols/nacos/http/routes.hpp"
+#include "protocols/transport/http/server.hpp"
 #include "tests/support/memory_audit.hpp"
 #include "tests/unit/http/raw_client.hpp"
 #include "tests/unit/nacos_http/memory_node.hpp"

@@ -15,7 +15,7 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
-#include "protocols/http/worker_call.hpp"
+#include "protocols/transport/http/worker_call.hpp"
 #include "tests/support/http2_client.hpp"
 #include "tests/unit/grpc/fixture.hpp"
 

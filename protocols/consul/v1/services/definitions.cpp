@@ -7,7 +7,7 @@
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/services/agent_state.hpp"
 #include "protocols/consul/v1/services/records.hpp"
-#include "protocols/dns/address.hpp"
+#include "protocols/transport/dns/address.hpp"
 
 namespace muster::consul::v1 {
 

@@ -5,7 +5,7 @@
 
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
-#include "protocols/dns/address.hpp"
+#include "protocols/transport/dns/address.hpp"
 
 namespace muster::consul::v1 {
 

@@ -1,0 +1,5 @@
+add_subdirectory(net)
+add_subdirectory(http2)
+add_subdirectory(http)
+add_subdirectory(grpc)
+add_subdirectory(dns)

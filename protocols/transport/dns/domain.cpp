@@ -1,0 +1,34 @@
+#include "protocols/transport/dns/domain.hpp"
+
+#include <string>
+
+namespace muster::dns {
+
+record domain_head::soa(const question& asked) const {
+  const auto mailbox = name::below("hostmaster", domain);
+  return record::soa(domain, server, mailbox.value_or(domain), asked.now,
+                     times);
+}
+
+reply domain_head::nothing(const question& asked, outcome code) const {
+  reply out{.code = code};
+  out.authority.push_back(soa(asked));
+  return out;
+}
+
+reply alias(const question& asked, record::time_to_live ttl, const name& host) {
+  reply out;
+  out.answers.push_back(
+      record::link(record_type::cname, asked.asked, ttl, host));
+  if (asked.type != record_type::cname)
+    out.follow = host;
+  out.follow_ttl = ttl;
+  return out;
+}
+
+std::optional<name> address_name(const ip_address& address,
+                                 std::string_view between, const name& domain) {
+  return name::below(address.hex() + "." + std::string(between), domain);
+}
+
+} // namespace muster::dns

@@ -1,0 +1,129 @@
+#include "protocols/transport/grpc/greeter.hpp"
+
+#include <chrono>
+#include <functional>
+#include <string_view>
+#include <utility>
+
+#include "protocols/transport/grpc/dispatcher.hpp"
+#include "protocols/transport/net/greeting.hpp"
+
+namespace muster::rpc {
+
+namespace asio = boost::asio;
+using net::tcp_socket;
+
+namespace {
+
+/// The response for clients of another protocol, mainly browsers.
+constexpr std::string_view http1_answer =
+    "HTTP/1.1 505 HTTP Version Not Supported\r\n"
+    "Content-Type: text/plain\r\nContent-Length: 31\r\n"
+    "Connection: close\r\n\r\n"
+    "This port serves gRPC clients.\n";
+
+http2::session_settings settings_of(const server_settings& s) {
+  http2::session_settings out;
+  out.streams_max = s.connection_calls_max;
+  out.ping_every = s.pings.every;
+  out.ping_timeout = s.pings.timeout;
+  out.client_ping_min = s.pings.client_min;
+  out.write_timeout = s.streams.stalled_after;
+  out.send_budget = s.send_budget;
+  return out;
+}
+
+/// Formats the address as gRPC does; products derive IDs from it.
+std::string peer_text(const tcp_socket& socket) {
+  boost::system::error_code ec;
+  const auto from = socket.remote_endpoint(ec);
+  auto address = from.address();
+  if (address.is_v6() && address.to_v6().is_v4_mapped())
+    address = asio::ip::make_address_v4(asio::ip::v4_mapped, address.to_v6());
+  const auto port = std::to_string(from.port());
+  if (address.is_v4())
+    return "ipv4:" + address.to_string() + ":" + port;
+  auto text = address.to_string();
+  if (const auto zone = text.find('%'); zone != text.npos)
+    text.insert(zone + 1, "25");
+  return "ipv6:%5B" + text + "%5D:" + port;
+}
+
+} // namespace
+
+/// A client that has not sent its first bytes yet.
+struct greeter::guest {
+  guest(std::shared_ptr<greeter> g, net::byte_stream s, net::admission::place p)
+      : place(std::move(p)), to(std::move(s)),
+        patience(to.socket().get_executor()), home(std::move(g)) {
+    home->guests_.insert(this);
+  }
+  ~guest() { home->guests_.erase(this); }
+  guest(const guest&) = delete;
+
+  void close() {
+    boost::system::error_code ignored;
+    to.socket().close(ignored);
+  }
+
+  net::admission::place place;
+  net::byte_stream to;
+  net::timer patience;
+  const std::shared_ptr<greeter> home;
+};
+
+greeter::greeter(std::shared_ptr<server_core> core, net::executor thread)
+    : core_(std::move(core)),
+      sessions_(std::make_shared<http2::worker>(
+          settings_of(core_->settings),
+          [core = core_, home = std::make_shared<outbox>(thread)](
+              http2::stream& to) { return begin_call(core, home, to); })) {}
+
+std::function<asio::awaitable<void>()>
+greeter::welcome(tcp_socket socket, net::admission::place place) {
+  net::byte_stream to(std::move(socket));
+  if (!core_->settings.tls) {
+    begin(std::move(to), std::move(place));
+    return {};
+  }
+  auto one = std::make_shared<guest>(shared_from_this(), std::move(to),
+                                     std::move(place));
+  return [one = std::move(one)] { return one->home->greet(one); };
+}
+
+void greeter::begin(net::byte_stream to, net::admission::place place) {
+  auto name = peer_text(to.socket());
+  std::make_shared<http2::session>(sessions_, std::move(to), std::move(name),
+                                   std::move(place))
+      ->start(http1_answer);
+}
+
+asio::awaitable<void> greeter::greet(std::shared_ptr<guest> one) {
+  one->patience.expires_after(sessions_->settings.start_timeout);
+  one->patience.async_wait([one](const auto& ec) {
+    if (!ec)
+      one->close();
+  });
+  const net::tls_door door{core_->settings.tls, core_->settings.plain_too};
+  const std::function<void()> nobody_asks = [] {};
+  const auto how = co_await net::greet(one->to, door, nobody_asks);
+  one->patience.cancel();
+  if (how == net::greeted::open && one->to.socket().is_open())
+    begin(std::move(one->to), std::move(one->place));
+  else
+    one->close();
+}
+
+void greeter::drain() {
+  for (auto* each : guests_)
+    each->close();
+  sessions_->drain();
+}
+
+void greeter::abort() {
+  for (auto* each : guests_)
+    each->close();
+  sessions_->abort();
+}
+
+} // namespace muster::rpc

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <memory>
+#include <string>
+#include <unordered_set>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "protocols/transport/grpc/core.hpp"
+#include "protocols/transport/http2/session.hpp"
+#include "protocols/transport/http2/worker.hpp"
+#include "protocols/transport/net/admission.hpp"
+#include "protocols/transport/net/byte_stream.hpp"
+
+namespace muster::rpc {
+
+/// One thread's part of a server. It detects whether each new client uses TLS,
+/// and creates its session. Only that thread uses it.
+class greeter : public std::enable_shared_from_this<greeter> {
+public:
+  greeter(std::shared_ptr<server_core> core, net::executor thread);
+
+  /// Takes a new connection. Returns a coroutine for the steps that must wait,
+  /// or an empty function if there are none.
+  std::function<boost::asio::awaitable<void>()>
+  welcome(net::tcp_socket socket, net::admission::place place);
+
+  void drain();
+  void abort();
+
+private:
+  struct guest;
+
+  boost::asio::awaitable<void> greet(std::shared_ptr<guest> one);
+  void begin(net::byte_stream to, net::admission::place place);
+
+  const std::shared_ptr<server_core> core_;
+  const std::shared_ptr<http2::worker> sessions_;
+  std::unordered_set<guest*> guests_; ///< connections without a session yet
+};
+
+} // namespace muster::rpc

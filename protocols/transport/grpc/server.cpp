@@ -1,0 +1,103 @@
+#include "protocols/transport/grpc/server.hpp"
+
+#include <utility>
+#include <vector>
+
+#include <boost/asio/post.hpp>
+
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/transport/grpc/greeter.hpp"
+#include "protocols/transport/net/listener.hpp"
+
+namespace muster::rpc {
+
+namespace {
+
+/// For connections to close once they were told to.
+constexpr milliseconds abort_time{10'000};
+
+/// Both families for the address that means all, where there are both.
+result<std::unique_ptr<net::listener>>
+listen(common::io_pool& pool, const server_settings& s,
+       const std::shared_ptr<net::admission>& guests) {
+  if (s.address == "0.0.0.0")
+    if (auto both = net::listener::open(pool, "::", s.port, guests))
+      return both;
+  return net::listener::open(pool, s.address, s.port, guests);
+}
+
+} // namespace
+
+struct server::impl {
+  impl(server_settings s, method_table methods, common::io_pool& p)
+      : pool(p),
+        core(std::make_shared<server_core>(std::move(s), std::move(methods))),
+        guests(std::make_shared<net::admission>(
+            core->settings.connections_max, core->settings.connections_max)) {
+    for (std::size_t i = 0; i < pool.size(); ++i)
+      threads.push_back(
+          std::make_shared<greeter>(core, pool.io(i).get_executor()));
+  }
+
+  template <class F>
+  void on_all(F f) {
+    for (std::size_t i = 0; i < threads.size(); ++i)
+      boost::asio::post(pool.io(i), [one = threads[i], f] { f(*one); });
+  }
+
+  common::io_pool& pool;
+  const std::shared_ptr<server_core> core;
+  const std::shared_ptr<net::admission> guests;
+  std::vector<std::shared_ptr<greeter>> threads;
+  std::unique_ptr<net::listener> door;
+};
+
+result<std::unique_ptr<server>> server::start(server_settings settings,
+                                              method_table methods,
+                                              common::io_pool& pool) {
+  auto state =
+      std::make_unique<impl>(std::move(settings), std::move(methods), pool);
+  auto door = listen(pool, state->core->settings, state->guests);
+  if (!door)
+    return std::unexpected(std::move(door.error()));
+  state->door = std::move(*door);
+  state->door->start({.welcome =
+                          [&pool, threads = state->threads](
+                              std::size_t thread, net::tcp_socket socket,
+                              net::admission::place place) {
+                            auto rest = threads[thread]->welcome(
+                                std::move(socket), std::move(place));
+                            if (rest)
+                              pool.spawn(thread, std::move(rest));
+                          },
+                      .refuse = [](net::tcp_socket&) {}});
+  return std::unique_ptr<server>(new server(std::move(state)));
+}
+
+server::server(std::unique_ptr<impl> state) : impl_(std::move(state)) {}
+
+server::~server() {
+  stop(milliseconds{0});
+}
+
+std::uint16_t server::port() const noexcept {
+  return impl_->door->port();
+}
+
+std::size_t server::connections() const noexcept {
+  return impl_->guests->in_use();
+}
+
+void server::stop(milliseconds grace) {
+  if (impl_->threads.empty())
+    return;
+  impl_->door->close();
+  impl_->on_all([](greeter& one) { one.drain(); });
+  if (!impl_->guests->wait_empty(grace)) {
+    impl_->on_all([](greeter& one) { one.abort(); });
+    impl_->guests->wait_empty(abort_time);
+  }
+  impl_->threads.clear();
+}
+
+} // namespace muster::rpc

@@ -1,0 +1,158 @@
+#include "protocols/transport/grpc/unary_exchange.hpp"
+
+#include <array>
+#include <functional>
+#include <utility>
+
+#include <boost/asio/post.hpp>
+
+#include "protocols/common/calls/io_pool.hpp"
+#include "protocols/common/calls/offload.hpp"
+#include "protocols/common/calls/worker_loop.hpp"
+
+namespace muster::rpc {
+
+namespace {
+
+constexpr std::array<http2::field, 1> good_end{{{"grpc-status", "0"}}};
+
+} // namespace
+
+unary_exchange::unary_exchange(std::shared_ptr<server_core> core,
+                               const unary_handler& handle, http2::stream& to,
+                               coding of, bool has_deadline)
+    : core_(std::move(core)), handle_(handle), thread_(to.thread()), to_(&to),
+      peer_(to.client()), head_(to.take_head()),
+      reader_(of, core_->settings.message_bytes_max, core_->bytes,
+              core_->shares, *peer_),
+      has_deadline_(has_deadline) {
+  reader_.leave_compressed();
+}
+
+void unary_exchange::on_data(std::string_view bytes) {
+  if (!to_)
+    return;
+  to_->release(bytes.size());
+  while (to_ && !bytes.empty()) {
+    if (has_request_)
+      return stop_with(
+          {errc::unimplemented,
+           "a unary call must not have more than one request message"});
+    auto found = reader_.next(bytes);
+    if (found && !*found)
+      return;
+    auto kept = found ? reader_.keep(**found)
+                      : result<std::string_view>(
+                          std::unexpected(std::move(found.error())));
+    if (!kept)
+      return stop_with(kept.error());
+    request_ = *kept;
+    has_request_ = true;
+  }
+}
+
+/// Wait for the end of the request, because clients that get an earlier
+/// response reset some of their calls.
+void unary_exchange::on_end() {
+  if (!to_)
+    return;
+  if (!has_deadline_)
+    to_->expire_never();
+  if (!has_request_)
+    return stop_with(
+        {errc::unimplemented, "a unary call must have a request message"});
+  if (!core_->calls.take())
+    return stop_with({errc::resource_exhausted, "too many calls at a time"});
+  if (is_small())
+    return handle({});
+  common::io_pool::spawn_here(
+      [me = shared_from_this()] { return me->handle_large(); });
+}
+
+/// Inflates the request if it is small.
+bool unary_exchange::is_small() {
+  if (request_.size() > common::large_input_bytes)
+    return false;
+  if (!reader_.is_compressed())
+    return true;
+  const auto inflated = reader_.decompress(request_, common::large_input_bytes);
+  if (inflated)
+    request_ = *inflated;
+  return inflated.has_value();
+}
+
+void unary_exchange::handle(const result<void>& is_ready) {
+  self_ = shared_from_this();
+  if (is_ready)
+    handle_(*this);
+  else
+    fail(is_ready.error());
+}
+
+boost::asio::awaitable<void> unary_exchange::handle_large() {
+  std::function<boost::asio::awaitable<void>()> task =
+      [this]() -> boost::asio::awaitable<void> {
+    result<std::string_view> whole = request_;
+    // A write that its client has abandoned must not overwrite a later one.
+    if (over_)
+      whole = muster::fail(errc::deadline_exceeded, "deadline exceeded");
+    else if (reader_.is_compressed())
+      whole = reader_.decompress(request_, core_->settings.message_bytes_max);
+    if (!whole)
+      co_return handle(std::unexpected(whole.error()));
+    request_ = *whole;
+    handle({});
+  };
+  const auto ran = co_await common::run_in_worker_loop(std::move(task));
+  if (!ran)
+    handle(ran);
+}
+
+void unary_exchange::on_expired() {
+  stop_with({errc::deadline_exceeded, "deadline exceeded"});
+}
+
+/// Responds in place of the product, which may not have seen the call.
+void unary_exchange::stop_with(const error& status) {
+  if (auto* to = std::exchange(to_, nullptr))
+    refuse(*to, status);
+}
+
+template <class F>
+void unary_exchange::answer(F f) {
+  core_->calls.give();
+  auto me = std::move(self_);
+  if (thread_.running_in_this_thread()) {
+    if (auto* to = std::exchange(to_, nullptr))
+      f(*to);
+    return;
+  }
+  if (over_)
+    return; // the thread may have ended, too
+  boost::asio::post(thread_, [me = std::move(me), f = std::move(f)]() mutable {
+    if (auto* to = std::exchange(me->to_, nullptr))
+      f(*to);
+  });
+}
+
+void unary_exchange::finish(message response) {
+  answer([response = std::move(response),
+          more = std::move(metadata_)](http2::stream& to) mutable {
+    if (more)
+      respond(to, more->head);
+    else
+      to.respond(good_head);
+    write_message(to.body(), std::move(response));
+    if (more)
+      finish_with(to, {errc::ok, {}}, more->end);
+    else
+      to.finish(good_end);
+  });
+}
+
+void unary_exchange::fail(error status) {
+  answer([status = std::move(status), more = std::move(metadata_)](
+             http2::stream& to) { refuse(to, status, "200", more.get()); });
+}
+
+} // namespace muster::rpc

@@ -1,0 +1,64 @@
+#include "protocols/transport/http/request_audit.hpp"
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include "actors/core/audit/text.hpp"
+#include "protocols/common/access/audit_record.hpp"
+#include "protocols/common/requests/response_writer.hpp"
+#include "protocols/transport/http/request_dispatcher.hpp"
+
+namespace muster::http {
+
+namespace {
+
+using common::audit_words;
+using record = pb::AuditRecord;
+
+record::Outcome outcome_of(unsigned status, const response& answer,
+                           const audit_words& words) {
+  constexpr unsigned first_error = 400;
+  if (status == 401 || status == 403)
+    return record::DENIED;
+  const bool is_done = status < first_error
+                       && (words.says_not_done == nullptr || answer.rendered
+                           || !words.says_not_done(answer.body_view()));
+  return is_done ? record::DONE : record::FAILED;
+}
+
+/// Formats the audited parameters as `role=dev username=ann`.
+std::string detail_of(const audit_words& words, const request& asked) {
+  std::string out;
+  for (const auto name : words.params)
+    if (const auto value = asked.params().find(name)) {
+      out.append(out.empty() ? "" : " ").append(name).append("=");
+      out.append(value->substr(0, audit::text_bytes_max));
+    }
+  return out;
+}
+
+} // namespace
+
+std::optional<record> audit_record_of(const common::bound_route& to,
+                                      const request& asked,
+                                      const response& answer) {
+  const auto& words = to.owner->audit;
+  const auto status = status_of(answer);
+  common::audited_request what{.needs = to.row->needs,
+                               .outcome = outcome_of(status, answer, words),
+                               .who = asked.caller,
+                               .changes = common::audit_operation(asked.verb)};
+  if (!common::is_audited(what))
+    return std::nullopt;
+  if (what.outcome != record::DONE)
+    what.claimed = to.owner->read_credentials(asked).user;
+  const auto resources = request_dispatcher::name_resources(to, asked);
+  const auto detail = resources.empty() ? detail_of(words, asked) : "";
+  auto how = common::audit_exchange(
+      asked, to.owner->context_path + std::string(to.row->pattern), status);
+  how.detail = detail;
+  return common::audit_record(what, resources, std::move(how));
+}
+
+} // namespace muster::http

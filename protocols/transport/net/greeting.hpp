@@ -1,0 +1,34 @@
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+#include <boost/asio/awaitable.hpp>
+
+#include "protocols/transport/net/byte_stream.hpp"
+#include "protocols/transport/net/tls_context.hpp"
+
+namespace muster::net {
+
+/// A listener's TLS configuration.
+struct tls_door {
+  /// Null if the listener does not accept TLS.
+  std::shared_ptr<const tls_context> context;
+  /// Whether plain text is still accepted when there is a certificate.
+  bool plain_too = true;
+};
+
+enum class greeted : std::uint8_t {
+  open,       ///< the stream can be read and written
+  over,       ///< it ended, was cancelled, or the handshake failed
+  not_secure, ///< the client uses plain text, which is not allowed
+};
+
+/// Detects TLS from a connection's first byte and performs the handshake. The
+/// caller enforces a timeout by cancelling the socket. `progress` is called
+/// when the first byte has arrived.
+asio::awaitable<greeted> greet(byte_stream& with, const tls_door& door,
+                               const std::function<void()>& progress);
+
+} // namespace muster::net

@@ -1,0 +1,220 @@
+#include "protocols/transport/net/listener.hpp"
+
+#include <cerrno>
+#include <exception>
+#include <utility>
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <boost/asio/awaitable.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/use_awaitable.hpp>
+
+namespace muster::net {
+
+namespace {
+
+using reuse_port =
+    asio::detail::socket_option::boolean<SOL_SOCKET, SO_REUSEPORT>;
+
+/// How long accepting pauses when the process has no file descriptors left.
+constexpr milliseconds accept_pause{100};
+/// How often, and at what interval, binding a port in use is retried.
+constexpr int port_tries = 20;
+constexpr milliseconds port_retry{50};
+
+error cannot_listen(const std::string& address, std::uint16_t port,
+                    const boost::system::error_code& ec) {
+  return {errc::failed_precondition, "cannot listen on " + address + " port "
+                                         + std::to_string(port) + ": "
+                                         + ec.message()};
+}
+
+/// SO_REUSEPORT would let a second process share the port unnoticed, so check
+/// first that it is free. This uses an idle io_context, because a closed socket
+/// that epoll is waiting on stays open until that thread wakes up.
+boost::system::error_code probe(tcp::endpoint where) {
+  boost::system::error_code ec;
+  if (where.port() == 0)
+    return ec;
+  asio::io_context idle;
+  tcp_acceptor acceptor(idle);
+  if (acceptor.open(where.protocol(), ec))
+    return ec;
+  acceptor.set_option(tcp::acceptor::reuse_address(true), ec);
+  return ec ? ec : acceptor.bind(where, ec);
+}
+
+boost::system::error_code listen(tcp_acceptor& acceptor, tcp::endpoint where) {
+  boost::system::error_code ec;
+  if (acceptor.open(where.protocol(), ec)
+      || acceptor.set_option(tcp::acceptor::reuse_address(true), ec)
+      || acceptor.set_option(reuse_port(true), ec) || acceptor.bind(where, ec))
+    return ec;
+  return acceptor.listen(asio::socket_base::max_listen_connections, ec);
+}
+
+/// Opens a socket for every thread of the pool, or none on error.
+boost::system::error_code listen_all(common::io_pool& pool, tcp::endpoint where,
+                                     std::vector<tcp_acceptor>& out) {
+  auto ec = probe(where);
+  for (std::size_t i = 0; !ec && i < pool.size(); ++i) {
+    auto& acceptor = out.emplace_back(pool.io(i));
+    ec = listen(acceptor, where);
+    // With port 0, the first socket picks a port and the others share it.
+    if (!ec)
+      where.port(acceptor.local_endpoint().port());
+  }
+  if (ec)
+    out.clear();
+  return ec;
+}
+
+/// Connections of a killed predecessor can hold the port for a moment.
+boost::system::error_code listen_patiently(common::io_pool& pool,
+                                           tcp::endpoint where,
+                                           std::vector<tcp_acceptor>& out) {
+  asio::io_context waiting;
+  for (int tries = port_tries;; --tries) {
+    const auto ec = listen_all(pool, where, out);
+    if (ec != asio::error::address_in_use || tries == 1)
+      return ec;
+    asio::steady_timer(waiting, port_retry).wait();
+  }
+}
+
+} // namespace
+
+/// One thread's acceptor. It lives as long as its coroutine.
+class listener::door : public std::enable_shared_from_this<door> {
+public:
+  door(common::io_pool& pool, std::size_t thread, tcp_acceptor acceptor,
+       std::shared_ptr<admission> guests, bool is_unix = false)
+      : pool_(pool), thread_(thread), acceptor_(std::move(acceptor)),
+        guests_(std::move(guests)), is_unix_(is_unix) {}
+
+  void start(const listener_events& events) {
+    events_ = events;
+    pool_.spawn(thread_,
+                [me = shared_from_this()] { return me->accept_all(); });
+  }
+
+  void close() {
+    asio::post(pool_.io(thread_), [me = shared_from_this()] {
+      me->closed_ = true;
+      boost::system::error_code ignored;
+      me->acceptor_.close(ignored);
+    });
+  }
+
+private:
+  asio::awaitable<void> accept_all() {
+    while (!closed_) {
+      boost::system::error_code ec;
+      auto socket = co_await acceptor_.async_accept(
+          asio::redirect_error(asio::use_awaitable, ec));
+      if (!ec) {
+        admit(std::move(socket));
+      } else if (!closed_) {
+        timer pause(pool_.io(thread_).get_executor(), accept_pause);
+        co_await pause.async_wait(
+            asio::redirect_error(asio::use_awaitable, ec));
+      }
+    }
+  }
+
+  void admit(tcp_socket socket) {
+    boost::system::error_code ec;
+    const auto peer = is_unix_ ? tcp::endpoint{} : socket.remote_endpoint(ec);
+    if (ec || closed_)
+      return; // the peer or the listener has closed
+    try {
+      if (auto place = guests_->take(is_unix_ ? std::string(unix_peer)
+                                              : peer.address().to_string())) {
+        if (!is_unix_)
+          socket.set_option(tcp::no_delay(true), ec);
+        events_.welcome(thread_, std::move(socket), std::move(*place));
+        return;
+      }
+    } catch (const std::exception&) { // out of memory
+    }
+    events_.refuse(socket);
+  }
+
+  common::io_pool& pool_;
+  const std::size_t thread_;
+  tcp_acceptor acceptor_;
+  const std::shared_ptr<admission> guests_;
+  const bool is_unix_;
+  listener_events events_;
+  bool closed_ = false;
+};
+
+listener::listener(std::vector<std::shared_ptr<door>> doors, std::uint16_t port)
+    : doors_(std::move(doors)), port_(port) {}
+
+listener::~listener() {
+  close();
+}
+
+result<std::unique_ptr<listener>>
+listener::open(common::io_pool& pool, const std::string& address,
+               std::uint16_t port, std::shared_ptr<admission> guests) {
+  boost::system::error_code ec;
+  const auto where = asio::ip::make_address(address, ec);
+  std::vector<tcp_acceptor> acceptors;
+  if (!ec)
+    ec = listen_patiently(pool, {where, port}, acceptors);
+  if (ec)
+    return std::unexpected(cannot_listen(address, port, ec));
+  port = acceptors.front().local_endpoint().port();
+  std::vector<std::shared_ptr<door>> doors;
+  doors.reserve(acceptors.size());
+  for (std::size_t i = 0; i < acceptors.size(); ++i)
+    doors.push_back(
+        std::make_shared<door>(pool, i, std::move(acceptors[i]), guests));
+  return std::unique_ptr<listener>(new listener(std::move(doors), port));
+}
+
+result<std::unique_ptr<listener>>
+listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
+                    const std::shared_ptr<admission>& guests) {
+  auto file = std::make_unique<unix_socket>();
+  if (auto opened = file->listen(path, mode); !opened)
+    return std::unexpected(std::move(opened.error()));
+  // Unix sockets have no SO_REUSEPORT, so all threads accept from one socket.
+  std::vector<std::shared_ptr<door>> threads;
+  for (std::size_t i = 0; i < pool.size(); ++i) {
+    tcp_acceptor acceptor(pool.io(i));
+    boost::system::error_code ec;
+    const int copy = ::fcntl(file->descriptor(), F_DUPFD_CLOEXEC, 0);
+    if (copy < 0)
+      ec.assign(errno, boost::system::system_category());
+    else if (acceptor.assign(tcp::v4(), copy, ec))
+      ::close(copy);
+    if (ec)
+      return fail(errc::failed_precondition, "cannot listen on the Unix socket "
+                                                 + path + ": " + ec.message());
+    threads.push_back(
+        std::make_shared<door>(pool, i, std::move(acceptor), guests, true));
+  }
+  std::unique_ptr<listener> out(new listener(std::move(threads), 0));
+  out->file_ = std::move(file);
+  return out;
+}
+
+void listener::start(listener_events events) {
+  for (const auto& each : doors_)
+    each->start(events);
+}
+
+void listener::close() {
+  for (const auto& each : std::exchange(doors_, {}))
+    each->close();
+  file_.reset();
+}
+
+} // namespace muster::net
