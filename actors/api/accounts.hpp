@@ -13,7 +13,7 @@ class book;
 /// Users, roles and permissions on this node.
 namespace muster::api {
 
-/// A snapshot of all accounts (core/accounts/book.hpp).
+/// A snapshot of all accounts (core/accounts/table_snapshot.hpp).
 using account_book_ptr = std::shared_ptr<const accounts::book>;
 
 /// Proposes an accounts command. The response is a `model::outcome`, sent once

@@ -16,7 +16,7 @@ class book;
 /// Hosts with their services and checks, sessions and keys, on this node.
 namespace muster::api {
 
-/// A snapshot of the whole catalog (core/catalog/book.hpp).
+/// A snapshot of the whole catalog (core/catalog/table_snapshot.hpp).
 using catalog_ptr = std::shared_ptr<const catalog::book>;
 
 /// Proposes a `CatalogChange`. The response is a `model::outcome`, sent once

@@ -12,7 +12,7 @@
 
 #include "actors/accounts/passwords.hpp"
 #include "actors/accounts/signing_key.hpp"
-#include "actors/core/accounts/rights.hpp"
+#include "actors/core/accounts/permissions.hpp"
 #include "actors/node/ldap_users.hpp"
 #include "actors/settings/values.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "actors/core/base/utc_text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/apollo/access/gate.hpp"
+#include "protocols/apollo/access/authorization.hpp"
 #include "protocols/common/requests/error_status.hpp"
 #include "protocols/common/requests/status_text.hpp"
 

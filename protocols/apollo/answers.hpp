@@ -7,7 +7,7 @@
 
 #include <boost/json/value.hpp>
 
-#include "protocols/apollo/door.hpp"
+#include "protocols/apollo/context.hpp"
 
 /// Responses shared by the config service and the Open API.
 namespace muster::apollo {

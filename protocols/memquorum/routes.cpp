@@ -14,7 +14,7 @@
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/memquorum/door.hpp"
+#include "protocols/memquorum/context.hpp"
 #include "protocols/memquorum/engines.hpp"
 #include "protocols/memquorum/values.hpp"
 

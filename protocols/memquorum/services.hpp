@@ -3,7 +3,7 @@
 #include <memory>
 
 #include "protocols/frontend/pipeline/grpc_api.hpp"
-#include "protocols/memquorum/door.hpp"
+#include "protocols/memquorum/context.hpp"
 
 namespace muster::memquorum {
 

@@ -6,7 +6,7 @@
 
 #include "doors/memquorum.pb.h"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
-#include "protocols/memquorum/door.hpp"
+#include "protocols/memquorum/context.hpp"
 #include "protocols/memquorum/shards.hpp"
 #include "protocols/transport/grpc/call.hpp"
 

@@ -4,7 +4,7 @@
 #include <cstdlib>
 #include <string_view>
 
-#include "actors/core/consul_acl/rights.hpp"
+#include "actors/core/consul_acl/permissions.hpp"
 
 using namespace muster::consul::acl;
 using muster::access::action;

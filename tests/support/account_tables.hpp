@@ -11,7 +11,7 @@
 #include "actors/accounts/passwords.hpp"
 #include "actors/accounts/tokens.hpp"
 #include "actors/api/accounts.hpp"
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/model/answer.hpp"
 #include "actors/core/model/apply.hpp"
 #include "muster/query.pb.h"

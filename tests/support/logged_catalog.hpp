@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <memory>
 
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/model/apply.hpp"
 #include "muster/query.pb.h"
 #include "tests/support/map_state.hpp"

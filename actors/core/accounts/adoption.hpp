@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/base/result.hpp"
 #include "muster/command.pb.h"
 

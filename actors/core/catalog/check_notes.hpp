@@ -3,7 +3,7 @@
 #include <string>
 #include <string_view>
 
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 
 /// The output of a heartbeat that leaves the status of its check unchanged is
 /// stored as a document, so that the service keeps its index and blocking

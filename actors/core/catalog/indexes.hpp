@@ -7,8 +7,9 @@
 
 #include "muster/catalog.pb.h"
 
-/// The keys of the secondary indexes in the catalog's snapshot (book.hpp). They
-/// are derived from the rows and exist only in memory. Pure, any thread.
+/// The keys of the secondary indexes in the catalog's snapshot
+/// (table_snapshot.hpp). They are derived from the rows and exist only in
+/// memory. Pure, any thread.
 namespace muster::catalog {
 
 /// An index key, and the row that it leads to.

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/naming/service_core.hpp"
 
 /// Converts instances between services and the catalog. Pure and thread-safe.

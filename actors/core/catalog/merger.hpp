@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/naming/view.hpp"
 #include "muster/query.pb.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 
 /// Reads a catalog snapshot in the state machine's formats.
 namespace muster::catalog {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 
 namespace muster::catalog {
 

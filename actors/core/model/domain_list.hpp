@@ -10,7 +10,7 @@
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/packed.hpp"
 #include "actors/core/model/row_differences.hpp"
-#include "actors/core/model/told_rows.hpp"
+#include "actors/core/model/row_recorder.hpp"
 
 /// Defines a domain of durable records, and dispatches commands and queries to
 /// their domains.

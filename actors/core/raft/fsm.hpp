@@ -91,7 +91,7 @@ struct output {
 /// have been started alone, or on a copy. What it knows to be committed is in the
 /// log of every leader (5.4.3). So nobody votes for a log that lacks it, nobody
 /// follows a leader that contradicts it, and who stands alone with what it holds
-/// for committed is astray (fsm_astray.cpp).
+/// for committed is astray (fsm_diverged.cpp).
 class fsm {
 public:
   struct settings {
@@ -340,7 +340,7 @@ private:
   void on(const message& m, const vote_reply& v);
   void on(const message& m, const timeout_now& v);
 
-  // fsm_astray.cpp
+  // fsm_diverged.cpp
   bool lacks_committed(const vote_request& v) const;
   bool contradicts(const append_request& a) const;
   bool is_doubtful(const snapshot_meta& meta, node_id from);

@@ -7,7 +7,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/runtime/node/node.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/node_calls.hpp"

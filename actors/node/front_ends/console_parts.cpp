@@ -15,7 +15,7 @@
 #include "protocols/console/parts.hpp"
 #include "protocols/console/routes.hpp"
 #include "protocols/consul/http/routes.hpp"
-#include "protocols/consul/v1/base/door.hpp"
+#include "protocols/consul/v1/base/context.hpp"
 #include "protocols/consul/v1/keys/kv.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
 #include "protocols/nacos/http/oauth.hpp"

@@ -13,7 +13,7 @@
 #include "actors/core/distro/distro_core.hpp"
 #include "actors/core/distro/ring_of.hpp"
 #include "actors/runtime/base/accept.hpp"
-#include "actors/runtime/catalog/catalog_keeper.hpp"
+#include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/naming/distro_traces.hpp"
 #include "actors/runtime/node/handles.hpp"
 

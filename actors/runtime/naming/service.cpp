@@ -17,7 +17,7 @@
 #include "actors/runtime/base/fan_out.hpp"
 #include "actors/runtime/base/key_text.hpp"
 #include "actors/runtime/base/monitors.hpp"
-#include "actors/runtime/catalog/catalog_keeper.hpp"
+#include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/naming/distro.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
 #include "actors/trace/commands.hpp"

@@ -5,7 +5,7 @@
 #include <caf/fwd.hpp>
 
 #include "actors/api/service_directory.hpp"
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/runtime/naming/namespace.hpp"
 #include "actors/runtime/node/context.hpp"
 

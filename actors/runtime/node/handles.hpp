@@ -64,7 +64,7 @@ struct node_handles {
   std::atomic<std::shared_ptr<const api::question_handler>> questions{};
   /// False from the moment a store stops until replicas may write again.
   std::atomic<bool> stores_work{true};
-  /// Meanwhile, this actor rejects writes with the reason (store_keeper.hpp).
+  /// Meanwhile, this actor rejects writes with the reason (store_recovery.hpp).
   api::handle_cell<api::replica_actor> refuser;
   /// The metrics of these actors.
   node_figures figures;

@@ -16,15 +16,15 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/tallies.hpp"
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/cluster/record.hpp"
 #include "actors/core/model/check.hpp"
-#include "actors/runtime/catalog/catalog_keeper.hpp"
+#include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/client/spawn_connection.hpp"
 #include "actors/runtime/cluster/leave.hpp"
 #include "actors/runtime/cluster/membership.hpp"
 #include "actors/runtime/jobs/job_registry.hpp"
-#include "actors/runtime/node/store_keeper.hpp"
+#include "actors/runtime/node/store_recovery.hpp"
 #include "actors/runtime/node/supervisor.hpp"
 #include "actors/runtime/peer/peer.hpp"
 #include "actors/runtime/peer/peer_sockets.hpp"

@@ -9,9 +9,9 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/core/cluster/member_name.hpp"
-#include "actors/runtime/accounts/account_keeper.hpp"
+#include "actors/runtime/accounts/account_cache.hpp"
 #include "actors/runtime/base/exit_text.hpp"
-#include "actors/runtime/catalog/catalog_keeper.hpp"
+#include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/cluster/balancer.hpp"
 #include "actors/runtime/cluster/joiner.hpp"
 #include "actors/runtime/cluster/membership.hpp"

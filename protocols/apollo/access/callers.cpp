@@ -5,7 +5,7 @@
 
 #include <google/protobuf/util/time_util.h>
 
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/apollo/access/routes.hpp"
 #include "protocols/apollo/access/secrets.hpp"

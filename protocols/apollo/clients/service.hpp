@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "protocols/apollo/door.hpp"
+#include "protocols/apollo/context.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::apollo {

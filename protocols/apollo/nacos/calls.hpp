@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "actors/core/model/apollo/nacos/domain.hpp"
-#include "protocols/apollo/door.hpp"
+#include "protocols/apollo/context.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 
 /// Table access for the Nacos mirror job and the link routes.

@@ -11,7 +11,7 @@
 #include <variant>
 #include <vector>
 
-#include "protocols/apollo/access/gate.hpp"
+#include "protocols/apollo/access/authorization.hpp"
 #include "protocols/apollo/answers.hpp"
 #include "protocols/common/text/json.hpp"
 

@@ -16,7 +16,7 @@
 #include "actors/accounts/passwords.hpp"
 #include "actors/accounts/tokens.hpp"
 #include "actors/api/node.hpp"
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "protocols/common/access/company_directory.hpp"
 #include "protocols/common/access/credentials.hpp"
 #include "protocols/common/access/directory_log_ins.hpp"

@@ -8,7 +8,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/this_coro.hpp>
 
-#include "protocols/common/calls/aside.hpp"
+#include "protocols/common/calls/run_on_worker.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/calls/worker_loop.hpp"
 #include "protocols/common/limits/limits.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/operations/operations.hpp"
 
 /// Helpers shared by the login, tenant and role routes.

@@ -4,7 +4,7 @@
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/rights.hpp"
+#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
 

@@ -7,7 +7,7 @@
 #include "muster/command.pb.h"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/rights.hpp"
+#include "protocols/conflux/access/permissions.hpp"
 
 /// The users, roles and permissions of tenants, stored as Muster accounts.
 namespace muster::conflux {

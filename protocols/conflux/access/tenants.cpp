@@ -8,7 +8,7 @@
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/rights.hpp"
+#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/operations/views.hpp"
 
 /// Tenants: their quotas, applications and part of the audit log.

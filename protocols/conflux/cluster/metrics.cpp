@@ -3,7 +3,7 @@
 
 #include "protocols/common/metric_list.hpp"
 #include "protocols/common/metrics.hpp"
-#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/cluster/routes.hpp"
 #include "protocols/conflux/watch/notices.hpp"
 

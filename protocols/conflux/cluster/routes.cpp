@@ -9,7 +9,7 @@
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/leadership.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/rights.hpp"
+#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "protocols/conflux/door.hpp"
+#include "protocols/conflux/context.hpp"
 
 namespace muster::conflux {
 

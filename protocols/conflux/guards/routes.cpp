@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
-#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/guards/sealer.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/given.hpp"

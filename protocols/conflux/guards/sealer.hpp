@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "protocols/conflux/door.hpp"
+#include "protocols/conflux/context.hpp"
 
 /// Envelope encryption of versions.
 namespace muster::conflux {

@@ -14,7 +14,7 @@
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/requests/error_status.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/http/query.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 

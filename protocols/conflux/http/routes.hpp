@@ -3,7 +3,7 @@
 #include <memory>
 #include <vector>
 
-#include "protocols/conflux/door.hpp"
+#include "protocols/conflux/context.hpp"
 
 namespace muster::conflux {
 

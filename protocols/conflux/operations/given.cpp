@@ -15,7 +15,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/conflux/access/rights.hpp"
+#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/guards/content.hpp"
 
 namespace muster::conflux::given {

@@ -8,7 +8,7 @@
 #include <boost/json/object.hpp>
 #include <boost/json/value.hpp>
 
-#include "protocols/conflux/door.hpp"
+#include "protocols/conflux/context.hpp"
 
 /// The operations on configs. REST, GraphQL and gRPC only translate requests;
 /// permissions, content checks and responses are decided here.

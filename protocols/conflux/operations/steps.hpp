@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/operations/given.hpp"
 #include "protocols/conflux/operations/operations.hpp"
 

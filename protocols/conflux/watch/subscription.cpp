@@ -9,7 +9,7 @@
 #include "actors/core/model/releases/rules.hpp"
 #include "actors/core/model/table.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
-#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/operations/views.hpp"
 
 namespace muster::conflux {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/conflux/door.hpp"
+#include "protocols/conflux/context.hpp"
 #include "protocols/conflux/watch/notices.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/watch/watcher.hpp"

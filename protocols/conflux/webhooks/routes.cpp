@@ -6,10 +6,10 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/sealing/keys.hpp"
-#include "protocols/conflux/access/gate.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 #include "protocols/conflux/operations/given.hpp"
 #include "protocols/conflux/operations/steps.hpp"
-#include "protocols/conflux/webhooks/courier.hpp"
+#include "protocols/conflux/webhooks/dispatcher.hpp"
 #include "protocols/conflux/webhooks/messages.hpp"
 
 namespace muster::conflux {

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/checks/schedule.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "protocols/consul/checks/finding.hpp"

@@ -10,7 +10,7 @@
 
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/common/requests/route.hpp"
-#include "protocols/consul/v1/base/door.hpp"
+#include "protocols/consul/v1/base/context.hpp"
 #include "protocols/probing/networks.hpp"
 
 namespace muster::consul {

@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "actors/core/access/pattern.hpp"
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/common/text/paging.hpp"
 #include "protocols/nacos/http/calls.hpp"

@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/core/catalog/book.hpp"
 #include "actors/core/catalog/session_timers.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/catalog/watched_rows.hpp"
 #include "actors/core/model/catalog/domain.hpp"
 #include "muster/query.pb.h"

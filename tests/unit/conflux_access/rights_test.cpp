@@ -2,7 +2,7 @@
 
 #include <regex>
 
-#include "protocols/conflux/access/rights.hpp"
+#include "protocols/conflux/access/permissions.hpp"
 
 using namespace muster;
 using namespace muster::conflux;

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "actors/core/consul_acl/builtin.hpp"
+#include "actors/core/consul_acl/permissions.hpp"
 #include "actors/core/consul_acl/refusal.hpp"
-#include "actors/core/consul_acl/rights.hpp"
 
 using namespace muster::consul::acl;
 using muster::access::action;

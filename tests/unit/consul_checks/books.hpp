@@ -3,7 +3,7 @@
 #include <memory>
 #include <string>
 
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/model/catalog/tables.hpp"
 #include "muster/query.pb.h"
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/core/accounts/adoption.hpp"
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/model/accounts/tables.hpp"
 #include "tests/unit/core/chance_of_accounts.hpp"
 #include "tests/unit/core/model_fixture.hpp"

@@ -8,7 +8,7 @@
 #include <caf/actor_system_config.hpp>
 
 #include "actors/api/node.hpp"
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 
 /// A node without storage or actors of its own, for front-end tests.
 namespace muster::test {

@@ -6,9 +6,9 @@
 #include <memory>
 #include <string>
 
-#include "actors/core/accounts/book.hpp"
+#include "actors/core/accounts/table_snapshot.hpp"
 #include "actors/core/model/difference.hpp"
-#include "actors/runtime/accounts/account_keeper.hpp"
+#include "actors/runtime/accounts/account_cache.hpp"
 #include "tests/support/account_commands.hpp"
 #include "tests/unit/runtime/naming_harness.hpp"
 #include "tests/unit/runtime/whole_node.hpp"

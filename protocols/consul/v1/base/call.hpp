@@ -12,10 +12,10 @@
 #include <variant>
 #include <vector>
 
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "protocols/common/requests/params.hpp"
-#include "protocols/consul/v1/base/door.hpp"
+#include "protocols/consul/v1/base/context.hpp"
 
 /// Consul's HTTP API without sockets, actors or waiting. A handler takes a
 /// request and the node's state, and returns either a response or an effect to

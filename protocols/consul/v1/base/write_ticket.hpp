@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "actors/core/base/clock.hpp"
-#include "actors/core/catalog/book.hpp"
+#include "actors/core/catalog/table_snapshot.hpp"
 
 namespace muster::consul::v1 {
 

@@ -1,0 +1,50 @@
+#include "actors/core/accounts/permissions.hpp"
+
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "actors/core/model/keys.hpp"
+
+namespace muster::accounts {
+
+namespace {
+
+constexpr std::string_view for_admins = "console/";
+
+/// Read permission includes seeing the name in lists.
+access::action_set actions_of(std::string_view text) {
+  access::action_set out{};
+  if (text.contains('r')) {
+    out.add(access::action::read);
+    out.add(access::action::list);
+  }
+  if (text.contains('w'))
+    out.add(access::action::write);
+  return out;
+}
+
+access::pattern pattern_of(const std::string& resource) {
+  return access::pattern::glob(resource.starts_with(':')
+                                   ? std::string(public_namespace) + resource
+                                   : resource);
+}
+
+} // namespace
+
+/// Permissions below `console/` are dropped, so no remaining policy is as exact
+/// as the deny policy there, and that one wins.
+std::shared_ptr<const access::role>
+rights_of(std::string role, std::span<const permission> permissions) {
+  std::vector<access::policy> policies;
+  for (const auto& each : permissions)
+    if (auto on = pattern_of(each.resource);
+        !on.front().starts_with(for_admins))
+      policies.push_back({std::move(on), actions_of(each.action)});
+  policies.push_back({access::pattern::below(for_admins),
+                      access::action_set::all(), access::effect::deny});
+  return std::make_shared<const access::role>(std::move(role),
+                                              std::move(policies));
+}
+
+} // namespace muster::accounts

@@ -1,0 +1,436 @@
+#include "actors/runtime/catalog/catalog_manager.hpp"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include <caf/actor_system.hpp>
+#include <caf/send.hpp>
+#include <caf/stateful_actor.hpp>
+#include <caf/typed_event_based_actor.hpp>
+
+#include "actors/core/catalog/mapping.hpp"
+#include "actors/core/catalog/merger.hpp"
+#include "actors/core/catalog/names.hpp"
+#include "actors/core/catalog/session_timers.hpp"
+#include "actors/core/catalog/watched_rows.hpp"
+#include "actors/core/model/catalog/domain.hpp"
+#include "actors/core/model/catalog/tables.hpp"
+#include "actors/core/watch/hub.hpp"
+#include "actors/runtime/base/monitors.hpp"
+#include "actors/runtime/base/row_follower.hpp"
+
+namespace muster::runtime {
+
+namespace {
+
+/// Internal messages: check for expired sessions, and continue exchanging
+/// instances between the services and the catalog.
+struct look_at_sessions {};
+struct exchange_instances {};
+/// Sent by a service that has a new view or needs to read the catalog.
+struct service_news {
+  service_key key;
+  bool has_view = false;
+  trace_context cause = {};
+};
+
+} // namespace
+
+} // namespace muster::runtime
+
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_sessions)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::exchange_instances)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_news)
+
+namespace muster::runtime {
+
+namespace {
+
+using keeper_actor = api::catalog_keeper_actor::extend<
+    caf::reacts_to<model::event>, caf::reacts_to<keeper_turn>,
+    caf::reacts_to<look_at_sessions>, caf::reacts_to<exchange_instances>,
+    caf::reacts_to<service_news>,
+    caf::replies_to<merge_views>::with<api::done>>;
+
+constexpr milliseconds session_tick{500};
+/// If the majority was lost for this long, clients could not renew either.
+constexpr milliseconds outage_min{2'000};
+/// Service changes that arrive within this interval are batched.
+constexpr milliseconds exchange_pause{100};
+
+/// Only the default namespace has stored rows.
+const catalog::book_ptr& no_rows() {
+  static const auto empty = std::make_shared<const catalog::book>();
+  return empty;
+}
+
+bool has_catalog(const naming_settings& rules, std::string_view space) {
+  return rules.catalog_shows_services
+         && (space == public_namespace
+             || std::ranges::any_of(rules.catalog_spaces, [&](const auto& one) {
+                  return one == "*" || one == space;
+                }));
+}
+
+/// Batched changes continue the trace of the last sampled one.
+void note_cause(trace_context& of_all, const trace_context& one) {
+  if (one.is_sampled())
+    of_all = one;
+}
+
+struct kept_catalog {
+  using domain = model::catalog_domain;
+  using book = catalog::book;
+  static constexpr const char* what = "catalog";
+
+  static pb::RowsRead& question(pb::Query& in) {
+    return *in.mutable_catalog_rows();
+  }
+  static const pb::Rows& rows(const pb::Answer& in) {
+    return in.catalog_rows();
+  }
+  std::function<void(node_context&, const book&, const pb::Rows*)> show;
+};
+
+class catalog_keeper {
+public:
+  static constexpr const char* actor_name = "catalog_keeper";
+
+  catalog_keeper(keeper_actor::pointer self, node_context& node)
+      : self_(self), node_(node), watchers_(node.naming.watches_max),
+        targets_(self),
+        rows_(self, node,
+              {[this](node_context&, const catalog::book& now,
+                      const pb::Rows* changed) { show(now, changed); }}) {
+    self_->delayed_send(self_, session_tick, look_at_sessions{});
+  }
+
+  auto& rows() noexcept { return rows_; }
+  void on_event(const model::event& e) {
+    note_cause(cause_, e.trace);
+    rows_.on_event(e);
+  }
+
+  caf::result<api::done> watch(const api::watch_catalog& m) {
+    auto names = m.names;
+    for (const auto& name : names)
+      rows_seen_.add(name);
+    names.emplace_back(); // everything was reloaded
+    if (const auto fine = watchers_.watch({m.who.target, m.who.token}, names);
+        !fine)
+      return api::to_caf(fine.error());
+    targets_.add(m.who.target);
+    return api::done{};
+  }
+  caf::result<api::done> unwatch(const api::unwatch_catalog& m) {
+    watchers_.unwatch({m.who.target, m.who.token}, {});
+    return api::done{};
+  }
+  void on_down(const caf::down_msg& m) {
+    targets_.gone(m.source);
+    if (const auto target = caf::actor_cast<caf::actor>(m.source))
+      watchers_.drop(target);
+    rows_.on_down(m);
+  }
+  void on_news(const service_news& m) {
+    note_cause((m.has_view ? unseen_ : untold_)[m.key], m.cause);
+    exchange();
+  }
+  void end_pause() {
+    pauses_ = false;
+    exchange();
+  }
+  void tick();
+
+private:
+  void show(const catalog::book& now, const pb::Rows* changed);
+  void merge(const pb::Rows& changed);
+  void merge_spaces();
+  catalog::merger& merger_of(const std::string& space);
+  void wake(const pb::Rows* changed);
+  void note_services(const catalog::book& before, const catalog::book& after);
+  void exchange();
+  void tell_service(const service_key& key, const trace_context& cause);
+  void tell_if_ready() const;
+  void end_sessions();
+
+  keeper_actor::pointer self_;
+  node_context& node_;
+  catalog::book_ptr book_; ///< null until this actor has loaded it
+  catalog::merger merger_{{}};
+  std::map<std::string, catalog::merger> of_spaces_;
+  trace_context cause_; ///< of changes that are not yet reported
+  /// Services with an unprocessed view, and services with a pending update.
+  std::map<service_key, trace_context> unseen_, untold_;
+  std::size_t telling_ = 0;
+  bool told_all_ = true; ///< in this round, so far
+  bool pauses_ = false;
+  catalog::session_timers timers_;
+  catalog::watched_rows rows_seen_;
+  watch::hub<caf::actor> watchers_;
+  monitors targets_;
+  row_keeper<kept_catalog, keeper_actor::pointer> rows_;
+};
+
+void catalog_keeper::show(const catalog::book& now, const pb::Rows* changed) {
+  book_ = std::make_shared<const catalog::book>(now);
+  const auto before = node_.catalog.exchange(book_);
+  note_services(before ? *before : *no_rows(), now);
+  if (!changed && node_.naming.catalog_shows_services) {
+    merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
+    for (const auto& space : node_.services.spaces())
+      if (has_catalog(node_.naming, space))
+        for (const auto& slot : node_.services.in_space(space))
+          merger_of(space).see(slot->key(), slot->view());
+    merge_spaces();
+  }
+  merge(changed ? *changed : pb::Rows::default_instance());
+  wake(changed);
+  cause_ = {};
+  exchange();
+  tell_if_ready();
+}
+
+void catalog_keeper::merge(const pb::Rows& changed) {
+  const auto rows = merger_.merge(*book_, changed, node_.time.wall());
+  node_.merged_catalog = merger_.merged();
+  wake(&rows);
+}
+
+catalog::merger& catalog_keeper::merger_of(const std::string& space) {
+  if (space == public_namespace)
+    return merger_;
+  return of_spaces_
+      .try_emplace(space, catalog::read_tags(node_.naming.catalog_tags))
+      .first->second;
+}
+
+/// Watches ignore namespaces. A watcher that is woken for another namespace
+/// finds its own index unchanged and keeps waiting.
+void catalog_keeper::merge_spaces() {
+  if (node_.naming.catalog_spaces.empty())
+    return;
+  auto books = std::make_shared<node_context::catalog_map>();
+  pb::Rows changed;
+  for (auto& [space, merger] : of_spaces_) {
+    changed.MergeFrom(merger.merge(*no_rows(), {}, node_.time.wall()));
+    if (merger.merged())
+      books->emplace(space, merger.merged());
+  }
+  std::erase_if(of_spaces_,
+                [](const auto& each) { return !each.second.merged(); });
+  node_.space_catalogs = std::move(books);
+  wake(&changed);
+}
+
+/// Sends one message per target, however many of its watches fire.
+void catalog_keeper::wake(const pb::Rows* changed) {
+  if (watchers_.empty())
+    return;
+  std::set<std::string> names;
+  if (changed)
+    rows_seen_.visit(*changed,
+                     [&](const std::string& name) { names.insert(name); });
+  if (!changed
+      || names.contains(catalog::name_of_group(model::catalog::restores)))
+    names = {std::string{}};
+  std::map<caf::actor, std::vector<std::uint64_t>> fired;
+  for (const auto& name : names)
+    for (auto& each : watchers_.fire(name)) {
+      auto& tokens = fired[each.target];
+      tokens.insert(tokens.end(), each.tokens.begin(), each.tokens.end());
+    }
+  std::size_t woken = 0;
+  for (const auto& [target, tokens] : fired)
+    woken += tokens.size();
+  const auto traced = trace::push_span(cause_, "push catalog", woken);
+  for (auto& [target, tokens] : fired)
+    caf::anon_send(target, api::catalog_fired{std::move(tokens), traced});
+}
+
+// -- services -----------------------------------------------------------------
+
+/// Separately loaded snapshots share no data, so every entry counts as changed.
+void catalog_keeper::note_services(const catalog::book& before,
+                                   const catalog::book& after) {
+  if (!node_.naming.services_show_catalog)
+    return;
+  std::string_view noted;
+  const auto note = [&](const catalog::instance* one) {
+    if (!one || one->what->name() == noted
+        || !catalog::is_for_services(*one->what))
+      return;
+    noted = one->what->name();
+    const auto key = catalog::meant_service(noted);
+    note_cause(untold_[{std::string(key.space), std::string(key.group),
+                        std::string(key.name)}],
+               cause_);
+  };
+  after.services().compare_with(
+      before.services(),
+      [&](const catalog::service* old, const catalog::service* now) {
+        catalog::visit_changed(old, now, [&](const auto* was, const auto* is) {
+          note(was);
+          note(is);
+        });
+      });
+}
+
+void catalog_keeper::exchange() {
+  if (!book_ || pauses_ || (unseen_.empty() && untold_.empty()))
+    return;
+  pauses_ = true;
+  told_all_ = true;
+  self_->delayed_send(self_, exchange_pause, exchange_instances{});
+  const auto of_unread_rows = std::exchange(cause_, {});
+  for (const auto& [key, cause] : std::exchange(unseen_, {})) {
+    note_cause(cause_, cause);
+    const auto slot = node_.services.find(key.view());
+    merger_of(key.space).see(key, slot ? slot->view() : nullptr);
+  }
+  merge({});
+  merge_spaces();
+  cause_ = of_unread_rows;
+  for (const auto& [key, cause] : std::exchange(untold_, {}))
+    tell_service(key, cause);
+}
+
+/// A service actor that is started or restarted reads the catalog itself.
+void catalog_keeper::tell_service(const service_key& key,
+                                  const trace_context& cause) {
+  const auto spaces = node_.namespaces();
+  if (!spaces) {
+    untold_.emplace(key, cause);
+    told_all_ = false;
+    return;
+  }
+  ++telling_;
+  self_
+      ->request(spaces, node_.naming.request_timeout,
+                api::open_service{{}, key})
+      .then(
+          [this, cause](const api::service_opened& opened) {
+            if (const auto to = opened.slot->actor())
+              caf::anon_send(
+                  to, model::event{
+                          meta_partition, {}, model::row_changed{}, cause});
+            --telling_;
+            tell_if_ready();
+          },
+          [this, key](const caf::error& e) {
+            --telling_;
+            if (api::from_caf(e).code != errc::resource_exhausted) {
+              told_all_ = false;
+              on_news({key, false});
+            }
+            tell_if_ready();
+          });
+}
+
+/// Readiness waits until the service lists include all catalog instances.
+void catalog_keeper::tell_if_ready() const {
+  if (node_.catalog_ready && telling_ == 0 && told_all_)
+    node_.catalog_ready();
+}
+
+// -- sessions -----------------------------------------------------------------
+
+void catalog_keeper::tick() {
+  self_->delayed_send(self_, session_tick, look_at_sessions{});
+  if (!book_)
+    return;
+  merge({});
+  merge_spaces();
+  const auto replica = node_.replica(meta_partition);
+  if (!replica || book_->sessions().empty()) {
+    timers_ = {};
+    return;
+  }
+  self_->request(replica, outage_min, api::read_barrier{})
+      .then([this](log_index) { end_sessions(); },
+            [this](const caf::error&) { timers_ = {}; });
+}
+
+/// Every node does this, and the first proposal ends the session.
+void catalog_keeper::end_sessions() {
+  const auto replica = node_.replica(meta_partition);
+  if (!replica)
+    return;
+  for (const auto& each : timers_.look(*book_, node_.serving.now())) {
+    pb::CatalogChange change;
+    change.mutable_session_end()->set_id(each.id);
+    change.mutable_session_end()->set_renewals(each.renewals);
+    auto command = std::make_shared<pb::Command>();
+    command->set_time_ms(to_unix_ms(node_.time.wall()));
+    command->set_catalog(to_bytes(change));
+    spdlog::debug("session {} was not renewed", each.id);
+    caf::anon_send(replica, api::propose{{}, std::move(command)});
+  }
+}
+
+keeper_actor::behavior_type
+run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
+                   node_context* node) {
+  auto& s = self->state.it.emplace(self, *node);
+  drop_unexpected(self);
+  self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
+  return {
+      [&s](const model::event& e) { s.on_event(e); },
+      [&s](const api::change_catalog& m) {
+        return s.rows().change(m.meta, m.command);
+      },
+      [&s](const api::catch_up_catalog&) { return s.rows().catch_up(); },
+      [&s](const api::watch_catalog& m) { return s.watch(m); },
+      [&s](const api::unwatch_catalog& m) { return s.unwatch(m); },
+      [&s](const keeper_turn& m) { s.rows().on_turn(m); },
+      [&s](const service_news& m) { s.on_news(m); },
+      [&s](exchange_instances) { s.end_pause(); },
+      [&s](merge_views) {
+        s.end_pause();
+        return api::done{};
+      },
+      [&s](look_at_sessions) { s.tick(); },
+  };
+}
+
+/// A catalog actor that is still starting reads all services itself.
+void send(const node_context& node, service_news news) {
+  if (!node.catalog_keeper)
+    return;
+  if (const auto keeper = node.catalog_keeper())
+    caf::anon_send(caf::actor_cast<keeper_actor>(keeper), std::move(news));
+}
+
+} // namespace
+
+api::catalog_keeper_actor spawn_catalog_keeper(caf::actor_system& system,
+                                               node_context& node) {
+  return system.spawn(run_catalog_keeper, &node);
+}
+
+api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
+  if (!has_catalog(node.naming, space))
+    return nullptr;
+  if (const auto all = node.space_catalogs.load())
+    if (const auto found = all->find(space); found != all->end())
+      return found->second;
+  return no_rows();
+}
+
+void tell_catalog(const node_context& node, const service_key& key,
+                  const trace_context& cause) {
+  if (has_catalog(node.naming, key.space))
+    send(node, {key, true, cause});
+}
+
+void tell_catalog_anew(const node_context& node, const service_key& key) {
+  send(node, {key, false});
+}
+
+} // namespace muster::runtime

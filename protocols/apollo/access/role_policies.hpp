@@ -1,0 +1,68 @@
+#pragma once
+
+#include <array>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "actors/core/model/apollo/access/roles.hpp"
+#include "muster/apollo_access.pb.h"
+#include "protocols/apollo/access/authorization.hpp"
+#include "protocols/apollo/access/guarded_apps.hpp"
+
+/// Maps Apollo's roles and token scopes to the shared engine's policies.
+namespace muster::apollo {
+
+namespace acc = pb::apollo::access;
+namespace roles = model::apollo::roles;
+
+/// An operation that a user token can be restricted to.
+struct token_operation {
+  std::string_view name;
+  right gives;
+};
+inline constexpr std::array<token_operation, 10> token_operations{{
+    {"config:read", right::read},
+    {"config:modify", right::modify},
+    {"config:release", right::release},
+    {"namespace:create", right::create_namespace},
+    {"namespace:delete", right::delete_namespace},
+    {"cluster:create", right::create_cluster},
+    {"app:create", right::create_app},
+    {"app:manage-role", right::app_admin},
+    {"user:manage", right::manage_users},
+    {"system:admin", right::super_admin},
+}};
+
+/// Whether the permission is global rather than tied to an application.
+constexpr bool is_system_right(right one) {
+  return one == right::create_app || one == right::manage_users
+         || one == right::super_admin;
+}
+
+struct visitor::details {
+  acc::Standing standing;
+  /// The roles by application. A consumer may have thousands, so they are
+  /// converted to policies only on demand.
+  std::multimap<std::string, roles::role> held;
+  /// The permissions that apply in all applications.
+  std::shared_ptr<const access::role> everywhere;
+  /// A token's restrictions. Each of them must also allow the request.
+  std::vector<std::shared_ptr<const access::role>> limits;
+  /// The namespaces that only members of the application can read. Empty if
+  /// access keys do not restrict this caller.
+  std::optional<guarded_apps> guarded;
+  /// The request's subject for the audit log, if the path does not name it.
+  mutable std::string subject;
+};
+
+/// A pure function. It sets only the identity in the result's `caller`.
+visitor visitor_of(acc::Standing standing,
+                   std::optional<guarded_apps> guarded = {});
+
+/// Whether the token is neither expired nor revoked.
+bool is_active(const acc::UserToken& token, std::uint64_t now_ms);
+
+} // namespace muster::apollo

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <atomic>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+
+#include "actors/core/base/clock.hpp"
+#include "actors/core/base/result.hpp"
+#include "actors/core/consul_acl/permissions.hpp"
+
+namespace muster::consul::v1 {
+
+/// The Consul release that this API emulates. Clients use it to select
+/// features.
+inline constexpr std::string_view spoken_version = "1.20.1";
+
+/// Shared by all requests on all threads, and set up before the first request.
+struct door {
+  std::string datacenter = "dc1";
+  std::string node_name; ///< empty: derived from this node's address
+  std::string node_id;   ///< empty: derived from this node's address
+  std::map<std::string, std::string> node_meta;
+  milliseconds session_ttl_min{10'000};
+  milliseconds deregister_after_min{60'000};
+  /// Between copies of heartbeat outputs to the catalog; 0: at each heartbeat.
+  milliseconds check_update_interval{300'000};
+  /// The prefix (with its slash) of keys that map to configs; empty for none.
+  std::string config_prefix;
+  /// If set, `ns` selects a namespace of the other APIs.
+  bool has_namespaces = false;
+
+  bool acl_enabled = false;
+  acl::default_policy otherwise = acl::default_policy::allow;
+  bool key_list_policy = false;
+  /// Set if other APIs require authentication.
+  bool has_accounts = false;
+  std::string management_token, recovery_token;
+  /// Used for requests without a token. May be null, or replaced at run time.
+  mutable std::atomic<std::shared_ptr<const std::string>> default_token,
+      dns_token;
+
+  /// Resolves a name to its first IP address. The call blocks.
+  std::function<result<std::string>(const std::string& name)> resolve;
+  /// Makes the node reload its settings.
+  std::function<void()> reload;
+};
+
+} // namespace muster::consul::v1
