@@ -22,8 +22,8 @@ from apollo.callers import (
     token_of,
 )
 from apollo.shared import ADMIN_TOKEN, USER, Portal, cluster, fresh, path_of, single
+from support.api_nodes import PATIENCE_S, nodes
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, nodes
 
 
 @functools.cache

@@ -9,8 +9,8 @@ from typing import Any
 
 from apollo.items import BY, item, lines, new_cluster, values, write
 from apollo.shared import ADMIN_TOKEN, SETTINGS, Portal, fresh, path_of, single
-from support.consul_door import Answer
-from support.shared_doors import nodes
+from support.api_nodes import nodes
+from support.consul_api import Answer
 
 Files = Mapping[str, Any]
 

@@ -7,8 +7,8 @@ from apollo.callers import guarded, manage, new_user
 from apollo.clients import read, signature, status
 from apollo.releasing import Space, setting
 from apollo.shared import Portal, path_of, single
+from support.api_nodes import PATIENCE_S
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 
 def created(portal: Portal, path: str, body: Any = None) -> Any:

@@ -8,7 +8,7 @@ import urllib.request
 from typing import Any
 
 from apollo.shared import RUNNING, SETTINGS, USER, Portal, fresh
-from support.shared_doors import PATIENCE_S, Node
+from support.api_nodes import PATIENCE_S, Node
 
 ACCOUNTS = {"core.auth.enabled": "true", "core.auth.admin.enabled": "true"}
 ADMINISTRATOR, PASSWORD = "nacos", "a long pass word 1"

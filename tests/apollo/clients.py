@@ -12,8 +12,8 @@ from urllib.parse import urlencode
 from urllib.request import urlopen
 
 from apollo.shared import SETTINGS, USER, Portal, cluster, fresh, path_of, single
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 
 def read(node: Node, path: str, **query: object) -> Any:

@@ -8,9 +8,9 @@ from collections.abc import Callable
 from apollo.callers import ACCOUNTS, ADMINISTRATOR, PASSWORD, at_nacos
 from apollo.shared import SETTINGS
 from monitoring.asking import ask
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.grpc_connection import GrpcConnection
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 THROTTLED = (429, 503)
 

@@ -10,8 +10,8 @@ from typing import Any
 
 from apollo.callers import administrator, give, guarded, manage, new_consumer, new_user, token_of
 from apollo.shared import RUNNING, USER, Portal, fresh, path_of
-from support.consul_door import Answer
-from support.shared_doors import PATIENCE_S
+from support.api_nodes import PATIENCE_S
+from support.consul_api import Answer
 
 Who = frozenset[str]
 

@@ -20,9 +20,9 @@ from apollo.clients import (
     values,
 )
 from apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, cluster, fresh, path_of, single
-from support.consul_door import receive
+from support.api_nodes import PATIENCE_S, Node, nodes
+from support.consul_api import receive
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 V1 = "/notifications"
 V2 = "/notifications/v2"

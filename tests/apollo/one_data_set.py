@@ -3,12 +3,12 @@
 import dataclasses
 from typing import Any
 
-from apollo import nacos_door, shared
-from apollo.nacos_door import ADMIN, CLIENT, Config, apollo_poll, restart, without_leader
+from apollo import nacos_http, shared
+from apollo.nacos_http import ADMIN, CLIENT, Config, apollo_poll, restart, without_leader
 from apollo.shared import USER, Portal, fresh, path_of
-from support.consul_door import receive
+from support.api_nodes import PATIENCE_S, Node, nodes
+from support.consul_api import receive
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 BY = f"?operator={USER}"
 
@@ -99,7 +99,7 @@ def a_release_reaches_listeners_of_nacos() -> None:
               {"releaseTitle": "gray", "releasedBy": USER})
     portal.release(path_of(app, env="PRO"), {"a": "pro"})
     mirror_of(portal.node, app, space="apollo-pro").becomes("a=pro\n")
-    assert {"apollo", "apollo-pro"} <= set(nacos_door.spaces(portal.node))
+    assert {"apollo", "apollo-pro"} <= set(nacos_http.spaces(portal.node))
     assert (config.content(), config.history()) == (text, 2)
 
     wrong = portal.release(path_of(app), {"a": "2"})
@@ -148,12 +148,12 @@ def only_readers_link(node: Node, admin: str) -> None:
     config = Config(node, "shop", "G", "db.properties", admin)
     config.publish("a=1")
     app, user, role = Portal(node).new_app(), fresh("user"), fresh("role")
-    nacos_door.done(node, "/v3/auth/user", admin, username=user, password=nacos_door.PASSWORD)
-    nacos_door.done(node, "/v3/auth/role", admin, username=user, role=role)
-    theirs = Portal(node, f"Bearer {nacos_door.log_in(node, user)}")
+    nacos_http.done(node, "/v3/auth/user", admin, username=user, password=nacos_http.PASSWORD)
+    nacos_http.done(node, "/v3/auth/role", admin, username=user, role=role)
+    theirs = Portal(node, f"Bearer {nacos_http.log_in(node, user)}")
     Portal(node).do("POST", f"/apps/{app}/roles/Master?userId={user}&operator={USER}")
     theirs.refused(403, "shop:G:config/db.properties", "PUT", links_of(app, "db"), naming(config))
-    nacos_door.done(node, "/v3/auth/permission", admin, role=role, resource="shop:G:*", action="r")
+    nacos_http.done(node, "/v3/auth/permission", admin, role=role, resource="shop:G:*", action="r")
     other = Portal(node).new_app()
     theirs.refused(403, "denied", "PUT", links_of(other, "db"), naming(config))
     Portal(node).do("PUT", links_of(other, "db2"), naming(config))
@@ -164,7 +164,7 @@ def only_readers_link(node: Node, admin: str) -> None:
 def the_mirror_follows_the_settings() -> None:
     with nodes(1, shared.SETTINGS, name="apollo-mirror") as (node,):
         portal = Portal(node)
-        nacos_door.done(node, "/v3/admin/core/namespace", namespaceId="apollo",
+        nacos_http.done(node, "/v3/admin/core/namespace", namespaceId="apollo",
                         namespaceName="ours")
         Config(node, "apollo-pro", "G", "in-no-list").publish("ours")
         app, guarded = portal.new_app(), portal.new_app()
@@ -175,11 +175,11 @@ def the_mirror_follows_the_settings() -> None:
         wait_until(lambda: node.server.log_text().count("apollo.mirror-namespace") >= 2,
                    PATIENCE_S, "the log names the setting for both environments")
         assert mirror_of(node, app).content() is None
-        assert nacos_door.spaces(node) == ["public", "apollo"]
+        assert nacos_http.spaces(node) == ["public", "apollo"]
 
         restart(node, {"apollo.mirror-namespace": "m", "core.auth.enabled": "true"})
-        nacos_door.done(node, "/v3/auth/user/admin", password=nacos_door.PASSWORD)
-        admin = nacos_door.log_in(node, "nacos")
+        nacos_http.done(node, "/v3/auth/user/admin", password=nacos_http.PASSWORD)
+        admin = nacos_http.log_in(node, "nacos")
         for name, space, text in ((guarded, "m", "a=dev\n"), (app, "m-pro", "a=pro\n")):
             dataclasses.replace(mirror_of(node, name, space=space), token=admin).becomes(text)
         only_readers_link(node, admin)

@@ -8,8 +8,8 @@ import itertools
 from collections.abc import Mapping
 from typing import Any
 
-from support.consul_door import Answer
-from support.shared_doors import Node, SharedNodes
+from support.api_nodes import Node, SharedNodes
+from support.consul_api import Answer
 
 RUNNING = SharedNodes()
 ADMIN_TOKEN = "a token for the tests"

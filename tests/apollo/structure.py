@@ -10,8 +10,8 @@ from urllib.parse import quote
 from apollo import shared
 from apollo.callers import guarded, new_user
 from apollo.shared import USER, Portal, fresh, path_of
+from support.api_nodes import PATIENCE_S
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 BY = f"?operator={USER}"
 BAD_NAME = "Only digits, alphabets and symbol"

@@ -10,7 +10,7 @@ from typing import Any
 
 from backup.shell import PATIENCE_S, Node, Shell
 from support.cluster import Cluster
-from support.consul_door import Api
+from support.consul_api import Api
 from support.server import wait_until
 from upgrade import contents
 

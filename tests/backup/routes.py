@@ -7,7 +7,7 @@ import time
 import uuid
 
 from backup.shell import MUSTERD, Node, Shell
-from support.consul_door import Api
+from support.consul_api import Api
 
 BASE = "/muster/v1/backup"
 

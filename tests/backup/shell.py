@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from support.consul_door import Door
+from support.consul_api import Door
 from support.server import ROOT, Server
 from upgrade.contents import Request, ask
 

@@ -9,8 +9,8 @@ from typing import Any
 
 from conflux.shared import CONFIGS, SETTINGS, create, ok
 from conflux.watches import by_curl, expect
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 WRITERS = 26
 # Together well above the 5,000 entries that a log keeps for who is behind: the member still gets

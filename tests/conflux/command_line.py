@@ -11,8 +11,8 @@ from typing import Any
 from conflux import shared
 from conflux.shared import ADMIN, PASSWORD, Config, fresh, ok
 from operations.command_line import MUSTERCTL
+from support.api_nodes import PATIENCE_S
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 ENDED = "e30.eyJleHAiOjF9.x"  # {"exp":1}
 SCHEMA = '{"type": "object", "properties": {"n": {"type": "integer", "maximum": 9}}}\n'

@@ -6,7 +6,7 @@ from typing import Any
 
 from conflux import shared
 from conflux.shared import CONFIGS, Config, create, ok, refused, single
-from support.shared_doors import Node
+from support.api_nodes import Node
 
 SCHEMA = '{"type": "object",\n "required": ["n"], "properties": {"n": {"type": "integer"}}}'
 RETENTION = {"strategy": "AND", "rules": [{"type": "days", "keep": 30},

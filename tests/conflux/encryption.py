@@ -11,7 +11,7 @@ from typing import Any
 from conflux import shared
 from conflux.outside import Listener, Transit, listening
 from conflux.shared import Config, create, ok, refused
-from support.shared_doors import Node
+from support.api_nodes import Node
 from support.stored_bytes import files_with
 
 REWRAP = "/api/v1/_config/rewrap"

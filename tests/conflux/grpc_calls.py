@@ -6,7 +6,7 @@ from typing import Any
 
 from conflux.shared import Config, create, fresh, guarded, ok, single, user_of
 from conflux.stubs import bearer, code_of, identifier, messages, stub
-from support.shared_doors import PATIENCE_S
+from support.api_nodes import PATIENCE_S
 
 
 def call(config: Config, method: str, *, token: str = "", key: str = "",

@@ -16,8 +16,8 @@ from conflux.shared import Config, create, fresh, guarded, nacos, ok
 from conflux.stubs import code_of, messages
 from conflux.tenants import make_tenant, member
 from conflux.watches import grpc_watch
-from support.consul_door import Answer
-from support.shared_doors import PATIENCE_S
+from support.api_nodes import PATIENCE_S
+from support.consul_api import Answer
 
 Who = frozenset[str]
 DOOR = frozenset({"administrator", "super_admin"})

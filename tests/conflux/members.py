@@ -3,8 +3,8 @@
 import re
 
 from conflux.shared import cluster, create, ok, refused, single
+from support.api_nodes import PATIENCE_S, Node
 from support.server import PortFamily, wait_until
-from support.shared_doors import PATIENCE_S, Node
 
 
 def leader_of(node: Node) -> int | None:

@@ -17,9 +17,9 @@ from typing import Any
 from conflux import shared
 from conflux.quick_start import leader_among
 from conflux.shared import Config, create, fresh, ok
+from support.api_nodes import PATIENCE_S, nodes
 from support.grpc_pushes import PushedConnection
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, nodes
 from support.stored_bytes import files_with
 
 GROUP = "shop.prod"

@@ -13,8 +13,8 @@ from collections.abc import Callable, Iterator
 from email.message import Message
 from typing import Any
 
+from support.api_nodes import PATIENCE_S
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 
 @dataclasses.dataclass(frozen=True)

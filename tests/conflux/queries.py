@@ -8,9 +8,9 @@ from typing import Any
 import graphql
 
 from conflux.shared import create, fresh, guarded, ok, single, user_of
-from support.consul_door import Answer
+from support.api_nodes import PATIENCE_S
+from support.consul_api import Answer
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 PATH = "/api/v1/graphql"
 

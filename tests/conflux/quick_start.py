@@ -7,8 +7,8 @@ from typing import Any
 
 from conflux import shared
 from conflux.shared import CONFIGS, Config, create, ok
+from support.api_nodes import PATIENCE_S, Node
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node
 
 FETCH = """curl -H "Authorization: Bearer <token>" \\
   http://localhost:8080/api/v1/fetch/config/my-tenant/my-app/production/database.toml"""

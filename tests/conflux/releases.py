@@ -6,8 +6,8 @@ from typing import Any
 
 from conflux import shared
 from conflux.shared import Config, create, ok, refused, single
+from support.api_nodes import PATIENCE_S
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 
 def with_versions(count: int) -> Config:

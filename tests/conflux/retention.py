@@ -4,8 +4,8 @@ from typing import Any
 
 from conflux import shared
 from conflux.shared import Config, create, ok, refused
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 TWO = {"type": "count", "keep": 2}
 A_WEEK = {"type": "days", "keep": 7}

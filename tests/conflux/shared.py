@@ -15,9 +15,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from support.consul_door import Answer
+from support.api_nodes import PATIENCE_S, Node, SharedNodes
+from support.consul_api import Answer
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, SharedNodes
 
 RUNNING = SharedNodes()
 SETTINGS = {"conflux.enabled": "true", "storage.partitions": 2,

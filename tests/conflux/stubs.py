@@ -12,7 +12,7 @@ from typing import Any
 import grpc
 
 from conflux.shared import RUNNING, folder
-from support.shared_doors import Node
+from support.api_nodes import Node
 
 PROTOS = Path(__file__).resolve().parents[2] / "proto" / "doors"
 

@@ -23,8 +23,8 @@ from conflux.shared import (
     single,
 )
 from conflux.stubs import code_of
-from support.consul_door import Answer
-from support.shared_doors import PATIENCE_S, Node
+from support.api_nodes import PATIENCE_S, Node
+from support.consul_api import Answer
 
 ANY_RATE = {"max_api_requests_per_minute": 0}
 

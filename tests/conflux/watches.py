@@ -32,8 +32,8 @@ from conflux.shared import (
 )
 from conflux.stubs import bearer, code_of, identifier, messages, stub
 from conflux.tenants import nacos_status
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 Events = Iterator[dict[str, Any]]
 KEPT = 128

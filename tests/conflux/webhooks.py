@@ -9,9 +9,9 @@ from conflux import shared
 from conflux.outside import Call, Reply, listening, signature
 from conflux.quick_start import leader_among
 from conflux.shared import Config, create, ok, refused
-from support.consul_door import Answer
+from support.api_nodes import PATIENCE_S, Node, nodes
+from support.consul_api import Answer
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 HOOKS = "/_config/webhooks"
 SIGNATURE = "X-Conflux-Signature-256"

@@ -22,8 +22,8 @@ from conformance.endpoints import (
     receive,
 )
 
+from support.api_nodes import PATIENCE_S
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 RESOURCE_EXHAUSTED = 8
 AT_ONCE = 150

@@ -10,12 +10,12 @@ import socket
 import subprocess
 from collections.abc import Iterator, Mapping
 
+from support.api_nodes import PATIENCE_S
 from support.cluster import member_arguments
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
 from support.nacos_payload import encode
 from support.server import ROOT, SDK_OFFSET, PortFamily, Server, wait_until
-from support.shared_doors import PATIENCE_S
 
 
 def loopback_address() -> str:

@@ -17,9 +17,9 @@ from conformance.endpoints import (
 )
 
 from support import grpc_connection as h2
+from support.api_nodes import PATIENCE_S
 from support.grpc_curl import framed
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 from support.slow_reader import frame
 
 UNAVAILABLE = 14

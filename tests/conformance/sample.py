@@ -7,7 +7,7 @@ from pathlib import Path
 
 from conformance.endpoints import PROGRAM, all_endpoints, node_with, receive
 
-from support.shared_doors import PATIENCE_S
+from support.api_nodes import PATIENCE_S
 
 PASSWORD = "Initial-pass-1"
 

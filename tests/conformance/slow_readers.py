@@ -17,8 +17,8 @@ from conformance.endpoints import (
     one_per_api,
 )
 
+from support.api_nodes import PATIENCE_S
 from support.grpc_connection import literal
-from support.shared_doors import PATIENCE_S
 from support.slow_reader import Http2Reader, grpc_reader
 
 

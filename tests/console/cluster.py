@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from support import cluster as harness
-from support.consul_door import Api, Door
+from support.consul_api import Api, Door
 from support.server import CLUSTER_OFFSET, Server, wait_until
 from support.stopping import stop_cleanly
 

@@ -19,7 +19,7 @@ if __name__ == "__main__":
 from console import sources
 from console.cluster import CONSUL_TOKEN, PASSWORD, PATIENCE_S, Cluster, Node, running
 from support.checks import run_checks
-from support.consul_door import Answer, Api
+from support.consul_api import Answer, Api
 from support.server import wait_until
 
 JSON = {"Content-Type": "application/json"}

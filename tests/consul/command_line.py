@@ -12,7 +12,7 @@ from typing import Any
 
 from consul.real import NODE, Program
 
-from support.consul_door import PATIENCE_S, Api
+from support.consul_api import PATIENCE_S, Api
 from support.consul_tally import becomes, same
 
 SOCKET = "consul.sock"

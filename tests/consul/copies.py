@@ -8,7 +8,7 @@ from functools import partial
 from consul.data_set import Ends, instance
 from consul.trio import addresses
 
-from support.consul_door import PATIENCE_S
+from support.consul_api import PATIENCE_S
 from support.consul_tally import becomes, same
 
 SOURCE = "sourceClusterId"

@@ -17,7 +17,7 @@ from consul.trio import Trio, addresses, passing
 from clients.consul.programs import adapter
 from clients.harness.accounts import User, ask
 from clients.harness.adapter import Adapter
-from support.consul_door import PATIENCE_S, Answer, Api, receive
+from support.consul_api import PATIENCE_S, Answer, Api, receive
 from support.consul_tally import at_once, becomes, same
 from support.consul_waiting import after, hold
 

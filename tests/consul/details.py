@@ -5,7 +5,7 @@ from functools import partial
 
 from consul.trio import Trio, register
 
-from support.consul_door import Api
+from support.consul_api import Api
 from support.consul_tally import becomes, same
 
 

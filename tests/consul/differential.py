@@ -14,7 +14,7 @@ from consul.dice import IDS, KEYS, SERVICES, THEMES, Dice, Request
 from consul.tolerated import TOLERATED
 from golden.consul_compare import TRACKED, Difference, compare
 
-from support.consul_door import Answer, Api, consul_node
+from support.consul_api import Answer, Api, consul_node
 from support.consul_tally import becomes, same
 
 STEPS = 1000

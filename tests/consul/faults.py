@@ -11,7 +11,7 @@ from consul.probes import shows
 from consul.trio import Trio, addresses, holder, locked, register, statuses
 
 from clients.harness.accounts import ask
-from support.consul_door import PATIENCE_S, Api, receive
+from support.consul_api import PATIENCE_S, Api, receive
 from support.consul_tally import becomes, same
 from support.consul_target import Target
 from support.consul_waiting import hold

@@ -11,7 +11,7 @@ from typing import Any
 
 from consul.trio import Trio
 
-from support.consul_door import PATIENCE_S, Answer
+from support.consul_api import PATIENCE_S, Answer
 from support.consul_tally import same
 from support.server import wait_until
 

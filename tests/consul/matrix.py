@@ -16,7 +16,7 @@ from consul.trio import Trio, passing, register
 
 from clients.harness.accounts import ask
 from interfaces.check import printed_by
-from support.consul_door import Api
+from support.consul_api import Api
 
 NAME, MARK, HOST = "canary", "confidential", "127.0.50.1"
 MARKS = (MARK, base64.b64encode(MARK.encode()).decode())

@@ -6,7 +6,7 @@ from consul.data_set import Ends, instance
 from consul.trio import addresses
 
 from clients.harness.accounts import ask
-from support.consul_door import Answer, consul_node, receive
+from support.consul_api import Answer, consul_node, receive
 from support.consul_tally import becomes, same
 from support.consul_waiting import hold
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from consul.trio import Trio, three_nodes
 
 from clients.harness.accounts import ask
-from support.consul_door import PATIENCE_S, Answer, Api, consul_node, receive
+from support.consul_api import PATIENCE_S, Answer, Api, consul_node, receive
 from support.consul_tally import becomes, same
 from support.server import Server, wait_until
 

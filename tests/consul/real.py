@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from bench.driver.consul import Consul
-from support.consul_door import Api, Door
+from support.consul_api import Api, Door
 from support.server import ROOT
 
 Version = tuple[int, ...]

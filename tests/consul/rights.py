@@ -11,7 +11,7 @@ from consul.trio import Trio, register
 
 from clients.consul.programs import scratch
 from clients.harness.accounts import ask
-from support.consul_door import Answer, Api, receive
+from support.consul_api import Answer, Api, receive
 from support.consul_tally import becomes, same
 from support.consul_waiting import hold
 

@@ -24,7 +24,7 @@ from consul import (
 from consul.trio import three_nodes
 
 from clients.harness.accounts import Admin, RefusedError
-from support.consul_door import PATIENCE_S
+from support.consul_api import PATIENCE_S
 from support.consul_tally import Tally, at_once
 from support.server import wait_until
 

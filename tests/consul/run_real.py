@@ -12,7 +12,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from consul import command_line, dice, differential, real
 
-from support.consul_door import consul_node
+from support.consul_api import consul_node
 from support.consul_tally import Tally
 
 

@@ -12,7 +12,7 @@ from consul.data_set import CONFIGS, Ends
 from consul.faults import contents, fill
 
 from clients.harness.accounts import READING, Admin, User
-from support.consul_door import PATIENCE_S, receive
+from support.consul_api import PATIENCE_S, receive
 from support.consul_tally import becomes, same
 from support.consul_waiting import hold
 

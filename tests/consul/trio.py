@@ -10,7 +10,7 @@ from typing import Any
 from clients.harness.accounts import ask
 from cluster.network import Loopback
 from support.cluster import Cluster
-from support.consul_door import PATIENCE_S, Api, Door
+from support.consul_api import PATIENCE_S, Api, Door
 from support.consul_tally import becomes, same
 from support.server import CLUSTER_OFFSET, Server, wait_until
 

@@ -10,12 +10,12 @@ import zipfile
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from apollo import nacos_door
+from apollo import nacos_http
 from apollo.clients import signature
 from apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
-from support.consul_door import Api, Door, receive
+from support.api_nodes import PATIENCE_S, Node, nodes
+from support.consul_api import Api, Door, receive
 from support.server import CLUSTER_OFFSET, wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 from support.stopping import stop_cleanly
 
 MANAGEMENT = "7b1e4c90-2f6d-4a83-9c15-e0d8a3b6f724"
@@ -54,7 +54,7 @@ def refused(api: Api, method: str, target: str, body: Any, status: int, words: s
 
 def console_routes(at: Ports) -> None:
     at.main.ok("POST", "/nacos/v3/console/namespace?customNamespaceId=dev&namespaceName=Dev")
-    nacos_door.Config(at.node, "dev", "G", "zipped").publish("in the archive")
+    nacos_http.Config(at.node, "dev", "G", "zipped").publish("in the archive")
     for api, base in ((at.main, "/nacos/v3/console"), (at.console, "/v3/console")):
         assert [one["namespace"] for one in api.get(f"{base}/namespace/list")["data"]] == [
             "public", "dev"]
@@ -69,7 +69,7 @@ def configs_are_imported_and_exported(at: Ports) -> None:
     result = at.main.put(f"{IMPORT}?namespaceId=dev", [
         entry("a.yml", "a: 1"), {"key": "G/b", "value": "plain text"}, entry("public/H/c", "3")])
     assert result == {"successCount": 3, "skipCount": 0, "failCount": 0, "failData": []}, result
-    assert nacos_door.Config(at.node, "dev", "DEFAULT_GROUP", "a.yml").content() == "a: 1"
+    assert nacos_http.Config(at.node, "dev", "DEFAULT_GROUP", "a.yml").content() == "a: 1"
     exported = [entry("dev/DEFAULT_GROUP/a.yml", "a: 1"), entry("dev/G/b", "plain text"),
                 entry("dev/G/zipped", "in the archive")]
     for api in (at.main, at.consul):

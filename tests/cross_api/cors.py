@@ -4,9 +4,9 @@ import contextlib
 import subprocess
 from collections.abc import Iterator, Mapping
 
-from support.consul_door import Answer, Api, Door
+from support.api_nodes import PATIENCE_S, nodes
+from support.consul_api import Answer, Api, Door
 from support.server import CLUSTER_OFFSET, Server, wait_until
-from support.shared_doors import PATIENCE_S, nodes
 from support.stopping import stop_cleanly
 
 SHOP, OTHER = "https://shop.example", "https://shop.example.other.test"

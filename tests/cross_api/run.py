@@ -11,14 +11,14 @@ sys.path[0] = str(Path(__file__).resolve().parents[1])
 
 from cross_api import batata, cors
 
-from apollo import nacos_door
+from apollo import nacos_http
 from apollo.shared import ADMIN_TOKEN, Portal, path_of
 from conflux import webhooks
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.checks import run_checks
-from support.consul_door import Api, Door
+from support.consul_api import Api, Door
 from support.naming_admin import Operator
 from support.server import CLUSTER_OFFSET, wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 from support.stopping import stop_cleanly
 
 MANAGEMENT = "3c9d1b7e-6a42-4f08-b5d3-8e2f7a104c69"
@@ -55,8 +55,8 @@ def manager_of(ports: Door) -> Api:
 
 
 def first_administrator(node: Node) -> str:
-    nacos_door.done(node, "/v3/auth/user/admin", password=nacos_door.PASSWORD)
-    return nacos_door.log_in(node, "nacos")
+    nacos_http.done(node, "/v3/auth/user/admin", password=nacos_http.PASSWORD)
+    return nacos_http.log_in(node, "nacos")
 
 
 def await_log(node: Node, text: str) -> None:
@@ -64,7 +64,7 @@ def await_log(node: Node, text: str) -> None:
 
 
 def consul_checks_reach_only_health_endpoints(node: Node, consul: Api) -> None:
-    config = nacos_door.Config(node, "public", "G", "db")
+    config = nacos_http.Config(node, "public", "G", "db")
     config.publish("s3cret")
     main = f"http://{node.server.address}"
     stored = f"{main}/nacos/v1/cs/configs?group=G&dataId=db"
@@ -128,7 +128,7 @@ def dns_shows_metadata_only_as_its_api_would() -> None:
     with started(settings) as (node, ports):
         admin, manager = first_administrator(node), manager_of(ports)
         for name in ("open", "closed"):
-            nacos_door.ask(node, "POST", "/v1/ns/instance", {
+            nacos_http.ask(node, "POST", "/v1/ns/instance", {
                 "serviceName": name, "ip": "127.0.0.2", "port": "1", "ephemeral": "false",
                 "metadata": '{"by":"nacos"}'}, admin)
             manager.put("/v1/catalog/register", {"Node": "n", "Address": "127.0.0.3", "Service": {
@@ -160,7 +160,7 @@ def keys_and_snapshots_cannot_affect_configs() -> None:
         manager.ok("DELETE", f"/v1/acl/token/{planted['AccessorID']}")
         manager.put("/v1/kv/nacos/old", "stored before")
         with_key = manager.ok("GET", "/v1/snapshot").body
-        nacos_door.Config(node, "public", "G", "db").publish("s3cret")
+        nacos_http.Config(node, "public", "G", "db").publish("s3cret")
 
         restart(node, ports, {**ACCOUNTS, "consul.acl.enabled": "false",
                              "consul.config-prefix": "nacos"})

@@ -10,7 +10,7 @@ from clients.harness.accounts import ask
 from database import apollo_rows as rows
 from database.apollo_rows import BRANCH, CONFIG_DB, GRAY, SERVED, database, place, release
 from database.nodes import USER_PASSWORD, Migration, log_in, same
-from support.shared_doors import Node, nodes
+from support.api_nodes import Node, nodes
 
 SHOP = path_of("shop")
 EVERYTHING = {"app": 2, "definition": 3, "cluster": 2, "access-keys": 2, "setting": 2,

@@ -27,10 +27,10 @@ from golden.apollo_differences import AWAITED, UNDO, mistakes_in_the_list, wante
 from golden.apollo_stage import Stage, stage
 from golden.consul_compare import Difference, Line
 
-from support.apollo_door import held_polls
-from support.consul_door import Answer, Api, receive
+from support.api_nodes import PATIENCE_S
+from support.apollo_api import held_polls
+from support.consul_api import Answer, Api, receive
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 HOLDS_S = {"notifications-hold": 60, "notifications-v1-hold": 30}
 Outcome = tuple[Line, list[Difference]]

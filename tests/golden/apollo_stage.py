@@ -4,8 +4,8 @@ import contextlib
 from collections.abc import Iterator
 
 from apollo.shared import ADMIN_TOKEN, USER, Portal
-from support.apollo_door import new_consumer
-from support.shared_doors import Node, nodes
+from support.api_nodes import Node, nodes
+from support.apollo_api import new_consumer
 
 KEYS = "/apps/golden-keys/envs/DEV/accesskeys"
 

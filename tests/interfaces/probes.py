@@ -7,11 +7,11 @@ import re
 import subprocess
 from collections.abc import Iterator
 
-from support.consul_door import Api, Door
+from support.api_nodes import PATIENCE_S, nodes
+from support.consul_api import Api, Door
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
 from support.server import PortFamily, Server
-from support.shared_doors import PATIENCE_S, nodes
 from upgrade.fixtures import key_file, scratch
 
 # Nothing listens there. A feature that is switched on has its metrics even without its peer.

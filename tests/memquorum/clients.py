@@ -14,8 +14,8 @@ from typing import Any
 import grpc
 from grpc_tools import protoc
 
-from support.consul_door import Answer
-from support.shared_doors import PATIENCE_S, Node, SharedNodes
+from support.api_nodes import PATIENCE_S, Node, SharedNodes
+from support.consul_api import Answer
 
 RUNNING = SharedNodes()
 ON = {"memquorum.enabled": "true"}

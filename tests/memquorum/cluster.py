@@ -10,8 +10,8 @@ from typing import Any
 from memquorum import quick_start
 from memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc, status_of
 from memquorum.streams import produce, take
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 SHARDS = 4
 SETTINGS = {**ON, "storage.partitions": SHARDS}

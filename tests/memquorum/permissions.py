@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from memquorum.clients import MEMORY, ON, RUNNING, SERVICE_OF, key_path, nacos, ok, rpc, status_of
-from support.shared_doors import PATIENCE_S, Node
+from support.api_nodes import PATIENCE_S, Node
 
 PASSWORD = "a long pass word 1"
 # What Nacos' API grants each of them.

@@ -6,7 +6,7 @@ import re
 import subprocess
 from typing import Any
 
-from support.shared_doors import PATIENCE_S, Node
+from support.api_nodes import PATIENCE_S, Node
 
 WAS_SET = {"success": True, "message": "Value set successfully"}
 SET_HELLO = """curl -X POST "http://localhost:8080/api/v1/memory/set" \\

@@ -5,7 +5,7 @@ import itertools
 from typing import Any
 
 from memquorum.clients import rpc, single, status_of
-from support.shared_doors import Node
+from support.api_nodes import Node
 
 
 def produce(node: Node, topic: str, *values: bytes, partition: int = 0) -> list[int]:

@@ -5,8 +5,8 @@ import re
 
 from memquorum import quick_start
 from memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc, single, status_of
+from support.api_nodes import PATIENCE_S, nodes
 from support.server import PortFamily, wait_until
-from support.shared_doors import PATIENCE_S, nodes
 
 VALUE_BYTES_MAX = (4 << 20) - 4096
 

@@ -13,7 +13,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from monitoring.asking import CONFIG, DEADLINE_S, PASSWORD, admin_token, ask, post, value_in
-from support.consul_door import Api, Door
+from support.consul_api import Api, Door
 from support.grpc_connection import GrpcConnection
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 

@@ -9,9 +9,9 @@ import subprocess
 from collections.abc import Iterator
 
 from monitoring.asking import DEADLINE_S, ask
-from support.consul_door import Api
+from support.api_nodes import Settings, nodes
+from support.consul_api import Api
 from support.server import CLUSTER_OFFSET, SDK_OFFSET, PortFamily, Server, wait_until
-from support.shared_doors import Settings, nodes
 
 MAIN_ROUTES = ("/health/ready", "/health", "/nacos/actuator/health", "/v3/console/health",
                "/nacos/v1/console/health/readiness", "/nacos/v2/console/health/readiness",

@@ -18,7 +18,7 @@ from clients.harness.accounts import ask
 from operations.command_line import ACCOUNTS, MUSTERCTL, operator
 from support.archives import unzipped, zipped
 from support.checks import run_checks
-from support.consul_door import Door
+from support.consul_api import Door
 from support.server import ROOT, wait_until
 
 PATIENCE_S = 60

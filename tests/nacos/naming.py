@@ -15,7 +15,7 @@ from cluster.network import Loopback  # noqa: E402
 from monitoring.asking import PASSWORD, admin_token  # noqa: E402
 from support.checks import run_checks  # noqa: E402
 from support.cluster import Cluster  # noqa: E402
-from support.consul_door import consul_node  # noqa: E402
+from support.consul_api import consul_node  # noqa: E402
 from support.naming_admin import HERE, PATIENCE_S, Operator, Port, web_server  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
 from support.stopping import CheckedServer  # noqa: E402

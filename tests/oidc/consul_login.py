@@ -11,7 +11,7 @@ from pathlib import Path
 
 from consul.rights import MANAGEMENT, SETTINGS, Issuer
 
-from support.consul_door import consul_node
+from support.consul_api import consul_node
 
 
 class QuietFiles(http.server.SimpleHTTPRequestHandler):

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ldap.certificates import Authority
 from support.cluster import Cluster
-from support.consul_door import Door
+from support.consul_api import Door
 from support.server import ROOT, Server, wait_until
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")

@@ -5,9 +5,9 @@ import json
 import urllib.request
 from collections.abc import Callable, Iterator
 
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.grpc_connection import END_STREAM, SETTINGS, GrpcConnection
 from support.server import Server, wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 from support.slow_reader import SlowReader, grpc_reader, http1_reader, http2_reader
 from support.stopping import stop_cleanly
 

@@ -27,11 +27,11 @@ from strict.fixtures import (
     query_dns,
     strict_node,
 )
-from support.consul_door import Answer, Api
+from support.api_nodes import PATIENCE_S
+from support.consul_api import Answer, Api
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 NACOS = "(http|console|mcp)"
 # Patterns over "API METHOD PATH". The manual has the same list.

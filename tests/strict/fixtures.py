@@ -15,9 +15,9 @@ from collections.abc import Mapping
 from typing import Any
 
 from apollo.shared import USER, Portal, path_of
-from support.consul_door import Answer, Api, Door
+from support.api_nodes import PATIENCE_S, Node, SharedNodes
+from support.consul_api import Answer, Api, Door
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
-from support.shared_doors import PATIENCE_S, Node, SharedNodes
 
 RUNNING = SharedNodes()
 NAME, MARK = "canary", "confidential"

@@ -3,9 +3,9 @@
 import subprocess
 
 from strict.fixtures import STRICT, log_in
-from support.consul_door import Api
+from support.api_nodes import PATIENCE_S, nodes
+from support.consul_api import Api
 from support.server import Server, wait_until
-from support.shared_doors import PATIENCE_S, nodes
 from support.stopping import CheckedServer
 
 SETTINGS = {**STRICT, "core.auth.enabled": "true", "storage.partitions": 1}

@@ -15,9 +15,9 @@ from strict.fixtures import (
     start,
     strict_node,
 )
-from support.consul_door import Api
+from support.api_nodes import PATIENCE_S, nodes
+from support.consul_api import Api
 from support.server import Server, wait_until
-from support.shared_doors import PATIENCE_S, nodes
 from support.stopping import CheckedServer
 
 SETTINGS_EXIT_CODE = 2

@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clients.harness.adapter import SdkError
-from support.consul_door import PATIENCE_S
+from support.consul_api import PATIENCE_S
 from support.server import wait_until
 
 Check = Callable[..., None]

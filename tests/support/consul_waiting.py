@@ -9,7 +9,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from support.consul_door import PATIENCE_S, Api
+from support.consul_api import PATIENCE_S, Api
 from support.server import wait_until
 
 # Connections made between two looks at whether the server keeps up; less than its backlog.

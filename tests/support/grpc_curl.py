@@ -6,7 +6,7 @@ import struct
 import subprocess
 from collections.abc import Mapping
 
-from support.consul_door import PATIENCE_S, Answer
+from support.consul_api import PATIENCE_S, Answer
 
 
 def command(port: int, method: str, headers: Mapping[str, str]) -> list[str]:

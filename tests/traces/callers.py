@@ -5,7 +5,7 @@ import secrets
 import urllib.parse
 import urllib.request
 
-from support.consul_door import PATIENCE_S
+from support.consul_api import PATIENCE_S
 from support.server import Server
 
 # Only what a test asks for is traced.

@@ -14,7 +14,7 @@ from traces.callers import ON_DEMAND, PARENT, one_span
 from traces.receivers import backend, collector, free_port
 from traces.scripted import Step, Tls
 
-from support.consul_door import PATIENCE_S
+from support.consul_api import PATIENCE_S
 from support.consul_tally import becomes, same
 from support.server import Server, wait_until
 

@@ -19,7 +19,7 @@ from traces import jaeger_build, scripted
 from traces.scripted import Tls
 
 from clients.harness.workdir import LOGS
-from support.consul_door import PATIENCE_S
+from support.consul_api import PATIENCE_S
 from support.server import PortFamily, wait_until
 
 WITH_JAEGER = os.environ.get("MUSTER_TEST_JAEGER") == "1"

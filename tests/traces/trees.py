@@ -13,7 +13,7 @@ from traces.receivers import Backend, Span, backend
 
 from cluster.network import Loopback
 from support.cluster import Cluster
-from support.consul_door import PATIENCE_S, consul_node, receive
+from support.consul_api import PATIENCE_S, consul_node, receive
 from support.consul_tally import same
 from support.consul_target import Target
 from support.grpc_pushes import PushedConnection

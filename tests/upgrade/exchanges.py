@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from support.archives import unzipped
-from support.consul_door import Answer, Api
+from support.consul_api import Answer, Api
 from support.grpc_curl import call_grpc
 from support.server import wait_until
 

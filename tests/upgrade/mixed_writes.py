@@ -5,7 +5,7 @@ import contextlib
 import uuid
 from pathlib import Path
 
-from support.consul_door import Answer
+from support.consul_api import Answer
 from support.server import Server, wait_until
 from upgrade import fixtures
 from upgrade.exchanges import TIMEOUT_S, Client, port

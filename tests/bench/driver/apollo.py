@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 from apollo.clients import metric
 from apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 from . import loadgen
 from .resources import Row

@@ -17,7 +17,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from support.consul_door import PATIENCE_S, Api, Door, consul_node, receive
+from support.consul_api import PATIENCE_S, Api, Door, consul_node, receive
 from support.consul_tally import at_once, becomes, same
 from support.consul_waiting import Crowd, after
 from support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until

@@ -6,8 +6,8 @@ import uuid
 from collections.abc import Callable, Mapping
 from typing import Any
 
+from support.api_nodes import PATIENCE_S
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S
 
 from .growth_client import TOKEN, Client
 

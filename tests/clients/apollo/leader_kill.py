@@ -9,9 +9,9 @@ from collections.abc import Callable
 from apollo.shared import USER, Portal, path_of
 from clients.apollo.readers import Readers, await_told
 from clients.harness.account_kill import find_leader
-from support.consul_door import Answer
+from support.api_nodes import PATIENCE_S, Node
+from support.consul_api import Answer
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node
 
 AROUND_THE_KILL = 10
 RELEASES_MAX = 500

@@ -7,8 +7,8 @@ from typing import Any
 from apollo.shared import USER, Portal, fresh
 from clients.apollo.readers import await_equal
 from clients.harness.adapter import Adapter, SdkError
-from support.apollo_door import new_consumer
-from support.shared_doors import Node
+from support.api_nodes import Node
+from support.apollo_api import new_consumer
 
 BY_USER = {"dataChangeCreatedBy": USER, "dataChangeLastModifiedBy": USER}
 # The library sends the last two in Base64, which then has a `/` and a `+`.

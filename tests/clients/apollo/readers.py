@@ -9,9 +9,9 @@ from apollo.shared import USER, Portal, path_of
 from clients.apollo.programs import Programs
 from clients.harness.account_kill import find_leader
 from clients.harness.adapter import Adapter, SdkError
-from support.apollo_door import held_polls
+from support.api_nodes import PATIENCE_S, Node
+from support.apollo_api import held_polls
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node
 
 NAMESPACES = ["application", "common", "pool.yaml"]
 LABEL = "canary"

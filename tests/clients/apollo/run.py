@@ -17,7 +17,7 @@ from clients.apollo.open_api import OpenApi
 from clients.apollo.programs import Programs
 from clients.apollo.readers import Readers
 from clients.harness.adapter import Adapter, SdkError
-from support.shared_doors import Node
+from support.api_nodes import Node
 
 
 def run_in_order(site: str, checks: list[Callable[[], None]]) -> list[bool]:

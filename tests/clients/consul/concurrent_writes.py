@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from functools import partial
 
-from support.consul_door import Api
+from support.consul_api import Api
 from support.consul_tally import at_once, same
 
 CLIENTS, ROUNDS = 16, 5

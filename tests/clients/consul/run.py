@@ -16,7 +16,7 @@ from consul.trio import SETTINGS, three_nodes
 from clients.consul import programs
 from clients.consul.concurrent_writes import concurrent_writes
 from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch
-from support.consul_door import PATIENCE_S, Api, consul_node
+from support.consul_api import PATIENCE_S, Api, consul_node
 from support.consul_tally import Tally, at_once, becomes, same
 from support.consul_target import Target
 

@@ -20,7 +20,7 @@ from consul.trio import holder, passing, three_nodes
 from clients.consul import programs
 from clients.consul.programs import adapter, environment, free_port, running, scratch
 from clients.harness import jvm
-from support.consul_door import PATIENCE_S, Api
+from support.consul_api import PATIENCE_S, Api
 from support.consul_tally import Tally, becomes, same
 from support.consul_target import Target
 

@@ -9,8 +9,8 @@ from apollo.callers import new_consumer
 from apollo.shared import SETTINGS, USER, Portal, path_of
 from console.cluster import running
 from console.desk import HOSTILE, Desk, Look
+from support.api_nodes import Node
 from support.server import PortFamily
-from support.shared_doors import Node
 
 
 @contextlib.contextmanager

@@ -7,7 +7,7 @@ from playwright.sync_api import Browser, expect
 from console.cluster import PATIENCE_S, Node
 from console.desk import Desk
 from console.routes import JSON, ask, publish
-from support.consul_door import Api
+from support.consul_api import Api
 from support.server import wait_until
 
 

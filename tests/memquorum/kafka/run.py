@@ -18,10 +18,10 @@ from memquorum.kafka import rdkafka
 from memquorum.kafka.broker import PASSWORD, USER, Broker
 from memquorum.kafka.rdkafka import Record, Topic, mock_cluster
 from monitoring.asking import ask, value_in
+from support.api_nodes import PATIENCE_S, Node, nodes
 from support.checks import run_checks
 from support.consul_tally import becomes, same
 from support.server import Server
-from support.shared_doors import PATIENCE_S, Node, nodes
 
 GROUP = "memquorum-group"
 HASTY = "session.timeout.ms=4000\nheartbeat.interval.ms=300\n"

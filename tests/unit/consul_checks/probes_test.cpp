@@ -10,7 +10,7 @@
 #include "tests/support/poll.hpp"
 #include "tests/support/run_probe.hpp"
 #include "tests/support/test_authority.hpp"
-#include "tests/unit/consul_checks/books.hpp"
+#include "tests/unit/consul_checks/snapshots.hpp"
 #include "tests/unit/consul_checks/target.hpp"
 
 using namespace muster;

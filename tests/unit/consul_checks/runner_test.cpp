@@ -10,7 +10,7 @@
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/consul/checks/finding.hpp"
 #include "protocols/consul/checks/runner.hpp"
-#include "tests/unit/consul_checks/books.hpp"
+#include "tests/unit/consul_checks/snapshots.hpp"
 #include "tests/unit/consul_checks/target.hpp"
 #include "tests/unit/runtime/whole_node.hpp"
 

@@ -4,7 +4,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/checks/active_clock.hpp"
 #include "protocols/consul/checks/schedule.hpp"
-#include "tests/unit/consul_checks/books.hpp"
+#include "tests/unit/consul_checks/snapshots.hpp"
 
 using namespace muster;
 using namespace muster::consul::checks;

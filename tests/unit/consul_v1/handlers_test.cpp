@@ -4,7 +4,7 @@
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/json.hpp"
 #include "protocols/consul/v1/base/write_ticket.hpp"
-#include "tests/support/consul_door.hpp"
+#include "tests/support/consul_api.hpp"
 
 using namespace muster::consul::v1;
 using namespace std::chrono_literals;

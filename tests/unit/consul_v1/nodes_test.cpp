@@ -7,7 +7,7 @@
 #include "actors/core/catalog/mapping.hpp"
 #include "protocols/consul/v1/base/json.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
-#include "tests/support/consul_door.hpp"
+#include "tests/support/consul_api.hpp"
 
 namespace {
 namespace nodes_test {

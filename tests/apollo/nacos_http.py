@@ -10,9 +10,9 @@ import urllib.parse
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from support.consul_door import Answer, Api, receive
+from support.api_nodes import PATIENCE_S, Node
+from support.consul_api import Answer, Api, receive
 from support.server import wait_until
-from support.shared_doors import PATIENCE_S, Node
 
 CLIENT, ADMIN = "/v1/cs/configs", "/v3/admin/cs/config"
 FORM = {"Content-Type": "application/x-www-form-urlencoded"}

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from support.cluster import Cluster
-from support.consul_door import Answer
+from support.consul_api import Answer
 from support.server import SDK_OFFSET, PortFamily, Server
 from support.stopping import stop_cleanly
 

@@ -4,7 +4,7 @@ import re
 import urllib.request
 
 from apollo.shared import USER, Portal
-from support.shared_doors import PATIENCE_S, Node
+from support.api_nodes import PATIENCE_S, Node
 
 
 def held_polls(node: Node) -> int:
