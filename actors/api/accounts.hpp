@@ -7,25 +7,25 @@
 #include "actors/api/messages.hpp"
 
 namespace muster::accounts {
-class book;
+class table_snapshot;
 } // namespace muster::accounts
 
 /// Users, roles and permissions on this node.
 namespace muster::api {
 
 /// A snapshot of all accounts (core/accounts/table_snapshot.hpp).
-using account_book_ptr = std::shared_ptr<const accounts::book>;
+using account_snapshot_ptr = std::shared_ptr<const accounts::table_snapshot>;
 
 /// Proposes an accounts command. The response is a `model::outcome`, sent once
-/// this node's `account_book` reflects the change. Other nodes follow promptly.
-/// Errors are as for `propose`.
+/// this node's `account_snapshot` reflects the change. Other nodes follow
+/// promptly. Errors are as for `propose`.
 struct change_accounts {
   request_meta meta;
   std::shared_ptr<const pb::Command> command;
 };
 
-/// Maintains the node's `account_book`. There is one per node.
-using account_keeper_actor =
+/// Maintains the node's `account_snapshot`. There is one per node.
+using account_cache_actor =
     caf::typed_actor<caf::replies_to<change_accounts>::with<model::outcome>>;
 
 } // namespace muster::api

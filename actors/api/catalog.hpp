@@ -10,14 +10,14 @@
 #include "actors/api/messages.hpp"
 
 namespace muster::catalog {
-class book;
+class table_snapshot;
 } // namespace muster::catalog
 
 /// Hosts with their services and checks, sessions and keys, on this node.
 namespace muster::api {
 
 /// A snapshot of the whole catalog (core/catalog/table_snapshot.hpp).
-using catalog_ptr = std::shared_ptr<const catalog::book>;
+using catalog_ptr = std::shared_ptr<const catalog::table_snapshot>;
 
 /// Proposes a `CatalogChange`. The response is a `model::outcome`, sent once
 /// this node's catalog reflects the change. Other nodes follow promptly. Errors
@@ -49,7 +49,7 @@ struct catalog_fired {
 };
 
 /// Maintains the node's catalog. There is one per node.
-using catalog_keeper_actor =
+using catalog_manager_actor =
     caf::typed_actor<caf::replies_to<change_catalog>::with<model::outcome>,
                      caf::replies_to<catch_up_catalog>::with<done>,
                      caf::replies_to<watch_catalog>::with<done>,

@@ -33,7 +33,7 @@ struct job_spec {
   /// Leadership changes of the other partitions wake the job too.
   bool wakes_on_any_leadership = false;
   /// Row changes in these tables wake the job. Each must be among the
-  /// `told_tables` of its domain.
+  /// `watched_tables` of its domain.
   std::vector<table_id> tables = {};
   jobs::timing timing = {};
   runs_while state = runs_while::serving;

@@ -70,9 +70,9 @@ public:
   virtual access::directory_ptr accounts() const { return {}; }
   /// The same with hashes of passwords, roles, permissions and secrets. Null
   /// until it was read, which a node that serves has done.
-  virtual account_book_ptr account_book() const { return {}; }
+  virtual account_snapshot_ptr account_snapshot() const { return {}; }
   /// Who changes them; null while being restarted.
-  virtual account_keeper_actor account_keeper() const { return {}; }
+  virtual account_cache_actor account_cache() const { return {}; }
 
   /// Hosts, sessions and keys as of now. Null until they were read.
   virtual catalog_ptr catalog() const { return {}; }
@@ -85,7 +85,7 @@ public:
     return {};
   }
   /// Who changes them; null while being restarted.
-  virtual catalog_keeper_actor catalog_keeper() const { return {}; }
+  virtual catalog_manager_actor catalog_manager() const { return {}; }
 
   virtual group_facts group(partition_id /*partition*/) const { return {}; }
   /// How far a member last said it had applied partition 0; 0: not known.

@@ -11,7 +11,7 @@
 /// Watches on table rows. Products use them through protocols/frontend/watch.
 namespace muster::api {
 
-/// Rows of one partition. The table must be among a domain's `told_tables`.
+/// Rows of one partition. The table must be among a domain's `watched_tables`.
 struct row_selector {
   partition_id partition;
   table_id table{};

@@ -175,12 +175,12 @@ void journal::look_after_table(bool is_last) {
 
 void journal::tell_lost(steady_time now) {
   const auto lost = figures_.lost_full.load(std::memory_order_relaxed);
-  if (lost == lost_told_ || now < tell_at_)
+  if (lost == lost_reported_ || now < tell_at_)
     return;
   tell_at_ = now + look_every;
   spdlog::error("audit log: dropped {} records because they arrived faster "
                 "than they could be written",
-                lost - std::exchange(lost_told_, lost));
+                lost - std::exchange(lost_reported_, lost));
 }
 
 } // namespace muster::audit

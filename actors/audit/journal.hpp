@@ -110,7 +110,7 @@ private:
   bool is_synced_ = true;
   steady_time sync_at_{};
   steady_time forget_at_{};
-  std::uint64_t lost_told_ = 0; ///< queue overflows already logged
+  std::uint64_t lost_reported_ = 0; ///< queue overflows already logged
   steady_time tell_at_{};
   std::thread thread_;
 };

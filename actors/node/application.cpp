@@ -213,11 +213,11 @@ struct application::parts {
 
   void recognise_clients(const common::authenticator_settings& accounts,
                          std::optional<oidc_parts> provider) {
-    who_is = std::make_shared<common::authenticator>(accounts, *node);
+    authn = std::make_shared<common::authenticator>(accounts, *node);
     if (provider)
       oidc = std::make_shared<common::oidc_log_in>(std::move(provider->from),
                                                    std::move(provider->by),
-                                                   *who_is, node->time());
+                                                   *authn, node->time());
   }
 
   void limit_clients() {
@@ -268,7 +268,7 @@ struct application::parts {
   }
 
   /// They are closed yet.
-  void make_doors() {
+  void create_front_ends() {
     metrics = std::make_shared<common::metrics_registry>();
     node_figures = node_metrics(*node);
     metrics->add(node_figures);
@@ -289,7 +289,7 @@ struct application::parts {
                                   metrics,
                                   {http_tls, chosen.tls.plain_too},
                                   {sdk_tls, chosen.tls_of_sdk().plain_too},
-                                  who_is,
+                                  authn,
                                   traffic,
                                   audit,
                                   oidc,
@@ -336,7 +336,7 @@ struct application::parts {
   std::shared_ptr<runtime::tls_credentials> tls;
   std::shared_ptr<net::tls_context> http_tls, sdk_tls;
   std::unique_ptr<runtime::node> node;
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<account_monitor> monitor; ///< null: accounts are not used
   std::shared_ptr<audit::journal> audit; ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
@@ -404,7 +404,7 @@ application::start(const settings& wanted,
       common::io_pool::settings{.threads = s.http.workers != 0 ? s.http.workers
                                                                : usable_cpus()},
       p->node->system(), system_clock());
-  p->make_doors();
+  p->create_front_ends();
   std::unique_ptr<application> app(new application(std::move(p)));
   if (auto done = app->parts_->open_front_ends(); !done)
     return std::unexpected(done.error());
@@ -432,7 +432,7 @@ application::prepare_renewal(const settings& s) {
     fresh = std::move(*read);
   }
   using context = std::shared_ptr<net::tls_context>;
-  std::vector<std::pair<context, context>> doors; ///< old, new
+  std::vector<std::pair<context, context>> tls_renewals; ///< old, new
   for (const auto& [read, old] :
        {std::pair{&http_tls, p.http_tls}, {&sdk_tls, p.sdk_tls}}) {
     auto renewed = read(s);
@@ -440,12 +440,12 @@ application::prepare_renewal(const settings& s) {
       return std::unexpected(renewed.error());
     // Whether there is TLS at all was decided at the start.
     if (old && *renewed)
-      doors.emplace_back(old, std::move(*renewed));
+      tls_renewals.emplace_back(old, std::move(*renewed));
   }
-  return [&p, fresh, doors, drain = s.server.drain_timeout] {
+  return [&p, fresh, tls_renewals, drain = s.server.drain_timeout] {
     if (fresh)
       p.tls->renew(*fresh);
-    for (const auto& [old, renewed] : doors)
+    for (const auto& [old, renewed] : tls_renewals)
       old->renew(*renewed);
     p.chosen.server.drain_timeout = drain;
   };
@@ -481,8 +481,8 @@ void application::stop() {
     each->stop(grace);
   if (p.oidc)
     p.oidc->stop();
-  if (p.who_is)
-    p.who_is->stop();
+  if (p.authn)
+    p.authn->stop();
   if (p.audit)
     p.audit->stop();
   if (p.seed)

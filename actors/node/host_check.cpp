@@ -50,16 +50,16 @@ private:
   std::string text_;
 };
 
-struct door {
+struct listen_port {
   const char* key; ///< the setting of the port
   const char* address_key;
   std::string address;
   std::uint32_t port;
 };
 
-std::vector<door> doors_of(const settings& s, bool clustered) {
+std::vector<listen_port> listen_ports_of(const settings& s, bool clustered) {
   const std::uint32_t port = s.server.port;
-  std::vector<door> out{
+  std::vector<listen_port> out{
       {"server.main.port", "server.address", s.server.address, port},
       {"server.grpc.port.offset", "remote.grpc.listen.ip", s.grpc_address(),
        port + s.grpc.port_offset}};
@@ -112,13 +112,14 @@ bool overlap(const std::string& one, const std::string& other) {
   return one == other || all(one) || all(other);
 }
 
-void check_doors(const std::vector<door>& doors, findings& out) {
-  for (auto each = doors.begin(); each != doors.end(); ++each) {
+void check_listen_ports(const std::vector<listen_port>& listen_ports,
+                        findings& out) {
+  for (auto each = listen_ports.begin(); each != listen_ports.end(); ++each) {
     if (each->port > UINT16_MAX) {
       out.add(each->key, std::to_string(each->port) + " is not a valid port");
       continue;
     }
-    for (auto other = doors.begin(); other != each; ++other)
+    for (auto other = listen_ports.begin(); other != each; ++other)
       if (other->port == each->port && overlap(other->address, each->address))
         out.add(each->key,
                 "port " + std::to_string(each->port) + " would be used twice");
@@ -242,7 +243,7 @@ result<void> check_on_host(const settings& s, std::vector<std::string>* notes) {
   if (!host && is_of_settings(host.error().code))
     found.add_line(host.error().message);
   const bool clustered = !host || *host;
-  check_doors(doors_of(s, clustered), found);
+  check_listen_ports(listen_ports_of(s, clustered), found);
   if (s.dns.enabled)
     check_resolvers(s, found);
   check_directories(s, found, notes);

@@ -22,7 +22,7 @@ namespace {
 constexpr std::string_view source = "ldap";
 
 /// A flapping directory is logged at most once per interval.
-constexpr milliseconds told_every{60'000};
+constexpr milliseconds report_interval{60'000};
 
 pb::UserAdopt adoption_of(const ldap::identity& who,
                           const std::set<std::string>& managed_roles) {
@@ -81,11 +81,11 @@ private:
     const std::lock_guard lock(mutex_);
     const auto now = time_.steady();
     if (problem.empty()) {
-      if (std::exchange(is_told_, false))
+      if (std::exchange(is_reported_, false))
         spdlog::info("LDAP logins work again");
-    } else if (!is_told_ && quiet_until_ <= now) {
-      is_told_ = true;
-      quiet_until_ = now + told_every;
+    } else if (!is_reported_ && quiet_until_ <= now) {
+      is_reported_ = true;
+      quiet_until_ = now + report_interval;
       spdlog::warn("LDAP logins are failing: {}", problem);
     }
   }
@@ -94,7 +94,7 @@ private:
   const std::set<std::string> managed_roles_;
   std::atomic<bool> is_stopped_{false};
   std::mutex mutex_;
-  bool is_told_ = false; ///< whether the outage has been logged
+  bool is_reported_ = false; ///< whether the outage has been logged
   steady_time quiet_until_{};
   ldap::directory directory_;
   ldap::log_in_queue queue_;

@@ -92,7 +92,7 @@ std::string date_text(std::uint64_t unix_ms) {
 }
 
 common::product product_of(std::span<const common::route> rows,
-                           std::shared_ptr<const door> shared) {
+                           std::shared_ptr<const api_context> shared) {
   return {.name = "apollo",
           .context_path = {},
           .routes = rows,
@@ -103,7 +103,7 @@ common::product product_of(std::span<const common::route> rows,
 }
 
 common::product open_api_product(std::span<const common::route> rows,
-                                 std::shared_ptr<const door> shared) {
+                                 std::shared_ptr<const api_context> shared) {
   auto out = product_of(rows, std::move(shared));
   out.authenticate = &identify;
   return out;

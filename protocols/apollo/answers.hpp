@@ -30,9 +30,9 @@ std::string date_text(std::uint64_t unix_ms);
 /// Builds a product from client routes, whose handlers check access keys.
 /// `shared` is null if the routes are only listed.
 common::product product_of(std::span<const common::route> rows,
-                           std::shared_ptr<const door> shared);
+                           std::shared_ptr<const api_context> shared);
 /// Builds a product from Open API routes, which `identify` authenticates.
 common::product open_api_product(std::span<const common::route> rows,
-                                 std::shared_ptr<const door> shared);
+                                 std::shared_ptr<const api_context> shared);
 
 } // namespace muster::apollo

@@ -26,11 +26,11 @@ namespace muster::apollo {
 namespace ap = muster::pb::apollo;
 using boost::asio::awaitable;
 
-class visit_log; // clients/visits.hpp
-class keeper;    // nacos/nacos_sync.hpp
+class visit_log;  // clients/visits.hpp
+class nacos_sync; // nacos/nacos_sync.hpp
 
 /// Shared by all threads.
-struct door : common::product_parts {
+struct api_context : common::product_parts {
   /// At least one name, in upper case. The first is the default for clients.
   std::vector<std::string> envs;
   std::string admin_token; ///< empty: there is none
@@ -38,19 +38,19 @@ struct door : common::product_parts {
   std::vector<std::string> service_urls;
   std::string own_address; ///< `host:port` as other hosts reach this API
   common::auth_switches auth;
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
   std::shared_ptr<frontend::watch_group> waiting;
   std::shared_ptr<visit_log> visits;
   std::shared_ptr<common::rate_limiter> rates; ///< of tokens
-  std::shared_ptr<keeper> chores;
+  std::shared_ptr<nacos_sync> background_jobs;
   /// Set in the console's copy, whose requests carry no token. Their `caller`
   /// is the logged-in user, or the user `apollo` if there are no accounts.
   bool is_consoles = false;
 };
 
-inline const door& door_of(const common::context& request) {
-  return static_cast<const door&>(*request.parts);
+inline const api_context& api_context_of(const common::context& request) {
+  return static_cast<const api_context&>(*request.parts);
 }
 
 using frontend::consistency;

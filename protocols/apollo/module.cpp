@@ -29,7 +29,7 @@ namespace muster::apollo {
 namespace {
 
 void add_open_api(std::vector<common::product>& products,
-                  const std::shared_ptr<const door>& shared) {
+                  const std::shared_ptr<const api_context>& shared) {
   for (const auto table :
        {permission_routes(), caller_routes(), user_token_routes(),
         audit_routes(), app_routes(), namespace_routes(), server_routes(),
@@ -54,11 +54,11 @@ public:
     // Conflux has its own /health on the same port.
     serves_health_ =
         std::ranges::count(context.enabled_modules, "conflux") == 0;
-    shared_ = std::make_shared<door>();
+    shared_ = std::make_shared<api_context>();
     shared_->envs = parse_envs(own.envs);
     shared_->admin_token = own.admin_token.text;
     shared_->auth = context.auth;
-    shared_->who_is = context.authenticator;
+    shared_->authn = context.authenticator;
     shared_->audit = context.audit;
     shared_->rates = std::make_shared<common::rate_limiter>();
     shared_->waiting = std::make_shared<frontend::watch_group>(context.watches);
@@ -76,10 +76,11 @@ public:
             {context.address, context.http_port, own.service_url}, *shared_);
         !started)
       return started;
-    auto mirror = start_keeper(context.jobs, *shared_, own.mirror_namespace);
+    auto mirror =
+        start_nacos_sync(context.jobs, *shared_, own.mirror_namespace);
     if (!mirror)
       return std::unexpected(mirror.error());
-    shared_->chores = std::move(*mirror);
+    shared_->background_jobs = std::move(*mirror);
     clients_.start_job(context.jobs, *shared_);
     add_client_metrics(*context.metrics, *shared_);
     return {};
@@ -95,7 +96,7 @@ public:
   }
 
   std::vector<common::product> console_routes() const override {
-    auto own = std::make_shared<door>(*shared_);
+    auto own = std::make_shared<api_context>(*shared_);
     own->is_consoles = true;
     std::vector<common::product> products;
     add_open_api(products, own);
@@ -104,8 +105,8 @@ public:
 
   void stop() override {
     clients_.stop();
-    if (shared_->chores)
-      stop_keeper(*shared_->chores);
+    if (shared_->background_jobs)
+      stop_nacos_sync(*shared_->background_jobs);
   }
 
 private:
@@ -121,7 +122,7 @@ private:
     return products;
   }
 
-  std::shared_ptr<door> shared_;
+  std::shared_ptr<api_context> shared_;
   config_service clients_;
   bool serves_health_ = true;
 };

@@ -26,35 +26,35 @@ namespace muster::conflux {
 namespace pb = muster::pb::conflux;
 using boost::asio::awaitable;
 
-class sealer;     // guards/sealer.hpp
-class rate_meter; // access/authorization.hpp
-class keeper;     // maintenance/maintenance_jobs.hpp
-class courier;    // webhooks/dispatcher.hpp
+class sealer;             // guards/sealer.hpp
+class rate_meter;         // access/authorization.hpp
+class maintenance_jobs;   // maintenance/maintenance_jobs.hpp
+class webhook_dispatcher; // webhooks/dispatcher.hpp
 
 struct watch_limits; // watch/notices.hpp
 
 /// Shared by all threads.
-struct door : common::product_parts {
+struct api_context : common::product_parts {
   common::auth_switches auth;
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
   std::size_t content_bytes_max = 0;
   std::shared_ptr<sealer> seals;
   std::shared_ptr<rate_meter> rates;
   std::shared_ptr<frontend::watch_group> watchers;
   std::shared_ptr<watch_limits> watches;
-  std::shared_ptr<keeper> chores;
-  std::shared_ptr<courier> webhooks;
+  std::shared_ptr<maintenance_jobs> background_jobs;
+  std::shared_ptr<webhook_dispatcher> webhooks;
 };
 
-inline const door& door_of(const common::context& request) {
-  return static_cast<const door&>(*request.parts);
+inline const api_context& api_context_of(const common::context& request) {
+  return static_cast<const api_context&>(*request.parts);
 }
 
 /// One request. The referenced objects live until its coroutine has ended.
 struct call {
   api::node& node;
-  const door& shared;
+  const api_context& shared;
   const api::request_meta& meta;
   const access::caller& caller;
   std::string idempotency_key = {};

@@ -29,9 +29,9 @@ class conflux_module final : public frontend::api_module {
 public:
   result<void> start(const frontend::module_context& context) override {
     const auto& own = context.settings.of<api_settings>();
-    shared_ = std::make_shared<door>();
+    shared_ = std::make_shared<api_context>();
     shared_->auth = context.auth;
-    shared_->who_is = context.authenticator;
+    shared_->authn = context.authenticator;
     shared_->audit = context.audit;
     shared_->watchers =
         std::make_shared<frontend::watch_group>(context.watches);
@@ -44,19 +44,20 @@ public:
       return std::unexpected(seals.error());
     shared_->seals = std::move(*seals);
     auto webhooks =
-        start_courier(context.jobs, {own.webhook_networks, own.webhook_ca});
+        start_dispatcher(context.jobs, {own.webhook_networks, own.webhook_ca});
     if (!webhooks)
       return std::unexpected(webhooks.error());
     shared_->webhooks = std::move(*webhooks);
-    shared_->chores = std::make_shared<keeper>(context.jobs, own.collect_every);
-    shared_->chores->start();
+    shared_->background_jobs =
+        std::make_shared<maintenance_jobs>(context.jobs, own.collect_every);
+    shared_->background_jobs->start();
     return {};
   }
 
   frontend::api_tables tables() const override {
     frontend::api_tables out{{webhook_product(shared_), rewrap_product(shared_),
-                              keeper_product(shared_), watch_product(shared_),
-                              graphql_product(shared_)},
+                              maintenance_product(shared_),
+                              watch_product(shared_), graphql_product(shared_)},
                              {grpc_services(shared_)}};
     for (auto& one : config_products(shared_))
       out.http.push_back(std::move(one));
@@ -68,10 +69,10 @@ public:
 
   void stop() override {
     shared_->watchers->stop();
-    if (shared_->chores)
-      shared_->chores->stop();
+    if (shared_->background_jobs)
+      shared_->background_jobs->stop();
     if (shared_->webhooks)
-      stop_courier(*shared_->webhooks);
+      stop_dispatcher(*shared_->webhooks);
     if (shared_->seals)
       stop_sealer(*shared_->seals);
     // A port that stops sends no more bytes, and watchers have a last event.
@@ -79,7 +80,7 @@ public:
   }
 
 private:
-  std::shared_ptr<door> shared_;
+  std::shared_ptr<api_context> shared_;
 };
 
 } // namespace

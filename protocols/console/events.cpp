@@ -106,8 +106,8 @@ private:
   /// At most one response per call, because none starts while the client lags.
   std::vector<std::pair<std::string_view, std::string>> unsent_;
   std::string session_;
-  api::account_book_ptr accounts_;
-  steady_time last_told_{};
+  api::account_snapshot_ptr accounts_;
+  steady_time last_event_sent_{};
   std::size_t under_way_ = 0;
   boost::asio::steady_timer all_done_{
       bridge_.io(), boost::asio::steady_timer::time_point::max()};
@@ -140,7 +140,7 @@ void event_stream::on_change(const frontend::row_change& change,
 
 void event_stream::tell(std::string_view name, std::string data) {
   unsent_.emplace_back(name, std::move(data));
-  last_told_ = now();
+  last_event_sent_ = now();
 }
 
 awaitable<void> event_stream::look_at(std::size_t index) {
@@ -212,12 +212,12 @@ awaitable<frontend::next_call> event_stream::step(frontend::stream_sink& to) {
     tell("session", session_);
   }
   // Any response may depend on the accounts, which lag behind their rows.
-  if (auto latest = page_.node.account_book(); latest != accounts_) {
+  if (auto latest = page_.node.account_snapshot(); latest != accounts_) {
     accounts_ = std::move(latest);
     for (auto& one : watched_)
       one.has_changed = true;
   }
-  if (now() - last_told_ >= beat_every)
+  if (now() - last_event_sent_ >= beat_every)
     tell("beat", "null");
   for (auto& [name, data] : std::exchange(unsent_, {}))
     to.offer(std::move(data), name);

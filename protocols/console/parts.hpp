@@ -23,12 +23,12 @@ struct parts final : common::product_parts {
   bool is_tls = false;
   bool has_audit = false;
   std::string provider_url; ///< the start of an OpenID Connect login
-  struct consul_door {
+  struct consul_api {
     std::uint16_t port = 0;
     bool has_acl = false;
     std::string config_prefix; ///< of keys that are configs; empty: none is
   };
-  std::optional<consul_door> consul;
+  std::optional<consul_api> consul;
   std::uint16_t apollo_port = 0; ///< 0 if the Apollo API is disabled
 
   /// Each visible page holds one permit.

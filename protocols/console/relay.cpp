@@ -128,7 +128,7 @@ relay::relay(std::span<const common::product> products, const reach& reach_of,
              const http::server_settings& like, const api::node& node)
     : asks_who_(like.auth.any()), limits_(like.limits), audit_(like.audit),
       tables_(reachable(products, reach_of)),
-      auth_(all_or_none(asks_who_), node, like.who_is),
+      auth_(all_or_none(asks_who_), node, like.authn),
       limited_(tables_.products, auth_, like.compat_switches, node,
                like.traffic),
       unlimited_(tables_.products, auth_, like.compat_switches, node) {
@@ -201,7 +201,7 @@ bool relay::would_admit(const http::request& page, const call& wanted) const {
     return false;
   // A node that is merely busy has not revoked any permissions.
   const auto known =
-      auth_.recognise(one.to->row->needs.where, access::door::http,
+      auth_.recognise(one.to->row->needs.where, access::transport_kind::http,
                       page.peer_ip, read_session(one.request));
   const pipeline::http_view view(*one.to->row, *one.to->owner, one.request);
   return known && *known
@@ -209,9 +209,9 @@ bool relay::would_admit(const http::request& page, const call& wanted) const {
 }
 
 access::principal_ptr relay::user_of(const http::request& page) const {
-  const auto known =
-      auth_.recognise(common::scope::console, access::door::http, page.peer_ip,
-                      {.token = http::cookie_of(page, session_cookie)});
+  const auto known = auth_.recognise(
+      common::scope::console, access::transport_kind::http, page.peer_ip,
+      {.token = http::cookie_of(page, session_cookie)});
   return known && *known ? (*known)->by.who : nullptr;
 }
 

@@ -57,13 +57,14 @@ http::response passed_on(answer said) {
   return refuse(said.status, said.body);
 }
 
-void write_permissions(json_out& out, const accounts::book& book,
+void write_permissions(json_out& out,
+                       const accounts::table_snapshot& table_snapshot,
                        std::string_view user) {
-  const auto bound = book.roles_of_users().find(user);
+  const auto bound = table_snapshot.roles_of_users().find(user);
   if (!bound)
     return;
   for (const auto& name : bound->roles)
-    if (const auto role = book.roles().find(name))
+    if (const auto role = table_snapshot.roles().find(name))
       for (const auto& each : role->permissions)
         out.object()
             .member("resource", each.resource)
@@ -72,17 +73,17 @@ void write_permissions(json_out& out, const accounts::book& book,
 }
 
 void write_consul(json_out& out, const context& c) {
-  const auto& door = parts_of(c).consul;
-  if (!door) {
+  const auto& consul_info = parts_of(c).consul;
+  if (!consul_info) {
     out.value(nullptr);
     return;
   }
   const auto token = http::cookie_of(c.request, consul_cookie);
   out.object()
-      .member("port", door->port)
-      .member("hasAcl", door->has_acl)
-      .member("configPrefix", door->config_prefix)
-      .member("token", token.empty() || !door->has_acl
+      .member("port", consul_info->port)
+      .member("hasAcl", consul_info->has_acl)
+      .member("configPrefix", consul_info->config_prefix)
+      .member("token", token.empty() || !consul_info->has_acl
                            ? std::string{}
                            : common::md5_hex(token).substr(0, 6))
       .end();
@@ -93,12 +94,13 @@ void write_consul(json_out& out, const context& c) {
 std::string session_json(const context& c) {
   const auto& parts = parts_of(c);
   const auto user = parts.to_apis->user_of(c.request);
-  const auto book = c.node.account_book();
+  const auto table_snapshot = c.node.account_snapshot();
   std::string json;
   json_out out(json);
   out.object()
       .member("asksWho", parts.to_apis->asks_who())
-      .member("hasAdmin", user || !book || accounts::has_admin(*book))
+      .member("hasAdmin",
+              user || !table_snapshot || accounts::has_admin(*table_snapshot))
       .member("providerUrl", parts.provider_url)
       .member("user", user ? user->name : std::string{})
       .member("isAdmin", user && user->unbounded)
@@ -110,8 +112,8 @@ std::string session_json(const context& c) {
       .member("apolloPort", parts.apollo_port);
   write_consul(out.key("consul"), c);
   out.key("permissions").array();
-  if (user && book)
-    write_permissions(out, *book, user->name);
+  if (user && table_snapshot)
+    write_permissions(out, *table_snapshot, user->name);
   out.end().end();
   return json;
 }

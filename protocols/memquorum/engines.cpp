@@ -14,7 +14,7 @@ namespace {
 
 constexpr partition_id first_group{0};
 /// After this time, the transfer is retried, possibly to another successor.
-constexpr milliseconds heir_patience{1'500};
+constexpr milliseconds successor_timeout{1'500};
 
 /// Returns the groups of which this node has a replica.
 std::vector<partition_id> groups_here(const api::node& node) {
@@ -153,7 +153,7 @@ awaitable<result<node_id>> move_leadership(common::asker by, std::string to) {
       {},
       by.meta.deadline,
       {errc::unknown, "the leadership transfer has not completed yet"},
-      heir_patience};
+      successor_timeout};
   const auto members = by.node.members();
   for (const auto id : *wanted) {
     const auto* who = members->find(id);

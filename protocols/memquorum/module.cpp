@@ -57,7 +57,7 @@ process_calls process_calls_of(const frontend::module_context& context) {
 class memquorum_module final : public frontend::api_module {
 public:
   result<void> start(const frontend::module_context& context) override {
-    shared_ = std::make_shared<door>();
+    shared_ = std::make_shared<api_context>();
     shared_->watchers =
         std::make_shared<frontend::watch_group>(context.watches);
     shared_->tables = context.tables;
@@ -109,7 +109,7 @@ public:
   }
 
 private:
-  std::shared_ptr<door> shared_;
+  std::shared_ptr<api_context> shared_;
   std::shared_ptr<raft_collector> metrics_;
   std::shared_ptr<const void> kafka_;
   std::optional<presence> presence_;

@@ -32,8 +32,8 @@ using http::response;
 /// The limit allows for a value that is written with escapes.
 constexpr std::size_t set_bytes_max = std::size_t{16} << 20;
 
-const door& door_of(const context& c) {
-  return static_cast<const door&>(*c.parts);
+const api_context& api_context_of(const context& c) {
+  return static_cast<const api_context&>(*c.parts);
 }
 
 common::asker asker_of(const context& c) {
@@ -175,7 +175,7 @@ awaitable<response> get(context& c) {
   if (!sent)
     co_return refuse(sent.error());
   const auto value = co_await read_value(asker_of(c), sent->user, sent->key,
-                                         door_of(c).tables);
+                                         api_context_of(c).tables);
   if (!value)
     co_return refuse(value.error());
   co_return object([&value](json_out& out) {
@@ -325,7 +325,7 @@ awaitable<response> shut_down(context& c) {
     co_return refuse({errc::permission_denied,
                       "shutdown requires an administrator's token "
                       "or a request from the node's own host"});
-  door_of(c).process.end();
+  api_context_of(c).process.end();
   co_return succeed("Shutting down");
 }
 
@@ -357,7 +357,7 @@ result<void> check_logger(const http::request& asked) {
 awaitable<response> show_logger(context& c) {
   if (const auto fine = check_logger(c.request); !fine)
     co_return refuse(fine.error());
-  std::string level(door_of(c).process.log_level());
+  std::string level(api_context_of(c).process.log_level());
   for (auto& each : level)
     each = static_cast<char>(each - 'a' + 'A');
   co_return object([&level](json_out& out) {
@@ -371,7 +371,7 @@ result<void> set_log_level(const context& c) {
   const auto order = order_of(c.request);
   if (!order)
     return std::unexpected(order.error());
-  std::string_view wanted = door_of(c).first_log_level;
+  std::string_view wanted = api_context_of(c).first_log_level;
   if (auto fine = take_name(**order, "configuredLevel", wanted); !fine)
     return fine;
   std::string level(wanted);
@@ -386,7 +386,7 @@ awaitable<response> change_logger(context& c) {
 
 awaitable<response> scrape(context& c) {
   co_return http::reply(200, "text/plain;version=0.0.4;charset=utf-8",
-                        door_of(c).process.scrape());
+                        api_context_of(c).process.scrape());
 }
 
 constexpr common::route row(method verb, std::string_view path,
@@ -436,7 +436,7 @@ constexpr common::route rows[] = {
 } // namespace rest_api
 } // namespace
 
-common::product http_product(std::shared_ptr<const door> shared) {
+common::product http_product(std::shared_ptr<const api_context> shared) {
   return {.name = "memquorum",
           .context_path = {},
           .routes = rest_api::rows,

@@ -6,10 +6,10 @@
 
 namespace muster::memquorum {
 
-struct door;
+struct api_context;
 
 /// MemQuorum's REST API and Spring's actuator. `shared` is null when the routes
 /// are only listed.
-common::product http_product(std::shared_ptr<const door> shared);
+common::product http_product(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::memquorum

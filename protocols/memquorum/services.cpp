@@ -34,7 +34,7 @@ awaitable<result<wire::SetResponse>> set(asker by, wire::SetRequest& asked) {
 }
 
 awaitable<result<wire::GetResponse>> get(asker by, wire::GetRequest& asked,
-                                         const door& shared) {
+                                         const api_context& shared) {
   auto found =
       co_await read_value(by, asked.userid(), asked.key(), shared.tables);
   if (!found)
@@ -215,7 +215,7 @@ Request request_of(awaitable<result<Answer>> (*)(asker, Request&, Door...));
 
 /// Passes `shared` to the handlers that accept it.
 template <auto Handler>
-auto handle(asker by, auto& asked, const door& shared) {
+auto handle(asker by, auto& asked, const api_context& shared) {
   if constexpr (requires { Handler(by, asked); })
     return Handler(by, asked);
   else
@@ -236,7 +236,7 @@ awaitable<result<std::string>> respond(pipeline::grpc_call& call,
                                        const rpc::unary_call& /*from*/) {
   auto& asked = call.decoded<decltype(request_of(Handler))>();
   const asker by{call.node(), call.meta()};
-  const auto& shared = static_cast<const door&>(*call.parts());
+  const auto& shared = static_cast<const api_context&>(*call.parts());
   auto answer = co_await handle<Handler>(by, asked, shared);
   if (!answer)
     co_return std::unexpected(std::move(answer.error()));
@@ -287,7 +287,7 @@ constexpr pipeline::grpc_method rows[] = {
 } // namespace grpc_api
 } // namespace
 
-pipeline::grpc_api grpc_services(std::shared_ptr<const door> shared) {
+pipeline::grpc_api grpc_services(std::shared_ptr<const api_context> shared) {
   return {.product = "memquorum",
           .package = "com.github.sydowma.memquorum",
           .methods = grpc_api::rows,

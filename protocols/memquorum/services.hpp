@@ -9,6 +9,6 @@ namespace muster::memquorum {
 
 /// Returns the four services of proto/doors/memquorum.proto. `shared` is null
 /// if the methods are only listed.
-pipeline::grpc_api grpc_services(std::shared_ptr<const door> shared);
+pipeline::grpc_api grpc_services(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::memquorum

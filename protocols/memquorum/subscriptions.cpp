@@ -33,7 +33,7 @@ class subscription final : public rpc::stream_events,
 public:
   explicit subscription(std::shared_ptr<pipeline::grpc_call> call)
       : node_(call->node()),
-        shared_(std::static_pointer_cast<const door>(call->parts())),
+        shared_(std::static_pointer_cast<const api_context>(call->parts())),
         to_(call->stream()), call_(std::move(call)) {}
 
   void on_message(std::string_view /*message*/) override {
@@ -202,7 +202,7 @@ private:
   }
 
   api::node& node_;
-  const std::shared_ptr<const door> shared_;
+  const std::shared_ptr<const api_context> shared_;
   const std::shared_ptr<rpc::stream> to_;
   const std::shared_ptr<pipeline::grpc_call> call_;
   frontend::watcher changes_{shared_->watchers};

@@ -201,8 +201,8 @@ awaitable<response> serve(context& c, step what, std::string_view type) {
   if (parts == nullptr)
     co_return error_answer(501, "unimplemented",
                            "this node does not support backups");
-  if (const auto let_in = parts->admit(c.request); !let_in)
-    co_return answer_of(let_in.error());
+  if (const auto authorized = parts->admit(c.request); !authorized)
+    co_return answer_of(authorized.error());
   auto body = co_await what(c, *parts);
   if (!body)
     co_return answer_of(body.error());

@@ -22,7 +22,7 @@ from apollo.callers import (
     token_of,
 )
 from apollo.shared import ADMIN_TOKEN, USER, Portal, cluster, fresh, path_of, single
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.server import wait_until
 
 
@@ -87,7 +87,7 @@ def one_request_makes_the_first_consumer() -> None:
         script.do("POST", f"{namespace}/items", {**item, "key": "b", "dataChangeCreatedBy": "eve"})
         # Anybody could have made her, or given her roles.
         assert status(Portal(node, by_password("eve").token)) == 401
-        assert node.server.stop(PATIENCE_S) == 0
+        assert node.server.stop(MAX_WAIT_S) == 0
         node.server.args += ["--apollo.admin-token=from-now-on"]
         node.server.start()
         assert status(nobody, "/consumers") == 401 and may_modify(script, namespace)
@@ -164,7 +164,7 @@ def tokens_end_and_are_limited() -> None:
             answer = who.ask("GET", "/envs")
             return answer.status == 429 and "the flow is limited" in answer.text
 
-        wait_until(lambda: any(is_refused() for _ in range(5)), PATIENCE_S, "the limit holds")
+        wait_until(lambda: any(is_refused() for _ in range(5)), MAX_WAIT_S, "the limit holds")
     free = new_consumer(root)
     assert all(status(free) == 200 for _ in range(20))
 
@@ -180,7 +180,7 @@ def tokens_end_and_are_limited() -> None:
                 Portal(root.node, made[1].json["token"])]
 
     brief = next(filter(None, (short_lived() for _ in range(20))))
-    wait_until(lambda: all(status(one) == 401 for one in brief), PATIENCE_S, "they end")
+    wait_until(lambda: all(status(one) == 401 for one in brief), MAX_WAIT_S, "they end")
     assert root.do("GET", "/user-tokens/admin?status=EXPIRED")[0]["name"] == "brief"
 
 
@@ -334,7 +334,7 @@ def what_is_deleted_leaves_no_rights() -> None:
     assert not may_modify(script, path_of(app)) and may_modify(script, path_of(f"{app}0"))
     assert status(user, f"/apps/{app}/envs/DEV/accesskeys") == 403
     wait_until(lambda: f"MASTER+{app}" not in str(manage(
-        "GET", "/role/list", username=name, pageNo="1", pageSize="100")), PATIENCE_S,
+        "GET", "/role/list", username=name, pageNo="1", pageSize="100")), MAX_WAIT_S,
         "the accounts show it")
 
 
@@ -473,7 +473,7 @@ def the_audit_log_tells_who_did_what() -> None:
     assert root.do("GET", f"{audit}/logs?size=1&page=1") == [before]
     whole = root.node.server.data / "audit" / "audit.log"
     wait_until(lambda: any('"denied"' in line and last["operator"] in line and app in line
-                           for line in whole.read_text().splitlines()), PATIENCE_S,
+                           for line in whole.read_text().splitlines()), MAX_WAIT_S,
                "the refusal is in the file")
     assert root.do("GET", f"{audit}/trace?traceId={last['traceId']}") == [{"logDTO": last}]
     assert root.do("GET", f"{audit}/logs/by-name-or-type-or-operator?query={body['appId']}") == [

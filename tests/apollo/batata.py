@@ -7,7 +7,7 @@ from apollo.callers import guarded, manage, new_user
 from apollo.clients import read, signature, status
 from apollo.releasing import Space, setting
 from apollo.shared import Portal, path_of, single
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 
@@ -31,7 +31,7 @@ def a_lock_has_one_holder_and_expires() -> None:
     portal.do("DELETE", f"{lock}?user=ann")
     portal.do("POST", lock, {"lockedBy": "bob"})
     portal.do("POST", lock, {"lockedBy": "bob", "ttlMs": 1})
-    wait_until(lambda: not portal.do("GET", lock)["isLocked"], PATIENCE_S, "the lock expires")
+    wait_until(lambda: not portal.do("GET", lock)["isLocked"], MAX_WAIT_S, "the lock expires")
     with setting(portal, "namespace.lock.switch", "true"):
         portal.put(space.path, {"a": "1"})
         portal.refused(409, "locked by apollo", "POST", lock, {"lockedBy": "ann"})
@@ -114,7 +114,7 @@ def clients_are_counted_and_listed() -> None:
         return {one["ip"]: one["namespaces"] for one in portal.do("GET", f"/apps/{app}/clients")}
 
     wait_until(lambda: clients() == {"127.0.0.7": ["application", name], "127.0.0.8": [name]},
-               PATIENCE_S, "both clients are recorded")
+               MAX_WAIT_S, "both clients are recorded")
     portal.do("POST", "/metrics/clients/cleanup")
     counts = portal.do("GET", "/metrics/clients")
     assert counts["clientsByApp"][app] == counts["clientsByCluster"][app] == 2
@@ -128,7 +128,7 @@ def clients_of_a_namespace_need_its_permission() -> None:
     root.release(path_of(app), {"a": "1"})
     read(root.node, f"/configs/{app}/default/application", ip="127.0.0.7")
     path = f"/apps/{app}/clients"
-    wait_until(lambda: root.do("GET", path), PATIENCE_S, "the client is recorded")
+    wait_until(lambda: root.do("GET", path), MAX_WAIT_S, "the client is recorded")
     _, user = new_user()
     assert user.do("GET", path) == root.do("GET", path)
     created(root, f"/apps/{app}/accesskeys")

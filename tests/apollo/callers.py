@@ -8,7 +8,7 @@ import urllib.request
 from typing import Any
 
 from apollo.shared import RUNNING, SETTINGS, USER, Portal, fresh
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 
 ACCOUNTS = {"core.auth.enabled": "true", "core.auth.admin.enabled": "true"}
 ADMINISTRATOR, PASSWORD = "nacos", "a long pass word 1"
@@ -19,7 +19,7 @@ def at_nacos(node: Node, method: str, path: str, token: str = "", **form: str) -
     request = urllib.request.Request(
         node.server.url(f"/v3/auth{path}?{urllib.parse.urlencode(form)}"), method=method,
         headers={"Authorization": token} if token else {})
-    with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
         return json.load(answer)
 
 

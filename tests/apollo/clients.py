@@ -12,7 +12,7 @@ from urllib.parse import urlencode
 from urllib.request import urlopen
 
 from apollo.shared import SETTINGS, USER, Portal, cluster, fresh, path_of, single
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.server import wait_until
 
 
@@ -31,7 +31,7 @@ def status(node: Node, path: str, **query: object) -> int:
 
 
 def metric(node: Node, name: str) -> float:
-    with urlopen(node.server.url("/actuator/prometheus"), timeout=PATIENCE_S) as answer:
+    with urlopen(node.server.url("/actuator/prometheus"), timeout=MAX_WAIT_S) as answer:
         text = answer.read().decode()
     return next(float(line.split()[1]) for line in text.splitlines() if line.startswith(f"{name} "))
 
@@ -99,7 +99,7 @@ def the_meta_service_names_this_node() -> None:
 
 def the_meta_service_names_all_members() -> None:
     for node in cluster():
-        wait_until(lambda at=node: len(homepages(at)) == 3, PATIENCE_S, "three are named")
+        wait_until(lambda at=node: len(homepages(at)) == 3, MAX_WAIT_S, "three are named")
         named = homepages(node)
         assert named[0] == f"{node.url}/"
         assert {url.rsplit(":", 1)[1] for url in named} == {f"{n.http_port}/" for n in cluster()}
@@ -279,7 +279,7 @@ def access_keys_guard_every_request() -> None:
     assert status(node, plain) == 200
     portal.do("PUT", f"{keys}/{second['id']}/activation?mode=1&operator={USER}")
     assert signed(plain, "wrong") == 200
-    wait_until(lambda: "would reject" in node.server.log_text(), PATIENCE_S, "it is logged")
+    wait_until(lambda: "would reject" in node.server.log_text(), MAX_WAIT_S, "it is logged")
     portal.do("PUT", f"{keys}/{first['id']}/activation?operator={USER}")
     for target in targets:
         assert node.ask("GET", target).status == 401, target
@@ -309,13 +309,13 @@ def instances_are_listed_by_what_they_read() -> None:
     assert metric(portal.node, "muster_apollo_instances_dropped_total") == dropped + 1
     # The config service answers from what its own node has applied.
     wait_until(lambda: status(cluster()[1], f"/configs/{app}/c/{name}", ip="10.0.0.2",
-                              releaseKey=key) == 304, PATIENCE_S, "the second has the release")
+                              releaseKey=key) == 304, MAX_WAIT_S, "the second has the release")
     wait_until(lambda: status(cluster()[2], f"/configfiles/json/{app}/c/{name}", ip="10.0.0.3",
-                              dataCenter="dc") == 200, PATIENCE_S, "the third has the release")
-    wait_until(lambda: portal.do("GET", f"{space}/instances") == 3, PATIENCE_S, "three are seen")
+                              dataCenter="dc") == 200, MAX_WAIT_S, "the third has the release")
+    wait_until(lambda: portal.do("GET", f"{space}/instances") == 3, MAX_WAIT_S, "three are seen")
     new = portal.release(space, {"k": "2"})["id"]
     read(portal.node, f"/configs/{app}/c/{name}", ip="10.0.0.2", releaseKey=key)
-    wait_until(lambda: ips(f"by-release?releaseId={new}") == (1, ["10.0.0.2"]), PATIENCE_S,
+    wait_until(lambda: ips(f"by-release?releaseId={new}") == (1, ["10.0.0.2"]), MAX_WAIT_S,
                "one has the new release")
     assert ips(f"by-release?releaseId={old}")[0] == 2
     assert ips(f"by-namespace?{named}")[0] == 3

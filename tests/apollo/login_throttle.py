@@ -8,7 +8,7 @@ from collections.abc import Callable
 from apollo.callers import ACCOUNTS, ADMINISTRATOR, PASSWORD, at_nacos
 from apollo.shared import SETTINGS
 from monitoring.asking import ask
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.grpc_connection import GrpcConnection
 from support.server import wait_until
 
@@ -46,14 +46,14 @@ def a_throttled_address_is_refused_with_the_right_password() -> None:
         at_nacos(node, "POST", "/user/admin", password=PASSWORD)
         guesses = (f"guess-{number}" for number in itertools.count())
         with contextlib.closing(
-                GrpcConnection(node.server.host, node.server.sdk_port, PATIENCE_S)) as sdk:
+                GrpcConnection(node.server.host, node.server.sdk_port, MAX_WAIT_S)) as sdk:
             ways = logins(node, sdk)
             assert {name: send(PASSWORD) for name, send in ways.items()} == dict.fromkeys(ways, 200)
 
             def expect_throttled(name: str) -> None:
                 # One more attempt is allowed every ten seconds, so a single success proves nothing.
                 for _ in range(3):
-                    wait_until(lambda: ways[name](next(guesses)) in THROTTLED, PATIENCE_S,
+                    wait_until(lambda: ways[name](next(guesses)) in THROTTLED, MAX_WAIT_S,
                                f"{name} throttles wrong passwords")
                     if ways[name](PASSWORD) in THROTTLED:
                         return

@@ -10,7 +10,7 @@ from typing import Any
 
 from apollo.callers import administrator, give, guarded, manage, new_consumer, new_user, token_of
 from apollo.shared import RUNNING, USER, Portal, fresh, path_of
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.consul_api import Answer
 
 Who = frozenset[str]
@@ -239,7 +239,7 @@ class Scene:
 
     def __init__(self) -> None:
         self.root = root = guarded()
-        self.line = http.client.HTTPConnection("127.0.0.1", root.node.http_port, timeout=PATIENCE_S)
+        self.line = http.client.HTTPConnection("127.0.0.1", root.node.http_port, timeout=MAX_WAIT_S)
         RUNNING.callback(self.line.close)
         self.app, self.other = app, _ = root.new_app(), root.new_app()
         self.namespace = namespace = path_of(app)
@@ -328,7 +328,7 @@ class Scene:
 
 def everybody_may_what_their_roles_say() -> None:
     listed = subprocess.run([guarded().node.server.binary, "--list-interfaces"],
-                            capture_output=True, text=True, check=True, timeout=PATIENCE_S).stdout
+                            capture_output=True, text=True, check=True, timeout=MAX_WAIT_S).stdout
     routes = {" ".join(one) for one in re.findall(r"(?m)^apollo (\w+) /openapi/v1(/.*)$", listed)}
     assert routes == set(dict(CASES)), routes ^ set(dict(CASES))
     scene = Scene()

@@ -10,7 +10,7 @@ import urllib.parse
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 from support.consul_api import Answer, Api, receive
 from support.server import wait_until
 
@@ -63,7 +63,7 @@ class Config:
         return answer.text if answer.status == 200 else None
 
     def becomes(self, content: str | None) -> None:
-        wait_until(lambda: self.content() == content, PATIENCE_S,
+        wait_until(lambda: self.content() == content, MAX_WAIT_S,
                    lambda: f"{self.data_id} is {content!r}, not {self.content()!r}")
 
     def history(self) -> int:
@@ -88,7 +88,7 @@ def spaces(node: Node) -> list[str]:
 
 
 def restart(node: Node, settings: Mapping[str, str]) -> None:
-    assert node.server.stop(PATIENCE_S) == 0
+    assert node.server.stop(MAX_WAIT_S) == 0
     node.server.args = [word for word in node.server.args
                         if word.removeprefix("--").partition("=")[0] not in settings]
     node.server.args += [f"--{name}={value}" for name, value in settings.items()]
@@ -109,7 +109,7 @@ def without_leader(three: list[Node]) -> Iterator[list[Node]]:
         found.extend(filter(leads, three))
         return bool(found)
 
-    wait_until(look, PATIENCE_S, "one leads")
+    wait_until(look, MAX_WAIT_S, "one leads")
     found[0].server.kill9()
     try:
         yield [node for node in three if node is not found[0]]

@@ -20,7 +20,7 @@ from apollo.clients import (
     values,
 )
 from apollo.shared import ADMIN_TOKEN, SETTINGS, USER, Portal, cluster, fresh, path_of, single
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.consul_api import receive
 from support.server import wait_until
 
@@ -42,11 +42,11 @@ def newest(node: Node, app: str, name: str = "application") -> int:
 def hold(node: Node, *targets: str) -> list[http.client.HTTPConnection]:
     """Returns once the node has them all."""
     before = metric(node, HELD)
-    lines = [http.client.HTTPConnection("127.0.0.1", node.http_port, timeout=PATIENCE_S)
+    lines = [http.client.HTTPConnection("127.0.0.1", node.http_port, timeout=MAX_WAIT_S)
              for _ in targets]
     for line, target in zip(lines, targets, strict=True):
         line.request("GET", target)
-    wait_until(lambda: metric(node, HELD) == before + len(lines), PATIENCE_S, "all are held")
+    wait_until(lambda: metric(node, HELD) == before + len(lines), MAX_WAIT_S, "all are held")
     return lines
 
 
@@ -109,7 +109,7 @@ def a_release_wakes_those_it_is_for() -> None:
         poll(app, {"none": -1}), f"/envs/PRO{poll(app, {'same': -1})}")
     held = metric(node, HELD)
     leaving.close()
-    wait_until(lambda: metric(node, HELD) == held - 1, PATIENCE_S, "a poll ends with its client")
+    wait_until(lambda: metric(node, HELD) == held - 1, MAX_WAIT_S, "a poll ends with its client")
     portal.release(path_of(stranger, "same"))
     portal.release(path_of(stranger))
     portal.release(path_of(app, "same", "elsewhere"))
@@ -171,9 +171,9 @@ def the_last_node_serves_what_it_can_vouch_for() -> None:
         app = Portal(last).new_app()
         Portal(last).release(path_of(app), {"k": "v"})
         known = newest(last, app)
-        wait_until(lambda: len(homepages(last)) == 3, PATIENCE_S, "three are named")
+        wait_until(lambda: len(homepages(last)) == 3, MAX_WAIT_S, "three are named")
         (line,) = hold(stopped, poll(app, {"application": known}))
-        assert stopped.server.stop(PATIENCE_S) == 0
+        assert stopped.server.stop(MAX_WAIT_S) == 0
         assert receive(line).status == 304
         killed.server.kill9()
         path = f"/configs/{app}/default/application"
@@ -181,7 +181,7 @@ def the_last_node_serves_what_it_can_vouch_for() -> None:
         ahead = status(last, path, messages=json.dumps({"details": {"a": 2 * known}}))
         assert ahead == 503, ahead
         assert newest(last, app) == known
-        wait_until(lambda: homepages(last) == [f"{last.url}/"], PATIENCE_S, "it names only itself")
+        wait_until(lambda: homepages(last) == [f"{last.url}/"], MAX_WAIT_S, "it names only itself")
 
 
 def clients_are_told_of_a_restore() -> None:
@@ -189,7 +189,7 @@ def clients_are_told_of_a_restore() -> None:
           nodes(1, SETTINGS, name="apollo-restored") as (node,)):
         def musterctl(*words: str) -> None:
             done = subprocess.run([Path(node.server.binary).with_name("musterctl"), *words],
-                                  capture_output=True, text=True, timeout=PATIENCE_S, check=False,
+                                  capture_output=True, text=True, timeout=MAX_WAIT_S, check=False,
                                   env={"HOME": folder, "APOLLO_TOKEN": ADMIN_TOKEN}, cwd=folder)
             assert done.returncode == 0, done.stderr
 
@@ -199,12 +199,12 @@ def clients_are_told_of_a_restore() -> None:
         portal.release(path_of(app), {"k": "kept"})
         # Instances are written only after the node has said where its door is.
         read(node, path)
-        wait_until(lambda: portal.do("GET", f"{path_of(app)}/instances") == 1, PATIENCE_S,
+        wait_until(lambda: portal.do("GET", f"{path_of(app)}/instances") == 1, MAX_WAIT_S,
                    "the instance is noted")
         musterctl("backup", "archive", "--node", node.server.address)
         portal.release(path_of(app), {"k": "lost"})
         lost = newest(node, app)
-        assert node.server.stop(PATIENCE_S) == 0
+        assert node.server.stop(MAX_WAIT_S) == 0
         musterctl("restore", "archive", "--data", "restored")
         own, node.server.data = node.server.data, Path(folder, "restored")
         try:

@@ -6,7 +6,7 @@ from typing import Any
 from apollo import nacos_http, shared
 from apollo.nacos_http import ADMIN, CLIENT, Config, apollo_poll, restart, without_leader
 from apollo.shared import USER, Portal, fresh, path_of
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.consul_api import receive
 from support.server import wait_until
 
@@ -52,7 +52,7 @@ class Link:
         return answer.json["configurations"] if answer.status == 200 else None
 
     def becomes(self, values: dict[str, str]) -> None:
-        wait_until(lambda: self.values() == values, PATIENCE_S,
+        wait_until(lambda: self.values() == values, MAX_WAIT_S,
                    lambda: f"{values}, not {self.values()}")
 
     def releases(self) -> list[dict[str, str]]:
@@ -65,7 +65,7 @@ class Link:
         def said() -> str:
             return str(self.portal.do("GET", links_of(self.owner))[0].get("problem"))
 
-        wait_until(lambda: words in said(), PATIENCE_S, lambda: f"{words!r} in {said()!r}")
+        wait_until(lambda: words in said(), MAX_WAIT_S, lambda: f"{words!r} in {said()!r}")
 
 
 def new_link(node: Node, content: str, suffix: str = "") -> Link:
@@ -173,7 +173,7 @@ def the_mirror_follows_the_settings() -> None:
             portal.release(path, {"a": "dev"})
         portal.release(path_of(app, env="PRO"), {"a": "pro"})
         wait_until(lambda: node.server.log_text().count("apollo.mirror-namespace") >= 2,
-                   PATIENCE_S, "the log names the setting for both environments")
+                   MAX_WAIT_S, "the log names the setting for both environments")
         assert mirror_of(node, app).content() is None
         assert nacos_http.spaces(node) == ["public", "apollo"]
 
@@ -304,8 +304,8 @@ def the_next_leader_goes_on_both_ways() -> None:
             def is_published(text: str = f"n={turn}") -> bool:
                 return link.config.ask("POST", content=text).text == "true"
 
-            wait_until(is_published, PATIENCE_S, "it is published")
-        wait_until(lambda: link.portal.ask("GET", links_of(app)).status == 200, PATIENCE_S,
+            wait_until(is_published, MAX_WAIT_S, "it is published")
+        wait_until(lambda: link.portal.ask("GET", links_of(app)).status == 200, MAX_WAIT_S,
                    "another leads")
         link.becomes({"n": "4"})
         config = mirror_of(first, app)

@@ -10,7 +10,7 @@ from urllib.parse import quote
 from apollo import shared
 from apollo.callers import guarded, new_user
 from apollo.shared import USER, Portal, fresh, path_of
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 BY = f"?operator={USER}"
@@ -320,7 +320,7 @@ def usage_counts_the_clients() -> None:
         "instanceCount": 0, "branchInstanceCount": 0, "linkedNamespaceCount": 0}]
     assert api.do("GET", f"/apps/{app}/appnamespaces/application/usage") == []
     assert api.node.ask("GET", f"/configs/{app}/default/application?ip=127.0.0.9").status == 200
-    wait_until(lambda: api.do("GET", usage)[0]["instanceCount"] == 1, PATIENCE_S, "it is counted")
+    wait_until(lambda: api.do("GET", usage)[0]["instanceCount"] == 1, MAX_WAIT_S, "it is counted")
     assert api.do("GET", f"/apps/{app}/appnamespaces/application/usage") == api.do("GET", usage)
 
 
@@ -481,7 +481,7 @@ def every_member_shows_the_others_and_what_they_made() -> None:
     assert len({one["instanceId"] for one in services}) == 3, services
     for one in services:
         health = f"/system-info/health?instanceId={quote(one['instanceId'])}"
-        wait_until(lambda at=health: apis[0].do("GET", at)["status"] == "UP", PATIENCE_S, "up")
+        wait_until(lambda at=health: apis[0].do("GET", at)["status"] == "UP", MAX_WAIT_S, "up")
     apis[0].refused(400, "No such instance", "GET", "/system-info/health?instanceId=none")
 
 

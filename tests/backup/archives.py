@@ -3,7 +3,7 @@
 import random
 import signal
 
-from backup.shell import PATIENCE_S, Shell
+from backup.shell import MAX_WAIT_S, Shell
 
 FIRST_LINE = b"muster archive 1\n"
 SECRETS = 44
@@ -115,13 +115,13 @@ def interruptions_leave_nothing_that_passes() -> None:
         assert shell.does(*backup) == shell.does("verify", "a")
         assert (shell.folder / "a").stat().st_mode & 0o777 == 0o600
         shell.fails(*backup, says="already exists")
-        assert node.stop(PATIENCE_S) == 0, "with the pins of the back-up that was killed"
+        assert node.stop(MAX_WAIT_S) == 0, "with the pins of the back-up that was killed"
 
         restore = ("restore", "a", "--data", "half")
         shell.fails(*restore, wrap=CANNOT_WRITE, says="File too large")
         assert shell.tries(*restore, wrap=KILLED_WRITING).returncode == -signal.SIGXFSZ
         half = shell.node(data="half").start(wait=False)
-        assert half.process.wait(PATIENCE_S) > 0 and "IDENTITY" in half.log_tail(1)
+        assert half.process.wait(MAX_WAIT_S) > 0 and "IDENTITY" in half.log_tail(1)
         shell.fails(*restore, says="unfinished-restore")
         shell.does("restore", "a", "--data", "whole")
         assert shell.node(data="whole").start().config("large") == content

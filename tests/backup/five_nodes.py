@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Any
 
-from backup.shell import PATIENCE_S, Node, Shell
+from backup.shell import MAX_WAIT_S, Node, Shell
 from support.cluster import Cluster
 from support.consul_api import Api
 from support.server import wait_until
@@ -39,7 +39,7 @@ class Chain:
 
     def goes_round(self) -> None:
         goal = self.acknowledged + LINKS
-        wait_until(lambda: self.acknowledged >= goal, PATIENCE_S, f"{self.name} is written")
+        wait_until(lambda: self.acknowledged >= goal, MAX_WAIT_S, f"{self.name} is written")
 
     def check(self, node: Node, at_least: int) -> None:
         found = [int(node.config(f"{self.name}-{link}") or -1) for link in range(1, LINKS)]
@@ -72,7 +72,7 @@ def kept(node: Node) -> dict[str, Any]:
 
 
 def shows(node: Node, wanted: dict[str, Any]) -> None:
-    wait_until(lambda: kept(node) == wanted, PATIENCE_S,
+    wait_until(lambda: kept(node) == wanted, MAX_WAIT_S,
                lambda: f"{node.address}: {contents.losses(wanted, kept(node))[:3]}", 0.2)
 
 
@@ -82,7 +82,7 @@ def cluster_with_data(shell: Shell) -> list[Node]:
     first = nodes[0]
     wait_until(lambda: sum(each["state"] == "UP" and each["entered"] and 0 < each["held"] < 17
                            for each in members(first).values()) == 5,
-               PATIENCE_S, lambda: f"all are up, and none has everything: {members(first)}")
+               MAX_WAIT_S, lambda: f"all are up, and none has everything: {members(first)}")
     contents.write([first.address], contents.writes())
     first.consul.put("/v1/kv/kept?flags=7", bytes(range(256)))
     return nodes
@@ -96,7 +96,7 @@ def back_up_under_load(shell: Shell, nodes: list[Node], chains: list[Chain],
             for chain in chains:
                 chain.goes_round()
             before[name] = [chain.acknowledged for chain in chains]
-            done = shell.tries("backup", name, "--node", node.address, "--timeout", str(PATIENCE_S))
+            done = shell.tries("backup", name, "--node", node.address, "--timeout", str(MAX_WAIT_S))
             assert done.returncode == 0, done.stderr
             print(done.stderr + done.stdout, end="", flush=True)
     for name in names:
@@ -111,7 +111,7 @@ def restore_to_three(shell: Shell, archive: str, ports: list[int]) -> list[Node]
     first = shell.node(data="first", port=ports[0])
     cluster = Cluster([first])
     cluster.start()
-    wait_until(lambda: any(each["entered"] for each in members(first).values()), PATIENCE_S,
+    wait_until(lambda: any(each["entered"] for each in members(first).values()), MAX_WAIT_S,
                "the list of members shows the first")
     others = [shell.node(port=port) for port in ports[1:]]
     for node in others:
@@ -120,7 +120,7 @@ def restore_to_three(shell: Shell, archive: str, ports: list[int]) -> list[Node]
     for node in others:
         shell.does("member", "add", node.address, "--node", first.address, "--wait")
     wait_until(lambda: [each["leads"] >= 5 for each in members(first).values()] == [True] * 3,
-               PATIENCE_S, lambda: f"three lead their share: {members(first)}", 0.1)
+               MAX_WAIT_S, lambda: f"three lead their share: {members(first)}", 0.1)
     return [first, *others]
 
 
@@ -143,14 +143,14 @@ def a_lost_cluster_comes_back() -> None:
         # At addresses of the old members, where the survivor looks for its majority.
         new = restore_to_three(shell, "one-down", [node.port for node in old[:3]])
         survivor.start(wait=False)
-        wait_until(lambda: "are in different clusters" in new[1].log_text(), PATIENCE_S,
+        wait_until(lambda: "are in different clusters" in new[1].log_text(), MAX_WAIT_S,
                    "the survivor is refused")
         for node in new:
             shows(node, wanted)
         assert set(members(new[0])) == {node.address for node in new}
         new[0].kill9()
-        wait_until(partial(new[1].publish, "new", "x"), PATIENCE_S, "two of three take writes")
-        shell.does("backup", "new", "--node", new[1].address, "--timeout", str(PATIENCE_S))
+        wait_until(partial(new[1].publish, "new", "x"), MAX_WAIT_S, "two of three take writes")
+        shell.does("backup", "new", "--node", new[1].address, "--timeout", str(MAX_WAIT_S))
         assert b"first life" in (shell.folder / "new").read_bytes(), "only the history has that"
         assert not survivor.ready() and not survivor.publish("old", "x")
 

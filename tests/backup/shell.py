@@ -13,14 +13,14 @@ from support.server import ROOT, Server
 from upgrade.contents import Request, ask
 
 MUSTERD = Path(os.environ.get("MUSTERD") or ROOT / "build/release/musterd").absolute()
-PATIENCE_S = 120
+MAX_WAIT_S = 120
 
 
 class Node(Server):
     """With Consul's API."""
 
     def __init__(self, door: Door, **how: Any) -> None:
-        super().__init__(name="backup", ready_s=PATIENCE_S, **how)
+        super().__init__(name="backup", ready_s=MAX_WAIT_S, **how)
         self.args[:0] = [f"--{name}={value}" for name, value in door.settings.items()]
         # Nothing listens at the addresses of the persistent instances.
         self.env["MUSTER_NAMING_HEALTHCHECK_ENABLED"] = "false"
@@ -52,7 +52,7 @@ class Shell(contextlib.ExitStack):
     def tries(self, *words: str, wrap: Sequence[str] = (),
               typed: str = "") -> subprocess.CompletedProcess[str]:
         return subprocess.run([*wrap, MUSTERD.with_name("musterctl"), *words], input=typed,
-                              capture_output=True, text=True, timeout=3 * PATIENCE_S,
+                              capture_output=True, text=True, timeout=3 * MAX_WAIT_S,
                               check=False, cwd=self.folder, env=self.environment)
 
     def does(self, *words: str, typed: str = "") -> str:

@@ -6,7 +6,7 @@ import shutil
 import subprocess
 
 from backup.five_nodes import members
-from backup.shell import MUSTERD, PATIENCE_S, Node, Shell
+from backup.shell import MAX_WAIT_S, MUSTERD, Node, Shell
 from support.cluster import Cluster, member_arguments
 from support.server import wait_until
 
@@ -19,7 +19,7 @@ def offline(node: Node, *words: str, code: int = 0) -> str:
     """Runs musterd with the node's own settings and these words, until it exits."""
     done = subprocess.run([MUSTERD, "--bind", node.host, "--port", str(node.port),
                            "--data", node.data, *node.args, *words], cwd=node.data.parent,
-                          capture_output=True, text=True, timeout=PATIENCE_S, check=False)
+                          capture_output=True, text=True, timeout=MAX_WAIT_S, check=False)
     assert done.returncode == code, f"{done}"
     return done.stdout + done.stderr
 
@@ -33,7 +33,7 @@ def states(report: str) -> list[str]:
 
 
 def logs(node: Node, text: str) -> None:
-    wait_until(lambda: text in node.log_text(), PATIENCE_S, lambda: f"{text}: {node.log_tail()}")
+    wait_until(lambda: text in node.log_text(), MAX_WAIT_S, lambda: f"{text}: {node.log_tail()}")
 
 
 def wipe(node: Node) -> None:
@@ -50,14 +50,14 @@ def cluster_with_configs(shell: Shell, size: int, *args: str) -> list[Node]:
     record = nodes[0].data / "CLUSTER"
     ids = [(node.data / "IDENTITY").read_bytes().split(b"cluster ")[1].split()[0] for node in nodes]
     wait_until(lambda: record.exists() and all(each in record.read_bytes() for each in ids),
-               PATIENCE_S, "all members have entered")
+               MAX_WAIT_S, "all members have entered")
     for group in GROUPS:
-        wait_until(lambda group=group: nodes[0].publish(group, group), PATIENCE_S, "a write")
+        wait_until(lambda group=group: nodes[0].publish(group, group), MAX_WAIT_S, "a write")
     return nodes
 
 
 def has_configs(node: Node) -> None:
-    wait_until(lambda: [node.config(group) for group in GROUPS] == GROUPS, PATIENCE_S,
+    wait_until(lambda: [node.config(group) for group in GROUPS] == GROUPS, MAX_WAIT_S,
                f"{node.address} has all configs")
 
 
@@ -92,7 +92,7 @@ def a_survivor_becomes_a_cluster() -> None:
         # The tables are not flushed, so only the log has the writes.
         first.kill9()
         wait_until(lambda: others[0].consul.call("PUT", "/v1/kv/kept", "lost").status == 200,
-                   PATIENCE_S, "the others go on")
+                   MAX_WAIT_S, "the others go on")
         lost_index = modify_index(others[0])
         for node in others:
             node.kill9()
@@ -124,7 +124,7 @@ def a_survivor_becomes_a_cluster() -> None:
             node.start(wait=False)
             shell.does("member", "add", node.address, "--node", first.address, "--wait")
         wait_until(lambda: [each["votes"] for each in members(first).values()] == [3] * 3,
-                   PATIENCE_S, lambda: f"all vote: {members(first)}", 0.1)
+                   MAX_WAIT_S, lambda: f"all vote: {members(first)}", 0.1)
         first.kill9()
         assert "nothing was changed" in offline(first, "--force-new-cluster", cluster_id(report),
                                                 code=REFUSED_EXIT_CODE)
@@ -145,9 +145,9 @@ def missing_partitions_are_reported() -> None:
         nodes = cluster_with_configs(shell, 4, "--storage.partitions=4")
         first = nodes[0]
         wait_until(lambda: [each["held"] for each in members(first).values()] == [4] * 4,
-                   PATIENCE_S, lambda: f"each lacks one partition: {members(first)}", 0.1)
+                   MAX_WAIT_S, lambda: f"each lacks one partition: {members(first)}", 0.1)
         has_configs(first)
-        assert first.stop(PATIENCE_S) == 0
+        assert first.stop(MAX_WAIT_S) == 0
         for node in nodes:
             node.kill9()
         found = states(offline(first, "--force-new-cluster",
@@ -172,7 +172,7 @@ def a_second_cluster_is_explained() -> None:
         for node in others:
             logs(node, f"Not reached: {first.address}. ")
             logs(node, "founding a new cluster")
-            wait_until((node.data / "CLUSTER").exists, PATIENCE_S, "the second cluster exists")
+            wait_until((node.data / "CLUSTER").exists, MAX_WAIT_S, "the second cluster exists")
         first.start(wait=False)
         logs(first, "started with empty data directories while this node was unreachable")
         logs(others[0], "has the data of the earlier cluster")
@@ -193,11 +193,11 @@ def founding_can_be_forbidden() -> None:
         node.start(wait=False)
         logs(node, "waits to join")
         logs(node, "data in")
-        assert node.stop(PATIENCE_S) == 0 and not (node.data / "FOUNDERS").exists()
+        assert node.stop(MAX_WAIT_S) == 0 and not (node.data / "FOUNDERS").exists()
 
         # Standalone or restored data is no empty directory.
         node = shell.node("--storage.partitions=1").start()
-        assert node.stop(PATIENCE_S) == 0
+        assert node.stop(MAX_WAIT_S) == 0
         assert "standalone" in offline(node, "--recovery-report", code=REFUSED_EXIT_CODE)
         node.args += [EXISTING, *member_arguments([node.address])]
         node.start()

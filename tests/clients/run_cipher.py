@@ -22,7 +22,7 @@ from support.server import Server
 from support.stored_bytes import files_with
 from upgrade import contents
 
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 NAME = {"dataId": "cipher-aes-database.properties", "group": "SECRETS"}
 SECRET = "password=Tr0ub4dor"
 FIRST, SECOND = f"{SECRET}&1\n密码\n", f"{SECRET}&2"
@@ -56,7 +56,7 @@ def exchange(nodes: list[Server], writing: str, reading: str) -> None:
     here, there = nodes[0], nodes[-1]
     with client(writing, here) as writer, client(reading, there) as reader:
         def arrives(content: str | None) -> None:
-            reader.await_event("it", lambda told: told == content, PATIENCE_S, content)
+            reader.await_event("it", lambda told: told == content, MAX_WAIT_S, content)
             assert reader.call("get", **NAME) == content
 
         reader.call("listen", tag="it", **NAME)
@@ -79,7 +79,7 @@ def exchange(nodes: list[Server], writing: str, reading: str) -> None:
 
 
 def one_node() -> None:
-    with Server(name="cipher", ready_s=PATIENCE_S) as node:
+    with Server(name="cipher", ready_s=MAX_WAIT_S) as node:
         exchange([node], "java2", "java3")
 
 

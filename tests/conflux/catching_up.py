@@ -9,7 +9,7 @@ from typing import Any
 
 from conflux.shared import CONFIGS, SETTINGS, create, ok
 from conflux.watches import by_curl, expect
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.server import wait_until
 
 WRITERS = 26
@@ -22,7 +22,7 @@ VALUE = "/api/v1/memory/users/ann/keys/k"
 def repeat(node: Node, method: str, path: str, body: Any) -> None:
     def write(_: int) -> None:
         with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", node.http_port, timeout=PATIENCE_S)) as line:
+                "127.0.0.1", node.http_port, timeout=MAX_WAIT_S)) as line:
             done = 0
             for _try in range(2 * WRITES_EACH):
                 line.request(method, path, json.dumps(body).encode())
@@ -58,9 +58,9 @@ def a_member_catches_up_by_snapshots() -> None:
             assert any(event["event_type"] == "LAGGED" or event["new_version"] == 2
                        for event in events), "the watcher was not told"
         config.through(late).await_content("n = 2\n")
-        wait_until(lambda: late.ask("GET", VALUE).status == 200, PATIENCE_S, "it reads values")
+        wait_until(lambda: late.ask("GET", VALUE).status == 200, MAX_WAIT_S, "it reads values")
         assert ok(late.ask("GET", VALUE))["value"] == "new"
-        wait_until(lambda: "partition 0: the snapshot from" in late.server.log_text(), PATIENCE_S,
+        wait_until(lambda: "partition 0: the snapshot from" in late.server.log_text(), MAX_WAIT_S,
                    "it was a snapshot that brought the release")
 
 

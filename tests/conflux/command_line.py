@@ -11,7 +11,7 @@ from typing import Any
 from conflux import shared
 from conflux.shared import ADMIN, PASSWORD, Config, fresh, ok
 from operations.command_line import MUSTERCTL
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 ENDED = "e30.eyJleHAiOjF9.x"  # {"exp":1}
@@ -41,7 +41,7 @@ class Shell:
 
     def does(self, line: str, typed: str = "", *, code: int = 0, says: str = "") -> str:
         done = subprocess.run([Path(MUSTERCTL).absolute(), *line.split()], input=typed.encode(),
-                              capture_output=True, timeout=PATIENCE_S, check=False,
+                              capture_output=True, timeout=MAX_WAIT_S, check=False,
                               env=self.environment, cwd=self.home)
         self.said = done.stderr.decode()
         assert done.returncode == code and says in self.said, (line, done)
@@ -61,7 +61,7 @@ class Shell:
     def git(self, line: str) -> None:
         subprocess.run(["git", "-c", "user.name=Ann", "-c", "user.email=ann@example.com",
                         *line.split()], cwd=self.home / "repo", env=self.environment, check=True,
-                       capture_output=True, timeout=PATIENCE_S)
+                       capture_output=True, timeout=MAX_WAIT_S)
 
     def commit(self, files: Mapping[str, str | bytes]) -> None:
         """In the folder of shop's prod."""
@@ -167,7 +167,7 @@ def cli_releases_and_rolls_back() -> None:
             return me.does(nacos) == first
         return False
 
-    wait_until(is_mirrored, PATIENCE_S, lambda: me.said)
+    wait_until(is_mirrored, MAX_WAIT_S, lambda: me.said)
     me.fails(f"{nacos} --env prod", "for Nacos configs", code=2)
     me.fails(f"config list {me.at} --node {me.node.server.address}", "the Conflux port")
 

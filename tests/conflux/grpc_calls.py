@@ -6,7 +6,7 @@ from typing import Any
 
 from conflux.shared import Config, create, fresh, guarded, ok, single, user_of
 from conflux.stubs import bearer, code_of, identifier, messages, stub
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 
 
 def call(config: Config, method: str, *, token: str = "", key: str = "",
@@ -14,7 +14,7 @@ def call(config: Config, method: str, *, token: str = "", key: str = "",
     request = getattr(messages(), f"{method}ConfigRequest")(
         identifier=identifier(key or config.path), **fields)
     service = stub(config.node, "Config" if method == "Fetch" else "Management")
-    return getattr(service, f"{method}Config")(request, timeout=PATIENCE_S,
+    return getattr(service, f"{method}Config")(request, timeout=MAX_WAIT_S,
                                                metadata=[*metadata, *bearer(token)])
 
 

@@ -16,7 +16,7 @@ from conflux.shared import Config, create, fresh, guarded, nacos, ok
 from conflux.stubs import code_of, messages
 from conflux.tenants import make_tenant, member
 from conflux.watches import grpc_watch
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.consul_api import Answer
 
 Who = frozenset[str]
@@ -212,7 +212,7 @@ class Scene:
         if "/watch" not in target:
             return self.node.ask(method, target, body, token=self.tokens[who])
         with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", self.node.http_port, timeout=PATIENCE_S)) as line:
+                "127.0.0.1", self.node.http_port, timeout=MAX_WAIT_S)) as line:
             line.request(method, target, headers={"Authorization": f"Bearer {self.tokens[who]}"})
             with line.getresponse() as endless:
                 return Answer(endless.status, endless.headers, b"")
@@ -255,7 +255,7 @@ def verdicts_of_grpc(scene: Scene) -> list[tuple[str, str, bool, bool]]:
 
 def everybody_may_what_their_roles_say() -> None:
     listed = subprocess.run([guarded()[0].server.binary, "--list-interfaces"], capture_output=True,
-                            text=True, check=True, timeout=PATIENCE_S).stdout
+                            text=True, check=True, timeout=MAX_WAIT_S).stdout
     routes = {route: re.sub(r" (/api)?/v1/", " /", route)
               for route in re.findall(r"(?m)^conflux (\w+ /.*)$", listed)}
     assert set(routes.values()) == set(CASES), set(routes.values()) ^ set(CASES)

@@ -3,7 +3,7 @@
 import re
 
 from conflux.shared import cluster, create, ok, refused, single
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 from support.server import PortFamily, wait_until
 
 
@@ -20,7 +20,7 @@ def one_node_leads_itself() -> None:
     assert before["members"] == [before["leader_id"]] and before["errors"] == [], before
     create(node)
     wait_until(lambda: ok(node.ask("GET", "/_cluster/status"))["last_applied_log"]
-               > before["last_applied_log"], PATIENCE_S, "the log has grown")
+               > before["last_applied_log"], MAX_WAIT_S, "the log has grown")
     refused(node.ask("POST", "/_cluster/leader/transfer"), 409, "is standalone")
     for path, way in (("initialize", "--members"), ("backup", "musterctl backup"),
                       ("restore", "musterctl restore")):
@@ -38,7 +38,7 @@ def the_leader_hands_over() -> None:
     after = ok(trio[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": target}))
     assert after["leader_id"] == target and after["current_term"] > before["current_term"], after
     wait_until(lambda: len({leader_of(node) for node in trio} - {None}) == 1
-               and all(map(leader_of, trio)), PATIENCE_S, "all know one leader")
+               and all(map(leader_of, trio)), MAX_WAIT_S, "all know one leader")
 
 
 def a_member_is_added_and_removed() -> None:
@@ -56,13 +56,13 @@ def a_member_is_added_and_removed() -> None:
     try:
         added = ok(node.ask("POST", "/_cluster/nodes", {
             "node_id": 4, "raft_address": f"127.0.0.1:{ports.port + offset}"}), 202)
-        wait_until(lambda: addresses() == before | {f"127.0.0.1:{ports.port}"}, PATIENCE_S,
+        wait_until(lambda: addresses() == before | {f"127.0.0.1:{ports.port}"}, MAX_WAIT_S,
                    "it is a member")
         seen = ok(node.ask("GET", "/_cluster/status"))["nodes"][str(added["node_id"])]
         assert (seen["status"], seen["is_reachable"]) == ("Learner", False), seen
         ok(node.ask("DELETE", f"/_cluster/nodes/{added['node_id']}"), 202)
         wait_until(lambda: all(len(ok(one.ask("GET", "/_cluster/status"))["members"]) == 3
-                               for one in cluster()), PATIENCE_S, "it is gone")
+                               for one in cluster()), MAX_WAIT_S, "it is gone")
     finally:
         ports.release()
 
@@ -81,7 +81,7 @@ def metrics_have_confluxs_names() -> None:
              f"conflux_http_requests_duration_seconds_count{{{route}}}",
              'conflux_authz_checks_total{result="allowed"}')
     wait_until(lambda: all(scrape().get(name) == before.get(name, 0) + 1 for name in grown),
-               PATIENCE_S, lambda: f"{grown} have grown by one: {scrape()}")
+               MAX_WAIT_S, lambda: f"{grown} have grown by one: {scrape()}")
     assert before[f'conflux_configs_total{{tenant="{config.tenant}"}}'] == 1
     assert before["conflux_raft_is_leader"] == 1 and before["conflux_raft_current_term"] > 0
     assert before["conflux_raft_last_applied_log_index"] > 0

@@ -17,7 +17,7 @@ from typing import Any
 from conflux import shared
 from conflux.quick_start import leader_among
 from conflux.shared import Config, create, fresh, ok
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.grpc_pushes import PushedConnection
 from support.server import wait_until
 from support.stored_bytes import files_with
@@ -32,7 +32,7 @@ class Sdk(PushedConnection):
     def __init__(self, config: Config, **labels: str) -> None:
         self.labels = {f"app_{name}": value for name, value in labels.items()}
         self.key = {"tenant": config.tenant, "group": GROUP, "dataId": config.name}
-        super().__init__("127.0.0.1", config.node.server.sdk_port, PATIENCE_S)
+        super().__init__("127.0.0.1", config.node.server.sdk_port, MAX_WAIT_S)
 
     def _payload(self, kind: str, body: dict[str, Any]) -> Any:
         if kind == "ConnectionSetupRequest":
@@ -52,7 +52,7 @@ class Sdk(PushedConnection):
     def await_push(self) -> None:
         kind, body = "", {}
         while kind != "ConfigChangeNotifyRequest":
-            self.wait(PATIENCE_S)
+            self.wait(MAX_WAIT_S)
             assert self.pushes, "no change was pushed"
             kind, body = self.pushes.pop(0)
         assert body["dataId"] == self.key["dataId"], body
@@ -66,7 +66,7 @@ def ask_nacos(config: Config, method: str, path: str, labels: str = "",
     request = urllib.request.Request(config.node.server.url(f"{path}?{query}"), method=method,
                                      headers={"Client-Labels": labels} if labels else {})
     try:
-        with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+        with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
             return answer.status, answer.read().decode()
     except urllib.error.HTTPError as refusal:
         return refusal.code, refusal.read().decode()
@@ -78,7 +78,7 @@ def await_nacos(config: Config, content: str | None, labels: str = "") -> None:
         status, text = ask_nacos(config, "GET", CLIENT, labels)
         return status == 404 if content is None else (status, text) == (200, content)
 
-    wait_until(is_there, PATIENCE_S, lambda: (
+    wait_until(is_there, MAX_WAIT_S, lambda: (
         f"Nacos gives {content!r}, not {ask_nacos(config, 'GET', CLIENT, labels)}"))
 
 
@@ -87,7 +87,7 @@ def await_withheld(config: Config, cause: str | None) -> None:
         said = ok(config.ask("GET", "/nacos"))["withheld"]
         return said is None if cause is None else cause in (said or "")
 
-    wait_until(is_said, PATIENCE_S, f"withheld: {cause}")
+    wait_until(is_said, MAX_WAIT_S, f"withheld: {cause}")
 
 
 def canary(config: Config, content: str, labels: Mapping[str, str], **more: Any) -> None:
@@ -109,9 +109,9 @@ def sdks_get_their_release_and_are_woken() -> None:
         other.await_push()
         assert other.get() == "n = 2"
         ok(config.ask("POST", "/rollback", {"target_version_id": 1}))
-        wait_until(lambda: chosen.get() == "n = 1", PATIENCE_S, "the canary is gone")
+        wait_until(lambda: chosen.get() == "n = 1", MAX_WAIT_S, "the canary is gone")
         canary(config, "n = 3", {"clientip": "127.0.0.1"})
-        wait_until(lambda: other.get() == "n = 3", PATIENCE_S, "its address is a label")
+        wait_until(lambda: other.get() == "n = 3", MAX_WAIT_S, "its address is a label")
     history = json.loads(ask_nacos(config, "GET", "/v3/admin/cs/history/list")[1])
     assert history["data"]["totalCount"] == 5, history
     assert config.tenant in ask_nacos(config, "GET", "/v3/admin/core/namespace/list")[1]
@@ -185,7 +185,7 @@ def the_next_leader_goes_on() -> None:
     try:
         leader_among([first, second])
         wait_until(lambda: first.ask("POST", f"/proposals/{proposal}/approve", {}).status
-                   not in (503, 504), PATIENCE_S, "it is approved")
+                   not in (503, 504), MAX_WAIT_S, "it is approved")
         await_nacos(guarded.through(second), "n = 2")
         for config in configs:
             await_nacos(config.through(second), "n = 2", "canary=true")
@@ -205,14 +205,14 @@ def an_encrypted_directory_is_backed_up_and_restored() -> None:
                name="conflux-restored") as (node,):
         def musterctl(*words: str | Path) -> None:
             done = subprocess.run([Path(node.server.binary).with_name("musterctl"), *words],
-                                  capture_output=True, text=True, timeout=PATIENCE_S, check=False,
+                                  capture_output=True, text=True, timeout=MAX_WAIT_S, check=False,
                                   env={"HOME": str(shared.folder())})
             assert done.returncode == 0, done.stderr
 
         config = create(node, content)
         await_nacos(config, content)
         musterctl("backup", archive, "--node", node.server.address)
-        assert node.server.stop(PATIENCE_S) == 0
+        assert node.server.stop(MAX_WAIT_S) == 0
         assert not files_with(node.server.data, content.encode())
         musterctl("restore", archive, "--data", restored)
         own, node.server.data = node.server.data, restored

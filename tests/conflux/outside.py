@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator
 from email.message import Message
 from typing import Any
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 
@@ -45,7 +45,7 @@ class Listener:
         return [call for call in self.calls if call.path == path]
 
     def await_calls(self, path: str, count: int) -> list[Call]:
-        wait_until(lambda: len(self.at(path)) >= count, PATIENCE_S,
+        wait_until(lambda: len(self.at(path)) >= count, MAX_WAIT_S,
                    lambda: f"{count} calls of {path}, not {self.at(path)}")
         return self.at(path)
 

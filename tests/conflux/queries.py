@@ -8,7 +8,7 @@ from typing import Any
 import graphql
 
 from conflux.shared import create, fresh, guarded, ok, single, user_of
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.consul_api import Answer
 from support.server import wait_until
 
@@ -93,7 +93,7 @@ def every_field_of_the_schema_is_served() -> None:
         proposal = f'id: "{ask("rollback", f"{key}, versionId: 1")["proposalId"]}"'
         assert ask("fetch", key)["versionId"] == 3
         assert ask(verb, proposal)["status"] == status
-    wait_until(lambda: ask("proposal", proposal)["status"] == "EXECUTED", PATIENCE_S, "it is done")
+    wait_until(lambda: ask("proposal", proposal)["status"] == "EXECUTED", MAX_WAIT_S, "it is done")
     assert ask("proposals", f'tenant: "{tenant}", status: REJECTED')["count"] == 1
     ask("updateConfig", f"{key}, approvalSettings: null")
     assert ask("deleteConfig", key)["success"]

@@ -7,7 +7,7 @@ from typing import Any
 
 from conflux import shared
 from conflux.shared import CONFIGS, Config, create, ok
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 from support.server import wait_until
 
 FETCH = """curl -H "Authorization: Bearer <token>" \\
@@ -41,7 +41,7 @@ def curl(line: str, config: Config) -> str:
     line = (line.replace("configs/123", f"configs/{config.id}").replace("<token>", config.token)
             .replace("localhost:8080", f"localhost:{config.node.http_port}"))
     return subprocess.run(["sh", "-c", line], cwd=shared.folder(), env={"PATH": "/usr/bin:/bin"},
-                          check=True, capture_output=True, text=True, timeout=PATIENCE_S).stdout
+                          check=True, capture_output=True, text=True, timeout=MAX_WAIT_S).stdout
 
 
 def send_file(config: Config, text: str, line: str = NEW_VERSION) -> Any:
@@ -57,7 +57,7 @@ def database(node: Node, token: str) -> Config:
 
 
 def await_release(config: Config) -> None:
-    wait_until(lambda: curl(FETCH, config) == "pool = 4", PATIENCE_S, "the default is version 4")
+    wait_until(lambda: curl(FETCH, config) == "pool = 4", MAX_WAIT_S, "the default is version 4")
     assert curl(FETCH + " -H 'X-Client-Label-Canary: true'", config) == "pool = 5"
 
 
@@ -94,7 +94,7 @@ def leader_among(some: list[Node]) -> Node:
                 found.append(node)
         return bool(found)
 
-    wait_until(one_leads, PATIENCE_S, "one leads")
+    wait_until(one_leads, MAX_WAIT_S, "one leads")
     return found[0]
 
 
@@ -107,7 +107,7 @@ def add_until_done(config: Config, key: str) -> int:
                                   {"X-Idempotency-Key": key}))
         return answers[-1].status not in (503, 504)
 
-    wait_until(is_done, PATIENCE_S, lambda: f"it is stored: {answers[-1]}")
+    wait_until(is_done, MAX_WAIT_S, lambda: f"it is stored: {answers[-1]}")
     return ok(answers[-1], 201)["version_id"]
 
 

@@ -6,7 +6,7 @@ from typing import Any
 
 from conflux import shared
 from conflux.shared import Config, create, ok, refused, single
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 
@@ -183,7 +183,7 @@ def a_release_waits_for_somebody_else() -> None:
 
     def await_status(proposal: str, status: str) -> None:
         wait_until(lambda: ok(node.ask("GET", f"/proposals/{proposal}", token=ann))["status"]
-                   == status, PATIENCE_S, f"it is {status}")
+                   == status, MAX_WAIT_S, f"it is {status}")
 
     good, late, bad, dropped = (propose(f"n = {n}") for n in range(2, 6))
     assert config.fetch().text == "n = 1\n"

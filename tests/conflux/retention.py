@@ -4,7 +4,7 @@ from typing import Any
 
 from conflux import shared
 from conflux.shared import Config, create, ok, refused
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.server import wait_until
 
 TWO = {"type": "count", "keep": 2}
@@ -26,7 +26,7 @@ def versions_of(config: Config) -> list[int]:
 def collect(node: Node) -> Any:
     ok(node.ask("POST", "/api/v1/_cluster/gc"), 202)
     wait_until(lambda: ok(node.ask("GET", "/_cluster/gc/status"))["service_status"] == "IDLE",
-               PATIENCE_S, "it has ended")
+               MAX_WAIT_S, "it has ended")
     return ok(node.ask("GET", "/_cluster/gc/status"))["last_run"]
 
 
@@ -65,11 +65,11 @@ def the_leader_collects_by_the_clock() -> None:
     with nodes(1, {**shared.SETTINGS, "conflux.gc.interval": 1}, name="conflux-gc") as (node,):
         for _ in range(2):
             config = with_six_versions(node, "AND")
-            wait_until(lambda config=config: versions_of(config) == [6, 5, 1], PATIENCE_S,
+            wait_until(lambda config=config: versions_of(config) == [6, 5, 1], MAX_WAIT_S,
                        "the old versions are gone")
         status = ok(node.ask("GET", "/_cluster/gc/status"))
         assert status["next_run_scheduled_at"] > status["last_run"]["timestamp"], status
-        assert node.server.stop(PATIENCE_S) == 0
+        assert node.server.stop(MAX_WAIT_S) == 0
 
 
 CHECKS = [a_collection_deletes_what_the_preview_names, every_node_collects_when_asked,

@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
 
-from support.api_nodes import PATIENCE_S, Node, SharedNodes
+from support.api_nodes import MAX_WAIT_S, Node, SharedNodes
 from support.consul_api import Answer
 from support.server import wait_until
 
@@ -70,7 +70,7 @@ def nacos(node: Node, path: str, token: str = "", **form: str) -> Any:
     """Posts a form to the Nacos door of the same process."""
     request = urllib.request.Request(node.server.url(path), urllib.parse.urlencode(form).encode(),
                                      {"Authorization": f"Bearer {token}"} if token else {})
-    with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
         return json.load(answer)
 
 
@@ -123,7 +123,7 @@ class Config:
             headers={f"X-Client-Label-{name}": value for name, value in labels.items()})
 
     def await_content(self, content: str, **labels: str) -> None:
-        wait_until(lambda: self.fetch(**labels).text == content, PATIENCE_S,
+        wait_until(lambda: self.fetch(**labels).text == content, MAX_WAIT_S,
                    lambda: f"{content!r} is fetched, not {self.fetch(**labels)}")
 
 

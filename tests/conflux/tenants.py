@@ -23,7 +23,7 @@ from conflux.shared import (
     single,
 )
 from conflux.stubs import code_of
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 from support.consul_api import Answer
 
 ANY_RATE = {"max_api_requests_per_minute": 0}
@@ -58,7 +58,7 @@ def nacos_status(node: Node, path: str, token: str, method: str = "POST", **form
     request = urllib.request.Request(node.server.url(f"{path}?{urllib.parse.urlencode(form)}"),
                                      method=method, headers={"Authorization": f"Bearer {token}"})
     try:
-        with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+        with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
             return int(answer.status)
     except urllib.error.HTTPError as refusal:
         return refusal.code

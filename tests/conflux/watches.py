@@ -32,7 +32,7 @@ from conflux.shared import (
 )
 from conflux.stubs import bearer, code_of, identifier, messages, stub
 from conflux.tenants import nacos_status
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.server import wait_until
 
 Events = Iterator[dict[str, Any]]
@@ -50,7 +50,7 @@ def sent_events(lines: Any) -> Events:
 @contextlib.contextmanager
 def by_curl(node: Node, keys: Sequence[str], token: str = "") -> Iterator[Events]:
     # The limit is for all that a check does while it watches, also with a sanitized server.
-    with subprocess.Popen(["curl", "-sN", "--noproxy", "*", "-m", str(4 * PATIENCE_S), "-H",
+    with subprocess.Popen(["curl", "-sN", "--noproxy", "*", "-m", str(4 * MAX_WAIT_S), "-H",
                            f"Authorization: Bearer {token}", node.url + target(keys)],
                           stdout=subprocess.PIPE) as curl:
         try:
@@ -60,20 +60,20 @@ def by_curl(node: Node, keys: Sequence[str], token: str = "") -> Iterator[Events
 
 
 def open_socket(node: Node, path: str, **more: Any) -> Any:
-    return connect(f"ws://127.0.0.1:{node.http_port}{path}", proxy=None, open_timeout=PATIENCE_S,
+    return connect(f"ws://127.0.0.1:{node.http_port}{path}", proxy=None, open_timeout=MAX_WAIT_S,
                    **more)
 
 
 @contextlib.contextmanager
 def by_websocket(node: Node, keys: Sequence[str], token: str = "") -> Iterator[Events]:
     with open_socket(node, target(keys, access_token=token)) as line:
-        yield iter(lambda: json.loads(line.recv(PATIENCE_S)), None)
+        yield iter(lambda: json.loads(line.recv(MAX_WAIT_S)), None)
 
 
 def grpc_watch(node: Node, keys: Sequence[str], token: str = "", confirm: bool = True) -> Any:
     return stub(node, "Watcher").Watch(
         messages().WatchRequest(configs_to_watch=map(identifier, keys), confirm=confirm),
-        metadata=bearer(token), timeout=PATIENCE_S)
+        metadata=bearer(token), timeout=MAX_WAIT_S)
 
 
 def grpc_events(call: Any) -> Events:
@@ -148,9 +148,9 @@ def releases_reach_watchers_at_all_nodes() -> None:
 
 def conflux_own_clients_get_only_events_they_know() -> None:
     config = create(single())
-    wait_until(lambda: watchers(config.node) == 0, PATIENCE_S, "earlier watchers are gone")
+    wait_until(lambda: watchers(config.node) == 0, MAX_WAIT_S, "earlier watchers are gone")
     call = grpc_watch(config.node, [config.path], confirm=False)
-    wait_until(lambda: watchers(config.node) == 1, PATIENCE_S, "the watch is in place")
+    wait_until(lambda: watchers(config.node) == 1, MAX_WAIT_S, "the watch is in place")
     ok(config.ask("POST", "/publish", {"content": "n = 2\n"}))
     expect([grpc_events(call)], event_type="UPSERT", new_version=2)
     call.cancel()
@@ -159,7 +159,7 @@ def conflux_own_clients_get_only_events_they_know() -> None:
 def a_websocket_changes_what_it_watches() -> None:
     a, b = create(single()), create(single())
     with open_socket(a.node, "/api/v1/watch", origin=a.node.url) as line:
-        events = [iter(lambda: json.loads(line.recv(PATIENCE_S)), None)]
+        events = [iter(lambda: json.loads(line.recv(MAX_WAIT_S)), None)]
         for bad in ("{", "[]", '{"type":"subscribe"}', '{"type":"subscribe","keys":[]}',
                     json.dumps({"type": "subscribe", "keys": [a.path, "a/b"]})):
             line.send(bad)
@@ -209,7 +209,7 @@ def slow_readers_are_told_that_they_lagged() -> None:
     line = http.client.HTTPConnection("127.0.0.1")
     line.sock = socket.socket()
     line.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
-    line.sock.settimeout(PATIENCE_S)
+    line.sock.settimeout(MAX_WAIT_S)
     with contextlib.closing(line), by_grpc(config.node, [config.path]) as calls:
         line.sock.connect(("127.0.0.1", config.node.http_port))
         line.request("GET", target([config.path]))
@@ -241,7 +241,7 @@ def watching_needs_the_right_to_fetch() -> None:
         assert code_of(next, grpc_watch(node, keys, token)) == code
     with open_socket(node, target([], access_token=viewer)) as line:
         line.send(json.dumps({"type": "subscribe", "keys": [other.path]}))
-        assert json.loads(line.recv(PATIENCE_S))["code"] == "permission_denied"
+        assert json.loads(line.recv(MAX_WAIT_S))["code"] == "permission_denied"
     with in_all_ways([node], [config.path], viewer) as streams:
         ok(config.ask("POST", "/publish", {"content": "n = 2\n"}))
         expect(streams, event_type="UPSERT")
@@ -273,16 +273,16 @@ def five_thousand_watchers_are_told_and_ended_by_a_stop() -> None:
         config, lines = create(node), []
         for _ in range(count):
             lines.append(stack.enter_context(
-                socket.create_connection(("127.0.0.1", node.http_port), PATIENCE_S)))
+                socket.create_connection(("127.0.0.1", node.http_port), MAX_WAIT_S)))
             lines[-1].sendall(f"GET {target([config.path])} HTTP/1.1\r\nHost: a\r\n\r\n".encode())
         hear_all(b"event: subscribed")
         assert watchers(node) == count
         ok(config.ask("POST", "/publish", {"content": "n = 2\n"}))
         hear_all(b'"new_version":2')
         stack.close()
-        wait_until(lambda: watchers(node) == 0, PATIENCE_S, "all who left are forgotten")
+        wait_until(lambda: watchers(node) == 0, MAX_WAIT_S, "all who left are forgotten")
         with in_all_ways([node], [config.path]) as streams:
-            assert node.server.stop(PATIENCE_S) == 0
+            assert node.server.stop(MAX_WAIT_S) == 0
             expect(streams, event_type="CLOSED", code="unavailable")
 
 

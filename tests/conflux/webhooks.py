@@ -9,7 +9,7 @@ from conflux import shared
 from conflux.outside import Call, Reply, listening, signature
 from conflux.quick_start import leader_among
 from conflux.shared import Config, create, ok, refused
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.consul_api import Answer
 from support.server import wait_until
 
@@ -45,7 +45,7 @@ def send(node: Node, proposal: str, verb: str, body: bytes, secret: str = SECRET
 
 
 def await_log(node: Node, text: str) -> None:
-    wait_until(lambda: text in node.server.log_path.read_text(), PATIENCE_S, f"{text!r} is logged")
+    wait_until(lambda: text in node.server.log_path.read_text(), MAX_WAIT_S, f"{text!r} is logged")
 
 
 def an_approval_goes_its_whole_way_though_calls_fail() -> None:
@@ -125,7 +125,7 @@ def a_slow_target_holds_up_no_other_and_tries_end() -> None:
 
     def answer(call: Call) -> Reply:
         if call.path == "/slow":
-            released.wait(PATIENCE_S)
+            released.wait(MAX_WAIT_S)
         return 500 if call.path == "/broken" else 200, {}
 
     with listening(answer) as outside:
@@ -162,7 +162,7 @@ def unreachable_systems_open_their_breakers_and_use_every_try() -> None:
                 "breaker.failure-window-ms": 3_600_000}
     with nodes(1, settings, name="conflux-breakers") as (node,):
         def breakers() -> Any:
-            with urllib.request.urlopen(node.server.url("/health", ""), timeout=PATIENCE_S) as got:
+            with urllib.request.urlopen(node.server.url("/health", ""), timeout=MAX_WAIT_S) as got:
                 return json.load(got)["breakers"]
         for state in ("closed", "open", "open"):
             refused(node.ask("POST", shared.CONFIGS, {
@@ -206,7 +206,7 @@ def a_new_leader_makes_the_call_that_was_owed() -> None:
     is_killed = threading.Event()
 
     def answer(_: Call) -> Reply:
-        is_killed.wait(PATIENCE_S)
+        is_killed.wait(MAX_WAIT_S)
         return 200, {}
 
     with listening(answer) as outside:

@@ -22,7 +22,7 @@ from conformance.endpoints import (
     receive,
 )
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 RESOURCE_EXHAUSTED = 8
@@ -104,10 +104,10 @@ def anonymous_calls_are_denied_and_recorded() -> None:
         def without_span() -> list[str]:
             return [str(each) for each in guarded if bytes.fromhex(traces[each]) not in spans]
 
-        wait_until(lambda: not without_span(), PATIENCE_S,
+        wait_until(lambda: not without_span(), MAX_WAIT_S,
                    lambda: f"spans of {without_span()[:30]}", pause_s=0.2)
         assert_none(uncounted(guarded, scrape(node)))
-        assert node.server.stop(PATIENCE_S) == 0
+        assert node.server.stop(MAX_WAIT_S) == 0
         assert_none(unrecorded(traces, audit_records(node)))
 
 
@@ -132,16 +132,16 @@ def one_address_is_limited_everywhere() -> None:
             pending[:AT_ONCE] = not_limited(node, batch, first=limited[0])
             return not pending
 
-        wait_until(all_were_rejected, 2 * PATIENCE_S, lambda: f"limits of {pending[:30]}")
+        wait_until(all_were_rejected, 2 * MAX_WAIT_S, lambda: f"limits of {pending[:30]}")
         for each in limited:
             if each.listener != "sdk" and not each.is_http:
                 wait_until(lambda each=each: any(
                     response.code == RESOURCE_EXHAUSTED
-                    for response in node.call_grpc(each, {}, times=3)), PATIENCE_S, f"{each}")
+                    for response in node.call_grpc(each, {}, times=3)), MAX_WAIT_S, f"{each}")
         message = next(each for each in limited if each.listener == "sdk")
         wait_until(lambda: any("over limit" in response.text
                                for response in node.call_message(message, {}, times=2)),
-                   PATIENCE_S, f"{message}")
+                   MAX_WAIT_S, f"{message}")
         probes = [each for each in all_endpoints()
                   if each.has("check-target") and not each.has("rate-limited")]
         assert len(probes) > 20 and not_limited(node, probes, first=limited[0]) == probes

@@ -10,7 +10,7 @@ import socket
 import subprocess
 from collections.abc import Iterator, Mapping
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.cluster import member_arguments
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
@@ -97,7 +97,7 @@ class Response:
 
 @functools.cache
 def all_endpoints() -> list[Endpoint]:
-    listed = subprocess.check_output([PROGRAM, "--list-permissions"], text=True, timeout=PATIENCE_S)
+    listed = subprocess.check_output([PROGRAM, "--list-permissions"], text=True, timeout=MAX_WAIT_S)
     found = [Endpoint(*line.split("\t")) for line in listed.splitlines()]
     assert len({each.api for each in found}) >= 10, {each.api for each in found}
     return found
@@ -123,7 +123,7 @@ class Node:
     ports: dict[str, int]  # by listener
 
     def connect(self, listener: str) -> http.client.HTTPConnection:
-        return http.client.HTTPConnection(HOST, self.ports[listener], timeout=PATIENCE_S)
+        return http.client.HTTPConnection(HOST, self.ports[listener], timeout=MAX_WAIT_S)
 
     def send(self, to: Endpoint, headers: Mapping[str, str],
              query: str = QUERY) -> http.client.HTTPConnection:
@@ -143,7 +143,7 @@ class Node:
 
     def call_message(self, to: Endpoint, headers: Mapping[str, str],
                      times: int = 1) -> list[Response]:
-        with contextlib.closing(GrpcConnection(HOST, self.ports["sdk"], PATIENCE_S)) as client:
+        with contextlib.closing(GrpcConnection(HOST, self.ports["sdk"], MAX_WAIT_S)) as client:
             client.shown = dict(headers)
             bodies = [client.call(to.path, {})[1] for _ in range(times)]
         return [Response(body.get("errorCode", 0), body.get("message", "")) for body in bodies]
@@ -152,7 +152,7 @@ class Node:
         """By nghttp, because curl can miss a status that arrives before it has sent its request."""
         fields = {"content-type": "application/grpc", "te": "trailers", **headers}
         frames = subprocess.run(
-            ["nghttp", "--null-out", "--verbose", f"--timeout={PATIENCE_S}", "--data=-",
+            ["nghttp", "--null-out", "--verbose", f"--timeout={MAX_WAIT_S}", "--data=-",
              f"--multiply={times}", *(f"--header={name}: {text}" for name, text in fields.items()),
              f"http://{URL_HOST}:{self.ports[to.listener]}{to.path}"],
             input=framed(b""), capture_output=True, check=False).stdout.decode()
@@ -181,7 +181,7 @@ def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iter
                     if each.listener not in ("main", "sdk", "console")}
         members = member_arguments(f"{URL_HOST}:{each.port}" for each in (main, absent))
         server = stack.enter_context(contextlib.closing(LoopbackServer(
-            name="conformance", host=HOST, port=main.port, ready_s=PATIENCE_S,
+            name="conformance", host=HOST, port=main.port, ready_s=MAX_WAIT_S,
             args=[] if has_majority else [*members, "--cluster.plaintext=true"],
             settings={**{f"{product}.enabled": "true" for product in products},
                       "storage.partitions": 2, "prometheus.metrics.enabled": "true",
@@ -190,5 +190,5 @@ def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iter
                       "consul.port": ports["consul"], "console.port": ports["console"],
                       **settings})))
         server.start(wait=has_majority)
-        wait_until(lambda: "data in" in server.log_text(), PATIENCE_S, server.log_tail)
+        wait_until(lambda: "data in" in server.log_text(), MAX_WAIT_S, server.log_tail)
         yield Node(server, ports)

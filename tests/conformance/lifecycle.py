@@ -17,7 +17,7 @@ from conformance.endpoints import (
 )
 
 from support import grpc_connection as h2
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.grpc_curl import framed
 from support.server import wait_until
 from support.slow_reader import frame
@@ -44,7 +44,7 @@ def a_starting_node_serves_no_data() -> None:
 
 def is_listening(port: int) -> bool:
     try:
-        socket.create_connection((HOST, port), PATIENCE_S).close()
+        socket.create_connection((HOST, port), MAX_WAIT_S).close()
     except OSError:
         return False
     return True
@@ -71,7 +71,7 @@ class GrpcCall:
 
     def __init__(self, node: Node, to: Endpoint) -> None:
         path, self.message = to.grpc_request
-        self.link = socket.create_connection((HOST, node.ports[to.listener]), PATIENCE_S)
+        self.link = socket.create_connection((HOST, node.ports[to.listener]), MAX_WAIT_S)
         self.incoming = self.link.makefile("rb")
         self.link.sendall(h2.PREFACE + frame(h2.SETTINGS, 0, 0) + frame(h2.SETTINGS, h2.ACK, 0)
                           + frame(h2.HEADERS, h2.END_HEADERS, 1, h2.request_headers(path))
@@ -95,7 +95,7 @@ class GrpcCall:
 
 def a_draining_node_finishes_accepted_requests() -> None:
     """The requests are anonymous in strict mode, so they change nothing."""
-    with node_with({**STRICT, "server.shutdown.drain-timeout": 10 * PATIENCE_S}) as node:
+    with node_with({**STRICT, "server.shutdown.drain-timeout": 10 * MAX_WAIT_S}) as node:
         with_body = [each for each in all_endpoints() if each.method in ("POST", "PUT", "gRPC")
                      and each.has("rate-limited") and (each.is_http or not each.has("held"))]
         pending = {each: HttpRequest(node, each) if each.is_http else GrpcCall(node, each)
@@ -108,8 +108,8 @@ def a_draining_node_finishes_accepted_requests() -> None:
                 assert pending.pop(each).finish(), f"{each}: no response while draining"
             return not pending
 
-        wait_until(all_have_finished, PATIENCE_S, lambda: f"the ports of {list(pending)} close")
-        assert node.server.process.wait(PATIENCE_S) == 0
+        wait_until(all_have_finished, MAX_WAIT_S, lambda: f"the ports of {list(pending)} close")
+        assert node.server.process.wait(MAX_WAIT_S) == 0
 
 
 CHECKS = [a_starting_node_serves_no_data, a_draining_node_finishes_accepted_requests]

@@ -7,14 +7,14 @@ from pathlib import Path
 
 from conformance.endpoints import PROGRAM, all_endpoints, node_with, receive
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 
 PASSWORD = "Initial-pass-1"
 
 
 def output_of(program: Path, *arguments: str) -> str:
     return subprocess.run([program, *arguments], stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                          text=True, timeout=PATIENCE_S, check=False).stdout
+                          text=True, timeout=MAX_WAIT_S, check=False).stdout
 
 
 def the_sample_is_listed_only_by_the_test_server() -> None:
@@ -48,7 +48,7 @@ def the_sample_streams_what_its_job_counts() -> None:
             ticks = (int(line[5:]) for _, line in zip(range(5000), events, strict=False)
                      if line.startswith(b"data:"))
             assert any(each > first + 2 for each in ticks), "the job does not count"
-            assert node.server.stop(PATIENCE_S) == 0
+            assert node.server.stop(MAX_WAIT_S) == 0
 
 
 CHECKS = [the_sample_is_listed_only_by_the_test_server, the_sample_streams_what_its_job_counts]

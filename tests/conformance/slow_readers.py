@@ -17,7 +17,7 @@ from conformance.endpoints import (
     one_per_api,
 )
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.grpc_connection import literal
 from support.slow_reader import Http2Reader, grpc_reader
 
@@ -55,7 +55,7 @@ def slow_readers_hold_up_nobody() -> None:
                     faults.append(f"{each}: a late reader got {late}")
         assert_none(faults)
         # The first readers still do not read.
-        assert node.server.stop(PATIENCE_S) == 0
+        assert node.server.stop(MAX_WAIT_S) == 0
 
 
 CHECKS = [slow_readers_hold_up_nobody]

@@ -13,7 +13,7 @@ from support.consul_api import Api, Door
 from support.server import CLUSTER_OFFSET, Server, wait_until
 from support.stopping import stop_cleanly
 
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 PASSWORD = "Console-test-1"
 CONSUL_TOKEN = "0f6e3c1a-7b52-4d0e-9a43-5c8d21e7b690"
 GUARDED = {"core.auth.enabled": "true", "consul.acl.enabled": "true",
@@ -26,7 +26,7 @@ class Node(Server):
         self.door = Door()
         # The one of the door's three ports that it does not use.
         self.console_port: int = self.door.api.port + CLUSTER_OFFSET
-        super().__init__(name="console", ready_s=PATIENCE_S, settings={
+        super().__init__(name="console", ready_s=MAX_WAIT_S, settings={
             **self.door.settings, "console.port": self.console_port, **settings})
 
     @property
@@ -83,7 +83,7 @@ class Cluster:
             encoded.encode() if has_form else None,
             {"Authorization": f"Bearer {self.token}", **(headers or {})}, method=method)
         try:
-            with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+            with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
                 return answer.status, answer.read().decode()
         except urllib.error.HTTPError as refusal:
             return refusal.code, refusal.read().decode()
@@ -132,8 +132,8 @@ def running(is_guarded: bool, size: int = 3,
         if is_guarded:
             first = ("POST", "/nacos/v3/auth/user/admin", {"password": PASSWORD})
             # Accounts wait until each member has heard the others' versions.
-            wait_until(lambda: cluster.ask(*first, node=0)[0] == 200, PATIENCE_S, "an admin", 0.2)
+            wait_until(lambda: cluster.ask(*first, node=0)[0] == 200, MAX_WAIT_S, "an admin", 0.2)
             cluster.token = cluster.log_in("nacos")
-        wait_until(cluster.is_whole, PATIENCE_S, "all see each other up")
+        wait_until(cluster.is_whole, MAX_WAIT_S, "all see each other up")
         yield cluster
         stop_cleanly(nodes)

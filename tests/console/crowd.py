@@ -7,7 +7,7 @@ import urllib.parse
 from collections.abc import Callable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 
-from console.cluster import PATIENCE_S
+from console.cluster import MAX_WAIT_S
 from support.server import Server, wait_until
 
 CONNECTIONS, AT_ONCE = 32, 100
@@ -21,7 +21,7 @@ def _post_all(node: Server, path: str, count: int,
     before, _, behind = urllib.parse.urlencode(fields("NAME")).partition("NAME")
 
     def is_taken(first: int) -> bool:
-        with socket.create_connection((node.host, node.port), PATIENCE_S) as link:
+        with socket.create_connection((node.host, node.port), MAX_WAIT_S) as link:
             numbers = range(first, min(count, first + AT_ONCE))
             link.sendall("".join(
                 f"POST {path}?{before}many-{number:06}{behind} HTTP/1.1\r\nHost: node\r\n"
@@ -34,7 +34,7 @@ def _post_all(node: Server, path: str, count: int,
         return answers.count(b"HTTP/1.1 200") == len(numbers)
 
     def send(first: int) -> None:
-        wait_until(lambda: is_taken(first), PATIENCE_S, f"{path} takes the requests", 0.5)
+        wait_until(lambda: is_taken(first), MAX_WAIT_S, f"{path} takes the requests", 0.5)
 
     with ThreadPoolExecutor(CONNECTIONS) as pool:
         list(pool.map(send, range(0, count, AT_ONCE)))

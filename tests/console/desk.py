@@ -14,7 +14,7 @@ from pathlib import Path
 from playwright.sync_api import Browser, Locator, Route, expect, sync_playwright
 
 from console import sources
-from console.cluster import CONSUL_TOKEN, PATIENCE_S, Cluster
+from console.cluster import CONSUL_TOKEN, MAX_WAIT_S, Cluster
 
 # Markup, quotes, a change of direction, and a word that fits on no screen.
 HOSTILE = "<img src=x onerror=alert(1)>\"'$(id)`&amp; שלום \u202eevil " + "W" * 150
@@ -30,7 +30,7 @@ class Look:
 
 @contextlib.contextmanager
 def chromium() -> Iterator[Browser]:
-    expect.set_options(timeout=PATIENCE_S * 1000)
+    expect.set_options(timeout=MAX_WAIT_S * 1000)
     with sync_playwright() as driver:
         # The headless shell has the same engine, and draws no browser window around each page.
         program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
@@ -56,7 +56,7 @@ class Desk:
             locale="zh-CN" if look.language == "zh" else "en-GB",
             color_scheme="dark" if look.theme == "dark" else "light",
             viewport={"width": look.width, "height": 800})
-        self.context.set_default_timeout(PATIENCE_S * 1000)
+        self.context.set_default_timeout(MAX_WAIT_S * 1000)
         if os.environ.get("MUSTER_CONSOLE_SOURCES"):
             self.context.route(re.compile(r"/ui/.*\.(js|css)$"), _from_sources)
         self.token = self.consul_token = ""
@@ -153,7 +153,7 @@ class Desk:
                            "MUSTER_TOKEN": self.token, "CONSUL_HTTP_TOKEN": self.consul_token}
             done = subprocess.run(["bash", "-c", line], cwd=folder or home, capture_output=True,
                                   env={**environment, **(variables or {})}, text=True,
-                                  stdin=subprocess.DEVNULL, timeout=PATIENCE_S, check=False)
+                                  stdin=subprocess.DEVNULL, timeout=MAX_WAIT_S, check=False)
         assert done.returncode == 0, f"{line}: {done.stdout}{done.stderr}"
         return done.stdout
 

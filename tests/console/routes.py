@@ -17,7 +17,7 @@ if __name__ == "__main__":
     sys.path[0] = str(Path(__file__).resolve().parents[1])
 
 from console import sources
-from console.cluster import CONSUL_TOKEN, PASSWORD, PATIENCE_S, Cluster, Node, running
+from console.cluster import CONSUL_TOKEN, MAX_WAIT_S, PASSWORD, Cluster, Node, running
 from support.checks import run_checks
 from support.consul_api import Answer, Api
 from support.server import wait_until
@@ -54,7 +54,7 @@ def reading(name: str) -> dict[str, Any]:
 
 @contextlib.contextmanager
 def watching(node: Node, calls: list[Any], token: str = "") -> Iterator[http.client.HTTPResponse]:
-    link = Api(node.console_port, timeout_s=PATIENCE_S).send(
+    link = Api(node.console_port, timeout_s=MAX_WAIT_S).send(
         "POST", "/ui/api/watch", {"calls": calls}, {**JSON, "Cookie": f"muster_session={token}"})
     with contextlib.closing(link):
         yield link.getresponse()
@@ -177,7 +177,7 @@ def changes_and_refusals_are_audited() -> None:
                 if one.get("user") == user and one["door"] == "console"}
     wanted = {("public:EDGE:config/mine", "ok"), ("public:EDGE:config/theirs", "denied"),
               (f"/v1/kv/{user}", "ok")}
-    wait_until(lambda: recorded() == wanted, PATIENCE_S, lambda: str(recorded()))
+    wait_until(lambda: recorded() == wanted, MAX_WAIT_S, lambda: str(recorded()))
 
 
 def a_stream_loses_its_rights_with_its_user() -> None:
@@ -222,8 +222,8 @@ def streams_are_bounded_and_do_not_hold_up_the_end() -> None:
 
         def has_a_place() -> bool:
             return stack.enter_context(watching(node, [reading("a")])).status == 200
-        wait_until(has_a_place, PATIENCE_S, "the places are given back")
-        assert node.stop(PATIENCE_S) == 0
+        wait_until(has_a_place, MAX_WAIT_S, "the places are given back")
+        assert node.stop(MAX_WAIT_S) == 0
 
 
 def one_guarded_api_guards_the_whole_console() -> None:

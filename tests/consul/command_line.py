@@ -12,7 +12,7 @@ from typing import Any
 
 from consul.real import NODE, Program
 
-from support.consul_api import PATIENCE_S, Api
+from support.consul_api import MAX_WAIT_S, Api
 from support.consul_tally import becomes, same
 
 SOCKET = "consul.sock"
@@ -42,7 +42,7 @@ class Cli:
 
     def run(self, words: str, *more: str, given: str = "", fails: bool = False) -> str:
         with self.started(words, *more) as process:
-            told = process.communicate(given, PATIENCE_S)[0]
+            told = process.communicate(given, MAX_WAIT_S)[0]
         assert bool(process.returncode) == fails, f"{words}: code {process.returncode}: {told}"
         return told.strip()
 
@@ -133,7 +133,7 @@ def _contend(cli: Cli, slots: int) -> None:
         becomes(lambda: any(each not in earlier for each in cli.api.get("/v1/session/list")), True)
         same(heir.poll(), None)
         for process in (holders[0], heir, *holders[1:]):
-            told = process.communicate("", PATIENCE_S)[0].strip()
+            told = process.communicate("", MAX_WAIT_S)[0].strip()
             same((process.returncode, told), (0, "true" if process is heir else ""))
     cli.refused(f"kv get job{slots}/.lock", "No key exists")
 

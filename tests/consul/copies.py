@@ -8,7 +8,7 @@ from functools import partial
 from consul.data_set import Ends, instance
 from consul.trio import addresses
 
-from support.consul_api import PATIENCE_S
+from support.consul_api import MAX_WAIT_S
 from support.consul_tally import becomes, same
 
 SOURCE = "sourceClusterId"
@@ -59,7 +59,7 @@ def a_copy_goes_with_an_app_that_dies(ends: Ends) -> None:
     sync = partial(_sync, ends, "dying", in_a_batch=False)
     same(sync(), [ip])
     ends.consul("ttl", host=ip, name="service:dying", value="fail")
-    becomes(sync, [], 30 + PATIENCE_S)
+    becomes(sync, [], 30 + MAX_WAIT_S)
     ends.both_list("dying")
 
 

@@ -17,7 +17,7 @@ from consul.trio import Trio, addresses, passing
 from clients.consul.programs import adapter
 from clients.harness.accounts import User, ask
 from clients.harness.adapter import Adapter
-from support.consul_api import PATIENCE_S, Answer, Api, receive
+from support.consul_api import MAX_WAIT_S, Answer, Api, receive
 from support.consul_tally import at_once, becomes, same
 from support.consul_waiting import after, hold
 
@@ -84,7 +84,7 @@ def both_ends(trio: Trio, user: User = NOBODY) -> Iterator[Ends]:
 
 def news(api: Api, target: str, known: Answer) -> Answer:
     """As a watch gets it: an answer with the index that it has is thrown away."""
-    end = time.monotonic() + PATIENCE_S
+    end = time.monotonic() + MAX_WAIT_S
     index = known.index
     while time.monotonic() < end:
         answer = api.ok("GET", after(target, index))
@@ -146,7 +146,7 @@ def failing_check_in_nacos(ends: Ends) -> None:
     began = time.monotonic()
     ends.consul("ttl", host="127.0.5.2", name="service:ailing", value="fail")
     becomes(health, [True, False])
-    becomes(health, [True], 30 + PATIENCE_S)
+    becomes(health, [True], 30 + MAX_WAIT_S)
     assert time.monotonic() - began > 29, "gone too early"
     ends.consul("ttl", host="127.0.5.2", name="service:ailing", value="pass")
     becomes(health, [True, True])
@@ -210,7 +210,7 @@ def watch_hops_between_nodes(ends: Ends) -> None:
         nonlocal known
         began, requests = time.monotonic(), 0
         while (took := time.monotonic() - began) < 5 or addresses(known.json) != ips:
-            assert took < PATIENCE_S, f"the watch has {known}"
+            assert took < MAX_WAIT_S, f"the watch has {known}"
             answer = next(apis).ok("GET", after(target, known.index, "2s"))
             known = answer if answer.index != known.index else known
             requests += 1

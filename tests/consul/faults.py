@@ -11,7 +11,7 @@ from consul.probes import shows
 from consul.trio import Trio, addresses, holder, locked, register, statuses
 
 from clients.harness.accounts import ask
-from support.consul_api import PATIENCE_S, Api, receive
+from support.consul_api import MAX_WAIT_S, Api, receive
 from support.consul_tally import becomes, same
 from support.consul_target import Target
 from support.consul_waiting import hold
@@ -89,7 +89,7 @@ def timers_restart_after_the_majority_was_paused(trio: Trio) -> None:
         assert not any(expired) or time.monotonic() - resumed_at > time_left, expired
         return all(expired)
 
-    wait_until(all_have_expired, PATIENCE_S, "checks, session and lock expire", 0.2)
+    wait_until(all_have_expired, MAX_WAIT_S, "checks, session and lock expire", 0.2)
 
 
 def checks_are_taken_over(trio: Trio) -> None:
@@ -119,7 +119,7 @@ def lock_and_service_outlive_the_node_used(ends: Ends) -> None:
                          ends.nacos("list", client=client, service="steady")], [host])
         becomes(partial(trio.dig, node, "steady.service.consul"), [host])
 
-    same(trio.nodes[1].stop(PATIENCE_S), 0)
+    same(trio.nodes[1].stop(MAX_WAIT_S), 0)
     with trio.without(1):
         all_is_there(2, "main")
     all_is_there(1, "second")

@@ -11,7 +11,7 @@ from typing import Any
 
 from consul.trio import Trio
 
-from support.consul_api import PATIENCE_S, Answer
+from support.consul_api import MAX_WAIT_S, Answer
 from support.consul_tally import same
 from support.server import wait_until
 
@@ -116,7 +116,7 @@ class Load:
             self._reach({kind: start[kind] + more for kind in ("cas", "lock", "txn", "read")})
 
     def _reach(self, goal: dict[str, int]) -> None:
-        wait_until(lambda: self._wrong or self._done >= collections.Counter(goal), PATIENCE_S,
+        wait_until(lambda: self._wrong or self._done >= collections.Counter(goal), MAX_WAIT_S,
                    lambda: f"the load gets from {self._done} to {goal}")
         same(self._wrong, [])
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from consul.trio import Trio, three_nodes
 
 from clients.harness.accounts import ask
-from support.consul_api import PATIENCE_S, Answer, Api, consul_node, receive
+from support.consul_api import MAX_WAIT_S, Answer, Api, consul_node, receive
 from support.consul_tally import becomes, same
 from support.server import Server, wait_until
 
@@ -31,7 +31,7 @@ def socket_path() -> Iterator[Path]:
 def call(path: Path, method: str, target: str, body: str = "", **headers: str) -> Answer:
     connection = http.client.HTTPConnection("localhost")
     with socket.socket(socket.AF_UNIX) as link:
-        link.settimeout(PATIENCE_S)
+        link.settimeout(MAX_WAIT_S)
         link.connect(str(path))
         connection.sock = link
         connection.request(method, target, body,
@@ -44,7 +44,7 @@ def refusal(settings: dict[str, object]) -> str:
     with contextlib.closing(Server(name="consul-refused", settings=settings)) as server:
         earlier = len(server.log_text())
         server.start(wait=False)
-        wait_until(lambda: not server.running(), PATIENCE_S, "the node has exited")
+        wait_until(lambda: not server.running(), MAX_WAIT_S, "the node has exited")
         assert server.process.returncode != 0, server.log_tail()
         return str(server.log_text()[earlier:])
 
@@ -112,7 +112,7 @@ def socket_file_is_replaced_only_if_stale() -> None:
         assert "is not a socket" in refusal(settings)
         same(path.read_text(), "data")
         path.unlink()
-        with Server(name="consul-stale", settings=settings, ready_s=PATIENCE_S) as server:
+        with Server(name="consul-stale", settings=settings, ready_s=MAX_WAIT_S) as server:
             becomes(lambda: call(path, "PUT", "/v1/kv/a", "kept").status, 200)
             same(stat.S_IMODE(path.stat().st_mode), 0o600)
             assert "another process is listening" in refusal(settings)
@@ -120,7 +120,7 @@ def socket_file_is_replaced_only_if_stale() -> None:
             assert path.is_socket()
             server.start()
             becomes(lambda: call(path, "GET", "/v1/kv/a?raw").text, "kept")
-            same(server.stop(PATIENCE_S), 0)
+            same(server.stop(MAX_WAIT_S), 0)
             assert not path.exists()
 
 

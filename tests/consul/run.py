@@ -24,7 +24,7 @@ from consul import (
 from consul.trio import three_nodes
 
 from clients.harness.accounts import Admin, RefusedError
-from support.consul_api import PATIENCE_S
+from support.consul_api import MAX_WAIT_S
 from support.consul_tally import Tally, at_once
 from support.server import wait_until
 
@@ -74,7 +74,7 @@ def guarded(tally: Tally) -> None:
     if tally.chosen(snapshots.CHECKS):
         with three_nodes("accounts", snapshots.SETTINGS) as trio:
             admin = Admin(trio.nodes[0])
-            wait_until(partial(can_log_in, admin), 2 * PATIENCE_S, "the administrator logs in", 1)
+            wait_until(partial(can_log_in, admin), 2 * MAX_WAIT_S, "the administrator logs in", 1)
             with data_set.both_ends(trio, admin.me) as ends:
                 tally.in_turn(snapshots.CHECKS, ends, admin)
     if tally.chosen(rights.CHECKS + matrix.ALONE):

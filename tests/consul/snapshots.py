@@ -12,7 +12,7 @@ from consul.data_set import CONFIGS, Ends
 from consul.faults import contents, fill
 
 from clients.harness.accounts import READING, Admin, User
-from support.consul_api import PATIENCE_S, receive
+from support.consul_api import MAX_WAIT_S, receive
 from support.consul_tally import becomes, same
 from support.consul_waiting import hold
 
@@ -93,7 +93,7 @@ def broken_restore_changes_nothing(ends: Ends, _: Admin) -> None:
     half = archive[:len(archive) // 2]
     fill(api, "newer")
     before = contents(api, "newer")
-    with socket.create_connection(("127.0.0.1", api.port), PATIENCE_S) as link:
+    with socket.create_connection(("127.0.0.1", api.port), MAX_WAIT_S) as link:
         link.sendall(b"PUT /v1/snapshot HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%b"
                      % (len(archive), half))
         link.shutdown(socket.SHUT_WR)

@@ -10,7 +10,7 @@ from typing import Any
 from clients.harness.accounts import ask
 from cluster.network import Loopback
 from support.cluster import Cluster
-from support.consul_api import PATIENCE_S, Api, Door
+from support.consul_api import MAX_WAIT_S, Api, Door
 from support.consul_tally import becomes, same
 from support.server import CLUSTER_OFFSET, Server, wait_until
 
@@ -44,7 +44,7 @@ class Trio:
             return any(named == {peer} and node.running()
                        for peer, node in zip(self.peers, self.nodes, strict=True))
 
-        wait_until(agree, PATIENCE_S, lambda: f"one leader, not {named}", 0.1)
+        wait_until(agree, MAX_WAIT_S, lambda: f"one leader, not {named}", 0.1)
         return self.peers.index(named.pop())
 
     def revive(self) -> None:
@@ -63,7 +63,7 @@ class Trio:
         """What dig prints with these arguments."""
         done = subprocess.run(
             ["dig", "@127.0.0.1", "-p", str(self.doors[number].dns_port), "+time=15", *words],
-            capture_output=True, text=True, timeout=PATIENCE_S, check=False)
+            capture_output=True, text=True, timeout=MAX_WAIT_S, check=False)
         same(done.returncode, 0)
         return done.stdout
 
@@ -100,7 +100,7 @@ def three_nodes(label: str, settings: Mapping[str, object], token: str = "",
         trio.revive()
         yield trio
         for node in trio.nodes:
-            assert node.running() and node.stop(PATIENCE_S) == 0, node.log_tail()
+            assert node.running() and node.stop(MAX_WAIT_S) == 0, node.log_tail()
 
 
 def addresses(entries: list[Any]) -> list[str]:

@@ -13,7 +13,7 @@ from typing import Any
 from apollo import nacos_http
 from apollo.clients import signature
 from apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.consul_api import Api, Door, receive
 from support.server import CLUSTER_OFFSET, wait_until
 from support.stopping import stop_cleanly
@@ -38,7 +38,7 @@ def started(settings: Mapping[str, object]) -> Iterator[Ports]:
         console = Api(door.api.port + CLUSTER_OFFSET)
         own = {**door.settings, "storage.partitions": 2, "console.port": console.port, **settings}
         with nodes(1, own, name="batata") as (node,):
-            wait_until(lambda: "data in" in node.server.log_text(), PATIENCE_S, "ports are open")
+            wait_until(lambda: "data in" in node.server.log_text(), MAX_WAIT_S, "ports are open")
             yield Ports(node, Api(node.server.port), door.api, console)
             stop_cleanly([node.server])
 
@@ -119,7 +119,7 @@ def consul_keeps_its_rules(at: Ports) -> None:
     assert at.main.call("POST", "/nacos/v1/cs/configs", value, FORM).status == 400
     by_http2 = subprocess.check_output(
         ["curl", "-s", "--http2-prior-knowledge", "-XPUT", "-d", value,
-         f"http://{at.main.address}/v1/kv/a/b"], text=True, timeout=PATIENCE_S)
+         f"http://{at.main.address}/v1/kv/a/b"], text=True, timeout=MAX_WAIT_S)
     assert by_http2 == "true", by_http2
     waiting = at.main.send("GET", f"/v1/kv/a/b?raw&index={at.main.ok('GET', '/v1/kv/a/b').index}")
     at.consul.put("/v1/kv/a/b", "changed")
@@ -173,7 +173,7 @@ def transfers_follow_acls() -> None:
     with started({"consul.acl.enabled": "true",
                   "consul.acl.tokens.initial-management": MANAGEMENT}) as at:
         manager = at.main.but(token=MANAGEMENT)
-        wait_until(lambda: manager.call("GET", "/v1/acl/token/self").status == 200, PATIENCE_S,
+        wait_until(lambda: manager.call("GET", "/v1/acl/token/self").status == 200, MAX_WAIT_S,
                    "the management token exists")
         manager.put("/v1/acl/policy", {"Name": "mine", "Rules": """
             key_prefix "" { policy = "deny" }

@@ -4,7 +4,7 @@ import contextlib
 import subprocess
 from collections.abc import Iterator, Mapping
 
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Answer, Api, Door
 from support.server import CLUSTER_OFFSET, Server, wait_until
 from support.stopping import stop_cleanly
@@ -25,7 +25,7 @@ def serving(settings: Mapping[str, object]) -> Iterator[tuple[Server, Ports]]:
         own = {**consul.settings, "console.port": console, **settings,
                **{f"{name}.enabled": "true" for name in ("apollo", "conflux", "memquorum")}}
         with nodes(1, own, name="cors") as (node,):
-            wait_until(consul.api.has_leader, PATIENCE_S, "Consul's API responds")
+            wait_until(consul.api.has_leader, MAX_WAIT_S, "Consul's API responds")
             yield node.server, {"main": Api(node.server.port), "console": Api(console),
                                 "consul": consul.api, "shared": Api(node.http_port)}
             stop_cleanly([node.server])
@@ -103,7 +103,7 @@ def listed_origins_can_write_but_not_use_the_console() -> None:
         def check_config(*flags: str) -> subprocess.CompletedProcess[str]:
             return subprocess.run([server.binary, "--check-config", *flags], cwd=server.data,
                                   stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                                  timeout=PATIENCE_S, check=False)
+                                  timeout=MAX_WAIT_S, check=False)
 
         strict = check_config("--security.mode=strict", f"--{CORS}allowed-origins=*")
         assert strict.returncode == 2 and "every web page" in strict.stdout, strict.stdout

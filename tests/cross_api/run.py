@@ -14,7 +14,7 @@ from cross_api import batata, cors
 from apollo import nacos_http
 from apollo.shared import ADMIN_TOKEN, Portal, path_of
 from conflux import webhooks
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.checks import run_checks
 from support.consul_api import Api, Door
 from support.naming_admin import Operator
@@ -33,7 +33,7 @@ def started(settings: Mapping[str, object]) -> Iterator[tuple[Node, Door]]:
     with contextlib.closing(Door()) as ports:
         own = {**ports.settings, "console.port": ports.api.port + CLUSTER_OFFSET, **settings}
         with nodes(1, own, name="cross-api") as (node,):
-            wait_until(ports.api.has_leader, PATIENCE_S, "Consul's API answers")
+            wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul's API answers")
             yield node, ports
             stop_cleanly([node.server])
 
@@ -44,12 +44,12 @@ def restart(node: Node, ports: Door, changes: Mapping[str, object]) -> None:
                         if each.removeprefix("--").partition("=")[0] not in changes]
     node.server.args += [f"--{name}={value}" for name, value in changes.items()]
     node.server.start()
-    wait_until(ports.api.has_leader, PATIENCE_S, "Consul's API answers")
+    wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul's API answers")
 
 
 def manager_of(ports: Door) -> Api:
     manager = ports.api.but(token=MANAGEMENT)
-    wait_until(lambda: manager.call("GET", "/v1/acl/token/self").status == 200, PATIENCE_S,
+    wait_until(lambda: manager.call("GET", "/v1/acl/token/self").status == 200, MAX_WAIT_S,
                "the management token exists")
     return manager
 
@@ -60,7 +60,7 @@ def first_administrator(node: Node) -> str:
 
 
 def await_log(node: Node, text: str) -> None:
-    wait_until(lambda: text in node.server.log_text(), PATIENCE_S, f"the log has {text!r}")
+    wait_until(lambda: text in node.server.log_text(), MAX_WAIT_S, f"the log has {text!r}")
 
 
 def consul_checks_reach_only_health_endpoints(node: Node, consul: Api) -> None:
@@ -82,7 +82,7 @@ def consul_checks_reach_only_health_endpoints(node: Node, consul: Api) -> None:
     for number, check in enumerate(refused + allowed):
         consul.put("/v1/agent/check/register", {"Name": f"c{number}", "Interval": "1s", **check})
     wait_until(lambda: all(each["Output"] for each in consul.get("/v1/agent/checks").values()),
-               PATIENCE_S, "all checks have run", 0.1)
+               MAX_WAIT_S, "all checks have run", 0.1)
     results = consul.get("/v1/agent/checks")
     for number, check in enumerate(refused + allowed):
         result = results[f"c{number}"]
@@ -120,7 +120,7 @@ def outgoing_requests_cannot_call_the_node() -> None:
 def dig(ports: Door, service: str, kind: str) -> str:
     return subprocess.check_output(
         ["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15", "+short",
-         f"{service}.svc.muster.local", kind], text=True, timeout=PATIENCE_S)
+         f"{service}.svc.muster.local", kind], text=True, timeout=MAX_WAIT_S)
 
 
 def dns_shows_metadata_only_as_its_api_would() -> None:
@@ -134,7 +134,7 @@ def dns_shows_metadata_only_as_its_api_would() -> None:
             manager.put("/v1/catalog/register", {"Node": "n", "Address": "127.0.0.3", "Service": {
                 "Service": name, "Port": 1, "Meta": {"by": "consul"}}})
         wait_until(lambda: all(len(dig(ports, name, "A").split()) == 2
-                               for name in ("open", "closed")), PATIENCE_S, "all names resolve")
+                               for name in ("open", "closed")), MAX_WAIT_S, "all names resolve")
 
         def shown() -> list[list[str]]:
             return [[api for api in ("nacos", "consul") if f"by={api}" in dig(ports, name, "TXT")]

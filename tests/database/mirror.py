@@ -31,7 +31,7 @@ from database.nodes import (
     read,
     same,
 )
-from database.servers import PASSWORD, PATIENCE_S, Database, postgres
+from database.servers import MAX_WAIT_S, PASSWORD, Database, postgres
 from support.cluster import Cluster
 from support.server import PortFamily, Server, wait_until
 
@@ -55,7 +55,7 @@ def three_nodes(settings: dict[str, str]) -> Iterator[Cluster]:
           contextlib.closing(Cluster.on_network(network, "database")) as cluster):
         for node in cluster.nodes:
             node.args += ["--storage.partitions=3", *(f"--{k}={v}" for k, v in settings.items())]
-            node.ready_s = PATIENCE_S
+            node.ready_s = MAX_WAIT_S
             node.start(wait=False)
         yield cluster
 
@@ -288,7 +288,7 @@ class Load:
 
     def goes_on(self) -> None:
         goal = len(self.published) + 150
-        wait_until(lambda: len(self.published) >= goal, PATIENCE_S, "writes are acknowledged")
+        wait_until(lambda: len(self.published) >= goal, MAX_WAIT_S, "writes are acknowledged")
 
 
 def the_mirror_is_exact_after_kills_under_load() -> None:

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from clients.harness.accounts import RefusedError, ask
-from database.servers import PASSWORD, PATIENCE_S
+from database.servers import MAX_WAIT_S, PASSWORD
 from support.server import Server, wait_until
 
 USER_PASSWORD = "Old-passw0rd"
@@ -23,12 +23,12 @@ def same(found: object, expected: object) -> None:
 
 
 def becomes(read: Callable[[], object], expected: object) -> None:
-    wait_until(lambda: read() == expected, PATIENCE_S,
+    wait_until(lambda: read() == expected, MAX_WAIT_S,
                lambda: f"{expected!r:.900}, but {read()!r:.900}", 0.1)
 
 
 def node_with(settings: dict[str, str]) -> Server:
-    return Server(name="database", ready_s=PATIENCE_S,
+    return Server(name="database", ready_s=MAX_WAIT_S,
                   settings={"storage.partitions": "3", **settings})
 
 
@@ -76,7 +76,7 @@ class Migration:
                 [Path(node.binary).with_name("musterctl"), "migrate", "--node", node.address,
                  "--from", url, "--from-user", "muster", *flags], input=password + "\n",
                 env={"HOME": home, "MUSTER_TOKEN": token}, capture_output=True, encoding="utf-8",
-                timeout=PATIENCE_S)
+                timeout=MAX_WAIT_S)
         assert done.returncode == code, f"{done.returncode}: {done.stderr}{done.stdout[-900:]}"
         self.errors = done.stderr
         lines = done.stdout.splitlines() + [""]

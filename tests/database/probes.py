@@ -1,6 +1,6 @@
 """Health checks of the type MYSQL."""
 
-from database.servers import PASSWORD, PATIENCE_S, mariadb
+from database.servers import MAX_WAIT_S, PASSWORD, mariadb
 from support.naming_admin import Operator
 from support.server import Server
 
@@ -14,7 +14,7 @@ def mariadb_is_probed() -> None:
              "no-rows": (True, PASSWORD, "DO 1"), "many-rows": (True, PASSWORD, "SHOW VARIABLES"),
              "huge": (False, PASSWORD, "SELECT REPEAT('a', 100000)"),
              "slow": (False, PASSWORD, "SELECT SLEEP(20)")}
-    with Server(name="probes", ready_s=PATIENCE_S) as node:
+    with Server(name="probes", ready_s=MAX_WAIT_S) as node:
         by = Operator(node)
         by.hurry()
         by.switch("checkTimes", 1)
@@ -28,7 +28,7 @@ def mariadb_is_probed() -> None:
             by.sees("primary", False)
         finally:
             database.sql("SET GLOBAL read_only = OFF")
-        assert node.stop(PATIENCE_S) == 0, node.log_tail()
+        assert node.stop(MAX_WAIT_S) == 0, node.log_tail()
 
 
 CHECKS = [mariadb_is_probed]

@@ -16,7 +16,7 @@ from typing import Any
 
 from support.server import ROOT, PortFamily, wait_until
 
-PATIENCE_S = 90
+MAX_WAIT_S = 90
 UNPACKED = ROOT / "build/databases"
 PASSWORD = "it's \\ s3cret@"
 NUMBERS = itertools.count()
@@ -35,7 +35,7 @@ class Daemon:
 
     def run(self, *command: object, text: str = "") -> str:
         done = subprocess.run(list(map(str, command)), input=text, env=self.env, cwd=self.folder,
-                              capture_output=True, encoding="utf-8", timeout=PATIENCE_S)
+                              capture_output=True, encoding="utf-8", timeout=MAX_WAIT_S)
         assert done.returncode == 0, done.stderr or done.stdout
         return done.stdout
 
@@ -55,7 +55,7 @@ class Daemon:
                 return self.sql("SELECT 1").strip() == "1"
             except AssertionError:
                 return False
-        wait_until(answers, PATIENCE_S, lambda: log.read_text()[-2000:], 0.1)
+        wait_until(answers, MAX_WAIT_S, lambda: log.read_text()[-2000:], 0.1)
 
     def signal_all(self, number: int) -> None:
         """Its children are in process groups of their own."""
@@ -71,7 +71,7 @@ class Daemon:
     def close(self) -> None:
         if self.process:
             self.process.send_signal(signal.SIGQUIT)
-            self.process.wait(PATIENCE_S)
+            self.process.wait(MAX_WAIT_S)
         shutil.rmtree(self.folder)
 
 

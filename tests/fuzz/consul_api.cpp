@@ -27,9 +27,9 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data,
                                       std::size_t size) {
   constexpr int requests_max = 30;
   std::string_view text(reinterpret_cast<const char*>(data), size);
-  test::consul_door node;
-  node.door.acl_enabled = true;
-  node.door.reload = [] {};
+  test::consul_api node;
+  node.api_context.acl_enabled = true;
+  node.api_context.reload = [] {};
   node.secret = "aaaaaaaa-0000-4000-8000-000000000001";
   node.ask("PUT", "/v1/acl/bootstrap", "",
            R"({"BootstrapSecret":")" + node.secret + "\"}");

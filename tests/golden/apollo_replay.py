@@ -27,7 +27,7 @@ from golden.apollo_differences import AWAITED, UNDO, mistakes_in_the_list, wante
 from golden.apollo_stage import Stage, stage
 from golden.consul_compare import Difference, Line
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.apollo_api import held_polls
 from support.consul_api import Answer, Api, receive
 from support.server import wait_until
@@ -48,7 +48,7 @@ def value_at(value: Any, way: str) -> str:
 class Player:
     def __init__(self, scene: Stage) -> None:
         self._scene = scene
-        self._api = Api(scene.node.http_port, timeout_s=max(HOLDS_S.values()) + PATIENCE_S)
+        self._api = Api(scene.node.http_port, timeout_s=max(HOLDS_S.values()) + MAX_WAIT_S)
         self._judge = Judge(scene.node.url)
         self._names = {"20001 x v": "v" * 20001, **scene.tokens}
 
@@ -86,7 +86,7 @@ class Player:
 
     def _step(self, line: Line) -> Outcome:
         name = line["id"], line["step"]
-        end = time.monotonic() + (PATIENCE_S if name in AWAITED else 0)
+        end = time.monotonic() + (MAX_WAIT_S if name in AWAITED else 0)
         while (outcome := self._outcome(line, *self._exchange(line)))[1] and time.monotonic() < end:
             time.sleep(0.1)
         if name in UNDO:
@@ -114,7 +114,7 @@ class Player:
                 polls = [poll] if to_wake else []
                 polls += [each for _, each in holds]
                 wait_until(lambda polls=polls: held_polls(self._scene.node) == sum(
-                    not each.done() for each in polls), PATIENCE_S, "the poll is held")
+                    not each.done() for each in polls), MAX_WAIT_S, "the poll is held")
             for line, poll in holds:
                 yield self._outcome(line, *poll.result())
 
@@ -134,7 +134,7 @@ def main() -> int:
                 print(f"FAIL: {line['id']} {line['step']} {line['method']} {line['path'][-60:]} | "
                       f"{difference.describe(300)}", flush=True)
         # Sanitizers report at the end.
-        if (code := scene.node.server.stop(PATIENCE_S)) != 0:
+        if (code := scene.node.server.stop(MAX_WAIT_S)) != 0:
             problems.append(f"the node ended with {code}, see {scene.node.server.log_path}")
     if passed + failed != len(lines):
         problems.append(f"only {passed + failed} of {len(lines)} exchanges were compared")

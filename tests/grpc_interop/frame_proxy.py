@@ -8,7 +8,7 @@ from collections import Counter
 PREFACE_BYTES = 24
 HEAD_BYTES = 9
 HEADERS, RESET, PING, GOAWAY = 1, 3, 6, 7
-PATIENCE_S = 20
+MAX_WAIT_S = 20
 
 
 class Side(enum.Enum):
@@ -99,7 +99,7 @@ class FrameProxy:
                         self._sent += len(data)
                         self._news.notify_all()
                     elif not self._news.wait_for(lambda: self._sent >= self._silent_until,
-                                                 PATIENCE_S):
+                                                 MAX_WAIT_S):
                         break  # the client waits, too
                 sink.sendall(data)
             sink.shutdown(socket.SHUT_WR)

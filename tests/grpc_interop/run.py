@@ -27,7 +27,7 @@ from support.server import wait_until
 SOURCES = Path(__file__).parent
 SERVICE = "grpc.testing.TestService"
 HEALTH = "grpc.health.v1.Health"
-PATIENCE_S = 240
+MAX_WAIT_S = 240
 LONG = os.environ.get("MUSTER_TEST_LONG") == "1"
 # What gRPC's own client tests; those that are left out want Google's cloud.
 CASES = (
@@ -41,7 +41,7 @@ MANY_CALLS = 100_000
 
 def run(*command: object, code: int = 0) -> str:
     """All that it says; AssertionError if it ends with another code."""
-    done = subprocess.run([str(word) for word in command], text=True, timeout=PATIENCE_S,
+    done = subprocess.run([str(word) for word in command], text=True, timeout=MAX_WAIT_S,
                           stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
     assert done.returncode == code, \
         f"{Path(str(command[0])).name} ended with {done.returncode}: {done.stdout[-1500:]}"
@@ -106,7 +106,7 @@ class Suite:
         for name in CASES:
             self._case(name)
         # What clients gave up, the server forgets.
-        wait_until(lambda: self.server.counts().streams == 0, PATIENCE_S, "no open stream")
+        wait_until(lambda: self.server.counts().streams == 0, MAX_WAIT_S, "no open stream")
         return f"{len(CASES)} cases"
 
     def cases_by_tls(self) -> str:
@@ -119,8 +119,8 @@ class Suite:
         for name, wanted in (("rpc_soak", 1), ("channel_soak", 1 + SOAK_ROUNDS)):
             with FrameProxy(self.server.port) as proxy:
                 self._case(name, f"--soak_iterations={SOAK_ROUNDS}",
-                           f"--soak_overall_timeout_seconds={PATIENCE_S}",
-                           f"--soak_per_iteration_max_acceptable_latency_ms={PATIENCE_S * 1000}",
+                           f"--soak_overall_timeout_seconds={MAX_WAIT_S}",
+                           f"--soak_per_iteration_max_acceptable_latency_ms={MAX_WAIT_S * 1000}",
                            port=proxy.port)
                 made = proxy.connections
             assert made == wanted, f"{name}: {made} connections instead of {wanted}"
@@ -146,9 +146,9 @@ class Suite:
         with FrameProxy(self.server.port) as proxy, \
                 grpc.insecure_channel(f"127.0.0.1:{proxy.port}") as channel:
             call = channel.unary_unary(f"/{SERVICE}/UnaryCall")
-            call(b"", timeout=PATIENCE_S)
+            call(b"", timeout=MAX_WAIT_S)
             proxy.hold_answers(1_000_000)
-            call(request, timeout=PATIENCE_S / 2)
+            call(request, timeout=MAX_WAIT_S / 2)
         return ""
 
     def java_calls(self) -> str:

@@ -21,7 +21,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests"))
 
 from interfaces import reference, schemas  # noqa: E402
-from interfaces.probes import PATIENCE_S, Node, node_with_everything  # noqa: E402
+from interfaces.probes import MAX_WAIT_S, Node, node_with_everything  # noqa: E402
 from support.server import wait_until  # noqa: E402
 from upgrade import RELEASES  # noqa: E402
 
@@ -33,7 +33,7 @@ KINDS = {"http", "grpc", "consul", "apollo", "conflux", "memquorum", "console", 
 
 def printed_by(program: str | Path) -> list[str]:
     done = subprocess.run([program, "--list-interfaces"], capture_output=True, text=True,
-                          timeout=PATIENCE_S, check=False)
+                          timeout=MAX_WAIT_S, check=False)
     assert done.returncode == 0, f"{program} --list-interfaces: {done.stderr.strip()}"
     return done.stdout.splitlines()
 
@@ -60,7 +60,7 @@ def gone(node: Node, released: set[str], here: set[str]) -> list[str]:
         missing.difference_update(node.metrics())
         return not any(line.split()[0].endswith(("metric", "label")) for line in missing)
     with contextlib.suppress(AssertionError):
-        wait_until(has_all_metrics, PATIENCE_S, "all metrics", 0.5)
+        wait_until(has_all_metrics, MAX_WAIT_S, "all metrics", 0.5)
     return sorted(missing)
 
 

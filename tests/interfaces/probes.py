@@ -7,7 +7,7 @@ import re
 import subprocess
 from collections.abc import Iterator
 
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Api, Door
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
@@ -84,9 +84,9 @@ class Node:
         shared.ok("GET", "/api/v1/memory/users/u/keys")
         for method in ("GET", "DELETE"):
             main.call(method, "/nacos/v1/cs/configs?dataId=other&group=g")
-        GrpcConnection(self.server.host, self.server.sdk_port, PATIENCE_S).close()
+        GrpcConnection(self.server.host, self.server.sdk_port, MAX_WAIT_S).close()
         subprocess.run(["dig", "@127.0.0.1", "-p", str(self.dns_port), "+tcp",
-                        f"+timeout={PATIENCE_S}", "s.service.consul"],
+                        f"+timeout={MAX_WAIT_S}", "s.service.consul"],
                        capture_output=True, check=True)
 
 
@@ -98,7 +98,7 @@ def add_limits_and_mirror(server: Server) -> None:
             json.dumps({"pointRule": {"maxCount": 0, "monitorType": kind}}))
     Api(server.port).ok("POST", "/nacos/v1/cs/configs?dataId=first&group=g&content=c")
     server.args.append(f"--db.url=jdbc:postgresql://{CLOSED}/muster")
-    server.stop(PATIENCE_S)
+    server.stop(MAX_WAIT_S)
     server.start()
 
 

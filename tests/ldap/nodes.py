@@ -7,7 +7,7 @@ from functools import cached_property
 from pathlib import Path
 
 from cluster.network import Loopback
-from ldap.slapd import BASE, PATIENCE_S, SERVICE, SERVICE_PASSWORD, Slapd
+from ldap.slapd import BASE, MAX_WAIT_S, SERVICE, SERVICE_PASSWORD, Slapd
 from support.cluster import Cluster
 from support.connection import Connection
 from support.grpc_connection import GrpcConnection
@@ -59,7 +59,7 @@ class Nodes:
 
     @staticmethod
     def _call(node: Server, verb: str, path: str, **parameters: str) -> tuple[int, str]:
-        connection = Connection(node.address, PATIENCE_S)
+        connection = Connection(node.address, MAX_WAIT_S)
         try:
             status, text = connection.call(verb, f"/nacos{path}", **parameters)
             return status, text
@@ -94,7 +94,7 @@ class Nodes:
             status, text = self._call(second, "GET", "/v3/auth/user/search",
                                       username="LDAP_", accessToken=ann["accessToken"])
             return status == 200 and json.loads(text)["data"] == ["LDAP_ann"]
-        wait_until(is_known, PATIENCE_S, "the other node knows the user")
+        wait_until(is_known, MAX_WAIT_S, "the other node knows the user")
 
     def roles(self) -> None:
         """Those of the groups, as they are at each log-in."""
@@ -112,7 +112,7 @@ class Nodes:
         for who, expected in ((ANN, 404), (WRONG, 403), (ADMIN, 404)):
             status, text = self._read(node, who)
             assert status == expected, f"{who['username']}: {status}, {text}"
-        sdk = GrpcConnection(node.host, node.sdk_port, PATIENCE_S)
+        sdk = GrpcConnection(node.host, node.sdk_port, MAX_WAIT_S)
         try:
             for who, expected in ((ANN, NO_CONFIG), (WRONG, 403), (ADMIN, NO_CONFIG)):
                 sdk.shown = who
@@ -147,7 +147,7 @@ class Nodes:
         node = self._nodes[1]
 
         def state() -> object:
-            with urllib.request.urlopen(node.url("/health", ""), timeout=PATIENCE_S) as answer:
+            with urllib.request.urlopen(node.url("/health", ""), timeout=MAX_WAIT_S) as answer:
                 return json.load(answer)["breakers"]["ldap"]
         for number in range(5):
             assert self._log_in(node, {"username": f"none{number}", "password": "x"})[0] != 503
@@ -157,7 +157,7 @@ class Nodes:
             assert self._log_in(node, {"username": f"away{number}", "password": "x"})[0] == 503
         assert state() == "open"
         self._directory.start()
-        wait_until(lambda: self._log_in(node, ANN)[0] == 200, PATIENCE_S, "logins work again")
+        wait_until(lambda: self._log_in(node, ANN)[0] == 200, MAX_WAIT_S, "logins work again")
 
     def wrong_settings(self) -> None:
         """A node that could let nobody in does not start."""
@@ -165,5 +165,5 @@ class Nodes:
             node = Server(name="ldap-without-password", settings=AUTH)
             at_the_end.callback(node.close)
             node.start(wait=False)
-            assert node.process.wait(PATIENCE_S) == 2, node.log_tail()
+            assert node.process.wait(MAX_WAIT_S) == 2, node.log_tail()
             assert "core.auth.ldap.password" in node.log_tail(), node.log_tail()

@@ -17,7 +17,7 @@ sys.path.insert(0, str(ROOT / "tests"))
 from ldap.bad_servers import Cutting, Dripping, Silent
 from ldap.certificates import Authority
 from ldap.nodes import Nodes
-from ldap.slapd import BASE, PATIENCE_S, SERVICE, SERVICE_PASSWORD, Slapd
+from ldap.slapd import BASE, MAX_WAIT_S, SERVICE, SERVICE_PASSWORD, Slapd
 
 PEOPLE = f"ou=people,{BASE}"
 ANN = f"uid=ann,{PEOPLE}"
@@ -55,14 +55,14 @@ ENTRIES = "".join((
 def log_in(*users: tuple[str, str], **settings: object) -> list[list[str]]:
     """What each is answered. A double underscore in a setting's name is a dot."""
     values = {"basedc": PEOPLE, "userDn": SERVICE, "password": SERVICE_PASSWORD,
-              "timeout": 1000 * PATIENCE_S, **settings}
+              "timeout": 1000 * MAX_WAIT_S, **settings}
     words = [f"--core.auth.ldap.{name.replace('__', '.')}={value}"
              for name, value in values.items()]
     with tempfile.TemporaryDirectory() as without_settings:
         done = subprocess.run(
             [ROOT / "build/release/ldap-log-in", *words], cwd=without_settings, text=True,
             input="".join(f"{name}\t{password}\n" for name, password in users),
-            capture_output=True, timeout=3 * PATIENCE_S, check=False)
+            capture_output=True, timeout=3 * MAX_WAIT_S, check=False)
     assert done.returncode == 0, f"ended with {done.returncode}: {done.stderr}"
     assert SERVICE_PASSWORD not in done.stdout + done.stderr, "a password is shown"
     return [line.split("\t") for line in done.stdout.splitlines()]

@@ -13,7 +13,7 @@ LIBRARIES = ":".join(map(str, UNPACKED.glob("**/*-linux-gnu")))
 BASE = "dc=example,dc=org"
 SERVICE = f"cn=admin,{BASE}"
 SERVICE_PASSWORD = "of the service"
-PATIENCE_S = 20
+MAX_WAIT_S = 20
 
 CONFIGURATION = """
 include {unpacked}/etc/ldap/schema/core.schema
@@ -65,7 +65,7 @@ class Slapd:
                 self._command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
                 env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES})
         try:
-            wait_until(self._answers, PATIENCE_S, "slapd answers")
+            wait_until(self._answers, MAX_WAIT_S, "slapd answers")
         except AssertionError as problem:
             self.stop()
             raise AssertionError(f"{problem}: {self._log.read_text()}") from None
@@ -80,7 +80,7 @@ class Slapd:
         done = subprocess.run(
             [UNPACKED / "usr/bin/ldapadd", "-x", "-H", self.plain, "-D", SERVICE,
              "-w", SERVICE_PASSWORD],
-            input=entries, text=True, timeout=PATIENCE_S, stdout=subprocess.PIPE,
+            input=entries, text=True, timeout=MAX_WAIT_S, stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT, env={**os.environ, "LD_LIBRARY_PATH": LIBRARIES},
             check=False)
         assert done.returncode == 0, done.stdout
@@ -88,7 +88,7 @@ class Slapd:
     def halt(self) -> None:
         """Nobody else gets its port."""
         self._process.terminate()
-        self._process.wait(PATIENCE_S)
+        self._process.wait(MAX_WAIT_S)
 
     def stop(self) -> None:
         self.halt()

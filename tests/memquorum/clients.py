@@ -14,7 +14,7 @@ from typing import Any
 import grpc
 from grpc_tools import protoc
 
-from support.api_nodes import PATIENCE_S, Node, SharedNodes
+from support.api_nodes import MAX_WAIT_S, Node, SharedNodes
 from support.consul_api import Answer
 
 RUNNING = SharedNodes()
@@ -54,7 +54,7 @@ def rpc(node: Node, method: str, token: str = "", **fields: Any) -> Any:
     service = SERVICE_OF[method]
     stub = getattr(stubs, f"{service.name}Stub")(channel(node.grpc_port, node.server.pid))
     request = getattr(pb, service.methods_by_name[method].input_type.name)(**fields)
-    return getattr(stub, method)(request, timeout=PATIENCE_S,
+    return getattr(stub, method)(request, timeout=MAX_WAIT_S,
                                  metadata=[("authorization", f"Bearer {token}")] if token else [])
 
 
@@ -86,7 +86,7 @@ def nacos(node: Node, method: str, path: str, token: str = "", **params: str) ->
     request = urllib.request.Request(
         node.server.url(f"{path}?{urllib.parse.urlencode(params)}"), method=method,
         headers={"Authorization": f"Bearer {token}"} if token else {})
-    with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
         return json.load(answer)
 
 

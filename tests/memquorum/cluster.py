@@ -10,7 +10,7 @@ from typing import Any
 from memquorum import quick_start
 from memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc, status_of
 from memquorum.streams import produce, take
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.server import wait_until
 
 SHARDS = 4
@@ -21,7 +21,7 @@ TRANSFER = "/api/v1/admin/transfer-leadership"
 
 
 def soon(condition: Callable[[], Any], what: str) -> None:
-    wait_until(condition, PATIENCE_S, what, 0.05)
+    wait_until(condition, MAX_WAIT_S, what, 0.05)
 
 
 def name(node: Node) -> str:
@@ -76,7 +76,7 @@ def read_at_a_deposed_leader(trio: list[Node]) -> None:
     other = next(each for each in trio if each != old)
     ok(old.ask("POST", path, {"value": "before"}))
     with contextlib.closing(http.client.HTTPConnection(
-            "127.0.0.1", old.http_port, timeout=PATIENCE_S)) as line:
+            "127.0.0.1", old.http_port, timeout=MAX_WAIT_S)) as line:
         line.request("GET", path)
         assert json.load(line.getresponse())["value"] == "before"
         old.server.process.send_signal(signal.SIGSTOP)
@@ -129,7 +129,7 @@ def three_nodes_outlive_a_leader() -> None:
         await_registry(right, trio)
         quick_start.says(left, quick_start.SHUTDOWN, {"success": True, "message": "Shutting down"})
         assert status_of(lambda: next(stream)) == "UNAVAILABLE"
-        assert left.server.process.wait(PATIENCE_S) == 0
+        assert left.server.process.wait(MAX_WAIT_S) == 0
         await_registry(right, [leader, right])
         produce(right, "t", b"elsewhere", partition=SHARD)
         assert take(rpc(leader, "Subscribe", topic="t", groupId="g", partition=SHARD), 1) == [

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import Any
 
 from memquorum.clients import MEMORY, ON, RUNNING, SERVICE_OF, key_path, nacos, ok, rpc, status_of
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 
 PASSWORD = "a long pass word 1"
 # What Nacos' API grants each of them.
@@ -148,7 +148,7 @@ def an_administrator_stops_a_node_from_anywhere() -> None:
     node, tokens = guarded()
     ok(node.ask("POST", "/api/v1/admin/shutdown", token=tokens["admin"],
                 headers={"X-Forwarded-For": "192.0.2.1"}))
-    assert node.server.process.wait(PATIENCE_S) == 0
+    assert node.server.process.wait(MAX_WAIT_S) == 0
 
 
 # The audit log comes first: it sums up refusals that it has seen before.

@@ -6,7 +6,7 @@ import re
 import subprocess
 from typing import Any
 
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 
 WAS_SET = {"success": True, "message": "Value set successfully"}
 SET_HELLO = """curl -X POST "http://localhost:8080/api/v1/memory/set" \\
@@ -44,7 +44,7 @@ TRANSFER = 'curl -X POST "http://localhost:8080/api/v1/admin/transfer-leadership
 
 def curl(node: Node, line: str) -> Any:
     line = re.sub(r"localhost:808[01]", f"localhost:{node.http_port}", line)
-    done = subprocess.run(["bash", "-c", line], capture_output=True, timeout=PATIENCE_S,
+    done = subprocess.run(["bash", "-c", line], capture_output=True, timeout=MAX_WAIT_S,
                           env={"PATH": os.environ["PATH"]}, check=False)
     assert done.returncode == 0, f"{line}: {done.stderr!r}"
     return json.loads(done.stdout or "null")

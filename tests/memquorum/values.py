@@ -5,7 +5,7 @@ import re
 
 from memquorum import quick_start
 from memquorum.clients import MEMORY, ON, engines, key_path, ok, refused, rpc, single, status_of
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.server import PortFamily, wait_until
 
 VALUE_BYTES_MAX = (4 << 20) - 4096
@@ -106,7 +106,7 @@ def outsiders_take_no_part_in_raft() -> None:
 
 def one_node_shows_itself() -> None:
     node = single()
-    wait_until(lambda: engines(node), PATIENCE_S, "it is registered")
+    wait_until(lambda: engines(node), MAX_WAIT_S, "it is registered")
     assert engines(node)[node.grpc_port]["instanceId"] == "one"
     status = rpc(node, "GetClusterStatus")
     assert (status.leaderId, status.totalShards) == ("one", 16)

@@ -22,7 +22,7 @@ from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
 from support.stopping import CheckedServer
 
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 OWN_ID = "e64cd534-6565-4f75-a870-aedeb2204738"
 MANUAL = "---\nmetadata: {name: other}\nname: pdf\ndescription: >\n  fills\n  forms\n---\nDo so."
 Json = dict[str, Any]
@@ -39,7 +39,7 @@ class Caller:
     def send(self, method: str, path: str, **given: Any) -> tuple[int, Any]:
         texts = {name: each if isinstance(each, str) else json.dumps(each)
                  for name, each in given.items()}
-        with closing(Connection(self.node.address, PATIENCE_S)) as link:
+        with closing(Connection(self.node.address, MAX_WAIT_S)) as link:
             status, body = link.call(method, path if path[0] == "/" else f"/v3/admin/ai/{path}",
                                      {"accessToken": self.token}, namespaceId=self.space, **texts)
         return status, json.loads(body) if body.startswith("{") else body
@@ -60,7 +60,7 @@ class Caller:
             multipart({"file": file}) if file else None,
             {"Content-Type": MULTIPART} if file else {})
         try:
-            with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+            with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
                 return answer.status, answer.headers, answer.read()
         except urllib.error.HTTPError as refusal:
             return refusal.code, refusal.headers, refusal.read()
@@ -79,7 +79,7 @@ class Caller:
         return [each["port"] for each in self("GET", "mcp", mcpName=name)["backendEndpoints"]]
 
     def sdk(self) -> GrpcConnection:
-        link = GrpcConnection(self.node.host, self.node.sdk_port, PATIENCE_S, "ai")
+        link = GrpcConnection(self.node.host, self.node.sdk_port, MAX_WAIT_S, "ai")
         link.shown = {"accessToken": self.token}
         return link
 
@@ -134,7 +134,7 @@ def check_servers(a: Caller, b: Caller) -> None:
     assert not a("GET", "/v1/ns/instance/list", serviceName="mcp-endpoints@@maps::1")["hosts"]
     assert b.ports("maps") == []
     a("POST", "/v1/ns/instance", serviceName="G@@tiles", ip="127.0.0.1", port=7002)
-    wait_until(lambda: b.ports("maps") == [7002], PATIENCE_S, "endpoints follow the service")
+    wait_until(lambda: b.ports("maps") == [7002], MAX_WAIT_S, "endpoints follow the service")
     a("DELETE", "mcp", mcpId=made)
     b.refused(50000, "GET", "mcp", mcpName="maps")
     assert not a.config("mcp-server", f"{made}-2-mcp-server.json")
@@ -181,9 +181,9 @@ def check_agents(a: Caller, b: Caller) -> None:
             "namespaceId": a.space, "agentName": "agent1", "type": "registerEndpoint",
             "endpoint": {"address": "::1", "port": 7004, "version": "1", "query": "a=b"}})
         wait_until(lambda: b("GET", "a2a", agentName="agent1")["url"] == "http://[::1]:7004?a=b",
-                   PATIENCE_S, "the card has the endpoint")
+                   MAX_WAIT_S, "the card has the endpoint")
     wait_until(lambda: b("GET", "a2a", agentName="agent1")["url"] == "http://localhost/own",
-               PATIENCE_S, "the endpoint goes with the connection")
+               MAX_WAIT_S, "the endpoint goes with the connection")
     face = {"url": "http://localhost/v1", "protocolBinding": "GRPC", "protocolVersion": "1.0"}
     a("POST", "a2a", agentCard={"name": "a-b", "version": "1", "supportedInterfaces": [face]})
     b.refused(409, "POST", "a2a", agentCard=card("a", "b-1"))
@@ -371,7 +371,7 @@ def a_change_that_was_cut_off_is_finished() -> None:
                     done.append(n)
 
         writer = pool.submit(write)
-        wait_until(lambda: len(done) > 5, PATIENCE_S, "some are written")
+        wait_until(lambda: len(done) > 5, MAX_WAIT_S, "some are written")
         node.kill9()
         writer.result()
         node.start()

@@ -13,7 +13,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
-from backup.shell import PATIENCE_S, Shell
+from backup.shell import MAX_WAIT_S, Shell
 from clients.harness.accounts import ask
 from cluster.network import Loopback
 from support.checks import run_checks
@@ -57,11 +57,11 @@ def figure(node: Server, name: str) -> float:
 def reload(node: Server, says: str) -> None:
     before = len(node.log_text())
     node.process.send_signal(signal.SIGHUP)
-    wait_until(lambda: says in node.log_text()[before:], PATIENCE_S, node.log_tail)
+    wait_until(lambda: says in node.log_text()[before:], MAX_WAIT_S, node.log_tail)
 
 
 def settles(node: Server) -> None:
-    wait_until(lambda: figure(node, "muster_encryption_pending") == 0, PATIENCE_S,
+    wait_until(lambda: figure(node, "muster_encryption_pending") == 0, MAX_WAIT_S,
                node.log_tail, 0.1)
     assert figure(node, "muster_encryption_key_needed") == 1
     assert not files_with(node.data, SECRET.encode())
@@ -69,7 +69,7 @@ def settles(node: Server) -> None:
 
 def refuses(node: Server, says: str) -> None:
     before = len(node.log_text())
-    assert node.start(wait=False).process.wait(PATIENCE_S) > 0
+    assert node.start(wait=False).process.wait(MAX_WAIT_S) > 0
     assert says in node.log_text()[before:], node.log_tail()
 
 
@@ -79,7 +79,7 @@ def publish(link: Connection, name: str) -> None:
 
 
 def publish_all(node: Server, names: list[str]) -> None:
-    with contextlib.closing(Connection(node.address, PATIENCE_S)) as link:
+    with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as link:
         for name in names:
             publish(link, name)
 
@@ -89,8 +89,8 @@ def has(link: Connection, name: str) -> bool:
 
 
 def shows(node: Server, names: list[str]) -> None:
-    with contextlib.closing(Connection(node.address, PATIENCE_S)) as link:
-        wait_until(lambda: all(has(link, name) for name in names), PATIENCE_S, "all configs")
+    with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as link:
+        wait_until(lambda: all(has(link, name) for name in names), MAX_WAIT_S, "all configs")
 
 
 @contextlib.contextmanager
@@ -100,7 +100,7 @@ def load(node: Server) -> Iterator[list[str]]:
     enough = threading.Event()
 
     def work() -> None:
-        with contextlib.closing(Connection(node.address, PATIENCE_S)) as link:
+        with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as link:
             while not enough.wait(LOAD_PAUSE_S) and len(written) < 200_000:
                 name = f"load-{len(written)}"
                 publish(link, name)
@@ -110,7 +110,7 @@ def load(node: Server) -> Iterator[list[str]]:
     with ThreadPoolExecutor() as pool:
         working = pool.submit(work)
         try:
-            wait_until(lambda: len(written) > 10 or working.done(), PATIENCE_S, "load")
+            wait_until(lambda: len(written) > 10 or working.done(), MAX_WAIT_S, "load")
             yield written
         finally:
             enough.set()
@@ -127,7 +127,7 @@ def cut_their_logs(nodes: list[Server]) -> None:
             seen[node].update(node.data.glob("tables/*.sst"))
         return all(len(seen[node]) >= enough[node] for node in nodes)
 
-    wait_until(flushed, PATIENCE_S, "flushes of the tables")
+    wait_until(flushed, MAX_WAIT_S, "flushes of the tables")
 
 
 def existing_data_is_encrypted_across_a_kill() -> None:
@@ -143,13 +143,13 @@ def existing_data_is_encrypted_across_a_kill() -> None:
         node.args.append(KeyFile(shell, "one").argument)
         node.start(wait=False)
         # The log comes first, then the tables.
-        wait_until(lambda: not files_with(node.data / "db", SECRET.encode()), PATIENCE_S,
+        wait_until(lambda: not files_with(node.data / "db", SECRET.encode()), MAX_WAIT_S,
                    node.log_tail, 0.002)
         node.kill9()
         settles(node.start())
         shows(node, names)
         assert base64.b64decode(node.consul.get("/v1/kv/password")[0]["Value"]).decode() == SECRET
-        assert node.stop(PATIENCE_S) == 0, node.log_tail()
+        assert node.stop(MAX_WAIT_S) == 0, node.log_tail()
 
 
 def no_start_without_the_key() -> None:
@@ -185,7 +185,7 @@ def keys_change_under_load_and_across_a_kill() -> None:
             reload(node, "the key two; this node needs no other")
         assert figure(node, "muster_encryption_rewrapped_total") > 10
         # A back-up that is under way holds the next change up.
-        with contextlib.closing(Connection(node.address, PATIENCE_S)) as link:
+        with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as link:
             assert link.call("POST", "/muster/v1/backup/pins?backup=1&partitions=0")[0] == 200
         keys.write("three", "two")
         reload(node, "new values are encrypted with the key three")
@@ -226,7 +226,7 @@ def members_have_their_own_keys_or_none() -> None:
             node.args += ["--storage.partitions=1", "--raft.snapshot-threshold=1"]
         cluster.start()
         settles(behind)
-        assert behind.stop(PATIENCE_S) == 0, behind.log_tail()
+        assert behind.stop(MAX_WAIT_S) == 0, behind.log_tail()
         names = [f"n-{number}" for number in range(FAR_BEHIND)]
         with ThreadPoolExecutor(WRITERS) as pool:
             list(pool.map(lambda at: publish_all(sealed, names[at::WRITERS]), range(WRITERS)))
@@ -244,7 +244,7 @@ def members_have_their_own_keys_or_none() -> None:
         for node in cluster.nodes:
             shows(node, [*names[::50], *written[::10]])
         assert figure(behind, "muster_snapshot_bytes_received_total") > 0
-        wait_until(lambda: comparisons() >= before + 2, PATIENCE_S, "tables are compared", 0.1)
+        wait_until(lambda: comparisons() >= before + 2, MAX_WAIT_S, "tables are compared", 0.1)
         assert not any(figure(node, "muster_table_differences_total") for node in cluster.nodes)
         settles(sealed)
         settles(behind)

@@ -21,7 +21,7 @@ from support.grpc_pushes import PushedConnection
 from support.server import Server, wait_until
 from support.stopping import stop_cleanly
 
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 V1, DATUM = "/v1/cs/configs", "/v1/cs/datum"
 CONFIG, HISTORY, CAPACITY = (f"/v3/admin/cs/{name}" for name in ("config", "history", "capacity"))
 LIMITED = {"config.capacity.limit-check": "true", "config.retention.count": "20"}
@@ -32,7 +32,7 @@ def same(found: object, expected: object) -> None:
 
 
 def becomes(read: Callable[[], object], expected: object) -> None:
-    wait_until(lambda: read() == expected, PATIENCE_S, lambda: f"{expected}, but {read()}", 0.1)
+    wait_until(lambda: read() == expected, MAX_WAIT_S, lambda: f"{expected}, but {read()}", 0.1)
 
 
 @dataclass(frozen=True)
@@ -50,7 +50,7 @@ class Operator:
         names = {"dataId": "a", "tenant" if old else "namespaceId": self.space,
                  "groupName" if path.startswith("/v3") else "group": self.group}
         shown = {"accessToken": self.token} if self.token else {}
-        with contextlib.closing(Connection(self.node.address, PATIENCE_S)) as link:
+        with contextlib.closing(Connection(self.node.address, MAX_WAIT_S)) as link:
             return link.call(verb, "/nacos" + path, shown | (headers or {}), **names | more)
 
     def data(self, verb: str, path: str, **more: Any) -> Any:
@@ -87,7 +87,7 @@ class Operator:
 def running(count: int, settings: dict[str, str]) -> Iterator[list[Server]]:
     with contextlib.ExitStack() as stack:
         nodes = [stack.enter_context(contextlib.closing(Server(
-            name="config", ready_s=PATIENCE_S, settings={"storage.partitions": "3", **settings})))
+            name="config", ready_s=MAX_WAIT_S, settings={"storage.partitions": "3", **settings})))
             for _ in range(count)]
         Cluster(nodes, standalone=count == 1).start()
         if count > 1:
@@ -201,7 +201,7 @@ def check_grays(writer: Server, reader: Server) -> None:
     listen = {"configListenContexts": [key | {"md5": md5}]}
     me.put("formal")
     there = me.caught_up(reader)
-    with (contextlib.closing(LabelledSdk(reader.host, reader.sdk_port, PATIENCE_S)) as sdk,
+    with (contextlib.closing(LabelledSdk(reader.host, reader.sdk_port, MAX_WAIT_S)) as sdk,
           ThreadPoolExecutor() as pool):
         same(sdk.call("ConfigBatchListenRequest", listen)[1]["changedConfigs"], [])
         held = pool.submit(there.call, "POST", V1 + "/listener",
@@ -210,7 +210,7 @@ def check_grays(writer: Server, reader: Server) -> None:
         sdk.pushes.clear()
         me.data("POST", gray, content="low", grayName="a-low", grayRuleExp="zone=a,b")
         same(held.result(), (200, "a%02G%02grays%01\n"))
-        sdk.wait(PATIENCE_S)
+        sdk.wait(MAX_WAIT_S)
         same(sdk.pushes[0][0], "ConfigChangeNotifyRequest")
         same(sdk.call("ConfigBatchListenRequest", listen)[1]["changedConfigs"], [key])
         same(sdk.call("ConfigQueryRequest", key)[1]["content"], "low")
@@ -268,7 +268,7 @@ def check_capacity(writer: Server, reader: Server) -> None:
     same(me.call("POST", V1, dataId="b", content="x"), (500, "false"))
     there = me.caught_up(reader)
     becomes(lambda: [there.data("GET", CAPACITY)[name] for name in ("quota", "usage")], [5, 5])
-    with contextlib.closing(PushedConnection(reader.host, reader.sdk_port, PATIENCE_S)) as sdk:
+    with contextlib.closing(PushedConnection(reader.host, reader.sdk_port, MAX_WAIT_S)) as sdk:
         new = {"dataId": "b", "group": "G", "tenant": "small", "content": "x"}
         same(sdk.call("ConfigPublishRequest", new)[1]["message"],
              "tenant capacity reach quota: at most 5")
@@ -295,7 +295,7 @@ def check_exact_quota(nodes: list[Server]) -> None:
         def is_decided() -> bool:
             codes.append(me.code("POST", CONFIG, content="x", groupName=f"G{number}"))
             return codes[-1] in (0, 5033)
-        wait_until(is_decided, PATIENCE_S, lambda: f"a decision, but {codes}", 0.1)
+        wait_until(is_decided, MAX_WAIT_S, lambda: f"a decision, but {codes}", 0.1)
         return codes[-1]
 
     with ThreadPoolExecutor(24) as pool:

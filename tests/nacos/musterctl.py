@@ -21,7 +21,7 @@ from support.checks import run_checks
 from support.consul_api import Door
 from support.server import ROOT, wait_until
 
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 COMPLETION = ROOT / "deploy/completion"
 
 
@@ -165,12 +165,12 @@ def any_request_of_consuls() -> None:
             "consul.acl.tokens.initial-management": secret}
     with (contextlib.closing(Door()) as door,
           operator(*(f"--{name}={value}" for name, value in (door.settings | acls).items())) as at):
-        wait_until(door.api.has_leader, PATIENCE_S, "Consul's port")
+        wait_until(door.api.has_leader, MAX_WAIT_S, "Consul's port")
 
         def asks(*words: str) -> tuple[int, bytes]:
             done = subprocess.run(
                 [MUSTERCTL, "api", *words, "--node", f"127.0.0.1:{door.api.port}"], input=b"\0\xff",
-                capture_output=True, timeout=PATIENCE_S, check=False,
+                capture_output=True, timeout=MAX_WAIT_S, check=False,
                 env={**at.environment, "MUSTER_TOKEN": "of-an-account"})
             return done.returncode, done.stdout
 
@@ -193,7 +193,7 @@ def long_work_shows_progress() -> None:
                              b'{"totalCount":42,"succCount":99,"skipCount":0}}')
 
         def do_POST(self) -> None:  # noqa: N802
-            seen.wait(PATIENCE_S)
+            seen.wait(MAX_WAIT_S)
             self.do_GET()
 
     with http.server.ThreadingHTTPServer(("127.0.0.1", 0), SlowNode) as node:
@@ -205,7 +205,7 @@ def long_work_shows_progress() -> None:
             assert running.stderr
             line = running.stderr.readline()
             seen.set()
-            printed = running.communicate(timeout=PATIENCE_S)[0]
+            printed = running.communicate(timeout=MAX_WAIT_S)[0]
         node.shutdown()
     assert "42 configs" in line and printed.split()[3] == "99", (line, printed)
 
@@ -218,7 +218,7 @@ def check_completion(shell: list[str], set_up: str) -> None:
     def expect(text: str) -> None:
         screen = b""
         while text.encode() not in screen:
-            assert select.select([keyboard], [], [], PATIENCE_S)[0], (text, screen)
+            assert select.select([keyboard], [], [], MAX_WAIT_S)[0], (text, screen)
             screen += os.read(keyboard, 4096)
 
     with subprocess.Popen(shell, stdin=terminal, stdout=terminal, stderr=terminal, cwd=COMPLETION,

@@ -16,7 +16,7 @@ from monitoring.asking import PASSWORD, admin_token  # noqa: E402
 from support.checks import run_checks  # noqa: E402
 from support.cluster import Cluster  # noqa: E402
 from support.consul_api import consul_node  # noqa: E402
-from support.naming_admin import HERE, PATIENCE_S, Operator, Port, web_server  # noqa: E402
+from support.naming_admin import HERE, MAX_WAIT_S, Operator, Port, web_server  # noqa: E402
 from support.server import Server, wait_until  # noqa: E402
 from support.stopping import CheckedServer  # noqa: E402
 
@@ -91,7 +91,7 @@ def bad_input_changes_nothing() -> None:
         by.does("POST", "/v1/ns/instance", **odd, ephemeral="maybe")
         by.does("DELETE", "/v1/ns/instance", **odd)  # only an ephemeral instance would go
         wait_until(lambda: [each["ephemeral"] for each in by.does(
-            "GET", "instance/list", serviceName="odd")] == [False], PATIENCE_S, "it is persistent")
+            "GET", "instance/list", serviceName="odd")] == [False], MAX_WAIT_S, "it is persistent")
 
 
 def overrides_outlive_the_instance_for_their_time() -> None:
@@ -102,14 +102,14 @@ def overrides_outlive_the_instance_for_their_time() -> None:
         by.does("DELETE", "instance", **AT | {"port": 0})
         by.register("plain", 0)
         by.does("DELETE", "instance", serviceName="plain", ip=HERE, port=0)
-        wait_until(lambda: "plain" not in names(by), PATIENCE_S, "an empty service goes")
+        wait_until(lambda: "plain" not in names(by), MAX_WAIT_S, "an empty service goes")
         by.register("web", 0)
         assert by.does("GET", "instance", **AT | {"port": 0})["weight"] == 7
         by.does("DELETE", "instance", **AT | {"port": 0})
         node.args.append("--naming.clean.expired-metadata.expired-time=100")
-        assert node.stop(PATIENCE_S) == 0, node.log_tail()
+        assert node.stop(MAX_WAIT_S) == 0, node.log_tail()
         node.start()
-        wait_until(lambda: not names(by), PATIENCE_S / 2, "the service goes with its override")
+        wait_until(lambda: not names(by), MAX_WAIT_S / 2, "the service goes with its override")
         by.register("web", 0)
         assert by.does("GET", "instance", **AT | {"port": 0})["weight"] == 1
 
@@ -127,7 +127,7 @@ def switches_act_and_last() -> None:
         def beat() -> tuple[int, bool]:
             answer = by.does("PUT", "/v1/ns/instance/beat", **AT)
             return answer["clientBeatInterval"], answer["lightBeatEnabled"]
-        wait_until(lambda: beat() == (7000, False), PATIENCE_S, "the switches are read")
+        wait_until(lambda: beat() == (7000, False), MAX_WAIT_S, "the switches are read")
         by.does("POST", "/v1/ns/instance", serviceName="kept", ip=HERE, port=node.port)
         assert not by.does("GET", "service", serviceName="kept")["ephemeral"]
 
@@ -150,10 +150,10 @@ def switches_act_and_last() -> None:
         assert not is_pushed(1)
         assert (by.health("web"), by.targets()) == ([True], 0)
         by.switch("pushEnabled", True)
-        assert is_pushed(PATIENCE_S)
+        assert is_pushed(MAX_WAIT_S)
         by.switch("healthCheckEnabled", True)
         by.sees("web")
-        wait_until(lambda: by.targets() == 1, PATIENCE_S, "probes go on")
+        wait_until(lambda: by.targets() == 1, MAX_WAIT_S, "probes go on")
 
 
 def probes_decide_on_health() -> None:
@@ -186,7 +186,7 @@ def probes_decide_on_health() -> None:
             by.sees(kind, *[False] * 30)
         for kind in ("tcp", "http", "mysql"):
             assert by.metric(f"nacos_monitor {kind}HealthCheck") > 0
-        assert node.stop(PATIENCE_S) == 0, node.log_tail()
+        assert node.stop(MAX_WAIT_S) == 0, node.log_tail()
         node.start()
         assert by.health("web") == [False]
 
@@ -224,7 +224,7 @@ def a_poll_with_a_password_gets_pushes() -> None:
         admin_token(node)
         by = Operator(node, username="nacos", password=PASSWORD)
         pushes.bind((HERE, 0))
-        pushes.settimeout(PATIENCE_S)
+        pushes.settimeout(MAX_WAIT_S)
         by.does("GET", "/v1/ns/instance/list", headers={"User-Agent": "Nacos-Java-Client:v1.4.1"},
                 serviceName="web", udpPort=pushes.getsockname()[1], clientIP=HERE)
         by.register("web", 1, ephemeral=True, metadata="news=1")
@@ -267,11 +267,11 @@ def three_nodes_share_the_checks() -> None:
         first, *others = everybody = [Operator(node) for node in trio.nodes]
         wait_until(lambda: all(f"member {other.address} is UP" in node.log_text()
                                for node in trio.nodes for other in trio.nodes),
-                   PATIENCE_S, "all members are up")
+                   MAX_WAIT_S, "all members are up")
         first.hurry()
         first.switch("clientBeatInterval", 7000)
         wait_until(lambda: all(by.does("PUT", "/v1/ns/instance/beat", **AT)["clientBeatInterval"]
-                               == 7000 for by in others), PATIENCE_S, "all follow the switch")
+                               == 7000 for by in others), MAX_WAIT_S, "all follow the switch")
         first.check_by("web", port.number, type="TCP")
         for number in range(count):
             first.register("web", number)
@@ -281,9 +281,9 @@ def three_nodes_share_the_checks() -> None:
         def is_shared(among: list[Operator]) -> bool:
             shares = [by.targets() for by in among]
             return all(shares) and sum(shares) == count
-        wait_until(lambda: is_shared(everybody), PATIENCE_S, "each has one checker", 0.2)
+        wait_until(lambda: is_shared(everybody), MAX_WAIT_S, "each has one checker", 0.2)
         first.node.kill9()
-        wait_until(lambda: is_shared(others), PATIENCE_S, "the others take over", 0.2)
+        wait_until(lambda: is_shared(others), MAX_WAIT_S, "the others take over", 0.2)
         port.listen(4000)
         for by in others:
             by.sees("web", *[True] * count)

@@ -21,7 +21,7 @@ from support.grpc_connection import GrpcConnection
 from support.server import Server, wait_until
 from support.stopping import CheckedServer
 
-PATIENCE_S = 120
+MAX_WAIT_S = 120
 V1, ADMIN, CONSOLE = "/v1/cs/configs", "/v3/admin/cs/config", "/v3/console/cs/config"
 APIS = (V1, ADMIN, CONSOLE)
 METADATA = "metadata:\n- appName: shop\n  dataId: a.yml\n  group: G\n  type: yaml\n"
@@ -45,7 +45,7 @@ class Space:
              kind: str = FORM) -> tuple[int, bytes]:
         shown = {"Authorization": f"Bearer {self.token}"} if self.token else {}
         with contextlib.closing(
-                http.client.HTTPConnection(self.node.address, timeout=PATIENCE_S)) as link:
+                http.client.HTTPConnection(self.node.address, timeout=MAX_WAIT_S)) as link:
             link.request("GET" if body is None else "POST",
                          f"/nacos{path}?{urllib.parse.urlencode(query)}", body,
                          {"Content-Type": kind, **shown})
@@ -273,7 +273,7 @@ def many_on_three_nodes() -> None:
         told = data(first.load(zipped(files)))
         assert (told["succCount"], told["skipCount"]) == (300, 399), told["failData"]
         assert data(second.load(zipped(files), policy="SKIP"))["succCount"] == 399
-        wait_until(lambda: third.contents() == files, PATIENCE_S, "the third exports all")
+        wait_until(lambda: third.contents() == files, MAX_WAIT_S, "the third exports all")
         copy = third.another("copy")
         data(copy.clone([(third.detail("c0", "G0")["id"], "", "")]))
         assert copy.contents() == {"G0/c0": "n=0"}
@@ -324,7 +324,7 @@ def check_publishes(node: Server, **asking: str) -> None:
     for path in (*APIS, "/v2/cs/config", ADMIN + "/gray"):
         status, body = space.post(path, groupName="G", type="json", content="\n{", **key, **asking)
         assert status == 400 and b"line 2" in body, (path, body)
-    with contextlib.closing(GrpcConnection(node.host, node.sdk_port, PATIENCE_S)) as sdk:
+    with contextlib.closing(GrpcConnection(node.host, node.sdk_port, MAX_WAIT_S)) as sdk:
         sent = {**key, "additionMap": {"type": "json", **asking}}
         told = sdk.call("ConfigPublishRequest", {**sent, "content": " " * 9_000 + "\n{"})[1]
         assert told["resultCode"] != 200 and "line 2" in told["message"], told

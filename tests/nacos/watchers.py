@@ -19,7 +19,7 @@ from support.grpc_pushes import PushedConnection
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 from support.stopping import CheckedServer
 
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 MD5 = hashlib.md5(b"one").hexdigest()
 
 
@@ -29,7 +29,7 @@ def get(node: Server, path: str, **parameters: str) -> Any:
 
 
 def status(address: str, path: str, **parameters: str) -> int:
-    with contextlib.closing(Connection(address, PATIENCE_S)) as link:
+    with contextlib.closing(Connection(address, MAX_WAIT_S)) as link:
         return int(link.call("GET", path, **parameters)[0])
 
 
@@ -48,7 +48,7 @@ def check_listeners(asked: Server, streamed: Server, polled: Server) -> None:
         return get(asked, "/v1/cs/listener", ip="127.0.0.1", **more)["lisentersGroupkeyStatus"]
 
     ask(polled, "POST", "/v1/cs/configs", dataId="a", group="G", content="one")
-    sdk = PushedConnection(streamed.host, streamed.sdk_port, PATIENCE_S)
+    sdk = PushedConnection(streamed.host, streamed.sdk_port, MAX_WAIT_S)
     listen(sdk, "", "old")
     listen(sdk, "dev", "other")
     assert of_config() == {"127.0.0.1": "old"}
@@ -61,22 +61,22 @@ def check_listeners(asked: Server, streamed: Server, polled: Server) -> None:
         held = pool.submit(link.call, "POST", "/nacos/v1/cs/configs/listener",
                            {"Long-Pulling-Timeout": "40000", "X-Real-IP": "127.0.0.9"},
                            **{"Listening-Configs": f"a\2G\2{MD5}\1"})
-        wait_until(lambda: of_config() == {"127.0.0.1": MD5, "127.0.0.9": MD5}, PATIENCE_S,
+        wait_until(lambda: of_config() == {"127.0.0.1": MD5, "127.0.0.9": MD5}, MAX_WAIT_S,
                    "the poll is shown")
         listen(sdk, "", "", on=False)
         assert of_config() == {"127.0.0.9": MD5}
         ask(polled, "POST", "/v1/cs/configs", dataId="a", group="G", content="two")
         held.result()
-    wait_until(lambda: of_config() == {}, PATIENCE_S, "the answered poll is gone")
+    wait_until(lambda: of_config() == {}, MAX_WAIT_S, "the answered poll is gone")
     # Nobody reads this client's stream now.
     assert status(asked.address, "/v3/admin/cs/metrics/cluster", ip="127.0.0.1", dataId="a",
                   groupName="G") == 503
     sdk.close()
-    wait_until(lambda: not of_client(all="true"), PATIENCE_S, "the client has gone")
+    wait_until(lambda: not of_client(all="true"), MAX_WAIT_S, "the client has gone")
 
 
 def check_subscribers(asked: Server, streamed: Server, polled: Server) -> None:
-    sdk = PushedConnection(streamed.host, streamed.sdk_port, PATIENCE_S, "naming")
+    sdk = PushedConnection(streamed.host, streamed.sdk_port, MAX_WAIT_S, "naming")
     names = {"namespace": "public", "groupName": "G"}
     sdk.call("SubscribeServiceRequest",
              {**names, "serviceName": "db", "subscribe": True, "clusters": "east"})
@@ -89,10 +89,10 @@ def check_subscribers(asked: Server, streamed: Server, polled: Server) -> None:
             get(asked, "/v2/ns/client/subscribe/list", clientId=client)] == ["db"]
     wait_until(lambda: [(each["serviceName"], each["publisherInfo"]["ip"]) for each in
                         get(asked, "/v3/admin/ns/client/publish/list", clientId=client)]
-               == [("web", "127.0.0.5")], PATIENCE_S, "its instance is shown")
+               == [("web", "127.0.0.5")], MAX_WAIT_S, "its instance is shown")
     db = {"serviceName": "db", "groupName": "G"}
     with (socket.socket(type=socket.SOCK_DGRAM) as pushes,
-          contextlib.closing(Connection(polled.address, PATIENCE_S)) as link):
+          contextlib.closing(Connection(polled.address, MAX_WAIT_S)) as link):
         pushes.bind(("127.0.0.1", 0))
         port = pushes.getsockname()[1]
         link.call("GET", "/v1/ns/instance/list", {"User-Agent": "Nacos-Java-Client:v1.4.1"},
@@ -129,7 +129,7 @@ def a_member_shows_those_of_the_others() -> None:
         assert set(said[0]) == {node.address for node in nodes}
         nodes[2].kill9()
         wait_until(lambda: status(nodes[0].address, "/v3/admin/ns/client/list") == 200,
-                   PATIENCE_S, "a member that is down is not waited for")
+                   MAX_WAIT_S, "a member that is down is not waited for")
 
 
 def users_see_listeners_of_what_they_may_read() -> None:
@@ -137,7 +137,7 @@ def users_see_listeners_of_what_they_may_read() -> None:
         admin = Admin(node)
         admin.create()
         token = str(log_in(node, admin.add(User("ann"), ("dev:*:*", "r")))["accessToken"])
-        sdk = PushedConnection(node.host, node.sdk_port, PATIENCE_S)
+        sdk = PushedConnection(node.host, node.sdk_port, MAX_WAIT_S)
         sdk.shown = {"accessToken": admin.token()}
         listen(sdk, "", "secret")
         listen(sdk, "dev", "hers")
@@ -167,7 +167,7 @@ def side_ports_serve_only_their_routes() -> None:
         assert status(registry, "/v3/console/server/state") == 404
         with CheckedServer(settings=settings) as second:
             wait_until(lambda: f"cannot open console.port {free.port};" in second.log_text(),
-                       PATIENCE_S, "the log tells of the port that is taken")
+                       MAX_WAIT_S, "the log tells of the port that is taken")
     free.release()
 
 

@@ -10,7 +10,7 @@ import urllib.request
 from pathlib import Path
 from typing import Any, NamedTuple
 
-PATIENCE_S = 20
+MAX_WAIT_S = 20
 
 
 class Answer(NamedTuple):
@@ -37,7 +37,7 @@ class Browser:
         """With a form it is a POST."""
         sent = urllib.parse.urlencode(form).encode() if form else None
         try:
-            answer = self._open.open(url, sent, PATIENCE_S)
+            answer = self._open.open(url, sent, MAX_WAIT_S)
         except urllib.error.HTTPError as other:
             answer = other
         with answer:

@@ -5,7 +5,7 @@ import json
 import urllib.request
 from collections.abc import Callable, Iterator
 
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.grpc_connection import END_STREAM, SETTINGS, GrpcConnection
 from support.server import Server, wait_until
 from support.slow_reader import SlowReader, grpc_reader, http1_reader, http2_reader
@@ -22,7 +22,7 @@ ENHANCE_YOUR_CALM = 11
 
 
 def fetch(server: Server, target: str, form: bytes | None = None) -> bytes:
-    with urllib.request.urlopen(server.url(target, ""), form, PATIENCE_S) as response:
+    with urllib.request.urlopen(server.url(target, ""), form, MAX_WAIT_S) as response:
         return bytes(response.read())
 
 
@@ -41,7 +41,7 @@ def with_large_config() -> Iterator[tuple[Node, contextlib.ExitStack]]:
         fetch(server, "/nacos/v1/cs/configs", b"dataId=big&group=g&content=" + CONTENT)
         with contextlib.ExitStack() as stack:
             yield node, stack
-        wait_until(lambda: metric(server, "response_bytes") == 0, PATIENCE_S, "the budget is free")
+        wait_until(lambda: metric(server, "response_bytes") == 0, MAX_WAIT_S, "the budget is free")
         stop_cleanly([server])
 
 
@@ -66,7 +66,7 @@ def stalled_clients_make_room_on_every_port() -> None:
         ways: list[Callable[[], SlowReader]] = [
             lambda: grpc_reader(node.grpc_port, MEMORY_GET, b"\x0a\x01u\x12\x01k"),
             lambda: http1_reader(server.port, COPIED), lambda: http2_reader(server.port, COPIED),
-            lambda: StalledSdk(server.host, server.sdk_port, PATIENCE_S).stall()]
+            lambda: StalledSdk(server.host, server.sdk_port, MAX_WAIT_S).stall()]
         # Each protocol has to make room for the next one.
         earlier: list[SlowReader] = []
         readers: list[SlowReader] = []
@@ -77,7 +77,7 @@ def stalled_clients_make_room_on_every_port() -> None:
 
         for way in (*ways, ways[0]):
             readers = [stack.enter_context(way()) for _ in range(16)]
-            wait_until(are_earlier_ones_gone, PATIENCE_S, "the oldest readers are disconnected")
+            wait_until(are_earlier_ones_gone, MAX_WAIT_S, "the oldest readers are disconnected")
             assert 0 < metric(server, "response_bytes") <= BUDGET
             assert json.loads(fetch(server, COPIED))["data"]["content"] == CONTENT.decode()
             assert server.ready()
@@ -93,7 +93,7 @@ def a_shared_response_counts_once() -> None:
         assert fetch(server, SHARED) == CONTENT
         plain = [stack.enter_context(http1_reader(server.port, SHARED)) for _ in range(20)]
         multiplexed = stack.enter_context(http2_reader(server.port, SHARED, streams=20))
-        wait_until(lambda: metric(server, "response_bytes") >= MIB, PATIENCE_S, "it is counted")
+        wait_until(lambda: metric(server, "response_bytes") >= MIB, MAX_WAIT_S, "it is counted")
         assert metric(server, "response_bytes") < 3 * MIB  # with spare capacity
         assert plain[0].read_body() == CONTENT
         assert not multiplexed.resets and metric(server, "response_evictions_total") == 0

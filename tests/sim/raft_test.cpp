@@ -58,7 +58,7 @@ TEST_CASE("what operators do to a minority changes nothing for the majority") {
     sum.add(r);
   }
   CHECK(sum.mistakes > 300);
-  CHECK(sum.astray > 200);
+  CHECK(sum.diverged > 200);
   CHECK(sum.rebuilt > 300);
 }
 

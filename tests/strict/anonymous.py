@@ -27,7 +27,7 @@ from strict.fixtures import (
     query_dns,
     strict_node,
 )
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.consul_api import Answer, Api
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
@@ -190,7 +190,7 @@ def nacos_messages_need_credentials() -> None:
     messages = {words[1] for words in listed() if words[0] == "grpc"}
     assert len(messages) > 20 and messages > PUBLIC_MESSAGES, messages
     body = {"dataId": NAME, "group": "DEFAULT_GROUP", "serviceName": NAME}
-    with contextlib.closing(GrpcConnection(server.host, server.sdk_port, PATIENCE_S)) as client:
+    with contextlib.closing(GrpcConnection(server.host, server.sdk_port, MAX_WAIT_S)) as client:
         for client.shown in ({}, {"accessToken": "a.b.c"}):
             for message in sorted(messages - PUBLIC_MESSAGES):
                 _, response = client.call(message, body)
@@ -202,7 +202,7 @@ def nacos_messages_need_credentials() -> None:
 def grpc_status(method: str, token: str) -> str:
     """By nghttp, because curl can miss a status that arrives before it has sent its request."""
     frames = subprocess.run(
-        ["nghttp", "--null-out", "--verbose", f"--timeout={PATIENCE_S}", "--data=-",
+        ["nghttp", "--null-out", "--verbose", f"--timeout={MAX_WAIT_S}", "--data=-",
          "--header=content-type: application/grpc", "--header=te: trailers",
          *([f"--header=authorization: Bearer {token}"] if token else []),
          f"http://127.0.0.1:{strict_node().shared.grpc_port}/{method}"],
@@ -227,7 +227,7 @@ def dns_gives_addresses_only() -> None:
     for node in (strict_node(), default_node()):
         for name, address in ((DNS_NAMES[0], "127.0.60.1"), (DNS_NAMES[3], "127.0.60.2")):
             wait_until(lambda node=node, name=name, address=address: socket.inet_aton(address)
-                       in query_dns(node, name, A), PATIENCE_S, f"{name} resolves")
+                       in query_dns(node, name, A), MAX_WAIT_S, f"{name} resolves")
 
     def leaks(node: FullNode) -> set[tuple[str, int]]:
         return {(name, kind) for name in DNS_NAMES for kind in range(1, 256)

@@ -15,7 +15,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from apollo.shared import USER, Portal, path_of
-from support.api_nodes import PATIENCE_S, Node, SharedNodes
+from support.api_nodes import MAX_WAIT_S, Node, SharedNodes
 from support.consul_api import Answer, Api, Door
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
@@ -53,7 +53,7 @@ def start(settings: Mapping[str, object]) -> FullNode:
     (node,) = RUNNING.start(1, {
         **ALL_APIS, **consul.settings, "console.port": side.port,
         "ai.mcp.registry.port": side.port + SDK_OFFSET, **settings}, "strict")
-    wait_until(lambda: "data in" in node.server.log_text(), PATIENCE_S, "all ports are open")
+    wait_until(lambda: "data in" in node.server.log_text(), MAX_WAIT_S, "all ports are open")
     return FullNode(node, {
         "http": node.server.port, "console": side.port, "mcp": side.port + SDK_OFFSET,
         "consul": consul.api.port, "dns": consul.dns_port,
@@ -125,6 +125,6 @@ def query_dns(node: FullNode, name: str, record_type: int) -> bytes:
     query = (struct.pack("!6H", 1, 0, 1, 0, 0, 1) + labels + struct.pack("!BHH", 0, record_type, 1)
              + struct.pack("!BHHIH", 0, 41, 4096, 0, 0))
     with socket.socket(type=socket.SOCK_DGRAM) as link:
-        link.settimeout(PATIENCE_S)
+        link.settimeout(MAX_WAIT_S)
         link.sendto(query, ("127.0.0.1", node.ports["dns"]))
         return link.recv(65535)

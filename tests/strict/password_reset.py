@@ -3,7 +3,7 @@
 import subprocess
 
 from strict.fixtures import STRICT, log_in
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Api
 from support.server import Server, wait_until
 from support.stopping import CheckedServer
@@ -32,13 +32,13 @@ def standalone_node_resets_a_password() -> None:
         # The request of a command that was killed.
         abandoned = server.data / "PASSWORD-RESET"
         abandoned.write_text("$2a$10$" + "a" * 53 + "\nnacos\n")
-        wait_until(lambda: not abandoned.exists(), PATIENCE_S, "the request is discarded")
+        wait_until(lambda: not abandoned.exists(), MAX_WAIT_S, "the request is discarded")
         assert accepts(server, token)
 
         password = reset(server, "nacos")
         assert not accepts(server, token) and not log_in(server)
         assert accepts(server, log_in(server, password))
-        server.stop(PATIENCE_S)
+        server.stop(MAX_WAIT_S)
         audit = (server.data / "audit/audit.log").read_text()
         assert any("--reset-password" in line and "username=nacos" in line
                    for line in audit.splitlines()), audit
@@ -54,11 +54,11 @@ def cluster_member_resets_a_password() -> None:
         for server in (first, second):
             api = Api(server.port)
             wait_until(lambda api=api: api.get("/nacos/v3/console/server/state")[
-                "auth_admin_request"] == "false", PATIENCE_S, "there is an administrator")
+                "auth_admin_request"] == "false", MAX_WAIT_S, "there is an administrator")
         token = log_in(second)
         assert accepts(second, token)
         password = reset(first, "nacos")
-        wait_until(lambda: not accepts(second, token), PATIENCE_S, "the old token ends")
+        wait_until(lambda: not accepts(second, token), MAX_WAIT_S, "the old token ends")
         assert log_in(second, password) and not log_in(second)
 
 

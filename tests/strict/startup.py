@@ -15,7 +15,7 @@ from strict.fixtures import (
     start,
     strict_node,
 )
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Api
 from support.server import Server, wait_until
 from support.stopping import CheckedServer
@@ -49,7 +49,7 @@ def check_config(*flags: str, env: Mapping[str, str] | None = None) -> tuple[int
     with tempfile.TemporaryDirectory() as folder:
         done = subprocess.run([strict_node().server.binary, "--check-config", *flags], cwd=folder,
                               env={**sanitizers, **(env or {})}, text=True, capture_output=True,
-                              timeout=PATIENCE_S, check=False)
+                              timeout=MAX_WAIT_S, check=False)
     return done.returncode, done.stdout + done.stderr
 
 
@@ -161,7 +161,7 @@ def default_password_gets_a_warning() -> None:
         api.ok("POST", FIRST_ADMIN + "nacos")
         token = {"Authorization": f"Bearer {log_in(server, 'nacos')}"}
         wait_until(lambda: "default password" in api.call("GET", REPORT, None, token).text,
-                   PATIENCE_S, "the report warns")
+                   MAX_WAIT_S, "the report warns")
         since = len(server.log_text())
         server.restart()
         assert "default password" in warnings_in(server, since)
@@ -175,7 +175,7 @@ def cluster_creates_its_administrator() -> None:
         for member in members:
             api = Api(member.server.port)
             wait_until(lambda api=api: api.get("/nacos/v3/console/server/state")[
-                "auth_admin_request"] == "false", PATIENCE_S, "there is an administrator")
+                "auth_admin_request"] == "false", MAX_WAIT_S, "there is an administrator")
             assert log_in(member.server) and "administrator" not in warnings_in(member.server)
 
 

@@ -25,14 +25,14 @@ namespace muster::test {
 inline constexpr int quick_cost = 4;
 
 /// What a node knows that has these tables.
-inline api::account_book_ptr read_accounts(const state_reader& state) {
+inline api::account_snapshot_ptr read_accounts(const state_reader& state) {
   pb::Query query;
   query.mutable_account_rows()->set_limit(1'000);
   pb::Answer answer;
   REQUIRE(model::answer(state, query, answer));
   REQUIRE(answer.account_rows().next().key().empty());
-  return std::make_shared<const accounts::book>(
-      accounts::book{}.with(answer.account_rows()));
+  return std::make_shared<const accounts::table_snapshot>(
+      accounts::table_snapshot{}.with(answer.account_rows()));
 }
 
 inline accounts::signing_key test_key(char of = 'k') {
@@ -46,7 +46,7 @@ public:
   model::outcome change(const pb::Command& command) {
     auto done =
         model::apply(command, partition_id{0}, log_index{++index_}, state_);
-    book_.store(read_accounts(state_));
+    table_snapshot_.store(read_accounts(state_));
     return std::move(done.result);
   }
   void apply(const pb::Command& command) {
@@ -65,12 +65,14 @@ public:
     apply(permission_put("role-of-" + name, resource, action));
   }
 
-  api::account_book_ptr book() const { return book_.load(); }
+  api::account_snapshot_ptr table_snapshot() const {
+    return table_snapshot_.load();
+  }
 
   /// A token as the user gets one at that time.
   std::string token_of(const std::string& user, wall_time now,
                        const accounts::signing_key& key = test_key()) const {
-    const auto known = book()->users().find(user);
+    const auto known = table_snapshot()->users().find(user);
     REQUIRE(known);
     return accounts::tokens(key, {}, std::chrono::hours(5))
         .make(user, known->credentials, now);
@@ -79,8 +81,8 @@ public:
 private:
   map_state state_;
   std::uint64_t index_ = 0;
-  std::atomic<api::account_book_ptr> book_{
-      std::make_shared<const accounts::book>()};
+  std::atomic<api::account_snapshot_ptr> table_snapshot_{
+      std::make_shared<const accounts::table_snapshot>()};
 };
 
 } // namespace muster::test

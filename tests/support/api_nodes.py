@@ -13,7 +13,7 @@ from support.server import SDK_OFFSET, PortFamily, Server
 from support.stopping import stop_cleanly
 
 # For whatever has to happen soon; only a failure lasts that long.
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 Settings = Mapping[str, object]
 
 
@@ -35,7 +35,7 @@ class Node:
             body = json.dumps(body).encode()
             fields["Content-Type"] = "application/json"
         with contextlib.closing(http.client.HTTPConnection(
-                "127.0.0.1", self.http_port, timeout=PATIENCE_S)) as line:
+                "127.0.0.1", self.http_port, timeout=MAX_WAIT_S)) as line:
             line.request(method, target, body, {**fields, **(headers or {})})
             answer = line.getresponse()
             return Answer(answer.status, answer.headers, answer.read())
@@ -51,7 +51,7 @@ def nodes(count: int, settings: Settings, env: Mapping[str, str] | None = None,
             ports = PortFamily()
             stack.callback(ports.release)
             server = stack.enter_context(contextlib.closing(Server(
-                ready_s=PATIENCE_S, name=name, env=env,
+                ready_s=MAX_WAIT_S, name=name, env=env,
                 settings={"shared.http-port": ports.port,
                           "shared.grpc-port": ports.port + SDK_OFFSET, **settings})))
             made.append(Node(server, ports.port, ports.port + SDK_OFFSET))

@@ -4,11 +4,11 @@ import re
 import urllib.request
 
 from apollo.shared import USER, Portal
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 
 
 def held_polls(node: Node) -> int:
-    with urllib.request.urlopen(node.server.url("/actuator/prometheus"), timeout=PATIENCE_S) as got:
+    with urllib.request.urlopen(node.server.url("/actuator/prometheus"), timeout=MAX_WAIT_S) as got:
         text = got.read().decode()
     (count,) = re.findall(r"^muster_apollo_held_polls (\d+)$", text, re.MULTILINE)
     return int(count)

@@ -12,10 +12,10 @@
 namespace muster::test {
 
 /// Consul's handlers over tables in memory, with a clock that tests set.
-struct consul_door : logged_catalog {
+struct consul_api : logged_catalog {
   using reply = consul::v1::reply;
 
-  consul::v1::door door;
+  consul::v1::api_context api_context;
   std::string from = "127.0.0.1";
   std::string secret;
   /// Runs once between a handler's decision and its change, like a request
@@ -36,7 +36,7 @@ struct consul_door : logged_catalog {
   reply ask(const consul::v1::endpoint& to, std::string_view target,
             std::string_view body) {
     common::params query;
-    consul::v1::call c{door, query};
+    consul::v1::call c{api_context, query};
     const auto name = target.substr(0, target.find('?'));
     if (!query.parse(target.substr(std::min(name.size() + 1, target.size()))))
       return {.status = 400};
@@ -45,7 +45,7 @@ struct consul_door : logged_catalog {
     c.from = from;
     c.secret = secret;
     c.now = now;
-    c.stored = c.merged = book;
+    c.stored = c.merged = table_snapshot;
     c.cluster = [] {
       const node_id self{1};
       return consul::v1::cluster_view{
@@ -56,7 +56,7 @@ struct consul_door : logged_catalog {
       other();
     while (said.then) {
       const auto done = carry_out(said);
-      c.stored = c.merged = book;
+      c.stored = c.merged = table_snapshot;
       said = consul::v1::run([&] { return said.then(c, done); });
     }
     if (said.kept)

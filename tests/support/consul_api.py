@@ -11,7 +11,7 @@ from typing import Any
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
 # For whatever has to happen soon; only a failure lasts that long.
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 
 
 @dataclasses.dataclass(frozen=True)
@@ -43,7 +43,7 @@ class Api:
     port: int
     token: str = ""
     source: str = "127.0.0.1"
-    timeout_s: float = PATIENCE_S
+    timeout_s: float = MAX_WAIT_S
 
     @property
     def address(self) -> str:
@@ -121,6 +121,6 @@ class Door:
 @contextlib.contextmanager
 def consul_node(name: str, settings: Mapping[str, object]) -> Iterator[tuple[Server, Door]]:
     with (contextlib.closing(Door()) as door,
-          Server(name=name, settings={**door.settings, **settings}, ready_s=PATIENCE_S) as server):
-        wait_until(door.api.has_leader, PATIENCE_S, "/v1/status/leader names one")
+          Server(name=name, settings={**door.settings, **settings}, ready_s=MAX_WAIT_S) as server):
+        wait_until(door.api.has_leader, MAX_WAIT_S, "/v1/status/leader names one")
         yield server, door

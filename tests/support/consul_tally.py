@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from clients.harness.adapter import SdkError
-from support.consul_api import PATIENCE_S
+from support.consul_api import MAX_WAIT_S
 from support.server import wait_until
 
 Check = Callable[..., None]
@@ -21,7 +21,7 @@ def same(got: object, expected: object) -> None:
     assert got == expected, f"expected {expected!r:.400}, got {got!r:.600}"
 
 
-def becomes(read: Callable[[], Any], expected: object, within_s: float = PATIENCE_S) -> None:
+def becomes(read: Callable[[], Any], expected: object, within_s: float = MAX_WAIT_S) -> None:
     """Until then `read` may fail, too."""
     got: object = None
 

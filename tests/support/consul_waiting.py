@@ -9,7 +9,7 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
-from support.consul_api import PATIENCE_S, Api
+from support.consul_api import MAX_WAIT_S, Api
 from support.server import wait_until
 
 # Connections made between two looks at whether the server keeps up; less than its backlog.
@@ -30,7 +30,7 @@ def _wait_until_read(links: Sequence[socket.socket], port: int) -> None:
                 return False
         return True
 
-    wait_until(is_read, PATIENCE_S, "the server reads the requests", 0.05)
+    wait_until(is_read, MAX_WAIT_S, "the server reads the requests", 0.05)
 
 
 def after(target: str, index: int, wait: str = "10m") -> str:
@@ -55,7 +55,7 @@ class Crowd:
 
     def gather(self, port: int, target: str, count: int) -> None:
         for number in range(1, count + 1):
-            link = socket.create_connection(("127.0.0.1", port), PATIENCE_S)
+            link = socket.create_connection(("127.0.0.1", port), MAX_WAIT_S)
             self._links.append(link)
             # Ends by a reset, so that its port is free at once.
             link.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
@@ -72,7 +72,7 @@ class Crowd:
         """When the answers came, in order. They are read afterwards, which takes longer."""
         times: list[float] = []
         while len(times) < len(self._links):
-            ready = self._poll.poll(PATIENCE_S, len(self._links))
+            ready = self._poll.poll(MAX_WAIT_S, len(self._links))
             assert ready, f"only {len(times)} of {len(self._links)} queries were answered"
             times += [time.monotonic()] * len(ready)
         for link in self._links:

@@ -6,14 +6,14 @@ import struct
 import subprocess
 from collections.abc import Mapping
 
-from support.consul_api import PATIENCE_S, Answer
+from support.consul_api import MAX_WAIT_S, Answer
 
 
 def command(port: int, method: str, headers: Mapping[str, str]) -> list[str]:
     """Takes the framed request on standard input, and prints the framed responses."""
     fields = {"Content-Type": "application/grpc", "TE": "trailers", **headers}
     return ["curl", "--silent", "--no-buffer", "--noproxy", "*", "--http2-prior-knowledge",
-            "--max-time", str(PATIENCE_S), "--data-binary", "@-",
+            "--max-time", str(MAX_WAIT_S), "--data-binary", "@-",
             *(word for name, value in fields.items() for word in ("-H", f"{name}: {value}")),
             f"http://127.0.0.1:{port}{method}"]
 

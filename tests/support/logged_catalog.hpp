@@ -16,7 +16,8 @@ struct logged_catalog {
   map_state state;
   std::uint64_t index = 1;
   wall_time now{milliseconds{1'800'000'000'000}};
-  muster::catalog::book_ptr book = std::make_shared<muster::catalog::book>();
+  muster::catalog::table_snapshot_ptr table_snapshot =
+      std::make_shared<muster::catalog::table_snapshot>();
   pb::Rows changed; ///< by the last change
 
   model::outcome change(const pb::CatalogChange& what) {
@@ -34,7 +35,8 @@ struct logged_catalog {
       if (!row.removed)
         told.set_record(*row.record);
     }
-    book = std::make_shared<const muster::catalog::book>(book->with(changed));
+    table_snapshot = std::make_shared<const muster::catalog::table_snapshot>(
+        table_snapshot->with(changed));
     return done.result;
   }
 };

@@ -12,7 +12,7 @@ from monitoring.asking import ALL_METRICS, ask, value_in
 from support.connection import Connection
 from support.server import Server, wait_until
 
-PATIENCE_S = 60
+MAX_WAIT_S = 60
 HERE = "127.0.0.1"
 
 
@@ -24,7 +24,7 @@ class Operator:
 
     def call(self, method: str, path: str, **more: Any) -> tuple[int, str]:
         below = "/nacos" if path.startswith("/") else "/nacos/v3/admin/ns/"
-        with contextlib.closing(Connection(self.node.address, PATIENCE_S)) as to:
+        with contextlib.closing(Connection(self.node.address, MAX_WAIT_S)) as to:
             return to.call(method, below + path, **(self.always | more))
 
     def does(self, method: str, path: str, **more: Any) -> Any:
@@ -59,7 +59,7 @@ class Operator:
         return [each["healthy"] for each in json.loads(text)["data"]] if status == 200 else []
 
     def sees(self, service: str, *health: bool) -> None:
-        wait_until(lambda: self.health(service) == list(health), PATIENCE_S,
+        wait_until(lambda: self.health(service) == list(health), MAX_WAIT_S,
                    lambda: f"{service} is {health}, not {self.health(service)}", 0.05)
 
     def metric(self, wanted: str) -> float:

@@ -5,7 +5,7 @@ import secrets
 import urllib.parse
 import urllib.request
 
-from support.consul_api import PATIENCE_S
+from support.consul_api import MAX_WAIT_S
 from support.server import Server
 
 # Only what a test asks for is traced.
@@ -26,7 +26,7 @@ def traced(url: str, method: str = "GET", **parameters: object) -> Trace:
     trace = Trace()
     request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(parameters)}", method=method,
                                      headers=trace.headers)
-    with urllib.request.urlopen(request, timeout=PATIENCE_S) as answer:
+    with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
         told = answer.headers["traceparent"] or ""
     assert told.startswith(f"00-{trace.id}-") and PARENT not in told, told
     return trace

@@ -14,7 +14,7 @@ from traces.callers import ON_DEMAND, PARENT, one_span
 from traces.receivers import backend, collector, free_port
 from traces.scripted import Step, Tls
 
-from support.consul_api import PATIENCE_S
+from support.consul_api import MAX_WAIT_S
 from support.consul_tally import becomes, same
 from support.server import Server, wait_until
 
@@ -23,19 +23,19 @@ GRPC, HTTP = "grpc", "http/protobuf"
 
 def exporting(protocol: str, port: int, scheme: str = "http", **more: str) -> Server:
     variables = {"ENDPOINT": f"{scheme}://127.0.0.1:{port}", "PROTOCOL": protocol, **more}
-    return Server(name="traces", settings=ON_DEMAND, ready_s=PATIENCE_S,
+    return Server(name="traces", settings=ON_DEMAND, ready_s=MAX_WAIT_S,
                   env={f"OTEL_EXPORTER_OTLP_{name}": value for name, value in variables.items()})
 
 
 def counts(node: Server) -> dict[str, int]:
-    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=PATIENCE_S) as answer:
+    with urllib.request.urlopen(node.url("/actuator/prometheus"), timeout=MAX_WAIT_S) as answer:
         found = re.findall(r'^muster_otel_\w+(?:\{reason="(\w+)"\})? (\d+)',
                            answer.read().decode(), re.M)
     return {reason or "exported": int(count) for reason, count in found if count != "0"}
 
 
 def complains(node: Server) -> None:
-    wait_until(lambda: "cannot export traces" in node.log_text(), PATIENCE_S, node.log_tail)
+    wait_until(lambda: "cannot export traces" in node.log_text(), MAX_WAIT_S, node.log_tail)
 
 
 def a_collector_that_comes_late_gets_all() -> None:
@@ -47,7 +47,7 @@ def a_collector_that_comes_late_gets_all() -> None:
         for node in nodes:
             complains(node)
         log = stack.enter_context(collector(*ports.values()))
-        wait_until(lambda: all(each.id in log.read_text() for each in traces), PATIENCE_S,
+        wait_until(lambda: all(each.id in log.read_text() for each in traces), MAX_WAIT_S,
                    log.read_text)
         for node in nodes:
             becomes(partial(counts, node), {"exported": 1})
@@ -69,7 +69,7 @@ def _follows(protocol: str, script: scripted.Script, passing: list[Step],
             one_span(node)
             becomes(partial(counts, node), {"exported": 1, "rejected": number})
         assert "a header is ignored" in node.log_text() and "s3cret" not in node.log_text()
-        same(node.stop(PATIENCE_S), 0)
+        same(node.stop(MAX_WAIT_S), 0)
 
 
 def http_is_repeated_by_the_rules() -> None:
@@ -93,7 +93,7 @@ def a_silent_receiver_holds_nothing_up() -> None:
                 for _ in range(50):
                     one_span(node)
                 assert 30 <= counts(node)["queue_full"] < 40
-                same(node.stop(PATIENCE_S), 0)
+                same(node.stop(MAX_WAIT_S), 0)
 
 
 def _papers(folder: Path, musterd: str) -> tuple[str, str, str]:
@@ -112,7 +112,7 @@ def both_sides_show_certificates() -> None:
         with backend(Tls(ca, certificate, key)) as to:
             for protocol, port in ((GRPC, to.grpc), (HTTP, to.http)):
                 with exporting(protocol, port, "https", **own) as node:
-                    wait_until(partial(to.trace, one_span(node).id), PATIENCE_S, node.log_tail)
+                    wait_until(partial(to.trace, one_span(node).id), MAX_WAIT_S, node.log_tail)
                 for wrong in ({"CERTIFICATE": ca}, own | {"CERTIFICATE": strange}):
                     with exporting(protocol, port, "https", **wrong) as node:
                         one_span(node)
@@ -129,7 +129,7 @@ def batatas_settings_work_and_the_rest_goes_at_the_end() -> None:
                     env={"OTEL_BSP_SCHEDULE_DELAY": "3600000",
                          "OTEL_RESOURCE_ATTRIBUTES": "deployment.environment.name=a%20b"}) as node:
             one_span(node)
-            same(node.stop(PATIENCE_S), 0)
+            same(node.stop(MAX_WAIT_S), 0)
         becomes(lambda: [span.tags["deployment.environment.name"]
                          for span in to.search("registry")], ["a b"])
 
@@ -139,7 +139,7 @@ def both_protocols_carry_the_same_span() -> None:
         for protocol, port in ((GRPC, to.grpc), (HTTP, to.http)):
             with exporting(protocol, port) as node:
                 find = partial(to.trace, one_span(node).id)
-                wait_until(find, PATIENCE_S, node.log_tail)
+                wait_until(find, MAX_WAIT_S, node.log_tail)
                 same([(span.path, span.parent, span.tags["server.port"], span.tags["span.kind"])
                       for span in find()],
                      [("GET /nacos/v1/console/server/state", PARENT, node.port, "server")])

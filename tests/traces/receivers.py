@@ -19,7 +19,7 @@ from traces import jaeger_build, scripted
 from traces.scripted import Tls
 
 from clients.harness.workdir import LOGS
-from support.consul_api import PATIENCE_S
+from support.consul_api import MAX_WAIT_S
 from support.server import PortFamily, wait_until
 
 WITH_JAEGER = os.environ.get("MUSTER_TEST_JAEGER") == "1"
@@ -46,7 +46,7 @@ def _running(command: Sequence[str | Path], ports: Sequence[int]) -> Iterator[Pa
     quiet = {"OTEL_TRACES_SAMPLER": "always_off", "SPAN_STORAGE_TYPE": "memory"}
     with log.open("w") as out, subprocess.Popen(command, env=quiet, stdout=out, stderr=out) as one:
         try:
-            wait_until(lambda: all(map(_is_open, ports)), PATIENCE_S, log.read_text)
+            wait_until(lambda: all(map(_is_open, ports)), MAX_WAIT_S, log.read_text)
             yield log
         finally:
             one.kill()
@@ -110,7 +110,7 @@ class _Jaeger(Backend):
     def _find(self, target: str) -> list[Span]:
         try:
             with urllib.request.urlopen(f"http://127.0.0.1:{self.query}/api/traces{target}",
-                                        timeout=PATIENCE_S) as answer:
+                                        timeout=MAX_WAIT_S) as answer:
                 traces = json.load(answer)["data"]
         except urllib.error.HTTPError as refusal:
             assert refusal.code == 404, refusal
@@ -200,5 +200,5 @@ def backend(tls: Tls | None = None) -> Iterator[Backend]:
             stack.enter_context(_rotel(
                 grpc, http, "--exporter=otlp", "--otlp-exporter-protocol=grpc",
                 f"--otlp-exporter-endpoint=http://127.0.0.1:{recorder.port}",
-                f"--otlp-exporter-request-timeout={PATIENCE_S}s", "--batch-timeout=20ms"))
+                f"--otlp-exporter-request-timeout={MAX_WAIT_S}s", "--batch-timeout=20ms"))
             yield _Recorded(grpc, http, [recorder])

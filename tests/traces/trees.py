@@ -13,7 +13,7 @@ from traces.receivers import Backend, Span, backend
 
 from cluster.network import Loopback
 from support.cluster import Cluster
-from support.consul_api import PATIENCE_S, consul_node, receive
+from support.consul_api import MAX_WAIT_S, consul_node, receive
 from support.consul_tally import same
 from support.consul_target import Target
 from support.grpc_pushes import PushedConnection
@@ -42,7 +42,7 @@ def tree(to: Backend, trace: Trace, wanted: dict[str, int]) -> list[Span]:
         return ([span.parent for span in spans if " > " not in span.path] == [PARENT]
                 and all(nodes_with(spans, end) >= count for end, count in wanted.items()))
 
-    wait_until(is_whole, PATIENCE_S,
+    wait_until(is_whole, MAX_WAIT_S,
                lambda: f"{wanted} in {sorted((span.path, span.node) for span in spans)}", 0.05)
     assert "private" not in repr(spans), spans
     assert not any(span.tags.get("error") for span in spans), spans
@@ -51,14 +51,14 @@ def tree(to: Backend, trace: Trace, wanted: dict[str, int]) -> list[Span]:
 
 def in_time(attempt: Callable[[], object], what: str) -> None:
     """For what depends on where leaders and replicas are just now."""
-    wait_until(attempt, 2 * PATIENCE_S, what)
+    wait_until(attempt, 2 * MAX_WAIT_S, what)
 
 
 @contextlib.contextmanager
 def listening(nodes: list[Server]) -> Iterator[list[PushedConnection]]:
     with contextlib.ExitStack() as stack:
         clients = [stack.enter_context(contextlib.closing(
-            PushedConnection(node.host, node.sdk_port, PATIENCE_S, "naming")))
+            PushedConnection(node.host, node.sdk_port, MAX_WAIT_S, "naming")))
             for node in nodes]
         for client in clients:
             call(client, "ConfigBatchListenRequest", listen=True,
@@ -173,7 +173,7 @@ def grpc_metadata_goes_in_and_out() -> None:
         trace = Trace()
         _, ended = channel.unary_unary("/Request/request").with_call(
             encode("ServerCheckRequest", {}, "127.0.0.1", b"{}"),
-            metadata=list(trace.headers.items()), timeout=PATIENCE_S)
+            metadata=list(trace.headers.items()), timeout=MAX_WAIT_S)
         assert trace.id in dict(ended.initial_metadata())["traceparent"]
         same(tree(to, trace, {})[0].tags["rpc.system"], "grpc")
 
@@ -184,12 +184,12 @@ def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
           consul_node("traces", towards(to) | everything) as (node, door)):
         def root(find: Callable[..., list[Span]], *query: str) -> Span:
             wait_until(lambda: any(span.parent in ("", PARENT) for span in find(*query)),
-                       PATIENCE_S, str(query))
+                       MAX_WAIT_S, str(query))
             return next(span for span in find(*query) if span.parent in ("", PARENT))
 
         target.status = 500
         register(door.api, "web", Check={"HTTP": f"http://{target.address}/", "Interval": "1s"})
-        wait_until(lambda: target.calls, PATIENCE_S, "the check runs")
+        wait_until(lambda: target.calls, MAX_WAIT_S, "the check runs")
         check = root(to.trace, target.calls[0][2]["traceparent"].split("-")[1])
         same((check.path, check.tags["error"], check.tags["muster.resource"]),
              ("check http", True, "service:web"))

@@ -33,7 +33,7 @@ principal_ptr anybody() noexcept;
 /// How a caller was authenticated.
 enum class credential : std::uint8_t { none, password, token };
 /// The protocol that the request arrived on.
-enum class door : std::uint8_t { http, grpc };
+enum class transport_kind : std::uint8_t { http, grpc };
 
 /// The caller of a request or stream. It is created once and stays valid for
 /// the whole request, even if the accounts change meanwhile. An unauthenticated
@@ -42,7 +42,7 @@ struct caller {
   /// Null for an unauthenticated caller, who has no permissions.
   principal_ptr who;
   credential by = credential::none;
-  door through = door::http;
+  transport_kind through = transport_kind::http;
   /// The remote address. It lives as long as the connection.
   std::string_view from;
 

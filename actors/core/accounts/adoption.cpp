@@ -16,7 +16,7 @@ bool is_in(const auto& roles, std::string_view role) {
 
 } // namespace
 
-bool has_admin(const book& in, std::string_view but) {
+bool has_admin(const table_snapshot& in, std::string_view but) {
   bool found = false;
   in.roles_of_users().visit({}, [&](const user_roles& one) {
     found = one.name != but && is_in(one.roles, model::admin_role);
@@ -25,7 +25,8 @@ bool has_admin(const book& in, std::string_view but) {
   return found;
 }
 
-result<bool> is_adopted(const book& in, const pb::UserAdopt& command) {
+result<bool> is_adopted(const table_snapshot& in,
+                        const pb::UserAdopt& command) {
   const auto user = in.users().find(command.name());
   if (auto fine =
           model::check_adoption(command, user ? &user->source : nullptr);

@@ -9,10 +9,10 @@
 namespace muster::accounts {
 
 /// Whether any user other than `but` is an administrator.
-bool has_admin(const book& in, std::string_view but = {});
+bool has_admin(const table_snapshot& in, std::string_view but = {});
 
 /// Returns whether the command would change nothing and so need not be
 /// proposed, or the error that it would fail with. It has no side effects.
-result<bool> is_adopted(const book& in, const pb::UserAdopt& command);
+result<bool> is_adopted(const table_snapshot& in, const pb::UserAdopt& command);
 
 } // namespace muster::accounts

@@ -47,18 +47,18 @@ named_set<user>::pointer to_user(std::string name, const pb::UserRecord& r) {
 
 } // namespace
 
-struct book::changes {
+struct table_snapshot::changes {
   named_set<user>::changes users;
   list_changes<std::string> roles_of_users;
   list_changes<permission> permissions;
   named_set<secret>::changes secrets;
 };
 
-book::book()
+table_snapshot::table_snapshot()
     : directory_(std::make_shared<const access::directory>(
         named_set<access::principal>{})) {}
 
-book::changes book::read(const pb::Rows& rows) {
+table_snapshot::changes table_snapshot::read(const pb::Rows& rows) {
   changes out;
   for (const auto& row : rows.rows()) {
     const auto& key = row.key().key();
@@ -99,8 +99,8 @@ book::changes book::read(const pb::Rows& rows) {
   return out;
 }
 
-void book::bind(const changes& what,
-                named_set<access::principal>::changes& touched) {
+void table_snapshot::bind(const changes& what,
+                          named_set<access::principal>::changes& touched) {
   named_set<user_roles>::changes bound;
   named_set<role_member>::changes members;
   for (const auto& [name, roles] : what.roles_of_users) {
@@ -123,8 +123,8 @@ void book::bind(const changes& what,
 }
 
 /// Adds every user with one of the changed roles to `touched`.
-void book::permit(const changes& what,
-                  named_set<access::principal>::changes& touched) {
+void table_snapshot::permit(const changes& what,
+                            named_set<access::principal>::changes& touched) {
   if (what.permissions.empty())
     return;
   named_set<role>::changes roles;
@@ -150,7 +150,7 @@ void book::permit(const changes& what,
   }
 }
 
-book book::with(const pb::Rows& rows) const {
+table_snapshot table_snapshot::with(const pb::Rows& rows) const {
   const auto what = read(rows);
   auto out = *this;
   named_set<access::principal>::changes touched;
@@ -170,7 +170,8 @@ book book::with(const pb::Rows& rows) const {
   return out;
 }
 
-access::principal_ptr book::principal_of(const std::string& name) const {
+access::principal_ptr
+table_snapshot::principal_of(const std::string& name) const {
   if (!users_.find(name))
     return nullptr;
   access::principal out{

@@ -53,14 +53,14 @@ struct secret {
 /// All accounts as of one moment. Immutable, any thread. The next book shares
 /// with this one what did not change, so that the change of a user among
 /// 100,000 costs microseconds; that of a permission looks at the role's users.
-class book {
+class table_snapshot {
 public:
   /// Creates an empty snapshot.
-  book();
+  table_snapshot();
 
   /// Returns the next snapshot, updated with these table rows. Related rows may
   /// come in any order. Throws `state_error` for rows that do not parse.
-  book with(const pb::Rows& rows) const;
+  table_snapshot with(const pb::Rows& rows) const;
 
   const named_set<user>& users() const noexcept { return users_; }
   const named_set<user_roles>& roles_of_users() const noexcept {
@@ -93,6 +93,6 @@ private:
   named_set<secret> secrets_;
   access::directory_ptr directory_;
 };
-using book_ptr = std::shared_ptr<const book>;
+using table_snapshot_ptr = std::shared_ptr<const table_snapshot>;
 
 } // namespace muster::accounts

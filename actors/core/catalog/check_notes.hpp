@@ -22,7 +22,7 @@ inline std::string document_name_of(std::string_view host,
 }
 
 /// The output of the last heartbeat, unless the check was changed after it.
-inline const std::string& latest_output(const book& in,
+inline const std::string& latest_output(const table_snapshot& in,
                                         const pb::CheckRecord& check) {
   const auto* note =
       in.find_document(check_notes, document_name_of(check.host(), check.id()));

@@ -51,7 +51,7 @@ bool is_registered(const std::shared_ptr<const host>& one) {
 /// Selects the host for instances at an address from `registered` (address and
 /// name pairs). A client's host takes precedence over a cluster member's.
 std::string host_for_address(
-    const std::string& address, const book& stored,
+    const std::string& address, const table_snapshot& stored,
     const std::set<std::pair<std::string, std::string>>& registered) {
   const std::string* member = nullptr;
   for (auto each = registered.lower_bound({address, {}});
@@ -136,7 +136,7 @@ void merger::see(const service_key& key, naming::service_view_ptr view) {
   due_names_.insert(name);
 }
 
-pb::Rows merger::merge(const book& stored, const pb::Rows& changed,
+pb::Rows merger::merge(const table_snapshot& stored, const pb::Rows& changed,
                        wall_time now) {
   if (!merged_ && names_.empty())
     return {};
@@ -157,12 +157,12 @@ pb::Rows merger::merge(const book& stored, const pb::Rows& changed,
   if (names_.empty() && groups_.empty())
     merged_ = nullptr;
   else if (!out_.rows().empty())
-    merged_ = std::make_shared<const book>(merged_->with(out_));
+    merged_ = std::make_shared<const table_snapshot>(merged_->with(out_));
   return std::exchange(out_, {});
 }
 
 void merger::begin() {
-  merged_ = std::make_shared<const book>(stored_->hosts_alone());
+  merged_ = std::make_shared<const table_snapshot>(stored_->hosts_alone());
   registered_.clear();
   stored_->hosts().visit({}, [&](const host& one) {
     if (is_registered(stored_->find_host(one.name)))

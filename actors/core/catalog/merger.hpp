@@ -30,10 +30,11 @@ public:
 
   /// Merges the recorded views and `changed`, the rows that led from the last
   /// stored snapshot to `stored`. Returns the changed rows of the merged one.
-  pb::Rows merge(const book& stored, const pb::Rows& changed, wall_time now);
+  pb::Rows merge(const table_snapshot& stored, const pb::Rows& changed,
+                 wall_time now);
 
   /// Returns null if the merged snapshot is the stored one.
-  const book_ptr& merged() const noexcept { return merged_; }
+  const table_snapshot_ptr& merged() const noexcept { return merged_; }
 
 private:
   /// A host name and an instance ID.
@@ -96,7 +97,7 @@ private:
   void stamp(const std::string& group, wall_time now);
 
   std::vector<std::string> tags_;
-  book_ptr merged_;
+  table_snapshot_ptr merged_;
   std::map<std::string, same_name> names_;
   /// The last view of large services that add nothing to the catalog.
   view_map idle_views_;
@@ -108,7 +109,7 @@ private:
   std::map<std::string, wall_time> fading_;
 
   /// The state of the current or the next call to `merge`.
-  const book* stored_ = nullptr;
+  const table_snapshot* stored_ = nullptr;
   pb::Rows out_;
   std::set<std::string> due_names_, due_hosts_, due_groups_;
 };

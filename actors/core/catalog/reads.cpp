@@ -12,9 +12,9 @@ namespace {
 namespace tables = model::catalog;
 
 /// Presents a snapshot as the tables that transactions read.
-class book_tables final : public state_reader {
+class snapshot_tables final : public state_reader {
 public:
-  explicit book_tables(const book& of) : of_(of) {}
+  explicit snapshot_tables(const table_snapshot& of) : of_(of) {}
 
   std::optional<std::string> get(table_id table,
                                  std::string_view row) const override {
@@ -45,19 +45,19 @@ public:
   }
 
 private:
-  const book& of_;
+  const table_snapshot& of_;
 };
 
 } // namespace
 
-pb::TxnResult read_txn(const book& from, const pb::Txn& txn) {
-  const book_tables rows(from);
+pb::TxnResult read_txn(const table_snapshot& from, const pb::Txn& txn) {
+  const snapshot_tables rows(from);
   model::draft_state draft(rows);
   return tables::apply_txn({0, {}, {}, draft}, txn,
                            tables::at_read_limit::stops);
 }
 
-pb::CatalogImage image_of(const book& from) {
+pb::CatalogImage image_of(const table_snapshot& from) {
   pb::CatalogImage out;
   from.hosts().visit({}, [&](const host& one) {
     *out.add_hosts() = *one.record;

@@ -6,8 +6,8 @@
 namespace muster::catalog {
 
 /// Evaluates a read-only transaction.
-pb::TxnResult read_txn(const book& from, const pb::Txn& txn);
+pb::TxnResult read_txn(const table_snapshot& from, const pb::Txn& txn);
 
-pb::CatalogImage image_of(const book& from);
+pb::CatalogImage image_of(const table_snapshot& from);
 
 } // namespace muster::catalog

@@ -5,8 +5,8 @@
 
 namespace muster::catalog {
 
-std::vector<session_timers::overdue> session_timers::look(const book& now,
-                                                          steady_time at) {
+std::vector<session_timers::overdue>
+session_timers::look(const table_snapshot& now, steady_time at) {
   now.sessions().compare_with(
       seen_, [&](const session* was, const session* is) {
         const auto& id = (is ? is : was)->name;

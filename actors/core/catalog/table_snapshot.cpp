@@ -247,7 +247,7 @@ pb::CheckRecord::Status status_of(const instance& one) {
   return worst;
 }
 
-struct book::changes {
+struct table_snapshot::changes {
   named_set<key>::changes keys;
   named_set<tombstone>::changes tombstones;
   named_set<session>::changes sessions;
@@ -258,7 +258,7 @@ struct book::changes {
   void read(const pb::Rows::Row& row);
 };
 
-void book::changes::read(const pb::Rows::Row& row) {
+void table_snapshot::changes::read(const pb::Rows::Row& row) {
   const auto& key_bytes = row.key().key();
   switch (row.key().table()) {
   case static_cast<std::uint32_t>(tables::kv_table::id):
@@ -303,7 +303,7 @@ void book::changes::read(const pb::Rows::Row& row) {
 
 /// Only a change of a host's record or of its own checks affects all instances
 /// on it.
-void book::place(const changes& what) {
+void table_snapshot::place(const changes& what) {
   named_set<host>::changes changed;
   named_set<host>::changes renamed;
   index_changes index;
@@ -328,7 +328,7 @@ void book::place(const changes& what) {
   services_ = drafts.finish();
 }
 
-book book::with(const pb::Rows& rows) const {
+table_snapshot table_snapshot::with(const pb::Rows& rows) const {
   changes what;
   for (const auto& row : rows.rows())
     what.read(row);
@@ -349,8 +349,8 @@ book book::with(const pb::Rows& rows) const {
   return out;
 }
 
-book book::hosts_alone() const {
-  book out;
+table_snapshot table_snapshot::hosts_alone() const {
+  table_snapshot out;
   out.hosts_ = hosts_;
   out.renamed_ = renamed_;
   out.services_ = services_;
@@ -359,21 +359,24 @@ book book::hosts_alone() const {
   return out;
 }
 
-std::shared_ptr<const host> book::find_host(std::string_view name) const {
+std::shared_ptr<const host>
+table_snapshot::find_host(std::string_view name) const {
   auto found = hosts_.find(tables::lower(name));
   return found && found->record ? found : nullptr;
 }
 
-std::shared_ptr<const service> book::find_service(std::string_view name) const {
+std::shared_ptr<const service>
+table_snapshot::find_service(std::string_view name) const {
   return services_.find(tables::lower(name));
 }
 
-const document* book::find_document(std::string_view kind,
-                                    std::string_view name) const {
+const document* table_snapshot::find_document(std::string_view kind,
+                                              std::string_view name) const {
   return documents_.find(tables::document_key(kind, name)).get();
 }
 
-std::vector<const document*> book::documents_of(std::string_view kind) const {
+std::vector<const document*>
+table_snapshot::documents_of(std::string_view kind) const {
   std::vector<const document*> out;
   const auto front = tables::document_key(kind);
   documents_.visit(front, [&](const document& one) {
@@ -385,18 +388,18 @@ std::vector<const document*> book::documents_of(std::string_view kind) const {
   return out;
 }
 
-void book::keep_derived(const std::shared_ptr<const document>& of,
-                        std::shared_ptr<const void> value) const {
+void table_snapshot::keep_derived(const std::shared_ptr<const document>& of,
+                                  std::shared_ptr<const void> value) const {
   derived_->keep({of, &of->derived}, std::move(value));
 }
 
-std::uint64_t book::index_below(std::string_view prefix) const {
+std::uint64_t table_snapshot::index_below(std::string_view prefix) const {
   return std::max({keys_.newest_below(prefix), tombstones_.newest_below(prefix),
                    index_of_missing(prefix)});
 }
 
 /// Deletions of prefixes that contained the key count too.
-std::uint64_t book::index_of_missing(std::string_view key) const {
+std::uint64_t table_snapshot::index_of_missing(std::string_view key) const {
   auto newest = index_of(tables::forgotten_keys);
   if (tombstones_.empty())
     return newest;
@@ -408,12 +411,12 @@ std::uint64_t book::index_of_missing(std::string_view key) const {
   return newest;
 }
 
-std::uint64_t book::index_of(std::string_view group) const {
+std::uint64_t table_snapshot::index_of(std::string_view group) const {
   const auto found = newest_.find(group);
   return found ? found->index : 0;
 }
 
-std::uint64_t book::index_of_service(std::string_view name) const {
+std::uint64_t table_snapshot::index_of_service(std::string_view name) const {
   const auto own = index_of(tables::index_of_service(name));
   return own != 0 ? own : index_of(tables::extinctions);
 }

@@ -45,7 +45,7 @@ struct session {
 struct document {
   std::string name; ///< "kind/name"
   pb::DocumentRecord record;
-  /// Written by `book::keep_derived` only.
+  /// Written by `table_snapshot::keep_derived` only.
   mutable derived_slot derived = {};
   std::string_view own_name() const noexcept {
     return std::string_view(name).substr(name.find('/') + 1);
@@ -120,13 +120,13 @@ struct newest_change {
 
 /// An immutable snapshot of the catalog, usable from any thread. Successive
 /// snapshots share the data that did not change.
-class book {
+class table_snapshot {
 public:
   /// Returns a new snapshot with these rows applied; their order does not
   /// matter. Throws `state_error` if a row cannot be parsed.
-  book with(const pb::Rows& rows) const;
+  table_snapshot with(const pb::Rows& rows) const;
   /// Returns a copy without keys, sessions and documents.
-  book hosts_alone() const;
+  table_snapshot hosts_alone() const;
 
   const named_set<key>& keys() const noexcept { return keys_; }
   const named_set<session>& sessions() const noexcept { return sessions_; }
@@ -219,6 +219,6 @@ private:
   named_set<index_entry> row_index_;       ///< indexes sessions and documents
   std::shared_ptr<derived_cache> derived_; ///< null before the first document
 };
-using book_ptr = std::shared_ptr<const book>;
+using table_snapshot_ptr = std::shared_ptr<const table_snapshot>;
 
 } // namespace muster::catalog

@@ -182,7 +182,7 @@ bool rebalancing::may_vote(const placed_group& g,
 /// With the voters that are wanted, if they are ready, else with those that
 /// are; and everybody as learner who is to follow or to vote later. Also who
 /// leads it alone: nobody else would tell that one that there is a leader
-/// (`raft::fsm::is_astray`).
+/// (`raft::fsm::is_diverged`).
 raft::configuration rebalancing::next(const placed_group& g,
                                       const node_set& voters) const {
   const node_set now(g.members.voters.begin(), g.members.voters.end());

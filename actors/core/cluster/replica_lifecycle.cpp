@@ -101,7 +101,7 @@ std::optional<steady_time> replica_lifecycle::next_look() const {
 
 replica_lifecycle::output replica_lifecycle::take_output() {
   const bool all = stores_work_ && std::ranges::all_of(groups_, &group::usable);
-  if (std::exchange(told_usable_, all) != all)
+  if (std::exchange(reported_usable_, all) != all)
     out_.all_usable = all;
   return std::exchange(out_, {});
 }

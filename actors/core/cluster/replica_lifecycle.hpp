@@ -216,7 +216,7 @@ private:
   bool stores_work_ = true;
   /// Restarted replicas become usable as soon as they have caught up.
   bool stores_stopped_once_ = false;
-  bool told_usable_ = false;
+  bool reported_usable_ = false;
   std::vector<group> groups_;
   output out_;
 };

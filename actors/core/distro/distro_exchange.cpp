@@ -173,7 +173,7 @@ void distro_core::on_pull(node_id from, std::uint64_t boot,
 void distro_core::on_pulled(node_id from, std::uint64_t boot,
                             const pb::DistroPulled& m, steady_time now) {
   auto& p = peers_[from];
-  const bool told_all = p.asks.asks_all();
+  const bool reported_all = p.asks.asks_all();
   if (!p.asks.answered(m.round(), m.parts()))
     return;
   p.lost = 0;
@@ -190,7 +190,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
   }
   const auto ago = std::min(static_cast<std::uint64_t>(ages.count()),
                             m.remembered_ago());
-  if (told_all) {
+  if (reported_all) {
     progressed_ = now;
     p.told.insert(p.told.end(), memories.begin(), memories.end());
     const auto is_done = [&](const publication_ptr& each) {
@@ -200,7 +200,7 @@ void distro_core::on_pulled(node_id from, std::uint64_t boot,
     std::erase_if(p.told, is_done);
   }
   // That it remembers nobody counts as well.
-  if (!memories.empty() || (told_all && !p.knows))
+  if (!memories.empty() || (reported_all && !p.knows))
     remember(std::move(memories),
              now - milliseconds(static_cast<std::int64_t>(ago)));
   for (const auto& n : m.gone()) {

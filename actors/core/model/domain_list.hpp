@@ -31,7 +31,7 @@
 ///                         const pb::NotesRead& what, pb::Notes& answer);
 ///     };
 ///
-/// Each row of `told_tables` that a command writes or a snapshot changes is
+/// Each row of `watched_tables` that a command writes or a snapshot changes is
 /// reported as `row_changed`. A domain with other events reports them in its
 /// `apply` and in a function `differences`.
 ///
@@ -124,10 +124,10 @@ private:
 
   template <class One, class Body>
   static applied apply_body(const apply_step& step, const Body& body) {
-    if constexpr (One::told_tables.empty()) {
+    if constexpr (One::watched_tables.empty()) {
       return One::apply(step, body);
     } else {
-      told_rows rows{step.state, One::told_tables};
+      row_recorder rows{step.state, One::watched_tables};
       auto out =
           One::apply({step.time_ms, step.partition, step.index, rows}, body);
       rows.tell(step, out);
@@ -139,7 +139,7 @@ private:
   static void tell_differences(const state_reader& before,
                                const state_reader& after,
                                const change_sink& tell) {
-    for (const auto table : One::told_tables)
+    for (const auto table : One::watched_tables)
       visit_row_differences(
           before, after, table,
           [&](const std::string& key, const auto*, const auto* is) {

@@ -4,26 +4,26 @@
 
 namespace muster::model {
 
-void told_rows::put(table_id table, std::string_view key,
-                    std::string_view value) {
+void row_recorder::put(table_id table, std::string_view key,
+                       std::string_view value) {
   note(table, key, value, false);
   to_.put(table, key, value);
 }
 
-void told_rows::erase(table_id table, std::string_view key) {
+void row_recorder::erase(table_id table, std::string_view key) {
   note(table, key, {}, true);
   to_.erase(table, key);
 }
 
-void told_rows::note(table_id table, std::string_view key,
-                     std::string_view value, bool removed) {
+void row_recorder::note(table_id table, std::string_view key,
+                        std::string_view value, bool removed) {
   if (std::ranges::find(tables_, table) != tables_.end())
     rows_[{table, std::string(key)}] = {
         table, std::string(key), removed,
         std::make_shared<const std::string>(value)};
 }
 
-void told_rows::tell(const apply_step& step, applied& out) const {
+void row_recorder::tell(const apply_step& step, applied& out) const {
   // The accounts actor receives no other rows, so it must not wait for any.
   const auto is_of_accounts = [](const row_changed& one) {
     return one.table >= table_id::user && one.table <= table_id::secret;

@@ -14,10 +14,10 @@ namespace muster::model {
 /// Forwards writes to the tables and records the changed rows, so that no
 /// command can forget to report one. It lives within one `apply`, on its
 /// thread.
-class told_rows final : public state_writer {
+class row_recorder final : public state_writer {
 public:
   /// Records only rows of `tables`. The arguments must outlive the object.
-  told_rows(state_writer& to, std::span<const table_id> tables)
+  row_recorder(state_writer& to, std::span<const table_id> tables)
       : to_(to), tables_(tables) {}
 
   std::optional<std::string> get(table_id table,

@@ -120,7 +120,7 @@ void fsm::written(std::uint64_t number) {
 result<void> fsm::may_give_up(const log_position& removal_permit) const {
   if (leading())
     return fail(errc::failed_precondition, "this node leads the group");
-  if (!astray_ && removal_permit < log_.last())
+  if (!diverged_ && removal_permit < log_.last())
     return fail(errc::failed_precondition,
                 "the log has entries after the removal");
   return {};
@@ -278,7 +278,7 @@ bool fsm::is_sole_voter() const {
 /// its floor: it lacks committed entries, and its log may be just where it was
 /// a voter in days of old.
 bool fsm::may_lead() const {
-  if (astray_ || log_.last() < floor_)
+  if (diverged_ || log_.last() < floor_)
     return false;
   for (auto at = configurations_.rbegin(); at != configurations_.rend(); ++at) {
     if (is_voter(at->members, settings_.self))

@@ -63,12 +63,12 @@ struct output {
   std::vector<node_id> snapshots;
   /// Role or leader changed: the new role.
   std::optional<role> became;
-  /// Whether this member went astray, if that changed (`fsm::is_astray`).
-  std::optional<bool> astray;
+  /// Whether this member went astray, if that changed (`fsm::is_diverged`).
+  std::optional<bool> diverged;
 
   bool empty() const noexcept {
     return write == 0 && messages.empty() && !commit && reads.empty()
-           && fetches.empty() && snapshots.empty() && !became && !astray;
+           && fetches.empty() && snapshots.empty() && !became && !diverged;
   }
 };
 
@@ -198,13 +198,13 @@ public:
   /// A majority goes on with another history than the one that is committed
   /// here. This member stands for no election, and its tables are not to be read.
   /// That ends by itself if a leader comes that agrees with it.
-  bool is_astray() const noexcept { return astray_; }
+  bool is_diverged() const noexcept { return diverged_; }
   /// Since it started, a leader agreed with what is committed here, or it led.
   bool is_in_touch() const noexcept { return in_touch_; }
 
   /// Has the leader asked whether others can do without what is here, until it is
   /// told otherwise. Who is astray asks by itself.
-  void want_to_begin_anew(bool wanted) noexcept { wants_anew_ = wanted; }
+  void request_log_reset(bool wanted) noexcept { wants_reset_ = wanted; }
   /// Whether a member may forget log and tables and learn both anew: a leader is
   /// there, and enough others have all that is committed. Then the floor from
   /// which it has to go on voting (`stored_group::floor`): whatever it helped to
@@ -212,7 +212,7 @@ public:
   /// get there it takes no appends for a moment. The shell then stops this object.
   ///
   /// `failed_precondition` if it leads; else `unavailable`: not now.
-  result<log_position> may_begin_anew() const;
+  result<log_position> may_reset_log() const;
   /// A leader says that others can do without this member, so it may let appends
   /// pass by until it has nothing that they have not.
   bool is_spared() const { return why_needed() == nullptr; }
@@ -358,7 +358,7 @@ private:
   void hear_spare(const message& m);
   const char* why_needed() const;
   void agree();
-  void set_astray(bool now);
+  void set_diverged(bool now);
 
   // fsm_follower.cpp
   void follow(node_id leader);
@@ -424,8 +424,8 @@ private:
   node_id agreed_leader_;
   term_id agreed_term_;
   bool trusts_sole_voter_ = false;
-  bool astray_ = false;
-  bool wants_anew_ = false;
+  bool diverged_ = false;
+  bool wants_reset_ = false;
   /// A leader that this member does not follow.
   struct stranger {
     node_id who;

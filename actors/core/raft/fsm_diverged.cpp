@@ -147,9 +147,9 @@ void fsm::watch(const message& m) {
     election_due_ = now_ + std::max(random_wait(), settings_.alone_after);
   }
   if (now_ - stranger_->since >= sure_after_waits * wait)
-    set_astray(true);
+    set_diverged(true);
   // Reply in the leader's own term, so as not to disrupt it.
-  if (astray_ && std::holds_alternative<heartbeat>(m.body)) {
+  if (diverged_ && std::holds_alternative<heartbeat>(m.body)) {
     send(m.from, heartbeat_reply{0, true, false});
     out_.messages.back().term = m.term;
   }
@@ -180,14 +180,14 @@ void fsm::agree() {
   stranger_.reset();
   doubted_.reset();
   doubts_since_.reset();
-  set_astray(false);
+  set_diverged(false);
 }
 
-void fsm::set_astray(bool now) {
-  if (astray_ == now)
+void fsm::set_diverged(bool now) {
+  if (diverged_ == now)
     return;
-  astray_ = now;
-  out_.astray = now;
+  diverged_ = now;
+  out_.diverged = now;
   if (now && leading())
     become_follower(state_.term, {});
 }
@@ -210,12 +210,12 @@ const char* fsm::why_needed() const {
   return nullptr;
 }
 
-result<log_position> fsm::may_begin_anew() const {
+result<log_position> fsm::may_reset_log() const {
   if (leading())
     return fail(errc::failed_precondition, "this node leads the group");
   if (const auto* why = why_needed())
     return fail(errc::unavailable, why);
-  if (!astray_ && spare_->upto < log_.last())
+  if (!diverged_ && spare_->upto < log_.last())
     return fail(errc::unavailable, "other replicas are still catching up");
   return spare_->upto;
 }

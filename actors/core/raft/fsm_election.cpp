@@ -9,7 +9,7 @@ namespace {
 
 /// What a candidate tells of its log: enough for all elections between two
 /// commits of a group that is not in trouble for hours.
-constexpr std::size_t told_terms_max = 32;
+constexpr std::size_t reported_terms_max = 32;
 
 } // namespace
 
@@ -28,7 +28,7 @@ void fsm::campaign(bool pre, bool forced) {
   if (!pre)
     set_state(state_.term.next(), settings_.self);
   const vote_request ask{log_.last(), pre, forced,
-                         log_.newest_terms(told_terms_max)};
+                         log_.newest_terms(reported_terms_max)};
   for (const auto node : everybody(members())) {
     if (node == settings_.self || !is_voter(members(), node))
       continue;
@@ -129,7 +129,7 @@ void fsm::on(const message& m, const vote_reply& v) {
 
 /// Who wants to begin anew leads only if nobody else does.
 void fsm::on(const message&, const timeout_now&) {
-  if (!leading() && may_lead() && !wants_anew_)
+  if (!leading() && may_lead() && !wants_reset_)
     campaign(false, true);
 }
 

@@ -96,7 +96,7 @@ void fsm::on(const message& m, const heartbeat& h) {
     agree();
   set_commit(h.commit);
   hear_spare(m);
-  send(m.from, heartbeat_reply{h.read_round, wants_anew_, has_less});
+  send(m.from, heartbeat_reply{h.read_round, wants_reset_, has_less});
 }
 
 } // namespace muster::raft

@@ -118,8 +118,9 @@ bool is_first_start(raft::log_store& logs, raft::state_store& tables) {
 initial_import::initial_import(dependencies with) : with_(std::move(with)) {}
 
 std::string initial_import::marker(std::string_view name) const {
-  const auto book = with_.node.account_book();
-  const auto found = book ? book->secrets().find(name) : nullptr;
+  const auto table_snapshot = with_.node.account_snapshot();
+  const auto found =
+      table_snapshot ? table_snapshot->secrets().find(name) : nullptr;
   return found ? found->value : std::string();
 }
 

@@ -13,7 +13,7 @@ namespace {
 
 /// What Consul asks of whoever saves a snapshot. The default token does not
 /// count: it is for those who reach Consul's port.
-bool manages_acls(const api::node& node, const consul::v1::door& at,
+bool manages_acls(const api::node& node, const consul::v1::api_context& at,
                   std::string_view secret) {
   if (secret.empty() || !node.catalog())
     return false;

@@ -38,7 +38,7 @@ result<std::string> resolve(const std::string& name) {
   return out;
 }
 
-void warn_of_open_doors(const settings& s) {
+void warn_of_open_apis(const settings& s) {
   const bool denies = s.consul.acl_enabled && s.consul.default_policy == "deny";
   if (s.consul.share_services && denies != switches_of(s).open)
     spdlog::warn(
@@ -59,7 +59,7 @@ public:
 
   result<void> open() override {
     const auto& s = parts_.chosen;
-    warn_of_open_doors(s);
+    warn_of_open_apis(s);
     const auto proxies = probing::networks::parse(s.consul.trusted_proxies);
     if (!proxies)
       return std::unexpected(proxies.error());
@@ -107,7 +107,7 @@ private:
     auto& node = parts_.node;
     auto started = consul::checks::start_runner(
         {.jobs = parts_.jobs(),
-         .book =
+         .table_snapshot =
              [&node] {
                const bool has_leader =
                    node.facts().standalone
@@ -141,10 +141,11 @@ private:
 
 } // namespace
 
-std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
+std::shared_ptr<consul::v1::api_context>
+make_consul_context(const settings& s) {
   if (!s.consul.enabled)
     return nullptr;
-  auto out = std::make_shared<consul::v1::door>();
+  auto out = std::make_shared<consul::v1::api_context>();
   for (const auto& name : {s.cluster.datacenter, s.consul.datacenter})
     if (!name.empty())
       out->datacenter = name;
@@ -174,7 +175,7 @@ std::shared_ptr<consul::v1::door> make_consul_door(const settings& s) {
   return out;
 }
 
-std::shared_ptr<const consul::v1::door>
+std::shared_ptr<const consul::v1::api_context>
 consul_with_acls(const front_end_parts& parts) {
   if (!parts.chosen.consul.acl_enabled)
     return nullptr;
@@ -182,7 +183,7 @@ consul_with_acls(const front_end_parts& parts) {
     return parts.consul;
   auto as_if_open = parts.chosen;
   as_if_open.consul.enabled = true;
-  return make_consul_door(as_if_open);
+  return make_consul_context(as_if_open);
 }
 
 std::shared_ptr<consul::http_parts>
@@ -190,7 +191,7 @@ make_consul_parts(const front_end_parts& parts) {
   if (!parts.consul)
     return nullptr;
   auto out = std::make_shared<consul::http_parts>();
-  out->door = parts.consul;
+  out->api_context = parts.consul;
   out->requires_token = parts.chosen.security.is_strict();
   // What is wrong with them is told when the port is opened.
   if (auto proxies =

@@ -28,7 +28,7 @@ class send_budget;
 namespace muster::consul {
 struct http_parts;
 namespace v1 {
-struct door;
+struct api_context;
 } // namespace v1
 } // namespace muster::consul
 
@@ -42,8 +42,8 @@ struct front_end_parts {
   runtime::node& node;
   common::io_pool& pool;
   std::shared_ptr<common::metrics_registry> metrics;
-  net::tls_door http_tls, sdk_tls;
-  std::shared_ptr<common::authenticator> who_is;
+  net::tls_policy http_tls, sdk_tls;
+  std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<common::traffic_control> traffic;
   std::shared_ptr<audit::recorder> audit;    ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
@@ -53,7 +53,7 @@ struct front_end_parts {
   /// The memory for unsent responses, which all ports share.
   std::shared_ptr<common::send_budget> send_budget = {};
   /// What Consul's API and DNS share; null if that is off.
-  std::shared_ptr<consul::v1::door> consul = {};
+  std::shared_ptr<consul::v1::api_context> consul = {};
   /// What that API and the console share; likewise.
   std::shared_ptr<consul::http_parts> consul_http = {};
   std::vector<enabled_module> modules = {};
@@ -89,10 +89,11 @@ std::unique_ptr<front_end> make_main_port(const front_end_parts& parts);
 std::unique_ptr<front_end> make_sdk_port(const front_end_parts& parts);
 
 /// For `front_end_parts::consul`.
-std::shared_ptr<consul::v1::door> make_consul_door(const settings& chosen);
+std::shared_ptr<consul::v1::api_context>
+make_consul_context(const settings& chosen);
 /// For resolving Consul's tokens; null if ACLs are off. A node with Consul's
 /// API disabled still has the cluster's tokens and services.
-std::shared_ptr<const consul::v1::door>
+std::shared_ptr<const consul::v1::api_context>
 consul_with_acls(const front_end_parts& parts);
 /// For `front_end_parts::consul_http`.
 std::shared_ptr<consul::http_parts>
@@ -110,7 +111,7 @@ inline std::vector<std::unique_ptr<front_end>>
 make_front_ends(front_end_parts parts) {
   declare_secret_paths();
   parts.send_budget = make_send_budget(parts);
-  parts.consul = make_consul_door(parts.chosen);
+  parts.consul = make_consul_context(parts.chosen);
   parts.consul_http = make_consul_parts(parts);
   parts.modules = make_modules(parts.chosen);
   std::vector<std::unique_ptr<front_end>> all;

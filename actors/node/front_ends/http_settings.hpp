@@ -55,7 +55,7 @@ inline http::server_settings http_of(const front_end_parts& parts) {
   o.auth = switches_of(s);
   o.compat_switches = {true, s.compatibility.client, s.compatibility.admin,
                        s.compatibility.console};
-  o.who_is = parts.who_is;
+  o.authn = parts.authn;
   o.traffic = parts.traffic;
   o.audit = parts.audit;
   o.tls = parts.http_tls;

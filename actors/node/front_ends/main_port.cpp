@@ -88,14 +88,14 @@ dependencies_of(const front_end_parts& from, nacos::udp::pusher& pushes,
   if (const auto url = parse_database_url(s.database.url.text);
       url && url->kind == database_url::product::postgres)
     parts->datasource_platform = "postgresql";
-  parts->who_is = from.who_is;
+  parts->authn = from.authn;
   parts->asks_who = switches_of(s).any();
   parts->log_in_by = s.auth.system_type;
   auto audit = std::make_shared<nacos::audit_parts>();
   audit->log = from.audit;
   auto oauth = std::make_shared<nacos::oauth_parts>();
   oauth->oidc = from.oidc;
-  oauth->who_is = from.who_is;
+  oauth->authn = from.authn;
   oauth->enter_console = [path = s.console.context_path](
                              const http::request& asked, std::string_view token,
                              std::chrono::seconds lasts) {

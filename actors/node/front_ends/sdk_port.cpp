@@ -59,7 +59,7 @@ public:
 
   result<void> open() override {
     auto wanted = grpc_of(parts_.chosen);
-    wanted.who_is = parts_.who_is;
+    wanted.authn = parts_.authn;
     wanted.traffic = parts_.traffic;
     wanted.audit = parts_.audit;
     wanted.send_budget = parts_.send_budget;

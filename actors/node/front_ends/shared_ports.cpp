@@ -49,7 +49,7 @@ frontend::module_context module_context_of(const front_end_parts& from) {
                       .transfer_leadership = &order_leadership_transfer,
                       .add_metric_aliases = &nacos::add_nacos_names},
           .auth = switches_of(s),
-          .authenticator = from.who_is,
+          .authenticator = from.authn,
           .audit = from.audit,
           .is_strict = s.security.is_strict(),
           .address = s.shared_address(),
@@ -121,12 +121,12 @@ private:
 
   result<void> open_grpc(std::span<const pipeline::grpc_api> apis) {
     const auto& s = parts_.chosen;
-    auto methods = pipeline::serve_grpc(
-        apis, {parts_.node,
-               {switches_of(s), parts_.node, parts_.who_is},
-               parts_.traffic,
-               parts_.audit,
-               parts_.metrics});
+    auto methods =
+        pipeline::serve_grpc(apis, {parts_.node,
+                                    {switches_of(s), parts_.node, parts_.authn},
+                                    parts_.traffic,
+                                    parts_.audit,
+                                    parts_.metrics});
     rpc::server_settings wanted;
     wanted.address = s.shared_address();
     wanted.port = s.shared.grpc_port;

@@ -17,7 +17,7 @@ namespace {
 /// People are few beside clients, whose descriptors they must leave alone.
 constexpr std::size_t share_of_connections = 16;
 
-bool is_another_doors(std::uint16_t port, const settings& s) {
+bool belongs_to_another_api(std::uint16_t port, const settings& s) {
   return port == s.sdk_port() || port == s.server.port + cluster_port_offset
          || (s.consul.enabled && port == s.consul.port)
          || (s.dns.enabled && port == s.dns.port);
@@ -73,7 +73,7 @@ void side_port::open(const front_end_parts& parts,
   auto server = std::make_unique<http::server>(wanted, parts.node, parts.pool,
                                                products_, parts.metrics);
   const auto started =
-      is_another_doors(wanted.port, s)
+      belongs_to_another_api(wanted.port, s)
           ? fail(errc::failed_precondition,
                  "the port is used by another API of this node")
           : server->start();

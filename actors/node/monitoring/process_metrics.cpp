@@ -84,10 +84,10 @@ void add_tallies(metric_list& out) {
   auto& all = api::tallies();
   add_pushes(out, "config", all.config_pushes);
   add_pushes(out, "service", all.service_pushes);
-  for (const auto& [door, count] :
+  for (const auto& [api_label, count] :
        {std::pair{"grpc", &all.listens}, {"http", &all.polled_configs}})
     out.gauge("muster_config_listens", "Configs that clients listen to",
-              count->get(), {{"door", door}});
+              count->get(), {{"door", api_label}});
   out.gauge("muster_grpc_subscriptions", "Services that SDKs subscribe to",
             all.subscriptions.get());
   out.counter("muster_storage_stops_total",

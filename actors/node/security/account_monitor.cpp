@@ -34,7 +34,7 @@ void propose_password(api::node& node, const std::string& user,
   put.set_name(user);
   put.set_mode(mode);
   put.set_password_hash(hash);
-  common::tell(node.account_keeper(),
+  common::tell(node.account_cache(),
                api::change_accounts{{}, std::move(command)});
 }
 
@@ -103,11 +103,11 @@ void account_monitor::open_node_if_due(bool is_checked) {
 bool account_monitor::check() {
   if (!has_accounts())
     return false;
-  const auto book = node_.account_book();
-  if (!book || book == checked_)
-    return book != nullptr;
-  const bool has_admin = accounts::has_admin(*book);
-  const bool is_seeded = has_seeded_password(*book);
+  const auto table_snapshot = node_.account_snapshot();
+  if (!table_snapshot || table_snapshot == checked_)
+    return table_snapshot != nullptr;
+  const bool has_admin = accounts::has_admin(*table_snapshot);
+  const bool is_seeded = has_seeded_password(*table_snapshot);
   if ((!has_admin || is_seeded) && !initial_password_.text.empty()) {
     set_admin_password(!has_admin);
     return false;
@@ -126,13 +126,14 @@ bool account_monitor::check() {
     found.emplace_back("the user nacos has Nacos' well-known default password. "
                        "Change it with `musterctl user password nacos`");
   publish(std::move(found));
-  checked_ = book;
+  checked_ = table_snapshot;
   proposed_at_.reset();
   return true;
 }
 
-bool account_monitor::has_seeded_password(const accounts::book& book) {
-  const auto user = book.users().find(seeded_account);
+bool account_monitor::has_seeded_password(
+    const accounts::table_snapshot& table_snapshot) {
+  const auto user = table_snapshot.users().find(seeded_account);
   if (!user || user->password_hash.empty())
     return false;
   if (user->password_hash != verified_hash_) {
@@ -165,11 +166,11 @@ void account_monitor::set_admin_password(bool is_first_admin) {
 
 result<void> account_monitor::reset_password(const password_reset& request,
                                              const std::stop_token& stop) {
-  const auto book = node_.account_book();
-  if (api::is_closed(node_) || !book)
+  const auto table_snapshot = node_.account_snapshot();
+  if (api::is_closed(node_) || !table_snapshot)
     return fail(errc::unavailable,
                 "the node is not ready. Try again when it is");
-  const auto user = book->users().find(request.user);
+  const auto user = table_snapshot->users().find(request.user);
   if (!user)
     return fail(errc::not_found,
                 "user \"" + request.user
@@ -184,7 +185,7 @@ result<void> account_monitor::reset_password(const password_reset& request,
   const auto deadline = node_.time().steady() + reset_commit_timeout;
   while (!stop.stop_requested() && node_.time().steady() < deadline) {
     pause(stop, pending_poll_interval);
-    const auto accounts_now = node_.account_book();
+    const auto accounts_now = node_.account_snapshot();
     const auto changed =
         accounts_now ? accounts_now->users().find(request.user) : nullptr;
     if (changed && changed->password_hash == request.password_hash)

@@ -15,7 +15,7 @@
 #include "protocols/frontend/jobs/job.hpp"
 
 namespace muster::accounts {
-class book;
+class table_snapshot;
 } // namespace muster::accounts
 
 namespace muster::runtime {
@@ -53,7 +53,7 @@ private:
   bool check();
   bool has_accounts() const;
   void open_node_if_due(bool is_checked);
-  bool has_seeded_password(const accounts::book& book);
+  bool has_seeded_password(const accounts::table_snapshot& table_snapshot);
   void set_admin_password(bool is_first_admin);
   result<void> reset_password(const password_reset& request,
                               const std::stop_token& stop);
@@ -66,7 +66,7 @@ private:
   const bool is_strict_;
   const std::filesystem::path directory_;
   const std::shared_ptr<audit::recorder> audit_log_;
-  std::shared_ptr<const accounts::book> checked_;
+  std::shared_ptr<const accounts::table_snapshot> checked_;
   std::string verified_hash_;
   bool is_seeded_hash_ = false;
   std::optional<steady_time> proposed_at_;

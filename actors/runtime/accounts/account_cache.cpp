@@ -15,12 +15,12 @@ namespace muster::runtime {
 namespace {
 
 using accounts_impl =
-    api::account_keeper_actor::extend<caf::reacts_to<model::event>,
-                                      caf::reacts_to<keeper_turn>>;
+    api::account_cache_actor::extend<caf::reacts_to<model::event>,
+                                     caf::reacts_to<follower_tick>>;
 
 struct kept_accounts {
   using domain = model::account_domain;
-  using book = accounts::book;
+  using table_snapshot = accounts::table_snapshot;
   static constexpr const char* what = "accounts";
 
   static pb::RowsRead& question(pb::Query& in) {
@@ -29,21 +29,22 @@ struct kept_accounts {
   static const pb::Rows& rows(const pb::Answer& in) {
     return in.account_rows();
   }
-  static void show(node_context& node, const book& now, const pb::Rows*) {
-    node.account_book = std::make_shared<const book>(now);
+  static void show(node_context& node, const table_snapshot& now,
+                   const pb::Rows*) {
+    node.account_snapshot = std::make_shared<const table_snapshot>(now);
     if (node.accounts_ready)
       node.accounts_ready();
   }
 };
 
-struct account_keeper : row_keeper<kept_accounts, accounts_impl::pointer> {
+struct account_cache : row_follower<kept_accounts, accounts_impl::pointer> {
   static constexpr const char* actor_name = "account_keeper";
-  using row_keeper::row_keeper;
+  using row_follower::row_follower;
 };
 
 accounts_impl::behavior_type
-run_account_keeper(accounts_impl::stateful_pointer<holder<account_keeper>> self,
-                   node_context* node) {
+run_account_cache(accounts_impl::stateful_pointer<holder<account_cache>> self,
+                  node_context* node) {
   auto& s = self->state.it.emplace(self, *node);
   drop_unexpected(self);
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
@@ -52,15 +53,15 @@ run_account_keeper(accounts_impl::stateful_pointer<holder<account_keeper>> self,
         return s.change(m.meta, m.command);
       },
       [&s](const model::event& e) { s.on_event(e); },
-      [&s](const keeper_turn& m) { s.on_turn(m); },
+      [&s](const follower_tick& m) { s.on_turn(m); },
   };
 }
 
 } // namespace
 
-api::account_keeper_actor spawn_account_keeper(caf::actor_system& system,
-                                               node_context& node) {
-  return system.spawn(run_account_keeper, &node);
+api::account_cache_actor spawn_account_cache(caf::actor_system& system,
+                                             node_context& node) {
+  return system.spawn(run_account_cache, &node);
 }
 
 } // namespace muster::runtime

@@ -8,10 +8,11 @@ namespace muster::runtime {
 
 struct node_context;
 
-/// Spawns the actor that reads the account tables and keeps `node.account_book`
-/// up to date. A predecessor's snapshot stays in place until the tables have
-/// been read. The caller monitors the actor and restarts it.
-api::account_keeper_actor spawn_account_keeper(caf::actor_system& system,
-                                               node_context& node);
+/// Spawns the actor that reads the account tables and keeps
+/// `node.account_snapshot` up to date. A predecessor's snapshot stays in place
+/// until the tables have been read. The caller monitors the actor and restarts
+/// it.
+api::account_cache_actor spawn_account_cache(caf::actor_system& system,
+                                             node_context& node);
 
 } // namespace muster::runtime

@@ -23,7 +23,7 @@ namespace muster::runtime {
 
 /// A message to self: publish the pending rows if `shows` is set, or else
 /// reload everything. It is ignored if a newer attempt has started.
-struct keeper_turn {
+struct follower_tick {
   std::uint64_t attempt = 0;
   bool shows = false;
 };
@@ -48,23 +48,25 @@ struct keeper_turn {
 ///       void show(node_context&, const book&, const pb::Rows* changed);
 ///     };
 template <class Kept, class Self>
-class row_keeper {
+class row_follower {
 public:
-  row_keeper(Self self, node_context& node, Kept kept = {})
+  row_follower(Self self, node_context& node, Kept kept = {})
       : self_(self), node_(node), kept_(std::move(kept)) {
-    for (const auto table : Kept::domain::told_tables)
-      node_.owners.put_keeper(table, caf::actor_cast<caf::actor>(self_));
+    for (const auto table : Kept::domain::watched_tables)
+      node_.owners.add_row_subscriber(table,
+                                      caf::actor_cast<caf::actor>(self_));
     begin();
   }
-  ~row_keeper() {
-    for (const auto table : Kept::domain::told_tables)
-      node_.owners.drop_keeper(table, caf::actor_cast<caf::actor>(self_));
+  ~row_follower() {
+    for (const auto table : Kept::domain::watched_tables)
+      node_.owners.drop_row_subscriber(table,
+                                       caf::actor_cast<caf::actor>(self_));
   }
-  row_keeper(const row_keeper&) = delete;
+  row_follower(const row_follower&) = delete;
 
   void on_event(const model::event& e);
   void on_down(const caf::down_msg& m);
-  void on_turn(const keeper_turn& m);
+  void on_turn(const follower_tick& m);
 
   /// Proposes the command, and responds once the rows that it wrote are
   /// published.
@@ -97,7 +99,7 @@ private:
   caf::actor_addr worker_;
   /// Numbers the full reloads. Responses to earlier ones are ignored.
   std::uint64_t attempt_ = 0;
-  typename Kept::book book_;
+  typename Kept::table_snapshot table_snapshot_;
   phase phase_ = phase::waiting;
   /// Rows that are not in the snapshot yet: those of complete commands, and
   /// those of the command being received.
@@ -109,9 +111,9 @@ private:
 /// The tables are complete only once the log has been applied, which partition
 /// 0's read barrier confirms.
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::begin() {
+void row_follower<Kept, Self>::begin() {
   ++attempt_;
-  book_ = {};
+  table_snapshot_ = {};
   phase_ = phase::waiting;
   told_.Clear();
   coming_.clear();
@@ -134,15 +136,15 @@ void row_keeper<Kept, Self>::begin() {
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::again(const error& e) {
+void row_follower<Kept, Self>::again(const error& e) {
   phase_ = phase::waiting;
   const auto wait = std::max(delay_.died(node_.time.steady()), backoff::first);
   spdlog::debug("{} cannot be read yet: {}", Kept::what, e.message);
-  self_->delayed_send(self_, wait, keeper_turn{++attempt_});
+  self_->delayed_send(self_, wait, follower_tick{++attempt_});
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::read_page(const pb::RowKey& from) {
+void row_follower<Kept, Self>::read_page(const pb::RowKey& from) {
   const auto tables = node_.tables(meta_partition);
   if (!tables) {
     again({errc::unavailable,
@@ -174,9 +176,9 @@ void row_keeper<Kept, Self>::read_page(const pb::RowKey& from) {
 }
 
 template <class Kept, class Self>
-bool row_keeper<Kept, Self>::take(const pb::Rows& rows) {
+bool row_follower<Kept, Self>::take(const pb::Rows& rows) {
   try {
-    book_ = book_.with(rows);
+    table_snapshot_ = table_snapshot_.with(rows);
     return true;
   } catch (const state_error& e) {
     spdlog::error("{}: {}", Kept::what, e.reason.message);
@@ -186,7 +188,7 @@ bool row_keeper<Kept, Self>::take(const pb::Rows& rows) {
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::take_page(const pb::Rows& rows) {
+void row_follower<Kept, Self>::take_page(const pb::Rows& rows) {
   if (!take(std::exchange(told_, {})) || !take(rows))
     return;
   if (rows.has_next()) {
@@ -198,14 +200,14 @@ void row_keeper<Kept, Self>::take_page(const pb::Rows& rows) {
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::publish(const pb::Rows* changed) {
-  kept_.show(node_, book_, changed);
+void row_follower<Kept, Self>::publish(const pb::Rows* changed) {
+  kept_.show(node_, table_snapshot_, changed);
   for (const auto& tell : std::exchange(waiting_, {}))
     tell();
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::on_event(const model::event& e) {
+void row_follower<Kept, Self>::on_event(const model::event& e) {
   const auto* row = std::get_if<model::row_changed>(&e.what);
   if (!row || e.partition != meta_partition || phase_ == phase::waiting)
     return;
@@ -218,7 +220,7 @@ void row_keeper<Kept, Self>::on_event(const model::event& e) {
     return;
   // Queue behind the mailbox's messages, so that one snapshot covers them all.
   if (phase_ == phase::following && told_.rows().empty())
-    self_->send(self_, keeper_turn{attempt_, true});
+    self_->send(self_, follower_tick{attempt_, true});
   for (auto& each : coming_) {
     auto& told = *told_.add_rows();
     told.mutable_key()->set_table(static_cast<std::uint32_t>(each.table));
@@ -230,7 +232,7 @@ void row_keeper<Kept, Self>::on_event(const model::event& e) {
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::on_turn(const keeper_turn& m) {
+void row_follower<Kept, Self>::on_turn(const follower_tick& m) {
   if (m.attempt != attempt_)
     return;
   if (!m.shows)
@@ -240,7 +242,7 @@ void row_keeper<Kept, Self>::on_turn(const keeper_turn& m) {
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::on_down(const caf::down_msg& m) {
+void row_follower<Kept, Self>::on_down(const caf::down_msg& m) {
   if (m.source != worker_)
     return;
   worker_ = {};
@@ -248,7 +250,7 @@ void row_keeper<Kept, Self>::on_down(const caf::down_msg& m) {
 }
 
 template <class Kept, class Self>
-caf::result<model::outcome> row_keeper<Kept, Self>::change(
+caf::result<model::outcome> row_follower<Kept, Self>::change(
     const api::request_meta& meta,
     const std::shared_ptr<const pb::Command>& command) {
   const auto replica = node_.replica(meta_partition);
@@ -267,7 +269,7 @@ caf::result<model::outcome> row_keeper<Kept, Self>::change(
 }
 
 template <class Kept, class Self>
-caf::result<api::done> row_keeper<Kept, Self>::catch_up() {
+caf::result<api::done> row_follower<Kept, Self>::catch_up() {
   const auto replica = node_.replica(meta_partition);
   if (!replica)
     return api::to_caf({errc::unavailable, "partition 0 is restarting"});
@@ -280,7 +282,7 @@ caf::result<api::done> row_keeper<Kept, Self>::catch_up() {
 }
 
 template <class Kept, class Self>
-void row_keeper<Kept, Self>::when_shown(std::function<void()> tell) {
+void row_follower<Kept, Self>::when_shown(std::function<void()> tell) {
   if (phase_ == phase::following && told_.rows().empty())
     tell();
   else
@@ -289,4 +291,4 @@ void row_keeper<Kept, Self>::when_shown(std::function<void()> tell) {
 
 } // namespace muster::runtime
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::keeper_turn)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::follower_tick)

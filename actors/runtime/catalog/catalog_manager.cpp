@@ -34,7 +34,7 @@ namespace {
 struct look_at_sessions {};
 struct exchange_instances {};
 /// Sent by a service that has a new view or needs to read the catalog.
-struct service_news {
+struct service_view_event {
   service_key key;
   bool has_view = false;
   trace_context cause = {};
@@ -46,16 +46,16 @@ struct service_news {
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::look_at_sessions)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::exchange_instances)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_news)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::runtime::service_view_event)
 
 namespace muster::runtime {
 
 namespace {
 
-using keeper_actor = api::catalog_keeper_actor::extend<
-    caf::reacts_to<model::event>, caf::reacts_to<keeper_turn>,
+using manager_actor = api::catalog_manager_actor::extend<
+    caf::reacts_to<model::event>, caf::reacts_to<follower_tick>,
     caf::reacts_to<look_at_sessions>, caf::reacts_to<exchange_instances>,
-    caf::reacts_to<service_news>,
+    caf::reacts_to<service_view_event>,
     caf::replies_to<merge_views>::with<api::done>>;
 
 constexpr milliseconds session_tick{500};
@@ -65,8 +65,8 @@ constexpr milliseconds outage_min{2'000};
 constexpr milliseconds exchange_pause{100};
 
 /// Only the default namespace has stored rows.
-const catalog::book_ptr& no_rows() {
-  static const auto empty = std::make_shared<const catalog::book>();
+const catalog::table_snapshot_ptr& no_rows() {
+  static const auto empty = std::make_shared<const catalog::table_snapshot>();
   return empty;
 }
 
@@ -86,7 +86,7 @@ void note_cause(trace_context& of_all, const trace_context& one) {
 
 struct kept_catalog {
   using domain = model::catalog_domain;
-  using book = catalog::book;
+  using table_snapshot = catalog::table_snapshot;
   static constexpr const char* what = "catalog";
 
   static pb::RowsRead& question(pb::Query& in) {
@@ -95,18 +95,19 @@ struct kept_catalog {
   static const pb::Rows& rows(const pb::Answer& in) {
     return in.catalog_rows();
   }
-  std::function<void(node_context&, const book&, const pb::Rows*)> show;
+  std::function<void(node_context&, const table_snapshot&, const pb::Rows*)>
+      show;
 };
 
-class catalog_keeper {
+class catalog_manager {
 public:
   static constexpr const char* actor_name = "catalog_keeper";
 
-  catalog_keeper(keeper_actor::pointer self, node_context& node)
+  catalog_manager(manager_actor::pointer self, node_context& node)
       : self_(self), node_(node), watchers_(node.naming.watches_max),
         targets_(self),
         rows_(self, node,
-              {[this](node_context&, const catalog::book& now,
+              {[this](node_context&, const catalog::table_snapshot& now,
                       const pb::Rows* changed) { show(now, changed); }}) {
     self_->delayed_send(self_, session_tick, look_at_sessions{});
   }
@@ -138,7 +139,7 @@ public:
       watchers_.drop(target);
     rows_.on_down(m);
   }
-  void on_news(const service_news& m) {
+  void on_service_update(const service_view_event& m) {
     note_cause((m.has_view ? unseen_ : untold_)[m.key], m.cause);
     exchange();
   }
@@ -149,38 +150,41 @@ public:
   void tick();
 
 private:
-  void show(const catalog::book& now, const pb::Rows* changed);
+  void show(const catalog::table_snapshot& now, const pb::Rows* changed);
   void merge(const pb::Rows& changed);
   void merge_spaces();
   catalog::merger& merger_of(const std::string& space);
   void wake(const pb::Rows* changed);
-  void note_services(const catalog::book& before, const catalog::book& after);
+  void note_services(const catalog::table_snapshot& before,
+                     const catalog::table_snapshot& after);
   void exchange();
   void tell_service(const service_key& key, const trace_context& cause);
   void tell_if_ready() const;
   void end_sessions();
 
-  keeper_actor::pointer self_;
+  manager_actor::pointer self_;
   node_context& node_;
-  catalog::book_ptr book_; ///< null until this actor has loaded it
+  catalog::table_snapshot_ptr
+      table_snapshot_; ///< null until this actor has loaded it
   catalog::merger merger_{{}};
   std::map<std::string, catalog::merger> of_spaces_;
   trace_context cause_; ///< of changes that are not yet reported
   /// Services with an unprocessed view, and services with a pending update.
   std::map<service_key, trace_context> unseen_, untold_;
   std::size_t telling_ = 0;
-  bool told_all_ = true; ///< in this round, so far
+  bool reported_all_ = true; ///< in this round, so far
   bool pauses_ = false;
   catalog::session_timers timers_;
   catalog::watched_rows rows_seen_;
   watch::hub<caf::actor> watchers_;
   monitors targets_;
-  row_keeper<kept_catalog, keeper_actor::pointer> rows_;
+  row_follower<kept_catalog, manager_actor::pointer> rows_;
 };
 
-void catalog_keeper::show(const catalog::book& now, const pb::Rows* changed) {
-  book_ = std::make_shared<const catalog::book>(now);
-  const auto before = node_.catalog.exchange(book_);
+void catalog_manager::show(const catalog::table_snapshot& now,
+                           const pb::Rows* changed) {
+  table_snapshot_ = std::make_shared<const catalog::table_snapshot>(now);
+  const auto before = node_.catalog.exchange(table_snapshot_);
   note_services(before ? *before : *no_rows(), now);
   if (!changed && node_.naming.catalog_shows_services) {
     merger_ = catalog::merger(catalog::read_tags(node_.naming.catalog_tags));
@@ -197,13 +201,13 @@ void catalog_keeper::show(const catalog::book& now, const pb::Rows* changed) {
   tell_if_ready();
 }
 
-void catalog_keeper::merge(const pb::Rows& changed) {
-  const auto rows = merger_.merge(*book_, changed, node_.time.wall());
+void catalog_manager::merge(const pb::Rows& changed) {
+  const auto rows = merger_.merge(*table_snapshot_, changed, node_.time.wall());
   node_.merged_catalog = merger_.merged();
   wake(&rows);
 }
 
-catalog::merger& catalog_keeper::merger_of(const std::string& space) {
+catalog::merger& catalog_manager::merger_of(const std::string& space) {
   if (space == public_namespace)
     return merger_;
   return of_spaces_
@@ -213,24 +217,24 @@ catalog::merger& catalog_keeper::merger_of(const std::string& space) {
 
 /// Watches ignore namespaces. A watcher that is woken for another namespace
 /// finds its own index unchanged and keeps waiting.
-void catalog_keeper::merge_spaces() {
+void catalog_manager::merge_spaces() {
   if (node_.naming.catalog_spaces.empty())
     return;
-  auto books = std::make_shared<node_context::catalog_map>();
+  auto table_snapshots = std::make_shared<node_context::catalog_map>();
   pb::Rows changed;
   for (auto& [space, merger] : of_spaces_) {
     changed.MergeFrom(merger.merge(*no_rows(), {}, node_.time.wall()));
     if (merger.merged())
-      books->emplace(space, merger.merged());
+      table_snapshots->emplace(space, merger.merged());
   }
   std::erase_if(of_spaces_,
                 [](const auto& each) { return !each.second.merged(); });
-  node_.space_catalogs = std::move(books);
+  node_.space_catalogs = std::move(table_snapshots);
   wake(&changed);
 }
 
 /// Sends one message per target, however many of its watches fire.
-void catalog_keeper::wake(const pb::Rows* changed) {
+void catalog_manager::wake(const pb::Rows* changed) {
   if (watchers_.empty())
     return;
   std::set<std::string> names;
@@ -257,8 +261,8 @@ void catalog_keeper::wake(const pb::Rows* changed) {
 // -- services -----------------------------------------------------------------
 
 /// Separately loaded snapshots share no data, so every entry counts as changed.
-void catalog_keeper::note_services(const catalog::book& before,
-                                   const catalog::book& after) {
+void catalog_manager::note_services(const catalog::table_snapshot& before,
+                                    const catalog::table_snapshot& after) {
   if (!node_.naming.services_show_catalog)
     return;
   std::string_view noted;
@@ -282,11 +286,11 @@ void catalog_keeper::note_services(const catalog::book& before,
       });
 }
 
-void catalog_keeper::exchange() {
-  if (!book_ || pauses_ || (unseen_.empty() && untold_.empty()))
+void catalog_manager::exchange() {
+  if (!table_snapshot_ || pauses_ || (unseen_.empty() && untold_.empty()))
     return;
   pauses_ = true;
-  told_all_ = true;
+  reported_all_ = true;
   self_->delayed_send(self_, exchange_pause, exchange_instances{});
   const auto of_unread_rows = std::exchange(cause_, {});
   for (const auto& [key, cause] : std::exchange(unseen_, {})) {
@@ -302,12 +306,12 @@ void catalog_keeper::exchange() {
 }
 
 /// A service actor that is started or restarted reads the catalog itself.
-void catalog_keeper::tell_service(const service_key& key,
-                                  const trace_context& cause) {
+void catalog_manager::tell_service(const service_key& key,
+                                   const trace_context& cause) {
   const auto spaces = node_.namespaces();
   if (!spaces) {
     untold_.emplace(key, cause);
-    told_all_ = false;
+    reported_all_ = false;
     return;
   }
   ++telling_;
@@ -326,29 +330,29 @@ void catalog_keeper::tell_service(const service_key& key,
           [this, key](const caf::error& e) {
             --telling_;
             if (api::from_caf(e).code != errc::resource_exhausted) {
-              told_all_ = false;
-              on_news({key, false});
+              reported_all_ = false;
+              on_service_update({key, false});
             }
             tell_if_ready();
           });
 }
 
 /// Readiness waits until the service lists include all catalog instances.
-void catalog_keeper::tell_if_ready() const {
-  if (node_.catalog_ready && telling_ == 0 && told_all_)
+void catalog_manager::tell_if_ready() const {
+  if (node_.catalog_ready && telling_ == 0 && reported_all_)
     node_.catalog_ready();
 }
 
 // -- sessions -----------------------------------------------------------------
 
-void catalog_keeper::tick() {
+void catalog_manager::tick() {
   self_->delayed_send(self_, session_tick, look_at_sessions{});
-  if (!book_)
+  if (!table_snapshot_)
     return;
   merge({});
   merge_spaces();
   const auto replica = node_.replica(meta_partition);
-  if (!replica || book_->sessions().empty()) {
+  if (!replica || table_snapshot_->sessions().empty()) {
     timers_ = {};
     return;
   }
@@ -358,11 +362,11 @@ void catalog_keeper::tick() {
 }
 
 /// Every node does this, and the first proposal ends the session.
-void catalog_keeper::end_sessions() {
+void catalog_manager::end_sessions() {
   const auto replica = node_.replica(meta_partition);
   if (!replica)
     return;
-  for (const auto& each : timers_.look(*book_, node_.serving.now())) {
+  for (const auto& each : timers_.look(*table_snapshot_, node_.serving.now())) {
     pb::CatalogChange change;
     change.mutable_session_end()->set_id(each.id);
     change.mutable_session_end()->set_renewals(each.renewals);
@@ -374,9 +378,9 @@ void catalog_keeper::end_sessions() {
   }
 }
 
-keeper_actor::behavior_type
-run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
-                   node_context* node) {
+manager_actor::behavior_type run_catalog_manager(
+    manager_actor::stateful_pointer<holder<catalog_manager>> self,
+    node_context* node) {
   auto& s = self->state.it.emplace(self, *node);
   drop_unexpected(self);
   self->set_down_handler([&s](const caf::down_msg& m) { s.on_down(m); });
@@ -388,8 +392,8 @@ run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
       [&s](const api::catch_up_catalog&) { return s.rows().catch_up(); },
       [&s](const api::watch_catalog& m) { return s.watch(m); },
       [&s](const api::unwatch_catalog& m) { return s.unwatch(m); },
-      [&s](const keeper_turn& m) { s.rows().on_turn(m); },
-      [&s](const service_news& m) { s.on_news(m); },
+      [&s](const follower_tick& m) { s.rows().on_turn(m); },
+      [&s](const service_view_event& m) { s.on_service_update(m); },
       [&s](exchange_instances) { s.end_pause(); },
       [&s](merge_views) {
         s.end_pause();
@@ -400,18 +404,19 @@ run_catalog_keeper(keeper_actor::stateful_pointer<holder<catalog_keeper>> self,
 }
 
 /// A catalog actor that is still starting reads all services itself.
-void send(const node_context& node, service_news news) {
-  if (!node.catalog_keeper)
+void send(const node_context& node, service_view_event news) {
+  if (!node.catalog_manager)
     return;
-  if (const auto keeper = node.catalog_keeper())
-    caf::anon_send(caf::actor_cast<keeper_actor>(keeper), std::move(news));
+  if (const auto table_actor = node.catalog_manager())
+    caf::anon_send(caf::actor_cast<manager_actor>(table_actor),
+                   std::move(news));
 }
 
 } // namespace
 
-api::catalog_keeper_actor spawn_catalog_keeper(caf::actor_system& system,
-                                               node_context& node) {
-  return system.spawn(run_catalog_keeper, &node);
+api::catalog_manager_actor spawn_catalog_manager(caf::actor_system& system,
+                                                 node_context& node) {
+  return system.spawn(run_catalog_manager, &node);
 }
 
 api::catalog_ptr catalog_of(const node_context& node, std::string_view space) {
@@ -429,7 +434,7 @@ void tell_catalog(const node_context& node, const service_key& key,
     send(node, {key, true, cause});
 }
 
-void tell_catalog_anew(const node_context& node, const service_key& key) {
+void notify_catalog_retired(const node_context& node, const service_key& key) {
   send(node, {key, false});
 }
 

@@ -13,14 +13,14 @@ struct node_context;
 /// `node.catalog` up to date, notifies watchers and ends expired sessions. A
 /// predecessor's catalog stays in place until the tables are loaded. The caller
 /// monitors and restarts the actor.
-api::catalog_keeper_actor spawn_catalog_keeper(caf::actor_system& system,
-                                               node_context& node);
+api::catalog_manager_actor spawn_catalog_manager(caf::actor_system& system,
+                                                 node_context& node);
 
 /// A service calls this after it has published a view.
 void tell_catalog(const node_context& node, const service_key& key,
                   const trace_context& cause = {});
 /// A retired service calls this, because its successor must read the catalog.
-void tell_catalog_anew(const node_context& node, const service_key& key);
+void notify_catalog_retired(const node_context& node, const service_key& key);
 
 /// A request to the catalog's actor. It responds with `api::done` when the
 /// merged catalog contains all views that were reported before.

@@ -305,7 +305,7 @@ void distro_state::check_ready() {
   };
   // Consul's API and DNS read the services through the catalog. A catalog actor
   // that is starting reads all of them by itself.
-  if (const auto catalog = parts_.context.catalog_keeper())
+  if (const auto catalog = parts_.context.catalog_manager())
     self_->request(caf::actor_cast<caf::actor>(catalog), timeout, merge_views{})
         .then([report](const api::done&) { report(); },
               [report](const caf::error&) { report(); });

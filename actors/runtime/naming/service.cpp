@@ -522,7 +522,7 @@ bool service::follows_events() const {
 void service::on_event(const model::event& e) {
   if (std::holds_alternative<model::row_changed>(e.what)) {
     if (retired_) {
-      tell_catalog_anew(parts_.node, core_.key());
+      notify_catalog_retired(parts_.node, core_.key());
     } else if (loaded_) {
       follow_catalog(parts_.node, in_catalog_, core_);
       if (e.trace.is_sampled() && core_.dirty())
@@ -733,7 +733,7 @@ void service::ask_to_retire() {
 void service::retire() {
   retired_ = true;
   if (core_.has_hosts()) // of the catalog, since it asked
-    tell_catalog_anew(parts_.node, core_.key());
+    notify_catalog_retired(parts_.node, core_.key());
   run_waiting();
   monitored_.add(parts_.parent);
   self_->delayed_send(self_, rules_.request_timeout, retired_long_enough{});

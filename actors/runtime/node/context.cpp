@@ -69,7 +69,7 @@ void route(node_context& node, const model::event& event,
 
 void route(node_context& node, const model::event& event,
            const model::row_changed& change) {
-  for (const auto& to : node.owners.keepers(change.table))
+  for (const auto& to : node.owners.row_subscribers(change.table))
     caf::anon_send(to, event);
   if (node.watches != nullptr)
     node.watches->publish(event, change);
@@ -81,10 +81,10 @@ void route_event(node_context& node, const model::event& event) {
   std::visit([&](const auto& what) { route(node, event, what); }, event.what);
 }
 
-void tell_keepers(node_context& node, partition_id partition) {
-  for (const auto& [table, keeper] : node.owners.keepers())
+void notify_row_subscribers(node_context& node, partition_id partition) {
+  for (const auto& [table, table_actor] : node.owners.row_subscribers())
     caf::anon_send(
-        keeper,
+        table_actor,
         model::event{partition, {}, model::row_changed{table, {}, false}});
   if (node.watches != nullptr)
     node.watches->publish_unknown(partition);

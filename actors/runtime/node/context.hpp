@@ -45,11 +45,11 @@ struct node_context {
   /// Optional. Called on any thread whenever the namespaces actor has loaded
   /// the stored services. From then on, `services` is complete.
   std::function<void()> naming_ready{};
-  /// Optional. Called on any thread whenever `account_book` is replaced.
+  /// Optional. Called on any thread whenever `account_snapshot` is replaced.
   std::function<void()> accounts_ready{};
   /// The users and their permissions, or null until they are loaded. Written by
   /// the account actor.
-  std::atomic<api::account_book_ptr> account_book{};
+  std::atomic<api::account_snapshot_ptr> account_snapshot{};
   /// The hosts, sessions and keys, or null until they are loaded. Written by
   /// the catalog actor, as are the next two snapshots.
   std::atomic<api::catalog_ptr> catalog{};
@@ -61,7 +61,7 @@ struct node_context {
   /// Optional. Called whenever the catalog snapshots are replaced.
   std::function<void()> catalog_ready{};
   /// Optional. Returns a null handle while the catalog actor is restarting.
-  std::function<api::catalog_keeper_actor()> catalog_keeper{};
+  std::function<api::catalog_manager_actor()> catalog_manager{};
   /// The current cluster members; a standalone node is its own only member.
   /// Written by the membership actor.
   std::atomic<api::member_list_ptr> members{};
@@ -120,6 +120,6 @@ inline constexpr partition_id meta_partition{0};
 void route_event(node_context& node, const model::event& event);
 
 /// Notifies table subscribers that any row of the partition may have changed.
-void tell_keepers(node_context& node, partition_id partition);
+void notify_row_subscribers(node_context& node, partition_id partition);
 
 } // namespace muster::runtime

@@ -87,28 +87,30 @@ void event_directory::drop_space(std::string_view space,
   drop(mutex_, spaces_, view_of(space, {}), actor);
 }
 
-std::vector<caf::actor> event_directory::keepers(table_id table) const {
+std::vector<caf::actor> event_directory::row_subscribers(table_id table) const {
   std::vector<caf::actor> found;
   const std::shared_lock lock(mutex_);
-  const auto [first, last] = keepers_.equal_range(table);
+  const auto [first, last] = row_subscribers_.equal_range(table);
   for (auto it = first; it != last; ++it)
     found.push_back(it->second);
   return found;
 }
 
-std::vector<std::pair<table_id, caf::actor>> event_directory::keepers() const {
+std::vector<std::pair<table_id, caf::actor>>
+event_directory::row_subscribers() const {
   const std::shared_lock lock(mutex_);
-  return {keepers_.begin(), keepers_.end()};
+  return {row_subscribers_.begin(), row_subscribers_.end()};
 }
 
-void event_directory::put_keeper(table_id table, caf::actor actor) {
+void event_directory::add_row_subscriber(table_id table, caf::actor actor) {
   const std::unique_lock lock(mutex_);
-  keepers_.emplace(table, std::move(actor));
+  row_subscribers_.emplace(table, std::move(actor));
 }
 
-void event_directory::drop_keeper(table_id table, const caf::actor& actor) {
+void event_directory::drop_row_subscriber(table_id table,
+                                          const caf::actor& actor) {
   const std::unique_lock lock(mutex_);
-  std::erase_if(keepers_, [&](const auto& each) {
+  std::erase_if(row_subscribers_, [&](const auto& each) {
     return each.first == table && each.second == actor;
   });
 }

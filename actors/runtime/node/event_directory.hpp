@@ -42,11 +42,11 @@ public:
   void put_space(const std::string& space, caf::actor actor);
   void drop_space(std::string_view space, const caf::actor& actor);
 
-  std::vector<caf::actor> keepers(table_id table) const;
+  std::vector<caf::actor> row_subscribers(table_id table) const;
   /// Returns all row subscribers with their tables.
-  std::vector<std::pair<table_id, caf::actor>> keepers() const;
-  void put_keeper(table_id table, caf::actor actor);
-  void drop_keeper(table_id table, const caf::actor& actor);
+  std::vector<std::pair<table_id, caf::actor>> row_subscribers() const;
+  void add_row_subscriber(table_id table, caf::actor actor);
+  void drop_row_subscriber(table_id table, const caf::actor& actor);
 
 private:
   template <class Handle>
@@ -54,7 +54,7 @@ private:
   mutable std::shared_mutex mutex_;
   map_of<api::config_group_actor> groups_;
   map_of<caf::actor> spaces_;
-  std::unordered_multimap<table_id, caf::actor> keepers_;
+  std::unordered_multimap<table_id, caf::actor> row_subscribers_;
 };
 
 } // namespace muster::runtime

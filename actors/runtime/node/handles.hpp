@@ -56,8 +56,8 @@ struct node_handles {
   api::handle_cell<caf::actor> supervisor;
   api::handle_cell<api::namespaces_actor> namespaces;
   api::handle_cell<api::balancer_actor> balancer;
-  api::handle_cell<api::account_keeper_actor> account_keeper;
-  api::handle_cell<api::catalog_keeper_actor> catalog_keeper;
+  api::handle_cell<api::account_cache_actor> account_cache;
+  api::handle_cell<api::catalog_manager_actor> catalog_manager;
   /// The clients with streams to this node, or null while it accepts none. The
   /// wiring writes this.
   std::atomic<std::shared_ptr<api::client_streams>> clients{};

@@ -35,7 +35,7 @@ constexpr auto config_admin = model::config_admin_domain::number;
 constexpr std::uint32_t trim_rows = 1'000;
 constexpr auto ask_timeout = std::chrono::seconds(10);
 /// This is longer than any election.
-constexpr milliseconds leaderless_patience{5'000};
+constexpr milliseconds leaderless_timeout{5'000};
 
 } // namespace
 
@@ -74,7 +74,7 @@ private:
   std::vector<raft::log_position> applied_;
   std::vector<log_index> compacted_;
   std::vector<history_pass> passes_;
-  cluster::leader_watch leaders_{leaderless_patience};
+  cluster::leader_watch leaders_{leaderless_timeout};
   std::size_t answers_missing_ = 0;
   steady_time compacted_at_{};
 };

@@ -74,7 +74,7 @@ struct node::impl {
     context.accounts_ready = [this] { ready(accounts_up); };
     context.catalog_ready = [this] { ready(catalog_up); };
     context.members_ready = [this] { ready(members_up); };
-    context.catalog_keeper = [this] { return handles.catalog_keeper.load(); };
+    context.catalog_manager = [this] { return handles.catalog_manager.load(); };
     if (options.cluster) {
       context.directory_age = options.cluster->directory_age;
       context.directories = options.cluster->directories;
@@ -182,7 +182,7 @@ struct node::impl {
   void stores_stopped() {
     api::tallies().store_stops.add();
     handles.stores_work = false;
-    caf::anon_send(keeper, store_stopped{});
+    caf::anon_send(recovery_actor, store_stopped{});
   }
 
   /// Records that one readiness condition is met.
@@ -245,7 +245,7 @@ struct node::impl {
   caf::actor supervisor;
   caf::actor housekeeper;
   /// Null if the stores do not need this actor.
-  caf::actor keeper;
+  caf::actor recovery_actor;
   std::shared_ptr<std::atomic<std::size_t>> connections =
       std::make_shared<std::atomic<std::size_t>>(0);
 };
@@ -304,10 +304,11 @@ result<void> node::start() {
                                    .partitions = i.options.facts.partitions,
                                    .settings = i.options.housekeeping});
   if (auto* stores = i.options.stores) {
-    i.keeper = spawn_store_keeper(i.system, {.stores = *stores,
-                                             .handles = i.handles,
-                                             .time = i.context.time,
-                                             .lost = i.options.stores_lost});
+    i.recovery_actor =
+        spawn_store_recovery(i.system, {.stores = *stores,
+                                        .handles = i.handles,
+                                        .time = i.context.time,
+                                        .lost = i.options.stores_lost});
     stores->when_stopped([&i](const error&) { i.stores_stopped(); });
     if (stores->failure())
       i.stores_stopped();
@@ -371,8 +372,8 @@ void node::stop() {
   drain();
   if (i.options.stores)
     i.options.stores->when_stopped(nullptr);
-  caf::anon_send_exit(i.keeper, caf::exit_reason::user_shutdown);
-  i.keeper = nullptr;
+  caf::anon_send_exit(i.recovery_actor, caf::exit_reason::user_shutdown);
+  i.recovery_actor = nullptr;
   caf::anon_send_exit(i.housekeeper, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(i.supervisor, caf::exit_reason::user_shutdown);
   if (i.peer_receiver)
@@ -475,18 +476,20 @@ api::placement_actor node::placement() const {
   return impl_->handles.placement.load();
 }
 
-api::account_book_ptr node::account_book() const {
-  return impl_->context.account_book.load();
+api::account_snapshot_ptr node::account_snapshot() const {
+  return impl_->context.account_snapshot.load();
 }
 
 /// Returns null if there are no users, because nobody can be authenticated.
 access::directory_ptr node::accounts() const {
-  const auto book = account_book();
-  return book && !book->users().empty() ? book->directory() : nullptr;
+  const auto table_snapshot = account_snapshot();
+  return table_snapshot && !table_snapshot->users().empty()
+             ? table_snapshot->directory()
+             : nullptr;
 }
 
-api::account_keeper_actor node::account_keeper() const {
-  return impl_->handles.account_keeper.load();
+api::account_cache_actor node::account_cache() const {
+  return impl_->handles.account_cache.load();
 }
 
 api::catalog_ptr node::catalog() const {
@@ -518,8 +521,8 @@ api::group_facts node::group(partition_id partition) const {
           .voters = f.voters.load()};
 }
 
-api::catalog_keeper_actor node::catalog_keeper() const {
-  return impl_->handles.catalog_keeper.load();
+api::catalog_manager_actor node::catalog_manager() const {
+  return impl_->handles.catalog_manager.load();
 }
 
 api::row_watches& node::watches() {
@@ -578,8 +581,8 @@ std::vector<std::pair<std::string, caf::actor>> node::actors() const {
   add("placement", h.placement.load());
   add("joiner", h.joiner.load());
   add("balancer", h.balancer.load());
-  add("account_keeper", h.account_keeper.load());
-  add("catalog_keeper", h.catalog_keeper.load());
+  add("account_keeper", h.account_cache.load());
+  add("catalog_keeper", h.catalog_manager.load());
   add("partition_server", h.partition_server.load());
   for (const auto& p : h.proxies)
     add("partition_proxy", p.load());

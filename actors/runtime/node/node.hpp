@@ -112,14 +112,14 @@ public:
   api::state_actor tables(partition_id partition) const override;
   api::placement_actor placement() const override;
   access::directory_ptr accounts() const override;
-  api::account_book_ptr account_book() const override;
-  api::account_keeper_actor account_keeper() const override;
+  api::account_snapshot_ptr account_snapshot() const override;
+  api::account_cache_actor account_cache() const override;
   api::catalog_ptr catalog() const override;
   api::catalog_ptr merged_catalog() const override;
   api::catalog_ptr catalog_of(std::string_view space) const override;
   log_index applied_by(node_id member) const override;
   api::group_facts group(partition_id partition) const override;
-  api::catalog_keeper_actor catalog_keeper() const override;
+  api::catalog_manager_actor catalog_manager() const override;
   result<void> set_log_level(std::string_view name) override;
   api::namespaces_actor namespaces() const override;
   result<api::connection_actor>

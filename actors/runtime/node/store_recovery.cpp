@@ -54,13 +54,13 @@ api::replica_actor::behavior_type refuser(const error& why) {
   };
 }
 
-class store_keeper_state {
+class store_recovery_state {
 public:
   static inline const char* name = "store_keeper";
 
-  explicit store_keeper_state(caf::event_based_actor* self) : self_(self) {}
+  explicit store_recovery_state(caf::event_based_actor* self) : self_(self) {}
 
-  void start(store_keeper_parts parts) { parts_.emplace(std::move(parts)); }
+  void start(store_recovery_deps parts) { parts_.emplace(std::move(parts)); }
   void on_stopped();
   void try_now();
   void end();
@@ -74,7 +74,7 @@ private:
   void refuse(std::optional<error> why);
 
   caf::event_based_actor* self_;
-  std::optional<store_keeper_parts> parts_;
+  std::optional<store_recovery_deps> parts_;
   bool trying_ = false;
   steady_time stopped_at_{};
   std::string last_reason_;
@@ -82,7 +82,7 @@ private:
 };
 
 /// Starts a new refuser for the reason, or removes it if there is no reason.
-void store_keeper_state::refuse(std::optional<error> why) {
+void store_recovery_state::refuse(std::optional<error> why) {
   auto& cell = parts_->handles.refuser;
   const auto old = cell.load();
   cell.store(why ? self_->system().spawn(refuser, refusal_for(*why))
@@ -91,7 +91,7 @@ void store_keeper_state::refuse(std::optional<error> why) {
     self_->send_exit(old, caf::exit_reason::user_shutdown);
 }
 
-void store_keeper_state::on_stopped() {
+void store_recovery_state::on_stopped() {
   const auto why = parts_->stores.failure();
   if (trying_ || !why)
     return;
@@ -107,7 +107,7 @@ void store_keeper_state::on_stopped() {
   self_->delayed_send(self_, delay_.died(now()), try_stores{});
 }
 
-void store_keeper_state::try_now() {
+void store_recovery_state::try_now() {
   delay_.started(now());
   const auto done = parts_->stores.recover();
   if (done) {
@@ -132,14 +132,14 @@ void store_keeper_state::try_now() {
   self_->delayed_send(self_, delay_.died(now()), try_stores{});
 }
 
-void store_keeper_state::end() {
+void store_recovery_state::end() {
   refuse({});
 }
 
-using store_keeper_ptr = caf::stateful_actor<store_keeper_state>*;
+using store_recovery_ptr = caf::stateful_actor<store_recovery_state>*;
 
-caf::behavior store_keeper(store_keeper_ptr self,
-                           const store_keeper_parts& parts) {
+caf::behavior store_recovery(store_recovery_ptr self,
+                             const store_recovery_deps& parts) {
   auto& s = self->state;
   s.start(parts);
   self->set_exit_handler([self, &s](const caf::exit_msg& m) {
@@ -154,9 +154,9 @@ caf::behavior store_keeper(store_keeper_ptr self,
 
 } // namespace
 
-caf::actor spawn_store_keeper(caf::actor_system& system,
-                              store_keeper_parts parts) {
-  return system.spawn<caf::detached>(store_keeper, std::move(parts));
+caf::actor spawn_store_recovery(caf::actor_system& system,
+                                store_recovery_deps parts) {
+  return system.spawn<caf::detached>(store_recovery, std::move(parts));
 }
 
 } // namespace muster::runtime

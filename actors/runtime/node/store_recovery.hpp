@@ -17,7 +17,7 @@ namespace muster::runtime {
 struct store_stopped {};
 
 /// The actor's dependencies. The references must outlive it.
-struct store_keeper_parts {
+struct store_recovery_deps {
   raft::store_health& stores;
   node_handles& handles;
   const clock& time;
@@ -29,8 +29,8 @@ struct store_keeper_parts {
 /// writes with the reason (`node_handles::refuser`), and retries recovery
 /// indefinitely, with at most 2 s between attempts. It is detached, because an
 /// attempt blocks.
-caf::actor spawn_store_keeper(caf::actor_system& system,
-                              store_keeper_parts parts);
+caf::actor spawn_store_recovery(caf::actor_system& system,
+                                store_recovery_deps parts);
 
 } // namespace muster::runtime
 

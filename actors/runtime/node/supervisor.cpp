@@ -157,11 +157,10 @@ void supervisor_state::start(supervisor_parts parts) {
     });
   add("namespaces", h.namespaces,
       [this] { return spawn_namespaces(self_->system(), parts_->context); });
-  add("account_keeper", h.account_keeper, [this] {
-    return spawn_account_keeper(self_->system(), parts_->context);
-  });
-  add("catalog_keeper", h.catalog_keeper, [this] {
-    return spawn_catalog_keeper(self_->system(), parts_->context);
+  add("account_keeper", h.account_cache,
+      [this] { return spawn_account_cache(self_->system(), parts_->context); });
+  add("catalog_keeper", h.catalog_manager, [this] {
+    return spawn_catalog_manager(self_->system(), parts_->context);
   });
   add("balancer", h.balancer, [this, &h] {
     return spawn_balancer(self_->system(), {parts_->context, h});

@@ -225,7 +225,7 @@ void supervisor_state::show_tables(const replica_order& o) {
                    life.done(o, at);
                    if (const auto old = parts_->handles.namespaces.load())
                      self_->send_exit(old, caf::exit_reason::user_shutdown);
-                   tell_keepers(parts_->context, o.partition);
+                   notify_row_subscribers(parts_->context, o.partition);
                  });
 }
 

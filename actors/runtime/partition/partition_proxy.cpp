@@ -347,7 +347,7 @@ void partition_proxy_state::begin_watches_anew() {
       });
   for (const auto& group : groups)
     caf::anon_send_exit(group, caf::exit_reason::user_shutdown);
-  tell_keepers(parts_.context, parts_.partition);
+  notify_row_subscribers(parts_.context, parts_.partition);
   if (!groups.empty())
     spdlog::info("partition {}: missed changes from the remote replica; "
                  "resynchronizing the listeners of {} config groups",

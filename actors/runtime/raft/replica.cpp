@@ -359,7 +359,7 @@ void replica_state::carry_out(raft::output out) {
     send_to(follower);
   if (out.became)
     lead_or_follow();
-  if (out.astray.value_or(false))
+  if (out.diverged.value_or(false))
     caf::anon_send(
         parts_->starter,
         rebuild_group{parts_->partition,

@@ -52,11 +52,11 @@ caf::result<raft::log_position> replica_state::leave_to_learn() {
   if (!has_input())
     return api::to_caf({errc::unavailable, "the partition is starting"});
   unwanted_ = true;
-  core_->want_to_begin_anew(true);
+  core_->request_log_reset(true);
   if (leads())
     hand_over_to_any();
   core_->tick(now());
-  const auto floor = core_->may_begin_anew();
+  const auto floor = core_->may_reset_log();
   if (floor) {
     given_up_ = true;
     made_way_ = *floor;

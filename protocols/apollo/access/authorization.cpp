@@ -31,11 +31,11 @@ std::unexpected<error> unknown() {
 
 /// With accounts disabled, anyone can create users and grant them roles through
 /// other APIs, so no user is trusted here.
-bool has_accounts(const door& shared) {
-  return shared.auth.any() && shared.who_is;
+bool has_accounts(const api_context& shared) {
+  return shared.auth.any() && shared.authn;
 }
 
-bool is_open(const door& shared) {
+bool is_open(const api_context& shared) {
   return !shared.auth.any() && shared.admin_token.empty();
 }
 
@@ -48,7 +48,7 @@ who_asks user_named(std::string name) {
 /// Authenticates a Muster user by a token or by Basic credentials (RFC 7617).
 awaitable<result<who_asks>> log_in(const common::context& request,
                                    std::string_view field) {
-  const auto& shared = door_of(request);
+  const auto& shared = api_context_of(request);
   if (!has_accounts(shared))
     co_return unknown();
   common::shown_credentials shown{.token = common::bearer_token(field)};
@@ -63,11 +63,11 @@ awaitable<result<who_asks>> log_in(const common::context& request,
     shown.user = std::string_view(both).substr(0, colon);
     shown.password = std::string_view(both).substr(colon + 1);
   }
-  auto known = shared.who_is->recognise(shown, request.request.peer_ip);
+  auto known = shared.authn->recognise(shown, request.request.peer_ip);
   if (!known)
-    known = co_await shared.who_is->log_in(
-        std::string(shown.user), std::string(shown.password),
-        std::string(request.request.peer_ip));
+    known = co_await shared.authn->log_in(std::string(shown.user),
+                                          std::string(shown.password),
+                                          std::string(request.request.peer_ip));
   if (!*known)
     co_return std::unexpected(known->error());
   if (!(*known)->who || (*known)->who->name.empty())
@@ -79,7 +79,7 @@ awaitable<result<who_asks>> log_in(const common::context& request,
 std::optional<result<who_asks>> shown_by(const common::context& request,
                                          std::string_view field,
                                          audience wanted) {
-  const auto& shared = door_of(request);
+  const auto& shared = api_context_of(request);
   const auto& asked = request.request;
   if (shared.is_consoles && asked.caller.who && !asked.caller.who->name.empty())
     return user_named(asked.caller.who->name);
@@ -116,7 +116,7 @@ ap::Place place_in(const http::request& asked) {
 }
 
 bool counts(const common::context& request, const acc::Standing& who) {
-  const auto& shared = door_of(request);
+  const auto& shared = api_context_of(request);
   const auto now =
       static_cast<std::uint64_t>(to_unix_ms(request.node.time().wall()));
   if (who.has_consumer())
@@ -205,10 +205,10 @@ bool is_within_rate(const common::context& request, const acc::Standing& who) {
     return true;
   const auto id = is_consumer ? who.consumer().id() : who.token().id();
   // As in Apollo, a consumer is not limited during its first second.
-  return door_of(request).rates->take(is_consumer ? 0 : 1, std::to_string(id),
-                                      {.count = limit},
-                                      request.node.time().steady(),
-                                      milliseconds{is_consumer ? 1'000 : 0})
+  return api_context_of(request).rates->take(
+             is_consumer ? 0 : 1, std::to_string(id), {.count = limit},
+             request.node.time().steady(),
+             milliseconds{is_consumer ? 1'000 : 0})
          == milliseconds{0};
 }
 
@@ -262,7 +262,7 @@ awaitable<common::product_caller> identify(const common::context& request) {
       co_return rejected(deny(loaded.error(), field, asked));
     guarded = std::move(*loaded);
   }
-  auto who = visitor_of(std::move(*standing), std::move(guarded));
+  auto who = api_caller_of(std::move(*standing), std::move(guarded));
   who.caller.from = asked.peer_ip;
   // Use the account's permissions, for operations that affect other APIs.
   if (const auto all = request.node.accounts();
@@ -275,23 +275,24 @@ awaitable<common::product_caller> identify(const common::context& request) {
   if (!is_within_rate(request, who.more->standing))
     co_return rejected(
         too_often("Too Many Requests, the flow is limited", asked));
-  if (wanted == audience::people && who.is == visitor::kind::consumer)
+  if (wanted == audience::people && who.is == api_caller::kind::consumer)
     co_return rejected(respond({errc::permission_denied,
                                 "Access is denied: consumer tokens cannot "
                                 "use this route; authenticate as a user"}));
   common::product_caller out;
   out.is_account = who.more->standing.has_user();
-  out.principal = std::make_shared<const visitor>(std::move(who));
+  out.principal = std::make_shared<const api_caller>(std::move(who));
   co_return out;
 }
 
 bool is_user(const api::node& node, std::string_view name) {
   if (name == built_in_user)
     return true;
-  const auto book = node.account_book();
+  const auto table_snapshot = node.account_snapshot();
   return !name.empty() && name.size() <= standing_domain::text_bytes_max
          && is_utf8(name)
-         && (!book || book->users().empty() || book->users().find(name));
+         && (!table_snapshot || table_snapshot->users().empty()
+             || table_snapshot->users().find(name));
 }
 
 std::vector<std::string> audit_resources(const common::route& /*row*/,
@@ -303,10 +304,10 @@ std::vector<std::string> audit_resources(const common::route& /*row*/,
   return {audit::clip(out)};
 }
 
-void tell_audit(const common::context& request, const visitor& who,
+void tell_audit(const common::context& request, const api_caller& who,
                 std::string_view author, unsigned status) {
   using record = pb::AuditRecord;
-  const auto& log = door_of(request).audit;
+  const auto& log = api_context_of(request).audit;
   const auto& asked = request.request;
   const auto flags = request.row->needs.product_flags;
   const bool only_reads = request.row->verb == http::method::get
@@ -315,9 +316,9 @@ void tell_audit(const common::context& request, const visitor& who,
   if (!log || only_reads || status == 403)
     return;
   std::string detail;
-  if (who.is == visitor::kind::consumer && !author.empty())
+  if (who.is == api_caller::kind::consumer && !author.empty())
     detail.append(" operator=").append(author);
-  if (who.is == visitor::kind::user_token)
+  if (who.is == api_caller::kind::user_token)
     detail.append(" token=").append(who.more->standing.token().prefix());
   if (common::params query; query.parse(asked.query))
     for (const auto* name : {"userId", "appId", "type", "envs", "key"})
@@ -336,7 +337,7 @@ void tell_audit(const common::context& request, const visitor& who,
                                                            : record::CONFIG};
   auto how = common::audit_exchange(asked, request.row->pattern, status);
   how.detail = common::trim(detail);
-  if (door_of(request).is_consoles)
+  if (api_context_of(request).is_consoles)
     how.transport = "console";
   log->add(common::audit_record(what, audit_resources(*request.row, asked),
                                 std::move(how)));

@@ -43,7 +43,7 @@ inline constexpr std::uint8_t changes_accounts = 1U << 1U;
 inline constexpr std::uint8_t only_reads = 1U << 2U;
 } // namespace row_flag
 
-struct visitor {
+struct api_caller {
   enum class kind : std::uint8_t { consumer, user_token, user };
   kind is = kind::consumer;
   /// The user name, or a consumer's application ID.
@@ -60,9 +60,9 @@ struct visitor {
   std::vector<std::string> own_apps() const;
 };
 
-/// The Open API's authenticator; its principal is a `visitor`. When it returns,
-/// this node has applied every write acknowledged before the request. It
-/// rejects with 401, 429 or 503, or 403 for a consumer on a `people` route.
+/// The Open API's authenticator; its principal is a `api_caller`. When it
+/// returns, this node has applied every write acknowledged before the request.
+/// It rejects with 401, 429 or 503, or 403 for a consumer on a `people` route.
 awaitable<common::product_caller> identify(const common::context& request);
 
 /// Whether a consumer is allowed to name this user as an operator or owner.
@@ -74,7 +74,7 @@ std::vector<std::string> audit_resources(const common::route& row,
 
 /// Records a write request in the audit log; the listener records rejections.
 /// `author` is empty if the request failed before the author was known.
-void tell_audit(const common::context& request, const visitor& who,
+void tell_audit(const common::context& request, const api_caller& who,
                 std::string_view author, unsigned status);
 
 /// A consumer's token is part of one route's path.

@@ -209,7 +209,7 @@ step delete_consumer(call& in) {
 
 /// Any user can list users, because they select each other by name.
 void need_to_see_users(call& in) {
-  if (in.who.is != visitor::kind::user)
+  if (in.who.is != api_caller::kind::user)
     in.need(right::manage_users);
 }
 
@@ -257,7 +257,7 @@ step show_user(call& in) {
 awaitable<step> put_user(call& in, access_domain::change what,
                          std::string password) {
   if (!password.empty()) {
-    auto hash = co_await in.shared.who_is->hash(std::move(password));
+    auto hash = co_await in.shared.authn->hash(std::move(password));
     if (!hash)
       co_return std::unexpected(std::move(hash.error()));
     what.mutable_put_user()->set_password_hash(std::move(*hash));
@@ -267,7 +267,7 @@ awaitable<step> put_user(call& in, access_domain::change what,
   model::pack(access_domain::number, what, *command);
   api::change_accounts message{in.request.meta, std::move(command)};
   const auto done =
-      co_await common::ask(in.node.account_keeper(), std::move(message));
+      co_await common::ask(in.node.account_cache(), std::move(message));
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
@@ -280,10 +280,11 @@ step put_user_step(access_domain::change what, std::string password) {
                          call& in) { return put_user(in, change, word); });
 }
 
-bool has_only_apollo_roles(const accounts::book& book, std::string_view user) {
-  const auto held = book.roles_of_users().find(user);
+bool has_only_apollo_roles(const accounts::table_snapshot& table_snapshot,
+                           std::string_view user) {
+  const auto held = table_snapshot.roles_of_users().find(user);
   return !held || std::ranges::all_of(held->roles, [&](const std::string& one) {
-    return one.starts_with(roles::front) && !book.roles().find(one);
+    return one.starts_with(roles::front) && !table_snapshot.roles().find(one);
   });
 }
 
@@ -292,13 +293,14 @@ bool has_only_apollo_roles(const accounts::book& book, std::string_view user) {
 /// user who has permissions elsewhere.
 bool may_set_any_password(const call& in, std::string_view user) {
   const bool is_logged_in =
-      in.who.is == visitor::kind::user && in.who.more->standing.has_user();
+      in.who.is == api_caller::kind::user && in.who.more->standing.has_user();
   // Without authentication, the Nacos API lets anyone set any password.
   if (is_logged_in || !in.shared.auth.any())
     return true;
   // The tables reserve this name, but its account is an ordinary one.
-  const auto book = in.node.account_book();
-  return user == built_in_user && book && has_only_apollo_roles(*book, user);
+  const auto table_snapshot = in.node.account_snapshot();
+  return user == built_in_user && table_snapshot
+         && has_only_apollo_roles(*table_snapshot, user);
 }
 
 /// Builds the fields that both user changes have in common.
@@ -308,14 +310,14 @@ access_domain::change user_change(call& in, bool may_be_oneself) {
   user.set_name(std::string(common::trim(in.text(in.body(), "username"))));
   if (const auto on = in.text(in.body(), "enabled"); !on.empty())
     user.set_is_disabled(!in.flag(in.body(), "enabled"));
-  const bool is_oneself = may_be_oneself && in.who.is == visitor::kind::user
+  const bool is_oneself = may_be_oneself && in.who.is == api_caller::kind::user
                           && user.name() == in.who.name && !user.is_disabled();
   if (!is_oneself)
     in.need(right::manage_users);
   user.set_may_change_anybody(is_oneself || in.who.may(right::super_admin, {}));
   *what.mutable_by() = in.author();
   in.require(!user.name().empty(), "Username and password can not be empty.");
-  in.require(in.shared.who_is != nullptr,
+  in.require(in.shared.authn != nullptr,
              "accounts are not available on this server");
   in.who.more->subject = "username=" + user.name();
   return what;

@@ -16,7 +16,7 @@ using roles::kind;
 
 /// Any consumer and any user can view roles.
 void need_to_look(call& in, right of_a_token) {
-  if (in.who.is == visitor::kind::user_token)
+  if (in.who.is == api_caller::kind::user_token)
     in.need(of_a_token);
 }
 
@@ -198,8 +198,9 @@ step answer_for_user(call& in, std::optional<right> wants, const char* member) {
       if (const auto one = roles::role_named(name);
           one && one->of.env() == at.place.env())
         standing.add_roles(name);
-    const bool has = wants && is_somebody && answer.place_exists()
-                     && visitor_of(std::move(standing)).may(*wants, at.place);
+    const bool has =
+        wants && is_somebody && answer.place_exists()
+        && api_caller_of(std::move(standing)).may(*wants, at.place);
     return ok(json::object{{member, has}});
   };
   return ask<access_domain>(standing_of(in, user), decide);

@@ -166,7 +166,7 @@ limits_of(const acc::Scope& scope) {
 }
 
 /// Returns the caller with all of its permissions in the application.
-access::caller caller_in(const visitor& who, const std::string& app) {
+access::caller caller_in(const api_caller& who, const std::string& app) {
   const auto& known = *who.more;
   policies here;
   const auto [first, behind] = known.held.equal_range(lower(app));
@@ -198,7 +198,7 @@ ap::Place in_parent_cluster(const acc::Standing& standing, ap::Place where) {
   return where;
 }
 
-std::string_view word_for_reading(const visitor::details& known,
+std::string_view word_for_reading(const api_caller::details& known,
                                   const ap::Place& where) {
   if (where.env().empty())
     return see;
@@ -217,14 +217,14 @@ std::string_view word_for_reading(const visitor::details& known,
 
 } // namespace
 
-visitor visitor_of(acc::Standing standing,
-                   std::optional<guarded_apps> guarded) {
-  visitor out;
+api_caller api_caller_of(acc::Standing standing,
+                         std::optional<guarded_apps> guarded) {
+  api_caller out;
   if (standing.has_consumer()) {
     out.name = standing.consumer().app();
   } else {
-    out.is =
-        standing.has_token() ? visitor::kind::user_token : visitor::kind::user;
+    out.is = standing.has_token() ? api_caller::kind::user_token
+                                  : api_caller::kind::user;
     out.name = standing.has_user() ? standing.user().name()
                                    : model::apollo::built_in_user;
   }
@@ -233,7 +233,7 @@ visitor visitor_of(acc::Standing standing,
       .unbounded = standing.is_administrator(),
       .roles = {},
       .within = {}});
-  auto more = std::make_shared<visitor::details>();
+  auto more = std::make_shared<api_caller::details>();
   auto everywhere = of_everybody(standing);
   for (const auto& name : standing.roles()) {
     const auto one = roles::role_named(name);
@@ -251,7 +251,7 @@ visitor visitor_of(acc::Standing standing,
   return out;
 }
 
-bool visitor::may(right wants, const ap::Place& where) const {
+bool api_caller::may(right wants, const ap::Place& where) const {
   const auto asking = caller_in(*this, where.app());
   const auto place = in_parent_cluster(more->standing, where);
   const auto allows = [&](std::string_view word) {
@@ -267,7 +267,7 @@ bool visitor::may(right wants, const ap::Place& where) const {
              || allows(word_of(right::app_admin)));
 }
 
-std::vector<std::string> visitor::own_apps() const {
+std::vector<std::string> api_caller::own_apps() const {
   std::vector<std::string> out;
   for (auto one = more->held.begin(); one != more->held.end();
        one = more->held.upper_bound(one->first))

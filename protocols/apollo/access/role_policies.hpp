@@ -42,7 +42,7 @@ constexpr bool is_system_right(right one) {
          || one == right::super_admin;
 }
 
-struct visitor::details {
+struct api_caller::details {
   acc::Standing standing;
   /// The roles by application. A consumer may have thousands, so they are
   /// converted to policies only on demand.
@@ -59,8 +59,8 @@ struct visitor::details {
 };
 
 /// A pure function. It sets only the identity in the result's `caller`.
-visitor visitor_of(acc::Standing standing,
-                   std::optional<guarded_apps> guarded = {});
+api_caller api_caller_of(acc::Standing standing,
+                         std::optional<guarded_apps> guarded = {});
 
 /// Whether the token is neither expired nor revoked.
 bool is_active(const acc::UserToken& token, std::uint64_t now_ms);

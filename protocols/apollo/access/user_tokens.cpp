@@ -99,7 +99,7 @@ json::array actions_of(const acc::Scope& scope) {
 
 /// A token that could create or rotate tokens could escape its scope.
 void need_user(call& in) {
-  if (in.who.is != visitor::kind::user)
+  if (in.who.is != api_caller::kind::user)
     in.refuse({errc::permission_denied, "Portal user session is required"});
 }
 
@@ -297,7 +297,7 @@ step capabilities(call& in) {
 }
 
 step current_token(call& in) {
-  if (in.who.is != visitor::kind::user_token)
+  if (in.who.is != api_caller::kind::user_token)
     return fail(errc::permission_denied, "User token is required");
   const auto& one = in.who.more->standing.token();
   auto out = scope_view_of(one);

@@ -16,8 +16,8 @@ namespace {
 namespace config_api {
 
 /// This covers an election. After that, the client should try another server.
-constexpr milliseconds lag_patience{2'000};
-constexpr milliseconds miss_patience{500};
+constexpr milliseconds lag_timeout{2'000};
+constexpr milliseconds miss_timeout{500};
 constexpr std::string_view text_type = "text/plain;charset=UTF-8";
 
 enum class form : std::uint8_t { config, properties, json, raw };
@@ -120,8 +120,8 @@ http::response answer(const common::context& c, const cl::Read::Config& asked,
   for (auto& one : *served.mutable_sources()) {
     *one.mutable_client() = asked.client();
     one.set_seen_ms(to_unix_ms(c.node.time().wall()));
-    door_of(c).visits->add(std::move(one),
-                           !is_same && !held.empty() && held != "-1");
+    api_context_of(c).visits->add(std::move(one),
+                                  !is_same && !held.empty() && held != "-1");
   }
   if (wanted != form::config)
     return as_file(c.request, served, wanted);
@@ -156,7 +156,7 @@ awaitable<http::response> serve_config(common::context& c, form wanted) {
         found->served().sources().empty() && !c.node.facts().standalone;
     if (is_first && (lags || may_lag)) {
       const auto meta = frontend::with_timeout(
-          c.node, lags ? lag_patience : miss_patience, request.meta.trace);
+          c.node, lags ? lag_timeout : miss_timeout, request.meta.trace);
       const auto caught_up = co_await store_of(c.node, meta).barrier();
       if (caught_up)
         continue;

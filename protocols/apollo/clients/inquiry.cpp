@@ -77,7 +77,7 @@ awaitable<result<cl::Found>> refuse_while_closed() {
 } // namespace
 
 unless_refused<std::string> env_of(const common::context& c) {
-  const auto& envs = door_of(c).envs;
+  const auto& envs = api_context_of(c).envs;
   const auto written = c.request.path_value("env");
   if (written.empty())
     return envs.front();
@@ -118,7 +118,7 @@ awaitable<result<cl::Found>> look_up(api::node& node, const cl::Read& what,
                                      trace_context trace) {
   if (api::is_closed(node))
     return refuse_while_closed();
-  const auto meta = frontend::with_timeout(node, usual_patience, trace);
+  const auto meta = frontend::with_timeout(node, usual_timeout, trace);
   return read<clients_domain>(node, meta, what, consistency::local);
 }
 

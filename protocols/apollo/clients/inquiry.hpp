@@ -20,7 +20,7 @@ using unless_refused = std::expected<Value, http::response>;
 
 inline constexpr std::string_view json_type = "application/json;charset=UTF-8";
 /// The Java client times out after five seconds.
-inline constexpr milliseconds usual_patience{4'000};
+inline constexpr milliseconds usual_timeout{4'000};
 
 /// The path's, else the first.
 unless_refused<std::string> env_of(const common::context& c);

@@ -70,7 +70,7 @@ call::window take_page(call& in, cl::Read::Instances& into) {
 }
 
 right right_to_look(const call& in) {
-  return in.who.is == visitor::kind::consumer ? right::release : right::read;
+  return in.who.is == api_caller::kind::consumer ? right::release : right::read;
 }
 
 cl::Read of_named_namespace(call& in) {

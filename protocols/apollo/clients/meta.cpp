@@ -11,7 +11,7 @@ namespace {
 namespace meta_api {
 
 /// The Java client gives the meta service one second to respond.
-constexpr milliseconds doors_patience{500};
+constexpr milliseconds members_timeout{500};
 
 /// Whether the text is valid between `http://` and `/`.
 bool is_authority(std::string_view text) {
@@ -23,7 +23,7 @@ bool is_authority(std::string_view text) {
 
 /// This node is listed first, at the address that the client used.
 awaitable<std::vector<std::string>> find_urls(const common::context& c) {
-  const auto& shared = door_of(c);
+  const auto& shared = api_context_of(c);
   if (!shared.service_urls.empty())
     co_return shared.service_urls;
   const std::string front = c.request.is_tls ? "https://" : "http://";
@@ -37,7 +37,7 @@ awaitable<std::vector<std::string>> find_urls(const common::context& c) {
   cl::Read what;
   what.set_doors(true);
   const auto meta =
-      frontend::with_timeout(c.node, doors_patience, c.request.meta.trace);
+      frontend::with_timeout(c.node, members_timeout, c.request.meta.trace);
   auto stored =
       co_await read<clients_domain>(c.node, meta, what, consistency::local);
   const auto found = std::move(stored).value_or(cl::Found{});

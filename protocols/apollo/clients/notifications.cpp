@@ -100,9 +100,9 @@ enter(const common::context& c, version asked_by, cl::Read& what) {
   for (const auto& one : *names)
     asked.add_names(one.asked);
   const auto& client = who->client;
-  return std::make_unique<held_poll>(door_of(c).waiting, who->env, client.app(),
-                                     client.cluster(), client.data_center(),
-                                     std::move(*names));
+  return std::make_unique<held_poll>(api_context_of(c).waiting, who->env,
+                                     client.app(), client.cluster(),
+                                     client.data_center(), std::move(*names));
 }
 
 std::uint64_t newest_of(const notice_list& notices) {

@@ -31,13 +31,13 @@ result<std::vector<std::string>> urls_in(std::string_view list) {
 }
 
 awaitable<result<cl::Changed>> write(api::node& node, const cl::Change& what) {
-  const auto meta = frontend::with_timeout(node, usual_patience);
+  const auto meta = frontend::with_timeout(node, usual_timeout);
   auto done = co_await store_of(node, meta).write<clients_domain>(what);
   co_return parsed<cl::Changed>(data_of(std::move(done)));
 }
 
 /// Returns false if the tables may not have this process's address yet.
-awaitable<bool> show_door(api::node& node, const std::string& address) {
+awaitable<bool> publish_endpoint(api::node& node, const std::string& address) {
   const auto members = node.members();
   cl::Read question;
   question.set_doors(true);
@@ -90,7 +90,7 @@ public:
     bool is_shown = true;
     bool has_old = false;
     if (node.time().steady() >= check_at_) {
-      is_shown = co_await show_door(node, address_);
+      is_shown = co_await publish_endpoint(node, address_);
       has_old = co_await has_old_visits(node);
       if (is_shown && !has_old)
         check_at_ = node.time().steady() + poll_interval;
@@ -110,7 +110,7 @@ private:
 } // namespace
 
 result<void> config_service::start(api::node& node, const settings& chosen,
-                                   door& shared) {
+                                   api_context& shared) {
   auto urls = urls_in(chosen.urls);
   if (!urls)
     return std::unexpected(urls.error());
@@ -124,7 +124,7 @@ result<void> config_service::start(api::node& node, const settings& chosen,
 }
 
 void config_service::start_job(frontend::job_context context,
-                               const door& shared) {
+                               const api_context& shared) {
   job_.emplace(context, api::job_spec{.name = "apollo-instances",
                                       .timing = {.interval = write_every,
                                                  .retry_min = write_every},
@@ -140,7 +140,8 @@ void config_service::stop() {
   job_.reset();
 }
 
-void add_client_metrics(common::metrics_registry& to, const door& shared) {
+void add_client_metrics(common::metrics_registry& to,
+                        const api_context& shared) {
   to.add_value(
       "muster_apollo_held_polls", "Pending long polls of Apollo clients",
       "gauge",

@@ -21,9 +21,10 @@ public:
   };
 
   /// Stores the dependencies of this folder's routes in `shared`.
-  result<void> start(api::node& node, const settings& chosen, door& shared);
+  result<void> start(api::node& node, const settings& chosen,
+                     api_context& shared);
   /// Call it after `start`.
-  void start_job(frontend::job_context context, const door& shared);
+  void start_job(frontend::job_context context, const api_context& shared);
   void stop();
 
 private:
@@ -31,6 +32,7 @@ private:
 };
 
 /// Call it after the config service has started.
-void add_client_metrics(common::metrics_registry& to, const door& shared);
+void add_client_metrics(common::metrics_registry& to,
+                        const api_context& shared);
 
 } // namespace muster::apollo

@@ -71,7 +71,7 @@ step if_well_formed(call& in, item_list items, step next) {
   if (std::ranges::none_of(
           items, [&](const auto& one) { return has_syntax(format, one); }))
     return next;
-  return work_aside<bool>(
+  return worker_step<bool>(
       [format, all = std::move(items)]() -> result<bool> {
         if (auto good = check_contents(format, all); !good)
           return std::unexpected(std::move(good.error()));
@@ -135,9 +135,10 @@ step put_item(call& in, Change& what, std::string_view named) {
 step create_item(call& in) {
   auto what = change_of(in);
   const auto creator = in.text(in.body(), "dataChangeCreatedBy");
-  in.require(!blank(in.text(in.body(), "key"))
-                 && (in.who.is != visitor::kind::consumer || !blank(creator)),
-             "key and dataChangeCreatedBy should not be null or empty");
+  in.require(
+      !blank(in.text(in.body(), "key"))
+          && (in.who.is != api_caller::kind::consumer || !blank(creator)),
+      "key and dataChangeCreatedBy should not be null or empty");
   what.mutable_put()->set_may_create(true);
   return put_item(in, what, creator);
 }
@@ -151,7 +152,7 @@ step update_item(call& in) {
   if (creates && blank(editor))
     editor = creator;
   const bool is_known =
-      in.who.is != visitor::kind::consumer || !blank(in.query("operator"));
+      in.who.is != api_caller::kind::consumer || !blank(in.query("operator"));
   in.require(!blank(key) && (is_known || !blank(editor)),
              "key and dataChangeLastModifiedBy can not be empty");
   in.require(key == key_in_path(in),
@@ -196,7 +197,7 @@ step parse_text(call& in, std::string_view format,
   what.mutable_items()->set_size(~0U);
   return ask<domain>(
       what, [format, text, next = std::move(then)](call&, const Found& found) {
-        return work_aside<item_list>(
+        return worker_step<item_list>(
             [format, text, stored = found.items()] {
               return items_of_text(format, text->text(), stored);
             },
@@ -374,7 +375,7 @@ step list_commits(call& in) {
   take_page(in, 10, *what.mutable_commits());
   what.mutable_commits()->set_key(to_utf8(in.query("key")));
   return look(what, [](call&, const Found& found) {
-    return work_aside<http::response>(
+    return worker_step<http::response>(
         [found] {
           json::array out;
           for (const auto& one : found.commits())

@@ -39,7 +39,7 @@ std::string holder_name(call& in, std::string_view written) {
   const auto name = std::string(common::trim(written));
   if (name.empty())
     return in.author().user();
-  in.require(in.who.is == visitor::kind::consumer || name == in.who.name
+  in.require(in.who.is == api_caller::kind::consumer || name == in.who.name
                  || in.who.may(right::super_admin, in.place),
              "cannot use the lock as '" + name + "'; use your own name, '"
                  + in.who.name + "'");

@@ -29,9 +29,9 @@ step look(const Read& what, Then then) {
 }
 
 template <class Value>
-awaitable<step> run_aside(call& in, std::function<result<Value>()> job,
-                          std::function<step(call&, Value&)> then) {
-  auto made = co_await common::aside(std::move(job));
+awaitable<step> await_worker(call& in, std::function<result<Value>()> job,
+                             std::function<step(call&, Value&)> then) {
+  auto made = co_await common::run_on_worker(std::move(job));
   if (!made)
     co_return std::unexpected(std::move(made.error()));
   co_return then(in, *made);
@@ -39,11 +39,11 @@ awaitable<step> run_aside(call& in, std::function<result<Value>()> job,
 
 /// Runs `job` on the worker pool. It may read the request, which outlives it.
 template <class Value>
-step work_aside(std::function<result<Value>()> job,
-                std::function<step(call&, Value&)> then) {
+step worker_step(std::function<result<Value>()> job,
+                 std::function<step(call&, Value&)> then) {
   return step::later(
       [first = std::move(job), go_on = std::move(then)](call& in) mutable {
-        return run_aside<Value>(in, std::move(first), std::move(go_on));
+        return await_worker<Value>(in, std::move(first), std::move(go_on));
       });
 }
 

@@ -40,7 +40,7 @@ std::vector<std::string> envs_asked(call& in) {
 /// `name` is built from validated names, which need no escaping.
 step download(std::string name, const char* type,
               std::function<result<std::string>()> make) {
-  return work_aside<std::string>(
+  return worker_step<std::string>(
       std::move(make),
       [type, file = std::move(name)](call&, std::string& bytes) {
         auto out = http::reply(200, type, std::move(bytes));
@@ -204,7 +204,7 @@ step import_on(const std::shared_ptr<importing>& job) {
 step import_upload(call& in, Import rules,
                    std::function<result<archive>(std::string_view)> unpack) {
   auto author = in.author();
-  return work_aside<importing>(
+  return worker_step<importing>(
       [type = in.request.header("Content-Type"), body = in.request.body,
        how = std::move(rules),
        open = std::move(unpack)]() -> result<importing> {

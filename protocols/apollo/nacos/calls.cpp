@@ -115,7 +115,7 @@ awaitable<result<nx::Version>> as_release(nx::Version version,
   std::function<result<nx::Version>()> job = [&version, format] {
     return with_values(std::move(version), format);
   };
-  co_return co_await common::aside(std::move(job));
+  co_return co_await common::run_on_worker(std::move(job));
 }
 
 } // namespace muster::apollo

@@ -24,10 +24,10 @@ key_view key_of(const ap::Link& config) {
 
 follower::follower(frontend::job_context context)
     : node_(context.node),
-      job_(context, {.name = "apollo-nacos-links",
-                     .scope = jobs::scope::leader,
-                     .tables = {model::apollo_nacos_domain::link_news_table}}) {
-}
+      job_(context,
+           {.name = "apollo-nacos-links",
+            .scope = jobs::scope::leader,
+            .tables = {model::apollo_nacos_domain::link_events_table}}) {}
 
 void follower::start() {
   job_.start([self = shared_from_this()](frontend::job_round& round) {

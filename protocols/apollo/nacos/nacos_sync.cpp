@@ -18,7 +18,8 @@ using links_domain = model::apollo_nacos_domain;
 
 constexpr std::size_t space_bytes_max = 64;
 
-result<nx::Rules> rules_of(const door& shared, const std::string& space) {
+result<nx::Rules> rules_of(const api_context& shared,
+                           const std::string& space) {
   nx::Rules rules;
   if (space.empty())
     return rules;
@@ -103,9 +104,9 @@ awaitable<bool> show_all(const frontend::job_round& round,
 } // namespace
 
 /// Runs the mirror on one thread of the pool, and owns the link follower.
-class keeper : public std::enable_shared_from_this<keeper> {
+class nacos_sync : public std::enable_shared_from_this<nacos_sync> {
 public:
-  keeper(frontend::job_context context, nx::Rules rules)
+  nacos_sync(frontend::job_context context, nx::Rules rules)
       : node_(context.node), rules_(std::move(rules)),
         job_(context, {.name = "apollo-nacos-mirror",
                        .scope = jobs::scope::leader,
@@ -183,18 +184,18 @@ private:
   std::set<std::string> warned_;
 };
 
-result<std::shared_ptr<keeper>> start_keeper(frontend::job_context context,
-                                             const door& shared,
-                                             const std::string& mirror_space) {
+result<std::shared_ptr<nacos_sync>>
+start_nacos_sync(frontend::job_context context, const api_context& shared,
+                 const std::string& mirror_space) {
   auto rules = rules_of(shared, mirror_space);
   if (!rules)
     return std::unexpected(std::move(rules.error()));
-  auto out = std::make_shared<keeper>(context, std::move(*rules));
+  auto out = std::make_shared<nacos_sync>(context, std::move(*rules));
   out->start();
   return out;
 }
 
-void stop_keeper(keeper& which) {
+void stop_nacos_sync(nacos_sync& which) {
   which.stop();
 }
 

@@ -11,11 +11,11 @@
 namespace muster::apollo {
 
 /// `mirror_space` is the configured namespace; empty disables the mirror.
-result<std::shared_ptr<keeper>> start_keeper(frontend::job_context context,
-                                             const door& shared,
-                                             const std::string& mirror_space);
+result<std::shared_ptr<nacos_sync>>
+start_nacos_sync(frontend::job_context context, const api_context& shared,
+                 const std::string& mirror_space);
 
 /// Call it before the pool stops.
-void stop_keeper(keeper& which);
+void stop_nacos_sync(nacos_sync& which);
 
 } // namespace muster::apollo

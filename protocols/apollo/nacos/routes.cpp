@@ -71,7 +71,7 @@ void need_to_read(call& in, const ap::Link& config) {
   auto reader = in.who.caller;
   if (const auto accounts = in.node.accounts(); !access::may_everything(reader))
     reader.who = accounts ? accounts->find(in.who.name) : nullptr;
-  if (in.who.is != visitor::kind::user
+  if (in.who.is != api_caller::kind::user
       || !reader.may(access::action::read, resource))
     in.refuse(
         {errc::permission_denied, "Access is denied: only a user who may read "

@@ -48,8 +48,8 @@ step trip(decltype(&run_read) there, std::uint32_t domain, std::string what,
 
 } // namespace
 
-call::call(common::context& from, visitor by)
-    : node(from.node), shared(door_of(from)), request(from.request),
+call::call(common::context& from, api_caller by)
+    : node(from.node), shared(api_context_of(from)), request(from.request),
       who(std::move(by)),
       place(model::apollo::place_of({}, path("appId"), path("clusterName"),
                                     path("namespaceName"))) {
@@ -183,7 +183,7 @@ void call::refuse(error why) {
 
 ap::Author call::author(std::string_view named) {
   author_ = who.name;
-  if (who.is == visitor::kind::consumer) {
+  if (who.is == api_caller::kind::consumer) {
     const auto asked = common::trim(query_.get("operator"));
     author_ = asked.empty() ? common::trim(named) : asked;
     require(!author_.empty(), "operator should not be null or empty");
@@ -202,7 +202,8 @@ step change_step(std::uint32_t domain, std::string what, sequel then) {
 
 awaitable<http::response> run(operation& what, common::context& request,
                               body_is body) {
-  const auto* who = static_cast<const visitor*>(request.admission->principal());
+  const auto* who =
+      static_cast<const api_caller*>(request.admission->principal());
   if (who == nullptr)
     co_return respond({errc::internal, "the request was not authenticated"});
   call in(request, *who);

@@ -29,12 +29,12 @@ using common::json_value;
 /// never reads or changes the tables.
 class call {
 public:
-  call(common::context& from, visitor by);
+  call(common::context& from, api_caller by);
 
   api::node& node;
-  const door& shared;
+  const api_context& shared;
   const http::request& request;
-  const visitor who;
+  const api_caller who;
   /// Taken from the path's {env}, {appId}, {clusterName} and {namespaceName}.
   ap::Place place;
 

@@ -23,7 +23,7 @@ using domain = model::apollo_releases_domain;
 using common::json_kind;
 
 bool is_consumer(const call& in) {
-  return in.who.is == visitor::kind::consumer;
+  return in.who.is == api_caller::kind::consumer;
 }
 
 void need_to_read_releases(call& in, const ap::Place& where) {
@@ -336,7 +336,8 @@ void add_trimmed(google::protobuf::RepeatedPtrField<std::string>& to,
 }
 
 step set_rules(call& in) {
-  if (in.who.is != visitor::kind::user || !in.who.may(right::release, in.place))
+  if (in.who.is != api_caller::kind::user
+      || !in.who.may(right::release, in.place))
     in.need(right::modify);
   in.require(in.body().is(json_kind::object),
              "gray release rule payload can not be empty");

@@ -86,7 +86,7 @@ st::Change new_app(call& in, const json_value& from,
   *wanted.mutable_app() = app;
   wanted.set_is_owner_known(is_owner_known);
   wanted.add_masters(app.owner_name());
-  if (in.who.is != visitor::kind::consumer)
+  if (in.who.is != api_caller::kind::consumer)
     wanted.add_masters(in.who.name);
   for (const auto& env : envs) {
     asked.add_envs(env);
@@ -107,7 +107,7 @@ step create_app(call& in) {
     wanted.add_masters(admin);
   }
   if (in.flag(in.body(), "assignAppRoleToSelf")
-      && in.who.is == visitor::kind::consumer)
+      && in.who.is == api_caller::kind::consumer)
     wanted.set_consumer(in.who.name);
   return propose<domain>(asked);
 }
@@ -297,8 +297,8 @@ step create_cluster(call& in) {
 }
 
 step delete_cluster(call& in) {
-  in.need(in.who.is == visitor::kind::consumer ? right::app_admin
-                                               : right::super_admin);
+  in.need(in.who.is == api_caller::kind::consumer ? right::app_admin
+                                                  : right::super_admin);
   auto asked = change_by(in);
   *asked.mutable_delete_cluster() = in.place;
   return propose<domain>(asked);

@@ -52,7 +52,7 @@ inline st::Change change_by(call& in, std::string_view named = {}) {
 /// For the cases in which Apollo's error text differs from that of
 /// `call::author`.
 inline bool can_name_author(const call& in, std::string_view named) {
-  return in.who.is != visitor::kind::consumer || !named.empty()
+  return in.who.is != api_caller::kind::consumer || !named.empty()
          || !common::blank(in.query("operator"));
 }
 

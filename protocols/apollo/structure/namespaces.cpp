@@ -271,7 +271,7 @@ step create_definition(call& in) {
   auto& making = *asked.mutable_create_definition();
   *making.mutable_definition() = std::move(wanted);
   making.set_takes_prefix(in.flag(body, "appendNamespacePrefix", true));
-  making.set_may_be_barred(in.who.is != visitor::kind::consumer
+  making.set_may_be_barred(in.who.is != api_caller::kind::consumer
                            && !in.who.may(right::super_admin, in.place));
   return propose<domain>(asked, [](call&, const st::Changed& done) {
     return ok(definition_view(done.definition()));

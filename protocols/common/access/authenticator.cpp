@@ -41,19 +41,20 @@ accounts::password_change last_change(const accounts::user& of) {
 }
 
 /// Builds the password check, which also runs for users that do not exist.
-password_question question_of(const accounts::book* book, std::string user,
-                              std::string password) {
+password_question question_of(const accounts::table_snapshot* table_snapshot,
+                              std::string user, std::string password) {
   password_question out{std::move(user), {}, std::move(password), {}};
-  if (const auto known = book ? book->users().find(out.user) : nullptr) {
+  if (const auto known =
+          table_snapshot ? table_snapshot->users().find(out.user) : nullptr) {
     out.credentials = known->credentials;
     out.hash = known->password_hash;
   }
   return out;
 }
 
-identity identity_of(const accounts::book& book, const std::string& user,
-                     log_index credentials) {
-  return {.who = book.directory()->find(user),
+identity identity_of(const accounts::table_snapshot& table_snapshot,
+                     const std::string& user, log_index credentials) {
+  return {.who = table_snapshot.directory()->find(user),
           .by = credential::password,
           .credentials = credentials,
           .until = {}};
@@ -125,8 +126,9 @@ std::string authenticator::draw_password() {
 std::shared_ptr<const accounts::tokens> authenticator::tokens() const {
   if (configured_)
     return configured_;
-  const auto book = node_.account_book();
-  const auto secret = book ? book->secrets().find(token_key_name) : nullptr;
+  const auto table_snapshot = node_.account_snapshot();
+  const auto secret =
+      table_snapshot ? table_snapshot->secrets().find(token_key_name) : nullptr;
   if (!secret)
     return nullptr;
   auto known = drawn_.load();
@@ -148,30 +150,31 @@ authenticator::recognise(const shown_credentials& shown,
     return by_token(shown.token);
   if (shown.user.empty() || shown.password.empty())
     return refuse(unknown_user);
-  const auto book = node_.account_book();
-  if (!book || from.empty())
+  const auto table_snapshot = node_.account_snapshot();
+  if (!table_snapshot || from.empty())
     return std::nullopt;
   if (is_throttled(shown.user, from))
     return too_many_attempts();
-  const auto question = question_of(book.get(), std::string(shown.user),
-                                    std::string(shown.password));
+  const auto question =
+      question_of(table_snapshot.get(), std::string(shown.user),
+                  std::string(shown.password));
   if (!question.hash.empty() && checker_.remembers(question))
-    return identity_of(*book, question.user, question.credentials);
-  if (auto known = by_directory(*book, shown.user, shown.password))
+    return identity_of(*table_snapshot, question.user, question.credentials);
+  if (auto known = by_directory(*table_snapshot, shown.user, shown.password))
     return std::move(*known);
   return std::nullopt;
 }
 
-std::optional<identity> authenticator::by_directory(const accounts::book& book,
-                                                    std::string_view user,
-                                                    std::string_view password) {
+std::optional<identity>
+authenticator::by_directory(const accounts::table_snapshot& table_snapshot,
+                            std::string_view user, std::string_view password) {
   const auto known =
       directory_ ? directory_->find(user, password) : std::nullopt;
-  const auto same = known ? book.users().find(known->name) : nullptr;
+  const auto same = known ? table_snapshot.users().find(known->name) : nullptr;
   // A deleted user is created again if the directory still knows them.
   if (!same || same->credentials != known->credentials)
     return std::nullopt;
-  return identity_of(book, known->name, known->credentials);
+  return identity_of(table_snapshot, known->name, known->credentials);
 }
 
 result<identity> authenticator::by_token(std::string_view token) const {
@@ -181,14 +184,15 @@ result<identity> authenticator::by_token(std::string_view token) const {
   const auto said = with->read(token, node_.time().wall());
   if (!said)
     return std::unexpected(said.error());
-  const auto book = node_.account_book();
-  const auto user = book ? book->users().find((*said)->user) : nullptr;
+  const auto table_snapshot = node_.account_snapshot();
+  const auto user =
+      table_snapshot ? table_snapshot->users().find((*said)->user) : nullptr;
   if (!user)
     return refuse(unknown_user);
   if (!with->made_since(**said, last_change(*user)))
     return refuse("token expired!");
   // The token may be for a newer password than this node knows.
-  return identity{.who = book->directory()->find(user->name),
+  return identity{.who = table_snapshot->directory()->find(user->name),
                   .by = credential::token,
                   .credentials =
                       std::max(user->credentials,
@@ -200,22 +204,22 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
                                                   std::string password,
                                                   std::string from) {
   const wiped_at_the_end wiped{password};
-  const auto book = node_.account_book();
-  if (!book)
+  const auto table_snapshot = node_.account_snapshot();
+  if (!table_snapshot)
     co_return fail(errc::unavailable,
                    "accounts are not loaded yet; retry later");
   if (user.empty() || password.empty())
     co_return refuse(unknown_user);
   if (is_throttled(user, from))
     co_return too_many_attempts();
-  auto question = question_of(book.get(), user, password);
+  auto question = question_of(table_snapshot.get(), user, password);
   const auto credentials = question.credentials;
   const bool has_password = !question.hash.empty();
   if (has_password && checker_.remembers(question))
-    co_return identity_of(*book, user, credentials);
+    co_return identity_of(*table_snapshot, user, credentials);
   // A cached directory user may start many clients at once. Any other directory
   // query counts as an attempt, because the directory counts it too.
-  const bool is_try = !by_directory(*book, user, password)
+  const bool is_try = !by_directory(*table_snapshot, user, password)
                       && (directory_ || checker_.is_new(question));
   if (is_try)
     if (const auto may = begin_try(user, from); !may)
@@ -228,7 +232,7 @@ awaitable<result<identity>> authenticator::log_in(std::string user,
   if (!right)
     known = std::unexpected(right.error());
   else if (*right)
-    known = identity_of(*book, user, credentials);
+    known = identity_of(*table_snapshot, user, credentials);
   else if (directory_)
     known = co_await ask_directory(user, password);
   // An attempt that could not be checked counts too if it rules out a password:
@@ -289,11 +293,11 @@ authenticator::ask_directory(const std::string& user,
 }
 
 awaitable<result<identity>> authenticator::adopt(pb::UserAdopt who) {
-  auto book = node_.account_book();
-  if (!book)
+  auto table_snapshot = node_.account_snapshot();
+  if (!table_snapshot)
     co_return fail(errc::unavailable,
                    "accounts are not loaded yet; retry later");
-  const auto known = accounts::is_adopted(*book, who);
+  const auto known = accounts::is_adopted(*table_snapshot, who);
   if (!known)
     co_return std::unexpected(known.error());
   if (!*known) {
@@ -302,25 +306,28 @@ awaitable<result<identity>> authenticator::adopt(pb::UserAdopt who) {
     const auto done = co_await change(std::move(command));
     if (!done)
       co_return std::unexpected(done.error());
-    book = node_.account_book();
+    table_snapshot = node_.account_snapshot();
   }
-  const auto user = book->users().find(who.name());
+  const auto user = table_snapshot->users().find(who.name());
   if (!user)
     co_return fail(errc::unavailable, "the user was deleted during the login");
-  co_return identity_of(*book, user->name, user->credentials);
+  co_return identity_of(*table_snapshot, user->name, user->credentials);
 }
 
 access::principal_ptr authenticator::who_now(const identity& shown) const {
-  const auto book = node_.account_book();
-  return book && shown.who ? book->directory()->find(shown.who->name) : nullptr;
+  const auto table_snapshot = node_.account_snapshot();
+  return table_snapshot && shown.who
+             ? table_snapshot->directory()->find(shown.who->name)
+             : nullptr;
 }
 
 bool authenticator::still_counts(const identity& shown) const {
   if (shown.until && *shown.until < node_.time().wall())
     return false;
-  const auto book = node_.account_book();
-  const auto user =
-      book && shown.who ? book->users().find(shown.who->name) : nullptr;
+  const auto table_snapshot = node_.account_snapshot();
+  const auto user = table_snapshot && shown.who
+                        ? table_snapshot->users().find(shown.who->name)
+                        : nullptr;
   return user && user->credentials <= shown.credentials;
 }
 
@@ -337,7 +344,7 @@ awaitable<result<void>> authenticator::change(pb::Command command) {
   command.set_time_ms(to_unix_ms(node_.time().wall()));
   api::change_accounts message{
       {}, std::make_shared<const pb::Command>(std::move(command))};
-  const auto done = co_await ask(node_.account_keeper(), std::move(message));
+  const auto done = co_await ask(node_.account_cache(), std::move(message));
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)

@@ -131,9 +131,9 @@ private:
   boost::asio::awaitable<result<tokens_ptr>> tokens_with_key();
   result<identity> by_token(std::string_view token) const;
   /// Returns a user that the directory has recently authenticated.
-  std::optional<identity> by_directory(const accounts::book& book,
-                                       std::string_view user,
-                                       std::string_view password);
+  std::optional<identity>
+  by_directory(const accounts::table_snapshot& table_snapshot,
+               std::string_view user, std::string_view password);
   boost::asio::awaitable<result<identity>>
   ask_directory(const std::string& user, const std::string& password);
   /// Must be checked before any cache of passwords. Otherwise a throttled

@@ -27,7 +27,7 @@ bool authorizer::guards(scope where) const noexcept {
 /// As in Nacos, the server identity gives no access to the console.
 bool authorizer::is_server(scope where,
                            const shown_credentials& shown) const noexcept {
-  return where != scope::console && who_is_ && who_is_->is_server(shown.server);
+  return where != scope::console && authn_ && authn_->is_server(shown.server);
 }
 
 access::principal_ptr authorizer::nobody() const {
@@ -36,7 +36,8 @@ access::principal_ptr authorizer::nobody() const {
 }
 
 std::optional<result<admitted>>
-authorizer::recognise(scope where, access::door through, std::string_view from,
+authorizer::recognise(scope where, access::transport_kind through,
+                      std::string_view from,
                       const shown_credentials& shown) const {
   admitted out;
   out.caller.through = through;
@@ -45,11 +46,11 @@ authorizer::recognise(scope where, access::door through, std::string_view from,
     out.caller.who = access::anybody();
     return out;
   }
-  if (shown.empty() || !who_is_) {
+  if (shown.empty() || !authn_) {
     out.caller.who = nobody();
     return out;
   }
-  auto known = who_is_->recognise(shown, from);
+  auto known = authn_->recognise(shown, from);
   if (!known)
     return std::nullopt;
   if (!*known)
@@ -57,7 +58,7 @@ authorizer::recognise(scope where, access::door through, std::string_view from,
   return admit(std::move(**known), through, from);
 }
 
-admitted authorizer::admit(identity by, access::door through,
+admitted authorizer::admit(identity by, access::transport_kind through,
                            std::string_view from) {
   access::caller caller{
       .who = by.who, .by = by.by, .through = through, .from = from};
@@ -65,10 +66,10 @@ admitted authorizer::admit(identity by, access::door through,
 }
 
 boost::asio::awaitable<result<admitted>>
-authorizer::log_in(access::door through, std::string_view from,
+authorizer::log_in(access::transport_kind through, std::string_view from,
                    std::string user, std::string password) const {
-  auto known = co_await who_is_->log_in(std::move(user), std::move(password),
-                                        std::string(from));
+  auto known = co_await authn_->log_in(std::move(user), std::move(password),
+                                       std::string(from));
   if (!known)
     co_return std::unexpected(std::move(known.error()));
   co_return admit(std::move(*known), through, from);
@@ -79,8 +80,8 @@ access::caller authorizer::renew(const admitted& before) const {
   if (now.who == access::anybody())
     return now; // no authentication was required
   if (before.by.who) {
-    now.who = who_is_->still_counts(before.by) ? who_is_->who_now(before.by)
-                                               : nullptr;
+    now.who =
+        authn_->still_counts(before.by) ? authn_->who_now(before.by) : nullptr;
     return now;
   }
   now.who = nobody();

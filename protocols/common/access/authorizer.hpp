@@ -42,12 +42,11 @@ struct admitted {
 /// denied. Missing data never grants access.
 class authorizer {
 public:
-  /// `who_is` may be null. Credentials are then ignored, and every caller is
+  /// `authn` may be null. Credentials are then ignored, and every caller is
   /// anonymous.
   authorizer(auth_switches switches, const api::node& node,
-             std::shared_ptr<authenticator> who_is = nullptr) noexcept
-      : switches_(std::move(switches)), node_(node),
-        who_is_(std::move(who_is)) {
+             std::shared_ptr<authenticator> authn = nullptr) noexcept
+      : switches_(std::move(switches)), node_(node), authn_(std::move(authn)) {
     // nop
   }
 
@@ -57,20 +56,19 @@ public:
   /// Returns the name of the header that identifies other servers, for
   /// `shown.server`. It is empty if none is configured.
   std::string_view server_header() const noexcept {
-    return who_is_ ? who_is_->server_header() : std::string_view{};
+    return authn_ ? authn_->server_header() : std::string_view{};
   }
 
   /// Identifies the caller of a request or stream using the current accounts.
   /// `from` is the peer address. Fails with `unauthenticated` for invalid
   /// credentials. Returns nothing if `log_in` must verify a password first.
   std::optional<result<admitted>>
-  recognise(scope where, access::door through, std::string_view from,
+  recognise(scope where, access::transport_kind through, std::string_view from,
             const shown_credentials& shown) const;
   /// Needs a thread with an actor bridge. `from` must outlive the coroutine.
-  boost::asio::awaitable<result<admitted>> log_in(access::door through,
-                                                  std::string_view from,
-                                                  std::string user,
-                                                  std::string password) const;
+  boost::asio::awaitable<result<admitted>>
+  log_in(access::transport_kind through, std::string_view from,
+         std::string user, std::string password) const;
   /// Returns the caller with current permissions, for long-running requests.
   /// Its principal is null if the identity is no longer valid.
   access::caller renew(const admitted& before) const;
@@ -96,7 +94,7 @@ public:
 private:
   access::principal_ptr nobody() const;
   bool is_server(scope where, const shown_credentials& shown) const noexcept;
-  static admitted admit(identity by, access::door through,
+  static admitted admit(identity by, access::transport_kind through,
                         std::string_view from);
   static bool may_all(const access::caller& who, action what,
                       std::span<const std::string> resources) noexcept;
@@ -104,7 +102,7 @@ private:
 
   auth_switches switches_;
   const api::node& node_;
-  std::shared_ptr<authenticator> who_is_;
+  std::shared_ptr<authenticator> authn_;
 };
 
 } // namespace muster::common

@@ -41,8 +41,8 @@ bool is_outage(errc code) {
 } // namespace
 
 oidc_log_in::oidc_log_in(oidc::configuration from, oidc_transport by,
-                         authenticator& who_is, const clock& time)
-    : who_is_(who_is), time_(time), provider_(std::move(from), time),
+                         authenticator& authn, const clock& time)
+    : authn_(authn), time_(time), provider_(std::move(from), time),
       send_(std::move(by)), under_way_(under_way_max) {}
 
 void oidc_log_in::stop() {
@@ -68,7 +68,7 @@ awaitable<result<T>> oidc_log_in::run_step(const Advance& advance) {
 }
 
 awaitable<result<oidc_log_in::redirection>> oidc_log_in::begin() {
-  const auto keys = co_await who_is_.derive_keys(key_purpose);
+  const auto keys = co_await authn_.derive_keys(key_purpose);
   if (!keys)
     co_return std::unexpected(keys.error());
   const auto what = oidc::pending_log_in::begin(time_.wall());
@@ -100,7 +100,7 @@ awaitable<result<identity>> oidc_log_in::finish(oidc::callback with,
 
 awaitable<result<identity>> oidc_log_in::recognise(oidc::callback with,
                                                    std::string cookie) {
-  const auto keys = co_await who_is_.derive_keys(key_purpose);
+  const auto keys = co_await authn_.derive_keys(key_purpose);
   if (!keys)
     co_return std::unexpected(keys.error());
   const auto what =
@@ -114,7 +114,7 @@ awaitable<result<identity>> oidc_log_in::recognise(oidc::callback with,
   if (!who)
     co_return std::unexpected(who.error());
   auto adoption = adoption_of(*who, settings());
-  co_return co_await who_is_.adopt(std::move(adoption));
+  co_return co_await authn_.adopt(std::move(adoption));
 }
 
 std::string oidc_log_in::cookie_name() const {

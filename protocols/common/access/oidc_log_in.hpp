@@ -29,8 +29,8 @@ using oidc_transport =
 /// different node.
 class oidc_log_in {
 public:
-  oidc_log_in(oidc::configuration from, oidc_transport by,
-              authenticator& who_is, const clock& time);
+  oidc_log_in(oidc::configuration from, oidc_transport by, authenticator& authn,
+              const clock& time);
   ~oidc_log_in() { stop(); }
   oidc_log_in(const oidc_log_in&) = delete;
 
@@ -70,7 +70,7 @@ private:
   /// Logs the error, at a limited rate so that callers cannot fill the log.
   void note(const error& why);
 
-  authenticator& who_is_;
+  authenticator& authn_;
   const clock& time_;
   oidc::provider provider_;
   const oidc_transport send_;

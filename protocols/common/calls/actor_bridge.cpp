@@ -188,7 +188,7 @@ public:
   asio::awaitable<result<naming::service_view_ptr>>
   watch(api::service_actor service) override;
   asio::awaitable<result<api::done>>
-  watch(api::catalog_keeper_actor keeper,
+  watch(api::catalog_manager_actor table_actor,
         std::vector<std::string> names) override;
 
   asio::awaitable<void> wait(steady_time until) override;
@@ -250,7 +250,7 @@ private:
   std::vector<caf::actor_addr> monitored_;
   std::vector<api::config_group_actor> groups_;
   std::vector<api::service_actor> watched_services_;
-  std::vector<api::catalog_keeper_actor> keepers_;
+  std::vector<api::catalog_manager_actor> row_subscribers_;
   bool woken_ = false;
   bool lost_ = false;
   bool overflowed_ = false;
@@ -396,8 +396,8 @@ actor_bridge::inbox_impl::~inbox_impl() {
     tell(group, api::unwatch_configs{me, {}});
   for (const auto& service : watched_services_)
     tell(service, api::unwatch_service{me});
-  for (const auto& keeper : keepers_)
-    tell(keeper, api::unwatch_catalog{me});
+  for (const auto& table_actor : row_subscribers_)
+    tell(table_actor, api::unwatch_catalog{me});
   for (const auto& who : monitored_)
     bridge_->demonitor(who);
 }
@@ -431,12 +431,12 @@ actor_bridge::inbox_impl::watch(api::service_actor service) {
 }
 
 asio::awaitable<result<api::done>>
-actor_bridge::inbox_impl::watch(api::catalog_keeper_actor keeper,
+actor_bridge::inbox_impl::watch(api::catalog_manager_actor table_actor,
                                 std::vector<std::string> names) {
-  if (keeper)
-    remember(keepers_, keeper);
+  if (table_actor)
+    remember(row_subscribers_, table_actor);
   api::watch_catalog message{{bridge_->handle, token_}, std::move(names)};
-  co_return co_await ask(std::move(keeper), std::move(message));
+  co_return co_await ask(std::move(table_actor), std::move(message));
 }
 
 asio::awaitable<void> actor_bridge::inbox_impl::wait(steady_time until) {

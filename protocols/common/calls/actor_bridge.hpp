@@ -121,7 +121,8 @@ public:
   /// Registers for changes of the catalog (core/catalog/watched_rows.hpp). They
   /// end a wait, and say no more: whoever waits looks at what the node has.
   virtual boost::asio::awaitable<result<api::done>>
-  watch(api::catalog_keeper_actor keeper, std::vector<std::string> names) = 0;
+  watch(api::catalog_manager_actor table_actor,
+        std::vector<std::string> names) = 0;
 
   /// Waits until a notification came, a watched actor died, `until` passed,
   /// the client closed, the actor bridge was closed or `wake()` was called.

@@ -18,7 +18,7 @@ namespace muster::common {
 namespace {
 
 /// Counts the offloaded jobs of one io_context. They do not use up the few
-/// places of `aside`, whose jobs can each hold a large archive.
+/// places of `run_on_worker`, whose jobs can each hold a large archive.
 class offload_queue final : public boost::asio::execution_context::service {
 public:
   using key_type = offload_queue;

@@ -37,7 +37,8 @@ private:
 /// Runs `job` on the caller's worker thread and resumes with its result. Fails
 /// with `resource_exhausted` if too many jobs are waiting.
 template <class T>
-boost::asio::awaitable<result<T>> aside(std::function<result<T>()> job) {
+boost::asio::awaitable<result<T>>
+run_on_worker(std::function<result<T>()> job) {
   namespace asio = boost::asio;
   const auto here = co_await asio::this_coro::executor;
   auto& side = asio::use_service<detail::side_thread>(

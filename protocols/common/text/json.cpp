@@ -52,7 +52,7 @@ struct json_document::memory {
 
   bounded_memory heap;
   std::pmr::monotonic_buffer_resource blocks;
-  std::string mended; ///< a repaired copy of the text, if needed
+  std::string repaired; ///< a repaired copy of the text, if needed
 };
 
 namespace {
@@ -207,8 +207,8 @@ result<json_document> parse_json(std::string_view text,
         std::make_unique<json_document::memory>(limits.memory_bytes_max);
     auto& memory = *out.memory_;
     if (!is_utf8(text)) {
-      memory.mended = to_utf8(text);
-      text = memory.mended;
+      memory.repaired = to_utf8(text);
+      text = memory.repaired;
     }
     if (text.starts_with(byte_order_mark))
       text.remove_prefix(byte_order_mark.size());

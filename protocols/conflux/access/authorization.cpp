@@ -110,7 +110,8 @@ void tell_audit(const call& by, act does, const pb::Name& of,
   const auto resource = "conflux" + object_of(of);
   auto out = common::audit_record(
       what, {&resource, 1},
-      {.transport = by.caller.through == access::door::grpc ? "grpc" : "http",
+      {.transport =
+           by.caller.through == access::transport_kind::grpc ? "grpc" : "http",
        // The log merges rejections with equal text; tenants must stay apart.
        .request = "conflux " + std::string(name_of(does))
                   + (is_plain_name(of.tenant()) ? " in " + of.tenant() : ""),

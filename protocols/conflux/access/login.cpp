@@ -19,9 +19,9 @@ using common::identity;
 constexpr std::chrono::hours refresh_ttl{7 * 24};
 
 /// Refresh tokens have their own keys, so neither kind passes for the other.
-awaitable<result<accounts::tokens>> refresh_tokens(const door& shared) {
+awaitable<result<accounts::tokens>> refresh_tokens(const api_context& shared) {
   std::string purpose = "refresh tokens of Conflux";
-  const auto keys = co_await shared.who_is->derive_keys(std::move(purpose));
+  const auto keys = co_await shared.authn->derive_keys(std::move(purpose));
   if (!keys)
     co_return std::unexpected(keys.error());
   const auto now =
@@ -49,9 +49,9 @@ result<json::object> body_of(const http::request& request) {
 http::response token_answer(const common::context& c, std::string_view token,
                             std::string_view refresh_token,
                             std::string_view user) {
-  const auto& shared = door_of(c);
+  const auto& shared = api_context_of(c);
   const auto ttl =
-      shared.who_is ? shared.who_is->token_ttl() : std::chrono::hours{5};
+      shared.authn ? shared.authn->token_ttl() : std::chrono::hours{5};
   json::object body{
       {"token", token},
       {"token_type", "Bearer"},
@@ -67,8 +67,8 @@ http::response token_answer(const common::context& c, std::string_view token,
   return out;
 }
 
-bool asks_who(const door& shared) {
-  return shared.who_is && shared.auth.any();
+bool asks_who(const api_context& shared) {
+  return shared.authn && shared.auth.any();
 }
 
 /// Clients that are configured with a user log in first, even without auth.
@@ -93,8 +93,9 @@ access::principal_ptr claimed(std::string_view user) {
 
 /// A directory user must be verified with the directory again.
 bool is_local(const api::node& node, const identity& who) {
-  const auto book = node.account_book();
-  const auto user = book ? book->users().find(who.who->name) : nullptr;
+  const auto table_snapshot = node.account_snapshot();
+  const auto user =
+      table_snapshot ? table_snapshot->users().find(who.who->name) : nullptr;
   return user && user->source.empty();
 }
 
@@ -109,7 +110,7 @@ result<identity> owner_of(const common::context& c,
                      .by = access::credential::token,
                      .credentials = (*said)->credentials.value_or(log_index{}),
                      .until = (*said)->end};
-  if (!door_of(c).who_is->still_counts(who))
+  if (!api_context_of(c).authn->still_counts(who))
     return fail(errc::unauthenticated, {});
   return who;
 }
@@ -117,7 +118,7 @@ result<identity> owner_of(const common::context& c,
 } // namespace
 
 awaitable<http::response> log_in(common::context& request) {
-  const auto& shared = door_of(request);
+  const auto& shared = api_context_of(request);
   const auto given = body_of(request.request);
   if (!given)
     co_return respond(given.error());
@@ -131,12 +132,12 @@ awaitable<http::response> log_in(common::context& request) {
     co_return nobody_is_asked(request, user);
   request.request.caller.who = claimed(user);
   std::string from(request.request.peer_ip);
-  const auto known = co_await shared.who_is->log_in(
+  const auto known = co_await shared.authn->log_in(
       std::move(user), std::move(password), std::move(from));
   if (!known)
     co_return login_error(known.error());
   request.request.caller.who = known->who;
-  const auto token = co_await shared.who_is->make_token(*known);
+  const auto token = co_await shared.authn->make_token(*known);
   if (!token)
     co_return login_error(token.error());
   const auto with = co_await refresh_tokens(shared);
@@ -151,7 +152,7 @@ awaitable<http::response> log_in(common::context& request) {
 }
 
 awaitable<http::response> refresh(common::context& request) {
-  const auto& shared = door_of(request);
+  const auto& shared = api_context_of(request);
   const auto given = body_of(request.request);
   if (!given)
     co_return respond(given.error());
@@ -170,7 +171,7 @@ awaitable<http::response> refresh(common::context& request) {
   if (!known)
     co_return login_error(known.error());
   request.request.caller.who = known->who;
-  const auto token = co_await shared.who_is->make_token(*known);
+  const auto token = co_await shared.authn->make_token(*known);
   if (!token)
     co_return login_error(token.error());
   co_return token_answer(request, *token, shown, known->who->name);

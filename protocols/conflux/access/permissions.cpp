@@ -166,13 +166,13 @@ std::string roles_front(std::string_view tenant) {
       .append(tenant.empty() ? "" : "/");
 }
 
-bool is_door_role(std::string_view role) {
-  return std::ranges::find(door_roles, role) != door_roles.end();
+bool is_global_role(std::string_view role) {
+  return std::ranges::find(global_roles, role) != global_roles.end();
 }
 
 result<std::string> role_name(std::string_view tenant, std::string_view role) {
   constexpr std::size_t role_bytes_max = 64;
-  if (is_door_role(role))
+  if (is_global_role(role))
     return roles_front({}).append(role);
   if (!is_plain_name(tenant) || !is_plain_name(role, role_bytes_max))
     return fail(

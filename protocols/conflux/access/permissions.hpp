@@ -18,7 +18,7 @@ namespace muster::conflux {
 inline constexpr std::array<std::string_view, 3> built_in_roles{
     "admin", "developer", "viewer"};
 /// These roles belong to no tenant, and only administrators can grant them.
-inline constexpr std::array<std::string_view, 4> door_roles{
+inline constexpr std::array<std::string_view, 4> global_roles{
     "super_admin", "cluster_admin", "cluster_operator", "cluster_viewer"};
 
 enum class cluster_act : std::uint8_t {
@@ -38,7 +38,7 @@ bool is_plain_name(std::string_view text, std::size_t bytes_max = 128);
 
 /// Returns the prefix of a tenant's roles, or of all roles for an empty tenant.
 std::string roles_front(std::string_view tenant);
-bool is_door_role(std::string_view role);
+bool is_global_role(std::string_view role);
 /// Returns Muster's name for a role. `tenant_admin` is an alias of `admin`.
 result<std::string> role_name(std::string_view tenant, std::string_view role);
 

@@ -26,11 +26,11 @@ constexpr std::size_t permissions_max = 1'000;
 constexpr std::size_t assignments_max = 10'000;
 constexpr std::size_t user_bytes_max = 64;
 
-result<accounts::book_ptr> book_of(const call& by) {
-  auto book = by.node.account_book();
-  if (!book)
+result<accounts::table_snapshot_ptr> snapshot_for(const call& by) {
+  auto table_snapshot = by.node.account_snapshot();
+  if (!table_snapshot)
     return fail(errc::unavailable, "accounts are not loaded yet; retry later");
-  return book;
+  return table_snapshot;
 }
 
 /// Returns whether the command's target already existed.
@@ -39,7 +39,7 @@ awaitable<result<bool>> propose(const call& by, Command command) {
   api::change_accounts message{
       by.meta, std::make_shared<const Command>(std::move(command))};
   const auto done =
-      co_await common::ask(by.node.account_keeper(), std::move(message));
+      co_await common::ask(by.node.account_cache(), std::move(message));
   if (!done)
     co_return std::unexpected(done.error());
   if (done->code != errc::ok)
@@ -69,23 +69,25 @@ answer one_list(std::string_view name, json::array all) {
 /// Returns Muster's name for a role if the caller can grant it in that tenant.
 result<std::string> role_to_give(const call& by, std::string_view tenant,
                                  std::string_view role) {
-  if (is_door_role(role))
-    if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
-      return std::unexpected(let_in.error());
+  if (is_global_role(role))
+    if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
+      return std::unexpected(authorized.error());
   return role_name(tenant, role);
 }
 
 result<void> check_assignments(const call& by, const std::string& tenant) {
-  const auto book = book_of(by);
-  if (!book)
-    return std::unexpected(book.error());
+  const auto table_snapshot = snapshot_for(by);
+  if (!table_snapshot)
+    return std::unexpected(table_snapshot.error());
   const auto front = roles_front(tenant);
   std::size_t count = 0;
-  (*book)->roles_of_users().visit({}, [&](const accounts::user_roles& one) {
-    for (const auto& role : one.roles)
-      count += role.starts_with(front) ? 1 : 0;
-    return true;
-  });
+  (*table_snapshot)
+      ->roles_of_users()
+      .visit({}, [&](const accounts::user_roles& one) {
+        for (const auto& role : one.roles)
+          count += role.starts_with(front) ? 1 : 0;
+        return true;
+      });
   if (count >= assignments_max)
     return fail(errc::resource_exhausted,
                 "the quota of " + std::to_string(assignments_max)
@@ -120,9 +122,9 @@ result<void> check_new_name(std::string name) {
 }
 
 template <class Visit>
-void visit_roles(const accounts::book& book, const std::string& front,
-                 const Visit& visit) {
-  book.roles().visit(front, [&](const accounts::role& one) {
+void visit_roles(const accounts::table_snapshot& table_snapshot,
+                 const std::string& front, const Visit& visit) {
+  table_snapshot.roles().visit(front, [&](const accounts::role& one) {
     if (!one.name.starts_with(front))
       return false;
     visit(one);
@@ -184,7 +186,7 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
   if (!tenant)
     co_return std::unexpected(tenant.error());
   const auto word = text_in(given, "role");
-  if (is_door_role(word))
+  if (is_global_role(word))
     co_return fail(errc::invalid_argument,
                    "the permissions of the built-in role " + word
                        + " cannot be changed");
@@ -199,13 +201,13 @@ awaitable<result<grant>> grant_of(const call& by, json::object given) {
 }
 
 result<void> check_room(const call& by, const std::string& tenant) {
-  const auto book = book_of(by);
-  if (!book)
-    return std::unexpected(book.error());
+  const auto table_snapshot = snapshot_for(by);
+  if (!table_snapshot)
+    return std::unexpected(table_snapshot.error());
   std::size_t count = 0;
-  visit_roles(**book, roles_front(tenant), [&](const accounts::role& one) {
-    count += one.permissions.size();
-  });
+  visit_roles(
+      **table_snapshot, roles_front(tenant),
+      [&](const accounts::role& one) { count += one.permissions.size(); });
   if (count >= permissions_max)
     return fail(errc::resource_exhausted,
                 "the quota of " + std::to_string(permissions_max)
@@ -258,20 +260,21 @@ result<bool> is_allowed(const access::caller& who, const std::string& tenant,
 
 json::array roles_of(const api::node& node, std::string_view user,
                      std::string_view front) {
-  const auto book = node.account_book();
-  const auto found = book ? book->roles_of_users().find(user) : nullptr;
+  const auto table_snapshot = node.account_snapshot();
+  const auto found =
+      table_snapshot ? table_snapshot->roles_of_users().find(user) : nullptr;
   return found ? names_below(*found, front) : json::array{};
 }
 
 awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
-  const auto book = book_of(by);
-  if (!book)
-    co_return std::unexpected(book.error());
+  const auto table_snapshot = snapshot_for(by);
+  if (!table_snapshot)
+    co_return std::unexpected(table_snapshot.error());
   newcomer out{text_in(given, "username")};
   if (out.name.empty())
     out.name = text_in(given, "name");
   const bool has_password = !given["password"].is_null();
-  if ((*book)->users().find(out.name)) {
+  if ((*table_snapshot)->users().find(out.name)) {
     if (has_password)
       co_return fail(errc::already_exists,
                      "user " + out.name
@@ -281,13 +284,13 @@ awaitable<result<newcomer>> check_newcomer(const call& by, json::object given) {
   }
   if (const auto fine = check_new_name(out.name); !fine)
     co_return std::unexpected(fine.error());
-  if (!by.shared.who_is)
+  if (!by.shared.authn)
     co_return fail(errc::failed_precondition,
                    "accounts are not enabled on this node");
   if (!has_password)
     out.drawn = common::authenticator::draw_password();
   auto password = has_password ? text_in(given, "password") : out.drawn;
-  auto hash = co_await by.shared.who_is->hash(std::move(password));
+  auto hash = co_await by.shared.authn->hash(std::move(password));
   if (!hash)
     co_return std::unexpected(hash.error());
   out.hash = std::move(*hash);
@@ -347,30 +350,32 @@ awaitable<result<answer>> add_user(const call& by, json::object given) {
 
 awaitable<result<answer>> list_users(const call& by, json::object given) {
   const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
-  const auto book = book_of(by);
-  if (!tenant || !book)
-    co_return std::unexpected(tenant ? book.error() : tenant.error());
+  const auto table_snapshot = snapshot_for(by);
+  if (!tenant || !table_snapshot)
+    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
   const auto front = roles_front(tenant->name());
   json::array all;
-  (*book)->roles_of_users().visit({}, [&](const accounts::user_roles& one) {
-    if (auto roles = names_below(one, front);
-        !roles.empty() && one.name != role_holder)
-      all.push_back(
-          json::object{{"username", one.name}, {"roles", std::move(roles)}});
-    return true;
-  });
+  (*table_snapshot)
+      ->roles_of_users()
+      .visit({}, [&](const accounts::user_roles& one) {
+        if (auto roles = names_below(one, front);
+            !roles.empty() && one.name != role_holder)
+          all.push_back(json::object{{"username", one.name},
+                                     {"roles", std::move(roles)}});
+        return true;
+      });
   co_return one_list("users", std::move(all));
 }
 
 awaitable<result<answer>> list_roles(const call& by, json::object given) {
   const auto tenant = co_await enter(by, act::list, text_in(given, "tenant"));
-  const auto book = book_of(by);
-  if (!tenant || !book)
-    co_return std::unexpected(tenant ? book.error() : tenant.error());
+  const auto table_snapshot = snapshot_for(by);
+  if (!tenant || !table_snapshot)
+    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
   const auto front = roles_front(tenant->name());
   std::set<std::string_view> names(built_in_roles.begin(),
                                    built_in_roles.end());
-  visit_roles(**book, front, [&](const accounts::role& one) {
+  visit_roles(**table_snapshot, front, [&](const accounts::role& one) {
     names.insert(std::string_view(one.name).substr(front.size()));
   });
   co_return one_list("roles", json::array(names.begin(), names.end()));
@@ -379,13 +384,13 @@ awaitable<result<answer>> list_roles(const call& by, json::object given) {
 awaitable<result<answer>> user_roles(const call& by, json::object given) {
   const auto user = text_in(given, "user");
   const auto tenant = text_in(given, "tenant");
-  const auto let_in = co_await may_ask_about(by, user, tenant);
-  if (!let_in)
-    co_return std::unexpected(let_in.error());
+  const auto authorized = co_await may_ask_about(by, user, tenant);
+  if (!authorized)
+    co_return std::unexpected(authorized.error());
   auto all = roles_of(by.node, user, roles_front(tenant));
   if (user == by.caller.who->name || may(by.caller, act::admin, {}))
     for (const auto& one : roles_of(by.node, user, roles_front({})))
-      if (is_door_role(one.get_string()))
+      if (is_global_role(one.get_string()))
         all.push_back(one);
   co_return one_list("roles", std::move(all));
 }
@@ -430,14 +435,14 @@ awaitable<result<answer>> take_role(const call& by, json::object given) {
 
 awaitable<result<answer>> list_permissions(const call& by, json::object given) {
   const auto tenant = co_await enter(by, act::admin, text_in(given, "tenant"));
-  const auto book = book_of(by);
-  if (!tenant || !book)
-    co_return std::unexpected(tenant ? book.error() : tenant.error());
+  const auto table_snapshot = snapshot_for(by);
+  if (!tenant || !table_snapshot)
+    co_return std::unexpected(tenant ? table_snapshot.error() : tenant.error());
   const auto name = role_name(tenant->name(), text_in(given, "role"));
   if (!name)
     co_return std::unexpected(name.error());
   json::array all;
-  const auto role = (*book)->roles().find(*name);
+  const auto role = (*table_snapshot)->roles().find(*name);
   if (role && name->starts_with(roles_front(tenant->name())))
     for (const auto& one : role->permissions)
       if (const auto line = line_of(one.resource)) {
@@ -488,12 +493,13 @@ awaitable<result<answer>> check_permission(const call& by, json::object given) {
   if (user.empty() || tenant.empty())
     co_return fail(errc::invalid_argument,
                    "the body must contain the strings user_id and tenant");
-  const auto let_in = co_await may_ask_about(by, user, tenant);
-  const auto book = book_of(by);
-  if (!let_in || !book)
-    co_return std::unexpected(let_in ? book.error() : let_in.error());
+  const auto authorized = co_await may_ask_about(by, user, tenant);
+  const auto table_snapshot = snapshot_for(by);
+  if (!authorized || !table_snapshot)
+    co_return std::unexpected(authorized ? table_snapshot.error()
+                                         : authorized.error());
   access::caller asked;
-  asked.who = (*book)->directory()->find(user);
+  asked.who = (*table_snapshot)->directory()->find(user);
   const auto allowed = is_allowed(asked, tenant, given);
   if (!allowed)
     co_return std::unexpected(allowed.error());
@@ -508,8 +514,8 @@ awaitable<result<answer>> check_permission(const call& by, json::object given) {
 
 awaitable<result<answer>> reload_permissions(const call& by,
                                              json::object /*given*/) {
-  if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
+    co_return std::unexpected(authorized.error());
   const frontend::store client(by.node, by.meta, model::releases::home);
   const auto caught_up = co_await client.barrier();
   if (!caught_up)

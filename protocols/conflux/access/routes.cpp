@@ -69,7 +69,7 @@ constexpr route older_rows[] = {
 } // namespace
 
 std::vector<common::product>
-access_products(const std::shared_ptr<const door>& shared) {
+access_products(const std::shared_ptr<const api_context>& shared) {
   return {product_of("/api/v1", access_api::rows, shared),
           product_of({}, access_api::older_rows, shared)};
 }

@@ -10,6 +10,6 @@ namespace muster::conflux {
 /// Returns the routes for login, tenants, users, roles and permissions.
 /// `shared` is null if the routes are only listed.
 std::vector<common::product>
-access_products(const std::shared_ptr<const door>& shared);
+access_products(const std::shared_ptr<const api_context>& shared);
 
 } // namespace muster::conflux

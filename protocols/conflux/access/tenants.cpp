@@ -108,7 +108,7 @@ result<void> check_name(std::string_view name) {
 }
 
 /// Admits only administrators of all of Conflux.
-result<void> admit_to_door(const call& by) {
+result<void> admit_to_api(const call& by) {
   return admit(by, act::admin, {}, nullptr);
 }
 
@@ -138,8 +138,8 @@ awaitable<result<pb::Tenant>> put_tenant(const call& by,
 
 awaitable<result<answer>> alter_tenant(const call& by, std::string name,
                                        result<pb::Change::PutTenant> put) {
-  if (const auto let_in = admit_to_door(by); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
   if (!put)
     co_return std::unexpected(put.error());
   put->set_name(std::move(name));
@@ -181,13 +181,13 @@ struct audit_question {
 };
 
 json::object record_view(const record& one) {
-  constexpr std::string_view door_word = "conflux";
-  const auto action = one.request().substr(door_word.size() + 1);
+  constexpr std::string_view audit_prefix = "conflux";
+  const auto action = one.request().substr(audit_prefix.size() + 1);
   return {{"id", one.id()},
           {"timestamp", time_text(one.time_ms())},
           {"user_id", one.user()},
           {"action", action.substr(0, action.find(' '))},
-          {"resource", one.resource().substr(door_word.size())},
+          {"resource", one.resource().substr(audit_prefix.size())},
           {"outcome", one.outcome() == record::DONE ? "SUCCESS" : "FAILURE"},
           {"denied", one.outcome() == record::DENIED},
           {"details", one.detail()},
@@ -265,14 +265,15 @@ awaitable<result<pb::Tenant>> enter(const call& by, act wants,
   const auto what = whole(tenant);
   auto found = co_await find_tenant(by, std::move(tenant));
   const bool counts = found && !may(by.caller, act::admin, {});
-  if (auto let_in = admit(by, wants, what, counts ? &*found : nullptr); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (auto authorized = admit(by, wants, what, counts ? &*found : nullptr);
+      !authorized)
+    co_return std::unexpected(authorized.error());
   co_return found;
 }
 
 awaitable<result<answer>> create_tenant(const call& by, json::object given) {
-  if (const auto let_in = admit_to_door(by); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
   auto put = new_tenant(given);
   if (!put)
     co_return std::unexpected(put.error());
@@ -300,8 +301,8 @@ awaitable<result<answer>> create_tenant(const call& by, json::object given) {
 }
 
 awaitable<result<answer>> list_tenants(const call& by, json::object given) {
-  if (const auto let_in = admit_to_door(by); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
   const auto size = count_or(given, "limit", page_size_max, page_size_max);
   if (!size)
     co_return std::unexpected(size.error());
@@ -330,8 +331,8 @@ awaitable<result<answer>> list_tenants(const call& by, json::object given) {
 }
 
 awaitable<result<answer>> get_tenant(const call& by, json::object given) {
-  if (const auto let_in = admit_to_door(by); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit_to_api(by); !authorized)
+    co_return std::unexpected(authorized.error());
   const auto found = co_await find_tenant(by, text_in(given, "tenant"));
   if (!found)
     co_return std::unexpected(found.error());
@@ -362,8 +363,8 @@ awaitable<result<answer>> resume_tenant(const call& by, json::object given) {
 /// This works while the tenant's other requests are rejected, and explains why.
 awaitable<result<answer>> tenant_status(const call& by, json::object given) {
   const auto what = whole(text_in(given, "tenant"));
-  if (const auto let_in = admit(by, act::list, what, nullptr); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit(by, act::list, what, nullptr); !authorized)
+    co_return std::unexpected(authorized.error());
   const auto found = co_await find_tenant(by, what.tenant());
   if (!found)
     co_return std::unexpected(found.error());

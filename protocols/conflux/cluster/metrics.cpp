@@ -60,7 +60,7 @@ void add_raft(metric_list& all) {
 
 std::string text_of(const common::context& request,
                     const result<pb::Found>& tenants) {
-  const auto& shared = door_of(request);
+  const auto& shared = api_context_of(request);
   metric_list all(request.metrics != nullptr ? request.metrics->collect()
                                              : metric_list::families{});
   add_requests(all);

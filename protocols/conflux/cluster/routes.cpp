@@ -107,14 +107,14 @@ result<answer> leader_answer(const api::node& node) {
 }
 
 awaitable<result<answer>> leader(const call& by, json::object /*given*/) {
-  if (const auto let_in = admit(by, cluster_act::view_metrics); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit(by, cluster_act::view_metrics); !authorized)
+    co_return std::unexpected(authorized.error());
   co_return leader_answer(by.node);
 }
 
 awaitable<result<answer>> list_nodes(const call& by, json::object /*given*/) {
-  if (const auto let_in = admit(by, cluster_act::view_metrics); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit(by, cluster_act::view_metrics); !authorized)
+    co_return std::unexpected(authorized.error());
   const auto members = by.node.members();
   json::object body;
   auto& all = body["nodes"].emplace_array();
@@ -156,8 +156,8 @@ result<api::member> newcomer_of(const api::node& node,
 }
 
 result<void> admit_change(const call& by, cluster_act wants) {
-  if (auto let_in = admit(by, wants); !let_in)
-    return let_in;
+  if (auto authorized = admit(by, wants); !authorized)
+    return authorized;
   if (by.node.facts().standalone)
     return fail(
         errc::failed_precondition,
@@ -184,14 +184,16 @@ awaitable<result<answer>> change_member(const call& by, kind what,
 }
 
 awaitable<result<answer>> add_node(const call& by, json::object given) {
-  if (const auto let_in = admit_change(by, cluster_act::add_node); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit_change(by, cluster_act::add_node);
+      !authorized)
+    co_return std::unexpected(authorized.error());
   co_return co_await change_member(by, kind::add, newcomer_of(by.node, given));
 }
 
 awaitable<result<answer>> remove_node(const call& by, json::object given) {
-  if (const auto let_in = admit_change(by, cluster_act::remove_node); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit_change(by, cluster_act::remove_node);
+      !authorized)
+    co_return std::unexpected(authorized.error());
   co_return co_await change_member(by, kind::remove,
                                    member_named(by.node, given["node_id"]));
 }
@@ -215,8 +217,9 @@ result<api::member> successor(const api::node& node, const json::value& name) {
 }
 
 awaitable<result<answer>> transfer(const call& by, json::object given) {
-  if (const auto let_in = admit_change(by, cluster_act::change_config); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit_change(by, cluster_act::change_config);
+      !authorized)
+    co_return std::unexpected(authorized.error());
   const auto next = successor(by.node, given["target_node_id"]);
   if (!next)
     co_return std::unexpected(next.error());
@@ -234,8 +237,8 @@ awaitable<result<answer>> transfer(const call& by, json::object given) {
 }
 
 awaitable<result<answer>> done_otherwise(const call& by, const char* how) {
-  if (const auto let_in = admit(by, cluster_act::admin); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit(by, cluster_act::admin); !authorized)
+    co_return std::unexpected(authorized.error());
   co_return fail(errc::unimplemented, how);
 }
 
@@ -326,7 +329,7 @@ constexpr route rows[] = {
 } // namespace
 
 std::vector<common::product>
-cluster_products(const std::shared_ptr<const door>& shared) {
+cluster_products(const std::shared_ptr<const api_context>& shared) {
   return {product_of("/api/v1", cluster_api::rows, shared)};
 }
 

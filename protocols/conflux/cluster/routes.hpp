@@ -10,7 +10,7 @@ namespace muster::conflux {
 /// The routes for members, leader, health and metrics. `shared` is null when
 /// the routes are only listed.
 std::vector<common::product>
-cluster_products(const std::shared_ptr<const door>& shared);
+cluster_products(const std::shared_ptr<const api_context>& shared);
 
 awaitable<http::response> show_metrics(common::context& request);
 

@@ -24,7 +24,7 @@ namespace {
 namespace graphql_api {
 
 constexpr std::size_t body_bytes_max = std::size_t{4} << 20;
-constexpr milliseconds field_patience{5'000};
+constexpr milliseconds field_timeout{5'000};
 
 std::string text_of(const json::value& value) {
   return value.is_string() ? std::string(value.get_string())
@@ -135,8 +135,9 @@ awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
     } else if (const auto named = split_key(root.given); !named) {
       add_failure(out, root, named.error());
     } else {
-      meta.deadline = c.node.time().steady() + field_patience;
-      call by{c.node, door_of(c), meta, c.request.caller, std::string(key)};
+      meta.deadline = c.node.time().steady() + field_timeout;
+      call by{c.node, api_context_of(c), meta, c.request.caller,
+              std::string(key)};
       // Each mutation needs its own idempotency key.
       if (!key.empty() && count++ != 0)
         by.idempotency_key += "#" + std::to_string(count);
@@ -248,7 +249,7 @@ constexpr std::array rows{
 } // namespace graphql_api
 } // namespace
 
-common::product graphql_product(std::shared_ptr<const door> shared) {
+common::product graphql_product(std::shared_ptr<const api_context> shared) {
   auto out = product_of("", graphql_api::rows, std::move(shared));
   out.refuse = &graphql_api::refuse;
   return out;

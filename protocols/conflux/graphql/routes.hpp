@@ -7,6 +7,6 @@
 namespace muster::conflux {
 
 /// Serves `/api/v1/graphql`. `shared` is null if the routes are only listed.
-common::product graphql_product(std::shared_ptr<const door> shared);
+common::product graphql_product(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::conflux

@@ -25,11 +25,11 @@ namespace {
 namespace v1 = ::conflux::v1;
 
 /// The timeout for a stream's only request message.
-constexpr milliseconds request_patience{10'000};
-constexpr milliseconds idle_look_every{15'000};
+constexpr milliseconds grpc_request_timeout{10'000};
+constexpr milliseconds idle_poll_interval{15'000};
 
-const door& shared_by(const pipeline::grpc_call& of) {
-  return static_cast<const door&>(*of.parts());
+const api_context& shared_by(const pipeline::grpc_call& of) {
+  return static_cast<const api_context&>(*of.parts());
 }
 
 template <class Message>
@@ -252,7 +252,8 @@ private:
   /// Returns the reason why the stream ends.
   awaitable<error> serve() {
     const auto& time = call_->node().time();
-    for (const auto last = time.steady() + request_patience; !has_request_;) {
+    for (const auto last = time.steady() + grpc_request_timeout;
+         !has_request_;) {
       if (is_over_ || time.steady() >= last)
         co_return error{errc::invalid_argument, "no WatchRequest was received"};
       if (const auto allowed = watches_->may_go_on(); !allowed)
@@ -287,7 +288,7 @@ private:
     unsent_.erase(unsent_.begin(), sent);
     const bool has_caught_up = is_behind && unsent_.empty();
     co_return watches_->now()
-        + (has_caught_up ? milliseconds{0} : idle_look_every);
+        + (has_caught_up ? milliseconds{0} : idle_poll_interval);
   }
 
   const std::shared_ptr<pipeline::grpc_call> call_;
@@ -321,7 +322,7 @@ constexpr pipeline::grpc_method grpc_methods[] = {
 
 } // namespace
 
-pipeline::grpc_api grpc_services(std::shared_ptr<const door> shared) {
+pipeline::grpc_api grpc_services(std::shared_ptr<const api_context> shared) {
   return {.product = "conflux",
           .package = {},
           .methods = grpc_methods,

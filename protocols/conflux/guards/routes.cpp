@@ -237,7 +237,7 @@ constexpr common::route rows[] = {{.verb = http::method::post,
 } // namespace guard_api
 } // namespace
 
-common::product rewrap_product(std::shared_ptr<const door> shared) {
+common::product rewrap_product(std::shared_ptr<const api_context> shared) {
   return product_of("/api/v1", guard_api::rows, std::move(shared));
 }
 

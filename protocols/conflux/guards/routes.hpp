@@ -8,6 +8,6 @@ namespace muster::conflux {
 
 /// Serves `POST /_config/rewrap`. `shared` is null if the routes are only
 /// listed.
-common::product rewrap_product(std::shared_ptr<const door> shared);
+common::product rewrap_product(std::shared_ptr<const api_context> shared);
 
 } // namespace muster::conflux

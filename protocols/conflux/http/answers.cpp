@@ -148,7 +148,7 @@ awaitable<http::response> run_with_large_body(operation& what,
 call call_of(const common::context& request) {
   const auto& asked = request.request;
   return {request.node,
-          door_of(request),
+          api_context_of(request),
           asked.meta,
           asked.caller,
           std::string(asked.header("X-Idempotency-Key")),
@@ -235,7 +235,7 @@ awaitable<http::response> run(operation& what, common::context& request) {
 
 common::product product_of(std::string_view context_path,
                            std::span<const common::route> rows,
-                           std::shared_ptr<const door> shared) {
+                           std::shared_ptr<const api_context> shared) {
   return {.name = "conflux",
           .context_path = std::string(context_path),
           .routes = rows,

@@ -57,6 +57,6 @@ awaitable<http::response> serve(common::context& request) {
 /// `shared` is null if the routes are only listed.
 common::product product_of(std::string_view context_path,
                            std::span<const common::route> rows,
-                           std::shared_ptr<const door> shared);
+                           std::shared_ptr<const api_context> shared);
 
 } // namespace muster::conflux

@@ -368,7 +368,7 @@ table bare_rows() {
 } // namespace
 
 std::vector<common::product>
-config_products(const std::shared_ptr<const door>& shared) {
+config_products(const std::shared_ptr<const api_context>& shared) {
   static const auto versioned = config_api::versioned_rows();
   static const auto bare = config_api::bare_rows();
   return {product_of("/api", versioned.rows(), shared),

@@ -138,7 +138,7 @@ awaitable<bool> mirror_page(const job_round& round, pb::Mirrors& owed) {
 
 // -- maintenance -------------------------------------------------------------
 
-proposal_list chores_due(const api::node& node, const pb::Found& owed) {
+proposal_list maintenance_due(const api::node& node, const pb::Found& owed) {
   proposal_list out;
   pb::Change what;
   const auto add = [&] { out.push_back(own_change(node, what)); };
@@ -225,7 +225,8 @@ awaitable<bool> collect(const job_round& round) {
 
 } // namespace
 
-keeper::keeper(frontend::job_context context, milliseconds collect_every)
+maintenance_jobs::maintenance_jobs(frontend::job_context context,
+                                   milliseconds collect_every)
     : node_(context.node),
       collect_every_ms_(static_cast<std::uint64_t>(collect_every.count())),
       started_ms_(now_ms(node_)),
@@ -233,42 +234,44 @@ keeper::keeper(frontend::job_context context, milliseconds collect_every)
                {.name = "conflux-nacos-mirror",
                 .scope = jobs::scope::leader,
                 .tables = {releases::release_table, releases::chore_table}}),
-      chores_(context, {.name = "conflux-rollouts",
-                        .scope = jobs::scope::leader,
-                        .tables = {releases::chore_table}}),
+      maintenance_(context, {.name = "conflux-rollouts",
+                             .scope = jobs::scope::leader,
+                             .tables = {releases::chore_table}}),
       // This runs on every node, because any node collects on request.
       collection_(context, {.name = "conflux-collection"}) {}
 
-void keeper::start() {
+void maintenance_jobs::start() {
   const auto self = shared_from_this();
   mirrors_.start([self](job_round& round) { return self->mirror(round); });
-  chores_.start([self](job_round& round) { return self->do_chores(round); });
+  maintenance_.start(
+      [self](job_round& round) { return self->run_maintenance(round); });
   collection_.start(
       [self](job_round& round) { return self->collect_if_due(round); });
 }
 
-void keeper::stop() {
-  for (auto* job : {&mirrors_, &chores_, &collection_})
+void maintenance_jobs::stop() {
+  for (auto* job : {&mirrors_, &maintenance_, &collection_})
     job->stop();
 }
 
-void keeper::collect_soon() {
+void maintenance_jobs::collect_soon() {
   ++collections_asked_;
   collection_.wake();
 }
 
-bool keeper::is_collecting() const {
+bool maintenance_jobs::is_collecting() const {
   return collections_served_ < collections_asked_ || is_collecting_;
 }
 
-std::uint64_t keeper::next_collection_ms(std::uint64_t last_ms) const {
+std::uint64_t
+maintenance_jobs::next_collection_ms(std::uint64_t last_ms) const {
   if (collect_every_ms_ == 0)
     return 0;
   return (last_ms == 0 ? started_ms_ : last_ms) + collect_every_ms_;
 }
 
 /// A failed mirror stays pending and does not delay the following pages.
-awaitable<bool> keeper::mirror(job_round& round) {
+awaitable<bool> maintenance_jobs::mirror(job_round& round) {
   bool is_all = true;
   std::string from;
   do {
@@ -285,14 +288,14 @@ awaitable<bool> keeper::mirror(job_round& round) {
 }
 
 /// Each completed task changes the task table, which triggers the next one.
-awaitable<bool> keeper::do_chores(job_round& round) {
+awaitable<bool> maintenance_jobs::run_maintenance(job_round& round) {
   pb::Read what;
   what.set_chores(true);
   const auto owed =
       co_await read_now(node_, std::move(what), consistency::local);
   if (!owed)
     co_return false;
-  auto due = chores_due(node_, *owed);
+  auto due = maintenance_due(node_, *owed);
   if (due.empty() && !owed->configs().empty())
     round.wake_at(owed->configs(0).promote_at_ms());
   const auto said = co_await round.propose_each(std::move(due));
@@ -301,7 +304,7 @@ awaitable<bool> keeper::do_chores(job_round& round) {
   });
 }
 
-awaitable<bool> keeper::collect_if_due(job_round& round) {
+awaitable<bool> maintenance_jobs::collect_if_due(job_round& round) {
   const std::uint64_t asked = collections_asked_;
   if (asked == collections_served_) {
     if (round.term() == 0 || collect_every_ms_ == 0)

@@ -17,10 +17,10 @@ namespace muster::conflux {
 /// it. No table is read while nothing is pending.
 ///
 /// Each job runs on one pool thread. The public members are thread-safe.
-class keeper : public std::enable_shared_from_this<keeper> {
+class maintenance_jobs : public std::enable_shared_from_this<maintenance_jobs> {
 public:
   /// If `collect_every` is 0, versions are collected only on request.
-  keeper(frontend::job_context context, milliseconds collect_every);
+  maintenance_jobs(frontend::job_context context, milliseconds collect_every);
 
   void start();
   /// Call it before the pool stops.
@@ -34,7 +34,7 @@ public:
 
 private:
   awaitable<bool> mirror(frontend::job_round& round);
-  awaitable<bool> do_chores(frontend::job_round& round);
+  awaitable<bool> run_maintenance(frontend::job_round& round);
   awaitable<bool> collect_if_due(frontend::job_round& round);
 
   api::node& node_;
@@ -43,7 +43,7 @@ private:
   std::atomic<std::uint64_t> collections_asked_{0};
   std::atomic<std::uint64_t> collections_served_{0};
   std::atomic<bool> is_collecting_{false};
-  frontend::job mirrors_, chores_, collection_;
+  frontend::job mirrors_, maintenance_, collection_;
   std::set<std::string> known_namespaces_; ///< used by `mirrors_`
 };
 

@@ -78,36 +78,36 @@ awaitable<result<pb::Found>> read_config(const call& by, pb::Read what) {
     co_return found;
   if (found->configs().empty())
     co_return fail(errc::not_found, "there is no such config");
-  if (const auto let_in =
+  if (const auto authorized =
           admit(by, act::read, found->configs(0).name(), &found->tenants(0));
-      !let_in)
-    co_return std::unexpected(let_in.error());
+      !authorized)
+    co_return std::unexpected(authorized.error());
   co_return found;
 }
 
 awaitable<result<answer>> collect(const call& by, json::object all) {
   if (const auto fine = given::check_words(all, ""); !fine)
     co_return std::unexpected(fine.error());
-  if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
-    co_return std::unexpected(let_in.error());
-  by.shared.chores->collect_soon();
+  if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
+    co_return std::unexpected(authorized.error());
+  by.shared.background_jobs->collect_soon();
   answer out{202, json::object{{"service_status", "RUNNING"}}};
   co_return out;
 }
 
 awaitable<result<answer>> status(const call& by, json::object /*all*/) {
-  if (const auto let_in = admit(by, act::admin, {}, nullptr); !let_in)
-    co_return std::unexpected(let_in.error());
+  if (const auto authorized = admit(by, act::admin, {}, nullptr); !authorized)
+    co_return std::unexpected(authorized.error());
   // Read this first, so that IDLE is never reported with an outdated last run.
-  const bool is_running = by.shared.chores->is_collecting();
+  const bool is_running = by.shared.background_jobs->is_collecting();
   pb::Read what;
   what.set_collected(true);
   const auto found = co_await read(by.node, by.meta, std::move(what),
                                    consistency::linearizable);
   if (!found)
     co_return std::unexpected(found.error());
-  const auto next_ms =
-      by.shared.chores->next_collection_ms(found->collected().time_ms());
+  const auto next_ms = by.shared.background_jobs->next_collection_ms(
+      found->collected().time_ms());
   answer out;
   out.body = json::object{{"service_status", is_running ? "RUNNING" : "IDLE"},
                           {"last_run", last_run_view(*found)},
@@ -158,7 +158,8 @@ constexpr std::array rows{
 } // namespace retention_api
 } // namespace
 
-common::product keeper_product(const std::shared_ptr<const door>& shared) {
+common::product
+maintenance_product(const std::shared_ptr<const api_context>& shared) {
   return product_of("/api/v1", retention_api::rows, shared);
 }
 

@@ -8,6 +8,7 @@ namespace muster::conflux {
 
 /// The routes for garbage collection of old versions and for a config's Nacos
 /// view. `shared` is null when the routes are only listed.
-common::product keeper_product(const std::shared_ptr<const door>& shared);
+common::product
+maintenance_product(const std::shared_ptr<const api_context>& shared);
 
 } // namespace muster::conflux

@@ -83,7 +83,7 @@ awaitable<result<bool>> examine_schema(const std::string& schema) {
       return why(good);
     return true;
   };
-  co_return co_await common::aside(std::move(job));
+  co_return co_await common::run_on_worker(std::move(job));
 }
 
 /// Checks write permission, and finds the config of that name if it exists.
@@ -94,9 +94,9 @@ awaitable<result<pb::Found>> look_for(const call& by, const whole_config& it) {
                              consistency::linearizable);
   if (!found)
     co_return found;
-  if (const auto let_in = admit(by, act::write, it.name, tenant_in(*found));
-      !let_in)
-    co_return why(let_in);
+  if (const auto authorized = admit(by, act::write, it.name, tenant_in(*found));
+      !authorized)
+    co_return why(authorized);
   if (const auto good = co_await examine_schema(it.wanted.schema()); !good)
     co_return why(good);
   co_return found;
@@ -170,10 +170,11 @@ awaitable<result<answer>> replace(const call& by, whole_config it,
                                   const pb::Found& found, pb::Change what) {
   auto config = found.configs(0);
   const bool has_news = keep_news(it.wanted, config);
-  if (const auto let_in = check_rights(by, it.wanted, config); !let_in)
-    co_return why(let_in);
-  if (const auto let_in = admit(by, act::publish, it.name, nullptr); !let_in)
-    co_return why(let_in);
+  if (const auto authorized = check_rights(by, it.wanted, config); !authorized)
+    co_return why(authorized);
+  if (const auto authorized = admit(by, act::publish, it.name, nullptr);
+      !authorized)
+    co_return why(authorized);
   apply(it.wanted, config);
   const bool is_only_checked = it.first.is_only_checked;
   const auto is_same = co_await is_released(by, config, it.first);
@@ -246,10 +247,10 @@ awaitable<result<fetched>> fetch(const call& by, pb::Name name,
   auto found = co_await read(by.node, by.meta, std::move(what), how);
   if (!found)
     co_return why(found);
-  const auto let_in = admit(by, act::read, name, tenant_in(*found));
-  if (!let_in && may(by.caller, act::read, name))
-    co_return why(let_in);
-  if (!let_in || found->configs().empty())
+  const auto authorized = admit(by, act::read, name, tenant_in(*found));
+  if (!authorized && may(by.caller, act::read, name))
+    co_return why(authorized);
+  if (!authorized || found->configs().empty())
     co_return fail(errc::not_found, "there is no config " + path_text(name));
   if (found->versions().empty())
     co_return fail(errc::not_found, "no release rule of " + path_text(name)
@@ -343,8 +344,8 @@ awaitable<result<answer>> update_config(const call& by, json::object asked) {
   const auto& config = found->configs(0);
   if (!keep_news(*wanted, config) && by.idempotency_key.empty())
     co_return answer{200, view_of(config)};
-  if (const auto let_in = check_rights(by, *wanted, config); !let_in)
-    co_return why(let_in);
+  if (const auto authorized = check_rights(by, *wanted, config); !authorized)
+    co_return why(authorized);
   if (const auto good = co_await examine_schema(wanted->schema()); !good)
     co_return why(good);
   auto what = change_by(by, "update", asked);

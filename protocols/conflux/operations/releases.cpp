@@ -126,9 +126,9 @@ find_proposal(const call& by, const json::object& asked, act wants) {
     co_return fail(errc::not_found,
                    "there is no proposal " + proposal_text(*id));
   auto& it = *found->mutable_proposals(0);
-  if (const auto let_in = admit(by, wants, it.name(), tenant_in(*found));
-      !let_in)
-    co_return why(let_in);
+  if (const auto authorized = admit(by, wants, it.name(), tenant_in(*found));
+      !authorized)
+    co_return why(authorized);
   co_return std::move(it);
 }
 

@@ -55,7 +55,7 @@ result<void> admit_to(const call& by, const json::object& asked, act wants,
   return check_same_name(asked, name);
 }
 
-result<void> check_size(std::size_t size, const door& shared,
+result<void> check_size(std::size_t size, const api_context& shared,
                         const pb::Tenant* tenant) {
   const auto quota = tenant != nullptr ? tenant->quotas().config_bytes() : 0;
   const bool by_quota = quota != 0 && quota < shared.content_bytes_max;
@@ -107,8 +107,9 @@ awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
   auto found = co_await read(by.node, by.meta, std::move(what),
                              consistency::linearizable);
   if (found)
-    if (const auto let_in = admit_to(by, asked, wants, *named, *found); !let_in)
-      co_return why(let_in);
+    if (const auto authorized = admit_to(by, asked, wants, *named, *found);
+        !authorized)
+      co_return why(authorized);
   co_return found;
 }
 
@@ -130,8 +131,9 @@ closed_tenants(const call& by, const pb::Found& page,
                std::vector<const pb::Name*> shown) {
   std::set<std::string> closed;
   if (const auto* only = tenant_in(page); only != nullptr && !shown.empty()) {
-    if (const auto let_in = admit(by, act::list, *shown.front(), only); !let_in)
-      co_return why(let_in);
+    if (const auto authorized = admit(by, act::list, *shown.front(), only);
+        !authorized)
+      co_return why(authorized);
     co_return closed;
   }
   std::set<std::string> seen;
@@ -196,7 +198,7 @@ awaitable<result<pb::Version>> prepare(const call& by, const pb::Config& config,
   if (version.size() <= checked_here_bytes_max && config.schema().empty())
     hash = job();
   else
-    hash = co_await common::aside(std::move(job));
+    hash = co_await common::run_on_worker(std::move(job));
   if (!hash)
     co_return why(hash);
   version.set_hash(std::move(*hash));

@@ -114,8 +114,8 @@ class http_watch {
 public:
   http_watch(common::context& request, key_list first)
       : request_(request), first_(std::move(first)),
-        watches_(request.node, door_of(request), request.admission->monitor()) {
-  }
+        watches_(request.node, api_context_of(request),
+                 request.admission->monitor()) {}
 
   bool has_keys() const { return !first_.empty(); }
   awaitable<result<void>> begin() { return watches_.add(first_); }
@@ -245,7 +245,7 @@ constexpr std::array rows{common::route{.verb = http::method::get,
 } // namespace watch_api
 } // namespace
 
-common::product watch_product(std::shared_ptr<const door> shared) {
+common::product watch_product(std::shared_ptr<const api_context> shared) {
   auto out = product_of("", watch_api::rows, std::move(shared));
   out.read_credentials = &watch_api::read_token;
   return out;

@@ -65,7 +65,7 @@ result<pb::Name> name_of_key(std::string_view key) {
   return out;
 }
 
-subscription::subscription(api::node& node, const door& shared,
+subscription::subscription(api::node& node, const api_context& shared,
                            std::shared_ptr<pipeline::access_monitor> access)
     : watcher(shared.watchers), node_(node), shared_(shared),
       access_(std::move(access)), place_(shared.watches) {
@@ -96,10 +96,10 @@ awaitable<result<void>> subscription::add(std::vector<std::string> keys) {
     if (!found && found.error().code != errc::not_found)
       co_return std::unexpected(found.error());
     const bool is_there = found && !found->tenants().empty();
-    const auto let_in =
+    const auto authorized =
         admit(by, act::read, *name, is_there ? &found->tenants(0) : nullptr);
-    if (!let_in)
-      co_return let_in;
+    if (!authorized)
+      co_return authorized;
   }
   // The periodic check may have run while the tenants were read.
   if (access_->caller().who != caller.who)

@@ -21,7 +21,7 @@ result<pb::Name> name_of_key(std::string_view key);
 /// on the connection's thread. `node` and `shared` must outlive it.
 class subscription final : public frontend::watcher {
 public:
-  subscription(api::node& node, const door& shared,
+  subscription(api::node& node, const api_context& shared,
                std::shared_ptr<pipeline::access_monitor> access);
   subscription(const subscription&) = delete;
   subscription& operator=(const subscription&) = delete;
@@ -43,7 +43,7 @@ private:
   result<void> may_read_keys(const access::caller& who);
 
   api::node& node_;
-  const door& shared_;
+  const api_context& shared_;
   const std::shared_ptr<pipeline::access_monitor> access_;
   notice_queue place_;
   std::set<std::string> unread_;

@@ -81,17 +81,18 @@ struct reach {
 
 /// Runs on one I/O thread. Each call has its own coroutine, so that a slow
 /// target does not delay the others.
-class courier : public std::enable_shared_from_this<courier> {
+class webhook_dispatcher
+    : public std::enable_shared_from_this<webhook_dispatcher> {
 public:
   /// The job runs on every node, so that a former leader still records the
   /// outcome of its calls.
-  courier(frontend::job_context context, reach within)
+  webhook_dispatcher(frontend::job_context context, reach within)
       : node_(context.node), reach_(std::move(within)),
         job_(context, {.name = "conflux-webhooks",
                        .tables = {model::releases::delivery_table}}) {}
-  courier(const courier&) = delete;
-  courier& operator=(const courier&) = delete;
-  ~courier() = default;
+  webhook_dispatcher(const webhook_dispatcher&) = delete;
+  webhook_dispatcher& operator=(const webhook_dispatcher&) = delete;
+  ~webhook_dispatcher() = default;
 
   const probing::networks& allowed() const { return reach_.allowed; }
 
@@ -268,8 +269,9 @@ private:
   std::map<std::uint64_t, failing_target> breakers_; ///< by webhook
 };
 
-result<std::shared_ptr<courier>> start_courier(frontend::job_context context,
-                                               const courier_settings& chosen) {
+result<std::shared_ptr<webhook_dispatcher>>
+start_dispatcher(frontend::job_context context,
+                 const dispatcher_settings& chosen) {
   auto allowed = probing::networks::parse(chosen.networks);
   if (!allowed)
     return fail(errc::invalid_argument,
@@ -279,17 +281,17 @@ result<std::shared_ptr<courier>> start_courier(frontend::job_context context,
   // A system without CA certificates can still make calls that need none.
   if (!trusted && !chosen.ca_file.empty())
     return std::unexpected(trusted.error());
-  auto out = std::make_shared<courier>(
+  auto out = std::make_shared<webhook_dispatcher>(
       context, reach{std::move(*allowed), std::move(trusted)});
   out->start();
   return out;
 }
 
-void stop_courier(courier& which) {
+void stop_dispatcher(webhook_dispatcher& which) {
   which.stop();
 }
 
-result<void> check_target(const courier& by, std::string_view url) {
+result<void> check_target(const webhook_dispatcher& by, std::string_view url) {
   const auto to = parse_http_url(url);
   if (!to)
     return fail(errc::invalid_argument,

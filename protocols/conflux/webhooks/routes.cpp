@@ -97,7 +97,8 @@ result<void> take_retries(const json::value* policy, pb::Webhook& into) {
   return {};
 }
 
-result<pb::Webhook> webhook_of(const json::object& all, const door& shared) {
+result<pb::Webhook> webhook_of(const json::object& all,
+                               const api_context& shared) {
   if (const auto known = given::check_words(
           all, " target_url event_types secret_token retry_policy ");
       !known)
@@ -357,7 +358,7 @@ awaitable<http::response> decide(common::context& request, bool approves) {
 } // namespace webhook_api
 } // namespace
 
-common::product webhook_product(std::shared_ptr<const door> shared) {
+common::product webhook_product(std::shared_ptr<const api_context> shared) {
   return product_of("/api/v1", webhook_api::rows, std::move(shared));
 }
 

@@ -7,7 +7,7 @@
 namespace muster::conflux {
 
 /// The `/_config/webhooks` routes. `shared` is null if they are only listed.
-common::product webhook_product(std::shared_ptr<const door> shared);
+common::product webhook_product(std::shared_ptr<const api_context> shared);
 
 /// For routes that accept either an account or a webhook signature.
 inline constexpr common::permission account_or_signature{

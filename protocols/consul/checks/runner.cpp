@@ -40,10 +40,10 @@ private:
   step_result step(step_input input) override {
     // Read before the time, so that no renewal is dated too early. Without a
     // snapshot all timers restart.
-    auto book = input.had_outage ? nullptr : with_.book();
-    const bool awaits_snapshot = input.rows_changed || !book;
+    auto table_snapshot = input.had_outage ? nullptr : with_.table_snapshot();
+    const bool awaits_snapshot = input.rows_changed || !table_snapshot;
     const auto at = now();
-    auto due = schedule_.step(std::move(book), with_.members(), at,
+    auto due = schedule_.step(std::move(table_snapshot), with_.members(), at,
                               node().time().wall());
     if (!due.changes.empty())
       with_.propose(due.changes);

@@ -10,7 +10,7 @@
 #include "protocols/frontend/checks/check_runner.hpp"
 
 namespace muster::catalog {
-class book;
+class table_snapshot;
 } // namespace muster::catalog
 
 namespace muster::pb {
@@ -24,7 +24,8 @@ struct runner_dependencies {
   frontend::job_context jobs;
   /// Null while this node does not serve or knows no leader. Nothing is checked
   /// then, and TTLs restart afterwards.
-  std::function<std::shared_ptr<const muster::catalog::book>()> book;
+  std::function<std::shared_ptr<const muster::catalog::table_snapshot>()>
+      table_snapshot;
   std::function<cluster::member_list_ptr()> members;
   /// Proposals may get lost; the catalog shows which were applied.
   std::function<void(const std::vector<pb::CatalogChange>&)> propose;

@@ -12,8 +12,8 @@ namespace muster::consul::checks {
 
 namespace {
 
-using muster::catalog::book_ptr;
 using muster::catalog::check_ptr;
+using muster::catalog::table_snapshot_ptr;
 using muster::checks::outcome;
 using muster::checks::verdict;
 
@@ -60,11 +60,11 @@ std::string mirrored_host(const pb::CheckRecord& alias) {
   return name;
 }
 
-finding mirror(const muster::catalog::book& book,
+finding mirror(const muster::catalog::table_snapshot& table_snapshot,
                const pb::CheckRecord& alias) {
   const auto name = mirrored_host(alias);
   const auto& service = alias.probe().alias_service();
-  const auto on = book.find_host(name);
+  const auto on = table_snapshot.find_host(name);
   if (!service.empty() && !(on && on->services.contains(service)))
     return {critical, "Service " + service + " could not be found on node "
                           + alias.probe().alias_host()};
@@ -99,14 +99,14 @@ finding expiry(const std::string& output) {
 
 } // namespace
 
-schedule::effects schedule::step(book_ptr book,
+schedule::effects schedule::step(table_snapshot_ptr table_snapshot,
                                  const cluster::member_list_ptr& members,
                                  steady_time now, wall_time wall) {
   now_ = now;
   wall_ = wall;
   if (members)
     follow(*members);
-  follow(members ? std::move(book) : nullptr);
+  follow(members ? std::move(table_snapshot) : nullptr);
 
   effects out;
   while (out.changes.size() < changes_max) {
@@ -117,7 +117,7 @@ schedule::effects schedule::step(book_ptr book,
   }
   for (const auto ticket : shared_.take_due(now)) {
     const auto& record = entries_.at(ticket).record;
-    const auto on = book_->find_host(record->host());
+    const auto on = table_snapshot_->find_host(record->host());
     out.probes.push_back({ticket, record, on ? on->record->address() : ""});
   }
   return out;
@@ -164,15 +164,15 @@ void schedule::follow(const cluster::member_list& members) {
 }
 
 /// Visits only the hosts and checks that have changed.
-void schedule::follow(book_ptr book) {
-  if (book == book_)
+void schedule::follow(table_snapshot_ptr table_snapshot) {
+  if (table_snapshot == table_snapshot_)
     return;
   const named_set<host> none;
-  (book ? book->hosts() : none)
+  (table_snapshot ? table_snapshot->hosts() : none)
       .compare_with(
-          book_ ? book_->hosts() : none,
+          table_snapshot_ ? table_snapshot_->hosts() : none,
           [this](const host* was, const host* is) { compare(was, is); });
-  book_ = std::move(book);
+  table_snapshot_ = std::move(table_snapshot);
 }
 
 void schedule::compare(const host* was, const host* is) {
@@ -308,9 +308,10 @@ void schedule::wake(const entry& one, steady_time at) {
 void schedule::run(entry& one) {
   one.runs_at = never;
   if (is_ttl(*one.record))
-    want(one, expiry(muster::catalog::latest_output(*book_, *one.record)));
+    want(one,
+         expiry(muster::catalog::latest_output(*table_snapshot_, *one.record)));
   else
-    want(one, mirror(*book_, *one.record));
+    want(one, mirror(*table_snapshot_, *one.record));
 }
 
 void schedule::attend(entry& one, effects& out) {

@@ -37,7 +37,7 @@ public:
   };
 
   /// Without a snapshot or members, all checks are forgotten.
-  effects step(muster::catalog::book_ptr book,
+  effects step(muster::catalog::table_snapshot_ptr table_snapshot,
                const cluster::member_list_ptr& members, steady_time now,
                wall_time wall);
   /// An empty `what` means that the probe says nothing about its target.
@@ -65,7 +65,7 @@ private:
   };
 
   void follow(const cluster::member_list& members);
-  void follow(muster::catalog::book_ptr book);
+  void follow(muster::catalog::table_snapshot_ptr table_snapshot);
   void compare(const host* was, const host* is);
   void note(const place& where, const muster::catalog::check_ptr& record);
   entry& add(const place& where, const muster::catalog::check_ptr& record);
@@ -82,7 +82,7 @@ private:
   wall_time wall_{};
   node_id self_;
   std::vector<node_id> live_;
-  muster::catalog::book_ptr book_;
+  muster::catalog::table_snapshot_ptr table_snapshot_;
 
   muster::checks::schedule shared_{{running_max, running_max}, 0};
   std::unordered_map<std::uint64_t, entry> entries_; ///< by ticket

@@ -311,7 +311,7 @@ reply consul_zone::of_service(const question& what, const name& domain,
   if (out.answers.empty())
     return head(domain).nothing(what, outcome::done);
   out.tells = settings_.tell_cut;
-  out.is_for_asker = asked.kind == name_kind::query;
+  out.is_client_specific = asked.kind == name_kind::query;
   return out;
 }
 

@@ -76,7 +76,7 @@ public:
     if (!parts_->is_announced)
       round.wake_after(tend_every / 10);
     const common::params none;
-    v1::call c{*parts_->door, none};
+    v1::call c{*parts_->api_context, none};
     refresh(c, node_);
     are_configs_hidden_ = warn_of_hidden_configs(c, are_configs_hidden_);
     has_id_conflict_ = warn_of_node_id_conflict(c, has_id_conflict_);
@@ -111,7 +111,7 @@ public:
 private:
   /// The state of deleted checks must be removed even if no output is deferred.
   milliseconds sync_interval() const {
-    const milliseconds wanted = parts_->door->check_update_interval;
+    const milliseconds wanted = parts_->api_context->check_update_interval;
     return wanted > milliseconds{0} ? std::max(wanted, tend_every)
                                     : token_expiry_interval;
   }
@@ -171,14 +171,14 @@ std::shared_ptr<const pb::Command> command_of(const api::node& node,
 }
 
 awaitable<result<api::done>> effects::catch_up() const {
-  return common::ask(node.catalog_keeper(),
+  return common::ask(node.catalog_manager(),
                      api::catch_up_catalog{one_ask(node, trace)});
 }
 
 awaitable<result<model::outcome>>
 effects::change(const pb::CatalogChange& what) const {
   return common::ask(
-      node.catalog_keeper(),
+      node.catalog_manager(),
       api::change_catalog{one_ask(node, trace), command_of(node, what)});
 }
 
@@ -245,7 +245,7 @@ awaitable<v1::outcome> effects::download(const v1::download& what) const {
 awaitable<void> effects::announce() const {
   static constexpr std::array lacks{&v1::announce_server, &v1::seed_tokens};
   const common::params none;
-  v1::call c{*parts.door, none};
+  v1::call c{*parts.api_context, none};
   for (const auto find : lacks) {
     refresh(c, node);
     if (c.cluster().leader.value == 0)

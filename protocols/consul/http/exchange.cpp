@@ -42,7 +42,8 @@ constexpr std::uint64_t jitter_part = 16;
 /// Returns null also if the token's policies cannot be read. Returns nothing if
 /// the token exists but must be resolved in a worker.
 std::optional<std::shared_ptr<const v1::token>>
-token_now(const api::node& node, const v1::door& at, std::string_view secret) {
+token_now(const api::node& node, const v1::api_context& at,
+          std::string_view secret) {
   const common::params none;
   v1::call c{at, none};
   refresh(c, node);
@@ -56,7 +57,7 @@ token_now(const api::node& node, const v1::door& at, std::string_view secret) {
   }
 }
 
-bool is_unknown_token(const api::node& node, const v1::door& at,
+bool is_unknown_token(const api::node& node, const v1::api_context& at,
                       std::string_view secret) {
   const auto known = token_now(node, at, secret);
   return known.has_value() && *known == nullptr;
@@ -80,7 +81,7 @@ bool is_expensive(const v1::endpoint& to, const v1::call& c,
          || (to.pattern.starts_with("/v1/query") && to.method != "GET");
 }
 
-bool has_many_keys(const catalog::book& in, std::string_view prefix) {
+bool has_many_keys(const catalog::table_snapshot& in, std::string_view prefix) {
   std::size_t rows = 0;
   std::size_t bytes = 0;
   const auto are_many = [&] {
@@ -158,7 +159,7 @@ public:
       : from_(from), to_(to),
         by_{from.node, static_cast<const http_parts&>(*from.parts),
             from.request.meta.trace},
-        call_{*by_.parts.door, query_} {}
+        call_{*by_.parts.api_context, query_} {}
 
   /// Parses the request, and returns a rejection if it is invalid.
   std::optional<reply> read();
@@ -507,7 +508,7 @@ awaitable<reply> exchange::take_over(handed_over what) {
 awaitable<bool> exchange::watch(inbox& with, std::vector<std::string> names) {
   if (!is_of_configs_) {
     const auto done =
-        co_await with.watch(from_.node.catalog_keeper(), std::move(names));
+        co_await with.watch(from_.node.catalog_manager(), std::move(names));
     co_return done.has_value();
   }
   const config_path path(call_);

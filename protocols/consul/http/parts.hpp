@@ -20,7 +20,7 @@ using log_listener =
 
 /// The dependencies of all requests to the Consul port.
 struct http_parts : common::product_parts {
-  std::shared_ptr<const v1::door> door;
+  std::shared_ptr<const v1::api_context> api_context;
   /// Refuses requests without a valid token, whatever the anonymous token and
   /// the default token allow.
   bool requires_token = false;

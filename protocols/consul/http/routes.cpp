@@ -88,7 +88,7 @@ std::vector<std::string> name_resources(const common::route& row,
 
 common::product http_product(std::shared_ptr<const http_parts> parts,
                              port_kind port) {
-  const auto& at = *parts->door;
+  const auto& at = *parts->api_context;
   const bool denies =
       at.acl_enabled && at.otherwise == acl::default_policy::deny;
   return {.name = "consul",

@@ -20,7 +20,7 @@ namespace muster::pipeline {
 class request_view {
 public:
   request_view(const common::permission& permission, std::string_view limit,
-               access::door transport, std::string_view peer) noexcept
+               access::transport_kind transport, std::string_view peer) noexcept
       : needs(permission), point(limit), through(transport), address(peer) {}
   request_view(const request_view&) = delete;
   request_view& operator=(const request_view&) = delete;
@@ -32,7 +32,7 @@ public:
 
   const common::permission& needs;
   const std::string_view point; ///< as `common::route::point`
-  const access::door through;
+  const access::transport_kind through;
   const std::string_view address; ///< of the connection's peer
 };
 

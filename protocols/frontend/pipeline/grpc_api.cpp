@@ -245,7 +245,7 @@ grpc_call::grpc_call(std::shared_ptr<served_api> api, const grpc_method& method,
                      std::string_view peer, std::string_view authorization,
                      std::string_view traceparent)
     : grpc_peer{parse_peer(peer).ip},
-      request_view(method.needs, {}, access::door::grpc, peer_ip),
+      request_view(method.needs, {}, access::transport_kind::grpc, peer_ip),
       api_(std::move(api)), method_(method),
       token_(common::bearer_token(authorization)),
       began_(std::chrono::steady_clock::now()),

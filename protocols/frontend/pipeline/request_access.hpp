@@ -21,7 +21,8 @@ public:
   http_view(const common::route& row, const common::product& owner,
             const http::request& request,
             std::string_view server_header = {}) noexcept
-      : request_view(row.needs, row.point, access::door::http, request.peer_ip),
+      : request_view(row.needs, row.point, access::transport_kind::http,
+                     request.peer_ip),
         row_(row), owner_(owner), request_(request),
         server_header_(server_header) {}
 

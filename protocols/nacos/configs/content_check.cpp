@@ -28,7 +28,7 @@ find_fault(common::syntax of, std::string_view content) {
   std::function<result<verdict>()> job = [of, text = std::string{content}] {
     return common::check_syntax(of, text);
   };
-  co_return co_await common::aside(std::move(job));
+  co_return co_await common::run_on_worker(std::move(job));
 }
 
 awaitable<result<void>> check_content(const config_form& form,

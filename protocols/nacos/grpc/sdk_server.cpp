@@ -38,7 +38,7 @@ struct sdk_server::impl {
   impl(api::node& n, const sdk_server_settings& s)
       : clients(std::make_shared<registry>()),
         limits(s.fuzzy_configs, s.fuzzy_services),
-        streams{n,       *clients, limits, s.rules, {s.auth, n, s.who_is},
+        streams{n,       *clients, limits, s.rules, {s.auth, n, s.authn},
                 s.traffic, s.audit},
         metrics(std::make_shared<call_metrics>(
             [all = clients] { return all->size(); }, s.threads)),

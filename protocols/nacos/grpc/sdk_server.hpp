@@ -43,7 +43,7 @@ struct sdk_server_settings {
   milliseconds request_timeout{5'000};
   common::auth_switches auth;
   /// Needed where a switch is on.
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   /// Null: nothing is recorded.
   std::shared_ptr<audit::recorder> audit;
   request_rules rules;

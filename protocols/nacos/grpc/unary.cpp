@@ -42,7 +42,8 @@ class message_view final : public pipeline::request_view {
 public:
   message_view(const message_type& type, const envelope& wire,
                const common::json_document& body, std::string_view peer)
-      : request_view(type.needs, type.point, access::door::grpc, peer),
+      : request_view(type.needs, type.point, access::transport_kind::grpc,
+                     peer),
         type_(type), wire_(wire), body_(body) {}
 
   /// SDKs send them in the headers of each message.

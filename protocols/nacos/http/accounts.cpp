@@ -34,7 +34,7 @@ api_error refusal_of(const error& why) {
 
 } // namespace
 
-bool has_admin(const accounts::book& in) {
+bool has_admin(const accounts::table_snapshot& in) {
   // The administrator is nearly always this user, so avoid scanning all users.
   const auto usual = in.roles_of_users().find(first_admin_name);
   return (usual
@@ -46,7 +46,7 @@ bool has_admin(const accounts::book& in) {
 awaitable<or_error<void>> change_accounts(context& c, pb::Command command) {
   api::change_accounts message{c.request.meta, share(std::move(command))};
   const auto done =
-      co_await common::ask(c.node.account_keeper(), std::move(message));
+      co_await common::ask(c.node.account_cache(), std::move(message));
   if (!done)
     co_return refuse(refusal_of(done.error()));
   if (done->code != errc::ok)
@@ -54,20 +54,20 @@ awaitable<or_error<void>> change_accounts(context& c, pb::Command command) {
   co_return or_error<void>{};
 }
 
-or_error<api::account_book_ptr> accounts_now(const context& c) {
-  if (auto book = c.node.account_book())
-    return book;
+or_error<api::account_snapshot_ptr> accounts_now(const context& c) {
+  if (auto table_snapshot = c.node.account_snapshot())
+    return table_snapshot;
   return refuse(to_api_error(
       {errc::unavailable, "the accounts are still loading; try again"}));
 }
 
 awaitable<or_error<std::string>> hash_password(context& c,
                                                std::string_view password) {
-  const auto who_is = parts_of(c).who_is;
-  if (!who_is)
+  const auto authn = parts_of(c).authn;
+  if (!authn)
     co_return refuse(
         to_api_error({errc::unavailable, "this server has no accounts"}));
-  auto hash = co_await who_is->hash(std::string(password));
+  auto hash = co_await authn->hash(std::string(password));
   if (!hash)
     co_return refuse(refusal_of(hash.error()));
   co_return std::move(*hash);

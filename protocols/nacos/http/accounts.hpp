@@ -18,7 +18,7 @@ namespace muster::nacos {
 inline constexpr std::string_view first_admin_name = "nacos";
 
 /// Whether any user is an administrator.
-bool has_admin(const accounts::book& in);
+bool has_admin(const accounts::table_snapshot& in);
 
 /// Proposes a change. The state machine's rejections become 400 responses with
 /// Nacos' texts.
@@ -26,7 +26,7 @@ awaitable<or_error<void>> change_accounts(context& c, pb::Command command);
 
 /// Returns this node's snapshot of the accounts, which includes all changes
 /// that this node has acknowledged.
-or_error<api::account_book_ptr> accounts_now(const context& c);
+or_error<api::account_snapshot_ptr> accounts_now(const context& c);
 
 /// Hashes a new password. Fails with 400 if the password is too weak.
 awaitable<or_error<std::string>> hash_password(context& c,

@@ -58,27 +58,27 @@ or_error<void> need_both(const context& c) {
 }
 
 awaitable<response> log_in_by_password(context& c,
-                                       common::authenticator& who_is) {
+                                       common::authenticator& authn) {
   const auto& params = c.request.params();
   std::string user(params.get("username"));
   std::string password(params.get("password"));
   std::string from(c.request.peer_ip);
-  const auto known = co_await who_is.log_in(
-      std::move(user), std::move(password), std::move(from));
+  const auto known = co_await authn.log_in(std::move(user), std::move(password),
+                                           std::move(from));
   if (!known)
     co_return login_refused(c, known.error());
-  const auto token = co_await who_is.make_token(*known);
+  const auto token = co_await authn.make_token(*known);
   if (!token)
     co_return login_refused(c, token.error());
   c.request.caller.who = known->who; // for the audit log
   co_return login_reply(
-      {*token, who_is.token_ttl(), known->who->unbounded, known->who->name});
+      {*token, authn.token_ttl(), known->who->unbounded, known->who->name});
 }
 
 /// Returns the same token, so that logging in with it cannot extend its life.
-response log_in_by_token(context& c, common::authenticator& who_is,
+response log_in_by_token(context& c, common::authenticator& authn,
                          std::string_view token) {
-  const auto known = who_is.recognise({.token = token});
+  const auto known = authn.recognise({.token = token});
   if (!*known)
     return login_refused(c, known->error());
   const identity& who = **known;
@@ -121,11 +121,11 @@ response admin_is_there(const context& c) {
 awaitable<response> login(context& c) {
   const auto& parts = parts_of(c);
   const auto both = need_both(c);
-  if (parts.who_is && parts.asks_who) {
+  if (parts.authn && parts.asks_who) {
     if (both)
-      co_return co_await log_in_by_password(c, *parts.who_is);
+      co_return co_await log_in_by_password(c, *parts.authn);
     if (const auto shown = read_credentials(c.request); !shown.token.empty())
-      co_return log_in_by_token(c, *parts.who_is, shown.token);
+      co_return log_in_by_token(c, *parts.authn, shown.token);
   }
   if (!both)
     co_return error_reply(family::console_v1, c.request, both.error());
@@ -137,11 +137,11 @@ awaitable<response> login(context& c) {
 }
 
 awaitable<response> first_admin(context& c) {
-  const auto book = accounts_now(c);
-  if (!book)
-    co_return accounts_error(c, book.error());
+  const auto table_snapshot = accounts_now(c);
+  if (!table_snapshot)
+    co_return accounts_error(c, table_snapshot.error());
   // Check first, so that anonymous callers cannot cause needless hashing.
-  if (nacos::has_admin(**book))
+  if (nacos::has_admin(**table_snapshot))
     co_return admin_is_there(c);
   const auto given = c.request.params().get("password");
   const auto password = blank(given) ? common::authenticator::draw_password()

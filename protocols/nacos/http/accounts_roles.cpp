@@ -73,34 +73,39 @@ awaitable<response> role_remove(context& c) {
 
 awaitable<response> role_list(context& c) {
   auto page = page_writer::of(c);
-  const auto book = accounts_now(c);
-  if (!page || !book)
-    co_return accounts_error(c, page ? book.error() : page.error());
+  const auto table_snapshot = accounts_now(c);
+  if (!page || !table_snapshot)
+    co_return accounts_error(c, page ? table_snapshot.error() : page.error());
   const auto users = filter_of(c, "username");
   const auto roles = filter_of(c, "role");
-  (*book)->roles_of_users().visit({}, [&](const accounts::user_roles& one) {
-    if (!users.matches(one.name))
-      return true;
-    for (const auto& role : one.roles)
-      if (roles.matches(role) && page->takes())
-        page->write(std::pair{"role", role}, std::pair{"username", one.name});
-    return true;
-  });
+  (*table_snapshot)
+      ->roles_of_users()
+      .visit({}, [&](const accounts::user_roles& one) {
+        if (!users.matches(one.name))
+          return true;
+        for (const auto& role : one.roles)
+          if (roles.matches(role) && page->takes())
+            page->write(std::pair{"role", role},
+                        std::pair{"username", one.name});
+        return true;
+      });
   co_return data_reply(c, page->json());
 }
 
 awaitable<response> role_search(context& c) {
   const auto part = need_account(c, "role");
-  const auto book = accounts_now(c);
-  if (!part || !book)
-    co_return accounts_error(c, part ? book.error() : part.error());
+  const auto table_snapshot = accounts_now(c);
+  if (!part || !table_snapshot)
+    co_return accounts_error(c, part ? table_snapshot.error() : part.error());
   std::set<std::string_view> found;
-  (*book)->roles_of_users().visit({}, [&](const accounts::user_roles& one) {
-    for (const auto& role : one.roles)
-      if (role.contains(*part))
-        found.insert(role);
-    return true;
-  });
+  (*table_snapshot)
+      ->roles_of_users()
+      .visit({}, [&](const accounts::user_roles& one) {
+        for (const auto& role : one.roles)
+          if (role.contains(*part))
+            found.insert(role);
+        return true;
+      });
   std::string names;
   common::json_out out(names);
   out.array();
@@ -125,11 +130,11 @@ awaitable<response> permission_remove(context& c) {
 
 awaitable<response> permission_list(context& c) {
   auto page = page_writer::of(c);
-  const auto book = accounts_now(c);
-  if (!page || !book)
-    co_return accounts_error(c, page ? book.error() : page.error());
+  const auto table_snapshot = accounts_now(c);
+  if (!page || !table_snapshot)
+    co_return accounts_error(c, page ? table_snapshot.error() : page.error());
   const auto roles = filter_of(c, "role");
-  (*book)->roles().visit({}, [&](const accounts::role& one) {
+  (*table_snapshot)->roles().visit({}, [&](const accounts::role& one) {
     if (!roles.matches(one.name))
       return true;
     for (const auto& each : one.permissions)
@@ -146,12 +151,12 @@ awaitable<response> permission_list(context& c) {
 awaitable<response> permission_exists(context& c) {
   const auto role = need_account(c, "role");
   const auto what = read_permission(c);
-  const auto book = accounts_now(c);
-  if (!role || !what || !book)
+  const auto table_snapshot = accounts_now(c);
+  if (!role || !what || !table_snapshot)
     co_return accounts_error(c, !role   ? role.error()
                                 : !what ? what.error()
-                                        : book.error());
-  const auto known = (*book)->roles().find(*role);
+                                        : table_snapshot.error());
+  const auto known = (*table_snapshot)->roles().find(*role);
   const bool is_there = known
                         && std::ranges::find(known->permissions, *what)
                                != known->permissions.end();

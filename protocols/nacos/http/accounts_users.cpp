@@ -69,11 +69,11 @@ awaitable<response> user_remove(context& c) {
 
 awaitable<response> user_list(context& c) {
   auto page = page_writer::of(c);
-  const auto book = accounts_now(c);
-  if (!page || !book)
-    co_return accounts_error(c, page ? book.error() : page.error());
+  const auto table_snapshot = accounts_now(c);
+  if (!page || !table_snapshot)
+    co_return accounts_error(c, page ? table_snapshot.error() : page.error());
   const auto wanted = filter_of(c, "username");
-  (*book)->users().visit({}, [&](const accounts::user& one) {
+  (*table_snapshot)->users().visit({}, [&](const accounts::user& one) {
     // Nacos returns the hash here; Muster does not.
     if (wanted.matches(one.name) && page->takes())
       page->write(std::pair{"username", one.name}, std::pair{"password", ""});
@@ -84,13 +84,13 @@ awaitable<response> user_list(context& c) {
 
 awaitable<response> user_search(context& c) {
   const auto part = need_account(c, "username");
-  const auto book = accounts_now(c);
-  if (!part || !book)
-    co_return accounts_error(c, part ? book.error() : part.error());
+  const auto table_snapshot = accounts_now(c);
+  if (!part || !table_snapshot)
+    co_return accounts_error(c, part ? table_snapshot.error() : part.error());
   std::string names;
   common::json_out out(names);
   out.array();
-  (*book)->users().visit({}, [&](const accounts::user& one) {
+  (*table_snapshot)->users().visit({}, [&](const accounts::user& one) {
     if (one.name.contains(*part))
       out.value(one.name);
     return true;

@@ -186,20 +186,20 @@ response cached_list(const naming::service_view& view) {
 
 /// Tells later whether whoever polls may still read that service.
 udp::reading_right right_to_read(const context& c, const key_view& key) {
-  const auto& who_is = parts_of(c).who_is;
+  const auto& authn = parts_of(c).authn;
   const auto credentials = read_credentials(c.request);
   // What may be read without an account does not change.
-  if (!who_is || credentials.empty()
+  if (!authn || credentials.empty()
       || c.request.caller.who == access::anybody())
     return {};
-  auto known = who_is->recognise(credentials, c.request.peer_ip);
+  auto known = authn->recognise(credentials, c.request.peer_ip);
   if (!known || !*known)
     return [] { return false; };
-  return [who_is, shown = std::move(**known),
+  return [authn, shown = std::move(**known),
           name = resource_name(naming_type, key)] {
     access::caller now;
-    if (who_is->still_counts(shown))
-      now.who = who_is->who_now(shown);
+    if (authn->still_counts(shown))
+      now.who = authn->who_now(shown);
     return now.may(access::action::read, name);
   };
 }

@@ -54,7 +54,8 @@ response changed_reply(std::span<const listened> changed) {
   return answer;
 }
 
-void log_told(const http::request& request, std::span<const listened> what) {
+void log_reported(const http::request& request,
+                  std::span<const listened> what) {
   for (const auto& item : what)
     spdlog::debug("notifying HTTP client {} of {}/{}/{}", request.source_ip(),
                   space_or_public(item.tenant), item.group, item.data_id);
@@ -156,7 +157,7 @@ awaitable<response> config_listen_v1(context& c) {
   if (!changed)
     co_return poll_error(request, changed.error());
   const auto told = chosen(*items, *changed);
-  log_told(request, told);
+  log_reported(request, told);
   co_return co_await reply_for(request, told, &changed_reply);
 }
 

@@ -109,12 +109,12 @@ awaitable<response> oauth_callback(context& c) {
   if (!who)
     co_return failed(who.error());
   c.request.caller.who = who->who; // for the audit log
-  auto& who_is = *oauth_of(c).who_is;
-  const auto token = co_await who_is.make_token(*who);
+  auto& authn = *oauth_of(c).authn;
+  const auto token = co_await authn.make_token(*who);
   if (!token)
     co_return failed(token.error());
   if (const auto& enter = oauth_of(c).enter_console; enter && is_for_console) {
-    auto answer = enter(c.request, *token, who_is.token_ttl());
+    auto answer = enter(c.request, *token, authn.token_ttl());
     answer.headers.emplace_back("Set-Cookie", oidc->no_cookie());
     answer.headers.emplace_back("Cache-Control", "no-store");
     co_return answer;
@@ -123,7 +123,7 @@ awaitable<response> oauth_callback(context& c) {
   common::json_out(body)
       .object()
       .member("accessToken", *token)
-      .member("tokenTtl", who_is.token_ttl().count())
+      .member("tokenTtl", authn.token_ttl().count())
       .member("globalAdmin", who->who->unbounded)
       .member("username", who->who->name)
       .member("provider", oidc->settings().values.name)

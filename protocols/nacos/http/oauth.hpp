@@ -17,7 +17,7 @@ namespace muster::nacos {
 struct oauth_parts final : common::product_parts {
   /// Null if no provider is configured, which disables this kind of login.
   std::shared_ptr<common::oidc_log_in> oidc;
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   /// Completes a login that the console started, in place of a token response.
   std::function<http::response(const http::request&, std::string_view token,
                                std::chrono::seconds lasts)>

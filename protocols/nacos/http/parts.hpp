@@ -31,7 +31,7 @@ struct http_parts final : common::product_parts {
   /// The product of the SQL mirror; empty if there is none.
   std::string datasource_platform;
   /// Null: there are no accounts, and everybody may log in.
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   /// Whether anybody is asked who they are; if not, everybody may log in.
   bool asks_who = false;
   /// By what users log in: `nacos`, `ldap` or `oidc`; only told.

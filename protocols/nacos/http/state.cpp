@@ -33,8 +33,9 @@ constexpr std::string_view word(bool is) noexcept {
 
 /// Whether a console has to ask for the first administrator's password.
 bool wants_admin(const context& c) {
-  const auto book = c.node.account_book();
-  return parts_of(c).asks_who && book && !nacos::has_admin(*book);
+  const auto table_snapshot = c.node.account_snapshot();
+  return parts_of(c).asks_who && table_snapshot
+         && !nacos::has_admin(*table_snapshot);
 }
 
 std::string state_json(const context& c) {

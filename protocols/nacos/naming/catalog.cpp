@@ -125,10 +125,10 @@ void write_summary(json_out& out, const naming::service_view& view) {
 }
 
 void write_row(json_out& out, const naming::service_view& view,
-               bool with_doors) {
+               bool with_apis) {
   write_summary(out.object(), view);
-  if (with_doors)
-    write_doors(out, view);
+  if (with_apis)
+    write_apis(out, view);
   out.end();
 }
 
@@ -137,7 +137,7 @@ std::string service_overview(const naming::service_view& view) {
   std::string body;
   json_out out(body);
   write_summary(out.object(), view);
-  write_doors(out, view);
+  write_apis(out, view);
   write_definition(out, view.definition);
   out.end();
   return body;

@@ -11,7 +11,7 @@ namespace muster::nacos::naming_admin {
 
 namespace {
 
-const char* door_of(bool is_own) {
+const char* api_name_of(bool is_own) {
   return is_own ? "nacos" : "consul";
 }
 
@@ -29,13 +29,13 @@ const char* kind_of(const naming::hosted_instance& host) {
 
 } // namespace
 
-void write_doors(common::json_out& out, const naming::service_view& view) {
+void write_apis(common::json_out& out, const naming::service_view& view) {
   out.key("doors").array();
   for (const bool is_own : {true, false})
     if (std::ranges::any_of(view.hosts, [is_own](const auto& host) {
           return host->is_own() == is_own;
         }))
-      out.value(door_of(is_own));
+      out.value(api_name_of(is_own));
   out.end();
 }
 
@@ -58,7 +58,7 @@ void write_overview(common::json_out& out, const service_key& service,
       .member("healthy", one.healthy)
       .member("enabled", one.enabled)
       .member("weight", one.weight)
-      .member("door", door_of(host.is_own()))
+      .member("door", api_name_of(host.is_own()))
       .member("kind", kind_of(host))
       .member("clientId", host.client_id);
   if (!host.is_own())

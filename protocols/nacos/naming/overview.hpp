@@ -8,7 +8,7 @@
 namespace muster::nacos::naming_admin {
 
 /// Writes the member `doors` into an open object.
-void write_doors(common::json_out& out, const naming::service_view& view);
+void write_apis(common::json_out& out, const naming::service_view& view);
 
 /// Writes the members that a service update must repeat into an open object.
 void write_definition(common::json_out& out,

@@ -45,11 +45,11 @@ std::string_view subnet_option(ldns_pkt& of) {
 }
 
 /// Echoes the client subnet, with a scope of either that subnet or all clients.
-void copy_subnet(ldns_pkt& from, ldns_pkt& to, bool is_for_asker) {
+void copy_subnet(ldns_pkt& from, ldns_pkt& to, bool is_client_specific) {
   std::string data(subnet_option(from));
   if (data.empty())
     return;
-  data[scope_at] = is_for_asker ? data[source_at] : '\0';
+  data[scope_at] = is_client_specific ? data[source_at] : '\0';
   auto* list = ldns_edns_option_list_new();
   auto* copy = ldns_edns_new_from_data(LDNS_EDNS_CLIENT_SUBNET, data.size(),
                                        data.data());
@@ -254,7 +254,7 @@ std::string_view answer_writer::write(const request& to, reply what,
   if (to.has_edns()) {
     ldns_pkt_set_edns_udp_size(&packet,
                                static_cast<std::uint16_t>(to.datagram_bytes()));
-    copy_subnet(*to.packet_, packet, what.is_for_asker);
+    copy_subnet(*to.packet_, packet, what.is_client_specific);
   }
   if (to.bad_version_) {
     ldns_pkt_set_rcode(&packet, 0);

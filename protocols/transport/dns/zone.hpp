@@ -67,7 +67,7 @@ struct reply {
   bool tells = true;
   /// The reply may depend on `question::from`, so resolvers cache it only for
   /// that network.
-  bool is_for_asker = false;
+  bool is_client_specific = false;
   /// The largest datagram, even if the client accepts more.
   std::size_t datagram_max = 65'535;
   /// Set if the last answer is an alias to a name outside all zones. Upstream

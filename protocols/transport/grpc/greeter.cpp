@@ -104,9 +104,10 @@ asio::awaitable<void> greeter::greet(std::shared_ptr<guest> one) {
     if (!ec)
       one->close();
   });
-  const net::tls_door door{core_->settings.tls, core_->settings.plain_too};
+  const net::tls_policy port_tls{core_->settings.tls,
+                                 core_->settings.plain_too};
   const std::function<void()> nobody_asks = [] {};
-  const auto how = co_await net::greet(one->to, door, nobody_asks);
+  const auto how = co_await net::greet(one->to, port_tls, nobody_asks);
   one->patience.cancel();
   if (how == net::greeted::open && one->to.socket().is_open())
     begin(std::move(one->to), std::move(one->place));

@@ -49,7 +49,7 @@ struct server::impl {
   const std::shared_ptr<server_core> core;
   const std::shared_ptr<net::admission> guests;
   std::vector<std::shared_ptr<greeter>> threads;
-  std::unique_ptr<net::listener> door;
+  std::unique_ptr<net::listener> port_listener;
 };
 
 result<std::unique_ptr<server>> server::start(server_settings settings,
@@ -57,11 +57,11 @@ result<std::unique_ptr<server>> server::start(server_settings settings,
                                               common::io_pool& pool) {
   auto state =
       std::make_unique<impl>(std::move(settings), std::move(methods), pool);
-  auto door = listen(pool, state->core->settings, state->guests);
-  if (!door)
-    return std::unexpected(std::move(door.error()));
-  state->door = std::move(*door);
-  state->door->start({.welcome =
+  auto port_listener = listen(pool, state->core->settings, state->guests);
+  if (!port_listener)
+    return std::unexpected(std::move(port_listener.error()));
+  state->port_listener = std::move(*port_listener);
+  state->port_listener->start({.welcome =
                           [&pool, threads = state->threads](
                               std::size_t thread, net::tcp_socket socket,
                               net::admission::place place) {
@@ -81,7 +81,7 @@ server::~server() {
 }
 
 std::uint16_t server::port() const noexcept {
-  return impl_->door->port();
+  return impl_->port_listener->port();
 }
 
 std::size_t server::connections() const noexcept {
@@ -91,7 +91,7 @@ std::size_t server::connections() const noexcept {
 void server::stop(milliseconds grace) {
   if (impl_->threads.empty())
     return;
-  impl_->door->close();
+  impl_->port_listener->close();
   impl_->on_all([](greeter& one) { one.drain(); });
   if (!impl_->guests->wait_empty(grace)) {
     impl_->on_all([](greeter& one) { one.abort(); });

@@ -34,7 +34,7 @@ std::vector<MetricFamily> labelled(std::vector<MetricFamily> all,
 server_core::server_core(server_settings s, api::node& n, common::io_pool& p,
                          std::span<const common::product> products)
     : settings(std::move(s)), node(n), pool(p),
-      dispatcher(products, {settings.auth, node, settings.who_is},
+      dispatcher(products, {settings.auth, node, settings.authn},
                  settings.compat_switches, node, settings.traffic, settings.mounted),
       metrics(std::make_shared<common::request_metrics>(
           dispatcher.labels(), p.size(), settings.label)),

@@ -74,7 +74,7 @@ bool http2_exchange::read_head() {
   if (!cookies_.empty())
     r.headers.emplace_back("cookie", cookies_);
   if (!is_ascii_)
-    mend_headers(r, mended_);
+    repair_headers(r, repaired_headers_);
   const auto& limits = home_->core().settings.limits;
   if (to_->is_cut())
     return r.target.empty() ? call_.refuse(refusal_kind::target_too_long,

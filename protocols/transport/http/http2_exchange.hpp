@@ -61,9 +61,10 @@ private:
   request request_;
   request_call call_;
   std::string body_;
-  std::string path_;               ///< the decoded path, if it needed decoding
-  std::string cookies_;            ///< joined from several fields
-  std::list<std::string> mended_;  ///< repaired fields that were not UTF-8
+  std::string path_;    ///< the decoded path, if it needed decoding
+  std::string cookies_; ///< joined from several fields
+  std::list<std::string>
+      repaired_headers_;           ///< repaired fields that were not UTF-8
   std::optional<net::timer> room_; ///< cancelled when the queue has space
   std::size_t body_max_ = 0;
   std::size_t announced_ = 0; ///< Content-Length

@@ -81,11 +81,11 @@ bool set_path(request& asked, std::string_view target, std::string& decoded) {
   return true;
 }
 
-void mend_headers(request& asked, std::list<std::string>& mended) {
-  mended.clear();
+void repair_headers(request& asked, std::list<std::string>& repaired) {
+  repaired.clear();
   for (auto& [name, value] : asked.headers)
     if (!is_utf8(value))
-      value = mended.emplace_back(to_utf8(value));
+      value = repaired.emplace_back(to_utf8(value));
 }
 
 bool request_call::find(request& asked) {

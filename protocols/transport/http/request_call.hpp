@@ -25,8 +25,8 @@ namespace muster::http {
 bool set_path(request& asked, std::string_view target, std::string& decoded);
 
 /// Replaces invalid UTF-8 in header values with U+FFFD, because values are
-/// stored and shown again. `mended` holds the replaced values.
-void mend_headers(request& asked, std::list<std::string>& mended);
+/// stored and shown again. `repaired` holds the replaced values.
+void repair_headers(request& asked, std::list<std::string>& repaired);
 
 /// The next size of a full buffer. It grows with what has arrived, not with
 /// what the head has announced.

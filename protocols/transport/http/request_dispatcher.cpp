@@ -151,8 +151,8 @@ bool request_dispatcher::has_valid_token(const common::bound_route& to,
   copy.query = head.query;
   copy.headers = head.headers;
   const auto token = to.owner->read_credentials(copy).token;
-  const auto known = auth_.recognise(where, access::door::http, head.peer_ip,
-                                     {.token = token});
+  const auto known = auth_.recognise(where, access::transport_kind::http,
+                                     head.peer_ip, {.token = token});
   return known && *known && (*known)->by.who;
 }
 

@@ -41,7 +41,7 @@ void scratch::next_request() {
   head.reset();
   body.clear();
   path.clear();
-  mended.clear();
+  repaired.clear();
   parser.reset();
 }
 

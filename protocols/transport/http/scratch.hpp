@@ -56,7 +56,7 @@ struct scratch {
   std::string out;
   std::string body; ///< of a chunked request
   std::string path; ///< decoded, where it had to be
-  std::list<std::string> mended; ///< headers that were no UTF-8
+  std::list<std::string> repaired; ///< headers that were no UTF-8
   raw_head head;
   std::optional<head_parser> parser;
   http::request request;

@@ -32,11 +32,11 @@ struct server_settings {
   std::string label;
   std::string bind = "127.0.0.1";
   std::uint16_t port = 8848; ///< 0 = one that is free
-  net::tls_door tls;
+  net::tls_policy tls;
   http::limits limits;
   common::auth_switches auth;
   /// Needed where one of them is on.
-  std::shared_ptr<common::authenticator> who_is = {};
+  std::shared_ptr<common::authenticator> authn = {};
   std::shared_ptr<audit::recorder> audit = {}; ///< null: nothing is recorded
   /// By `common::compat_switch`; false = the route answers 410.
   std::array<bool, common::compat_switch_count> compat_switches{true, true,

@@ -233,7 +233,7 @@ bool session::place_views() {
   for (const auto& [name, value] : s.head.fields)
     r.headers.emplace_back(name.in(begin), value.in(begin));
   if (!is_ascii({begin, s.parser->head_size()}))
-    mend_headers(r, s.mended);
+    repair_headers(r, s.repaired);
   return set_path(r, r.target, s.path);
 }
 

@@ -49,17 +49,17 @@ asio::awaitable<bool> shake(byte_stream& with) {
 
 } // namespace
 
-asio::awaitable<greeted> greet(byte_stream& with, const tls_door& door,
+asio::awaitable<greeted> greet(byte_stream& with, const tls_policy& port_tls,
                                const std::function<void()>& progress) {
-  if (!door.context)
+  if (!port_tls.context)
     co_return greeted::open;
   const auto first = co_await first_byte(with.socket());
   if (!first)
     co_return greeted::over;
   if (*first != tls_handshake)
-    co_return door.plain_too ? greeted::open : greeted::not_secure;
+    co_return port_tls.plain_too ? greeted::open : greeted::not_secure;
   progress();
-  const bool agreed = with.begin_tls(*door.context) && co_await shake(with);
+  const bool agreed = with.begin_tls(*port_tls.context) && co_await shake(with);
   co_return agreed ? greeted::open : greeted::over;
 }
 

@@ -12,7 +12,7 @@
 namespace muster::net {
 
 /// A listener's TLS configuration.
-struct tls_door {
+struct tls_policy {
   /// Null if the listener does not accept TLS.
   std::shared_ptr<const tls_context> context;
   /// Whether plain text is still accepted when there is a certificate.
@@ -28,7 +28,7 @@ enum class greeted : std::uint8_t {
 /// Detects TLS from a connection's first byte and performs the handshake. The
 /// caller enforces a timeout by cancelling the socket. `progress` is called
 /// when the first byte has arrived.
-asio::awaitable<greeted> greet(byte_stream& with, const tls_door& door,
+asio::awaitable<greeted> greet(byte_stream& with, const tls_policy& port_tls,
                                const std::function<void()>& progress);
 
 } // namespace muster::net

@@ -89,10 +89,10 @@ boost::system::error_code listen_patiently(common::io_pool& pool,
 } // namespace
 
 /// One thread's acceptor. It lives as long as its coroutine.
-class listener::door : public std::enable_shared_from_this<door> {
+class listener::accept_loop : public std::enable_shared_from_this<accept_loop> {
 public:
-  door(common::io_pool& pool, std::size_t thread, tcp_acceptor acceptor,
-       std::shared_ptr<admission> guests, bool is_unix = false)
+  accept_loop(common::io_pool& pool, std::size_t thread, tcp_acceptor acceptor,
+              std::shared_ptr<admission> guests, bool is_unix = false)
       : pool_(pool), thread_(thread), acceptor_(std::move(acceptor)),
         guests_(std::move(guests)), is_unix_(is_unix) {}
 
@@ -153,8 +153,9 @@ private:
   bool closed_ = false;
 };
 
-listener::listener(std::vector<std::shared_ptr<door>> doors, std::uint16_t port)
-    : doors_(std::move(doors)), port_(port) {}
+listener::listener(std::vector<std::shared_ptr<accept_loop>> accept_loops,
+                   std::uint16_t port)
+    : accept_loops_(std::move(accept_loops)), port_(port) {}
 
 listener::~listener() {
   close();
@@ -171,12 +172,12 @@ listener::open(common::io_pool& pool, const std::string& address,
   if (ec)
     return std::unexpected(cannot_listen(address, port, ec));
   port = acceptors.front().local_endpoint().port();
-  std::vector<std::shared_ptr<door>> doors;
-  doors.reserve(acceptors.size());
+  std::vector<std::shared_ptr<accept_loop>> accept_loops;
+  accept_loops.reserve(acceptors.size());
   for (std::size_t i = 0; i < acceptors.size(); ++i)
-    doors.push_back(
-        std::make_shared<door>(pool, i, std::move(acceptors[i]), guests));
-  return std::unique_ptr<listener>(new listener(std::move(doors), port));
+    accept_loops.push_back(std::make_shared<accept_loop>(
+        pool, i, std::move(acceptors[i]), guests));
+  return std::unique_ptr<listener>(new listener(std::move(accept_loops), port));
 }
 
 result<std::unique_ptr<listener>>
@@ -186,7 +187,7 @@ listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
   if (auto opened = file->listen(path, mode); !opened)
     return std::unexpected(std::move(opened.error()));
   // Unix sockets have no SO_REUSEPORT, so all threads accept from one socket.
-  std::vector<std::shared_ptr<door>> threads;
+  std::vector<std::shared_ptr<accept_loop>> threads;
   for (std::size_t i = 0; i < pool.size(); ++i) {
     tcp_acceptor acceptor(pool.io(i));
     boost::system::error_code ec;
@@ -198,8 +199,8 @@ listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
     if (ec)
       return fail(errc::failed_precondition, "cannot listen on the Unix socket "
                                                  + path + ": " + ec.message());
-    threads.push_back(
-        std::make_shared<door>(pool, i, std::move(acceptor), guests, true));
+    threads.push_back(std::make_shared<accept_loop>(
+        pool, i, std::move(acceptor), guests, true));
   }
   std::unique_ptr<listener> out(new listener(std::move(threads), 0));
   out->file_ = std::move(file);
@@ -207,12 +208,12 @@ listener::open_unix(common::io_pool& pool, const std::string& path, mode_t mode,
 }
 
 void listener::start(listener_events events) {
-  for (const auto& each : doors_)
+  for (const auto& each : accept_loops_)
     each->start(events);
 }
 
 void listener::close() {
-  for (const auto& each : std::exchange(doors_, {}))
+  for (const auto& each : std::exchange(accept_loops_, {}))
     each->close();
   file_.reset();
 }

@@ -52,12 +52,12 @@ public:
   void close();
 
 private:
-  class door;
+  class accept_loop;
 
-  explicit listener(std::vector<std::shared_ptr<door>> doors,
+  explicit listener(std::vector<std::shared_ptr<accept_loop>> accept_loops,
                     std::uint16_t port);
 
-  std::vector<std::shared_ptr<door>> doors_;
+  std::vector<std::shared_ptr<accept_loop>> accept_loops_;
   std::uint16_t port_;
   std::unique_ptr<unix_socket> file_; ///< null for TCP
 };

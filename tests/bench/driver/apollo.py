@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from apollo.clients import metric
 from apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.server import wait_until
 
 from . import loadgen
@@ -55,7 +55,7 @@ def measure(sizes: Sizes) -> Iterator[Row]:
         before = node.server.rss_bytes()
         with loadgen.held(side, "apollo-polls", conns=POLLS, held=True,
                           password=ADMIN_TOKEN) as figures:
-            wait_until(lambda: metric(node, "muster_apollo_held_polls") == POLLS, PATIENCE_S,
+            wait_until(lambda: metric(node, "muster_apollo_held_polls") == POLLS, MAX_WAIT_S,
                        "all polls are held", pause_s=0.5)
             loadgen.wait_until_calm(side.pid)
             grown = node.server.rss_bytes() - before

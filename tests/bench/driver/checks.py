@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
-from support.naming_admin import PATIENCE_S, Operator, Port
+from support.naming_admin import MAX_WAIT_S, Operator, Port
 from support.server import Server, wait_until
 
 from .loadgen import cpu_seconds
@@ -56,7 +56,7 @@ def main() -> int:
         by = Operator(node)
         list(pool.map(lambda n: by.register(f"s{n // PORTS}", ports[n % PORTS]), range(count)))
         warm = by.metric(PASSED) + count
-        wait_until(lambda: by.metric(PASSED) >= warm, PATIENCE_S, "a round of probes", 0.5)
+        wait_until(lambda: by.metric(PASSED) >= warm, MAX_WAIT_S, "a round of probes", 0.5)
         passed, used, began = by.metric(PASSED), cpu_seconds(node.pid), time.monotonic()
         time.sleep(options.seconds)
         used, took = cpu_seconds(node.pid) - used, time.monotonic() - began

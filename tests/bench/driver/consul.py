@@ -17,7 +17,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from support.consul_api import PATIENCE_S, Api, Door, consul_node, receive
+from support.consul_api import MAX_WAIT_S, Api, Door, consul_node, receive
 from support.consul_tally import at_once, becomes, same
 from support.consul_waiting import Crowd, after
 from support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until
@@ -57,7 +57,7 @@ class Consul(Process):
             "ports": {"http": door.api.port, "dns": door.dns_port, "server": self.port,
                       "serf_lan": self.port + SDK_OFFSET, "serf_wan": self.port + CLUSTER_OFFSET}}))
         self._launch([program, "agent", "-config-file=agent.json"])
-        wait_until(door.api.has_leader, PATIENCE_S, "Consul has a leader")
+        wait_until(door.api.has_leader, MAX_WAIT_S, "Consul has a leader")
         return Side("consul", door.api, door.dns_port, self._process.pid)
 
 

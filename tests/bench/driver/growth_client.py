@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 from urllib.parse import urlencode
 
-from support.api_nodes import PATIENCE_S, nodes
+from support.api_nodes import MAX_WAIT_S, nodes
 from support.consul_api import Door
 from support.grpc_connection import END_STREAM, GrpcConnection
 from support.server import wait_until
@@ -31,7 +31,7 @@ def started_node(settings: Mapping[str, object]) -> Iterator[Node]:
         given = {**(consul.settings if has_consul else {}), **settings}
         with nodes(1, given, name="bench-growth") as (node,):
             if has_consul:
-                wait_until(consul.api.has_leader, PATIENCE_S, "the Consul API has a leader")
+                wait_until(consul.api.has_leader, MAX_WAIT_S, "the Consul API has a leader")
             yield Node(node.server.pid, {"nacos": node.server.port, "consul": consul.api.port,
                                          "shared": node.http_port, "grpc": node.grpc_port})
 
@@ -81,7 +81,7 @@ class Client:
         return self._json("shared", method, path, body, {})
 
     def grpc(self, path: str, message: bytes) -> None:
-        self._grpc = self._grpc or PlainGrpc("127.0.0.1", self._ports["grpc"], PATIENCE_S)
+        self._grpc = self._grpc or PlainGrpc("127.0.0.1", self._ports["grpc"], MAX_WAIT_S)
         self._grpc.unary(path, message)
 
     def _json(self, port: str, method: str, target: str, body: Any,
@@ -93,7 +93,7 @@ class Client:
               headers: dict[str, str]) -> Any:
         if port not in self._links:
             self._links[port] = http.client.HTTPConnection(
-                "127.0.0.1", self._ports[port], timeout=PATIENCE_S)
+                "127.0.0.1", self._ports[port], timeout=MAX_WAIT_S)
         link = self._links[port]
         link.request(method, target, None if body is None else body.encode(), headers)
         response = link.getresponse()

@@ -6,7 +6,7 @@ import uuid
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 from support.server import wait_until
 
 from .growth_client import TOKEN, Client
@@ -199,7 +199,7 @@ def wait_for_token(c: Client) -> None:
             return bool(c.consul("GET", "/acl/token/self"))
         except AssertionError:
             return False
-    wait_until(is_accepted, PATIENCE_S, "the management token exists")
+    wait_until(is_accepted, MAX_WAIT_S, "the management token exists")
 
 
 def auth_method(n: int) -> dict[str, Any]:

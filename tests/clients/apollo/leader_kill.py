@@ -9,7 +9,7 @@ from collections.abc import Callable
 from apollo.shared import USER, Portal, path_of
 from clients.apollo.readers import Readers, await_told
 from clients.harness.account_kill import find_leader
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 from support.consul_api import Answer
 from support.server import wait_until
 
@@ -27,7 +27,7 @@ def insist(ask: Callable[[], Answer]) -> Answer:
         answers.append(ask())
         return answers[-1].status not in (503, 504)
 
-    wait_until(is_decided, PATIENCE_S, lambda: f"another answer than {answers[-1]}", pause_s=0.1)
+    wait_until(is_decided, MAX_WAIT_S, lambda: f"another answer than {answers[-1]}", pause_s=0.1)
     assert answers[-1].status == 200, answers[-1]
     return answers[-1]
 
@@ -76,7 +76,7 @@ class LeaderKill:
         for client in readers.dev + readers.pro:
             if not (client is readers.node and gone is readers.node_host):
                 await_told(client, "application:colour", colour, BACK_S)
-        wait_until(lambda: readers.spring.call("fields")["colour"] == colour, PATIENCE_S,
+        wait_until(lambda: readers.spring.call("fields")["colour"] == colour, MAX_WAIT_S,
                    f"Spring's field is {colour}")
 
     def ids_grow_through_the_kill(self) -> None:

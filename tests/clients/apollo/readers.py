@@ -9,7 +9,7 @@ from apollo.shared import USER, Portal, path_of
 from clients.apollo.programs import Programs
 from clients.harness.account_kill import find_leader
 from clients.harness.adapter import Adapter, SdkError
-from support.api_nodes import PATIENCE_S, Node
+from support.api_nodes import MAX_WAIT_S, Node
 from support.apollo_api import held_polls
 from support.server import wait_until
 
@@ -23,11 +23,11 @@ FILES = {"menu.json": '{"tea": [1,\n 2]}', "beans.xml": '<a b="c">d &amp; e</a>\
 
 
 def await_equal(wanted: Any, look: Callable[[], Any], who: str) -> None:
-    wait_until(lambda: look() == wanted, PATIENCE_S,
+    wait_until(lambda: look() == wanted, MAX_WAIT_S,
                lambda: f"{who} has {wanted!r}, not {look()!r}", pause_s=0.1)
 
 
-def await_told(client: Adapter, tag: str, wanted: str, within_s: float = PATIENCE_S) -> None:
+def await_told(client: Adapter, tag: str, wanted: str, within_s: float = MAX_WAIT_S) -> None:
     wait_until(lambda: wanted in client.events(tag), within_s,
                lambda: f"{client.sdk} is told {wanted!r} of {tag}, not only {client.events(tag)}")
 

@@ -16,7 +16,7 @@ from consul.trio import SETTINGS, three_nodes
 from clients.consul import programs
 from clients.consul.concurrent_writes import concurrent_writes
 from clients.consul.programs import HERE, adapter, environment, free_port, running, scratch
-from support.consul_api import PATIENCE_S, Api, consul_node
+from support.consul_api import MAX_WAIT_S, Api, consul_node
 from support.consul_tally import Tally, at_once, becomes, same
 from support.consul_target import Target
 
@@ -37,7 +37,7 @@ SCRAPED = 500
 
 def succeeds(*command: str | Path, **variables: object) -> None:
     done = subprocess.run(command, env=environment(**variables), capture_output=True, text=True,
-                          timeout=2 * PATIENCE_S, check=False)
+                          timeout=2 * MAX_WAIT_S, check=False)
     assert done.returncode == 0, (done.stdout + done.stderr)[-1500:]
 
 
@@ -131,7 +131,7 @@ def libraries(tally: Tally) -> None:
         if tally.chosen([go_api]):
             go_api(api, tally)
         tally.in_turn([concurrent_writes], api)
-        same(server.stop(PATIENCE_S), 0)
+        same(server.stop(MAX_WAIT_S), 0)
 
 
 def tools(tally: Tally) -> None:

@@ -20,7 +20,7 @@ from consul.trio import holder, passing, three_nodes
 from clients.consul import programs
 from clients.consul.programs import adapter, environment, free_port, running, scratch
 from clients.harness import jvm
-from support.consul_api import PATIENCE_S, Api
+from support.consul_api import MAX_WAIT_S, Api
 from support.consul_tally import Tally, becomes, same
 from support.consul_target import Target
 
@@ -170,7 +170,7 @@ def patroni(ends: Ends) -> None:
             becomes(lambda: first.get("/primary")["dcs_last_seen"] > seen + 4, True)
             same((holder(api, key), second.call("GET", "/primary").status), (session, 503))
             of_first.close()
-            becomes(primaries, ["db/two"], 45 + PATIENCE_S)
+            becomes(primaries, ["db/two"], 45 + MAX_WAIT_S)
             same(api.ok("GET", f"/v1/kv/{key}?raw").text, "two")
 
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from playwright.sync_api import Locator, Route, expect
 
-from console.cluster import PASSWORD, PATIENCE_S
+from console.cluster import MAX_WAIT_S, PASSWORD
 from console.desk import HOSTILE, Desk
 from support.grpc_pushes import PushedConnection
 
@@ -83,7 +83,7 @@ def listening(desk: Desk, key: Key, address: str, content: str) -> Iterator[None
     md5 = hashlib.md5(content.encode()).hexdigest()
     watch = "\x02".join([key["dataId"], key["groupName"], md5, key["namespaceId"]]) + "\x01"
     port = int(desk.cluster.nodes[-1].address.rpartition(":")[2])
-    client = http.client.HTTPConnection("127.0.0.1", port, PATIENCE_S, (address, 0))
+    client = http.client.HTTPConnection("127.0.0.1", port, MAX_WAIT_S, (address, 0))
     with contextlib.closing(client):
         client.request("POST", "/nacos/v1/cs/configs/listener",
                        urllib.parse.urlencode({"Listening-Configs": watch}),

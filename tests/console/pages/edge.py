@@ -4,7 +4,7 @@ import contextlib
 
 from playwright.sync_api import Browser, expect
 
-from console.cluster import PATIENCE_S, Node
+from console.cluster import MAX_WAIT_S, Node
 from console.desk import Desk
 from console.routes import JSON, ask, publish
 from support.consul_api import Api
@@ -37,7 +37,7 @@ def settings_move_the_page(browser: Browser) -> None:
     moved = {"console.context-path": "/ops", "server.context-path": "/api"}
     with contextlib.closing(Node({**moved, "consul.address": "127.0.0.2"})) as node:
         node.start(wait=False)
-        wait_until(node._sdk_open, PATIENCE_S, "the node listens")
+        wait_until(node._sdk_open, MAX_WAIT_S, "the node listens")
         with contextlib.closing(browser.new_context(locale="en-GB")) as profile:
             page = profile.new_page()
             page.goto(node.url("/", context=""))

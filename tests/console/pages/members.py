@@ -5,7 +5,7 @@ from typing import Any
 
 from playwright.sync_api import Browser, Locator, expect
 
-from console.cluster import PATIENCE_S, Cluster, Node, running
+from console.cluster import MAX_WAIT_S, Cluster, Node, running
 from console.desk import Desk, Look
 from support.server import wait_until
 
@@ -45,7 +45,7 @@ def drain_and_take_back(desk: Desk) -> None:
     finally:
         cluster.api("POST", MEMBERS, {"address": address})
         wait_until(lambda: members(cluster)[address]["votes"] == before[address]["votes"],
-                   PATIENCE_S, "it votes as before")
+                   MAX_WAIT_S, "it votes as before")
     expect(remarks(desk)).to_be_empty()
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from playwright.sync_api import Locator, expect
 
-from console.cluster import CONSUL_TOKEN, PATIENCE_S, Cluster
+from console.cluster import CONSUL_TOKEN, MAX_WAIT_S, Cluster
 from console.desk import HOSTILE, Desk
 from support.server import wait_until
 
@@ -72,7 +72,7 @@ def await_instance(cluster: Cluster, name: str, port: int, **wanted: object) -> 
     def fits() -> bool:
         one = instances(cluster, name).get(port)
         return one is not None and all(one[member] == wanted[member] for member in wanted)
-    wait_until(fits, PATIENCE_S, f"{name}:{port} has {wanted}")
+    wait_until(fits, MAX_WAIT_S, f"{name}:{port} has {wanted}")
 
 
 def named(desk: Desk, text: str) -> Locator:
@@ -246,7 +246,7 @@ def each_node_tells_the_last_probe(desk: Desk) -> None:
         port = target.server_port
         stack.enter_context(probed(cluster, name, port))
         wait_until(lambda: all(tells(node, passed=False, cause="status", number=503, port=port)
-                               for node in range(3)), PATIENCE_S, "all tell of the status")
+                               for node in range(3)), MAX_WAIT_S, "all tell of the status")
         open_instance(desk, name, port)
         expect(desk.main).to_contain_text("unexpected status 503")
         Ailing.status = 200

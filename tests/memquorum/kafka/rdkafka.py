@@ -6,10 +6,10 @@ from collections.abc import Iterable, Iterator
 from ctypes import POINTER, c_char_p, c_int, c_int16, c_int32, c_int64, c_size_t, c_void_p
 from typing import Any
 
-from support.api_nodes import PATIENCE_S
+from support.api_nodes import MAX_WAIT_S
 
 LIBRARY = ctypes.CDLL("librdkafka.so.1")
-PATIENCE_MS = PATIENCE_S * 1000
+PATIENCE_MS = MAX_WAIT_S * 1000
 PRODUCER, CONSUMER = 0, 1
 COPY = 2
 # Kinds of requests, and errors, by their numbers in Kafka's protocol.

@@ -18,7 +18,7 @@ from memquorum.kafka import rdkafka
 from memquorum.kafka.broker import PASSWORD, USER, Broker
 from memquorum.kafka.rdkafka import Record, Topic, mock_cluster
 from monitoring.asking import ask, value_in
-from support.api_nodes import PATIENCE_S, Node, nodes
+from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.checks import run_checks
 from support.consul_tally import becomes, same
 from support.server import Server
@@ -87,7 +87,7 @@ def bad_settings_are_refused() -> None:
             ("", {"memquorum.kafka.topic": "a,b"}, "memquorum.kafka.topic")):
         with contextlib.closing(Server(settings=settings_of(topic, properties) | more)) as server:
             server.start(wait=False)
-            assert server.process.wait(PATIENCE_S) != 0
+            assert server.process.wait(MAX_WAIT_S) != 0
             assert told in server.log_text(), server.log_tail()
             assert "Hidden-word" not in server.log_text()
 
@@ -130,7 +130,7 @@ def failures_of_brokers_lose_and_repeat_nothing() -> None:
             for number in (1, 2):
                 cluster.do("broker_set_down", number)
             becomes(lambda: "input from Kafka: 127.0.0.1" in node.server.log_text(), True)
-            same(node.server.stop(PATIENCE_S), 0)
+            same(node.server.stop(MAX_WAIT_S), 0)
             for number in (1, 2):
                 cluster.do("broker_set_up", number)
 
@@ -169,7 +169,7 @@ def a_topic_made_anew_is_read_from_its_beginning() -> None:
         os.kill(node.server.pid, signal.SIGCONT)
         expect(node, "k", "longer", range(8))
         for beginning, count in (("same-length", 8), ("shorter", 3)):
-            same(node.server.stop(PATIENCE_S), 0)
+            same(node.server.stop(MAX_WAIT_S), 0)
             _make_anew(topic, sets("k", beginning, range(count)))
             node.server.start()
             expect(node, "k", beginning, range(count))
@@ -189,7 +189,7 @@ def transaction_markers_are_not_records() -> None:
         expect(node, "k", "old", range(3))
 
         # The last record that was read had offset 2, where the new topic has a marker.
-        same(node.server.stop(PATIENCE_S), 0)
+        same(node.server.stop(MAX_WAIT_S), 0)
         _make_anew(topic, [])
         topic.transact(("commit", sets("k", "new", range(2))), ("commit", sets("k", "new", [2])))
         node.server.start()
@@ -197,7 +197,7 @@ def transaction_markers_are_not_records() -> None:
         same(metric(node, "new_beginnings_total"), 1)
 
         # A record that retention has removed does not mean that the topic is new.
-        same(node.server.stop(PATIENCE_S), 0)
+        same(node.server.stop(MAX_WAIT_S), 0)
         topic.transact(("commit", sets("k", "later", [0])))
         topic.delete_records(0, 4)
         node.server.start()
@@ -275,7 +275,7 @@ def three_nodes_apply_each_record_once() -> None:
     with nodes(3, settings_of(topic), name="kafka") as three:
         becomes(lambda: [metric(node, "partitions") for node in three], [1, 1, 1])
         subprocess.run(["kcat", "-b", topic.servers, "-t", topic.name, "-P", "-K=", "-p0"],
-                       input=b"user:user123:mykey=hello\n", check=True, timeout=PATIENCE_S)
+                       input=b"user:user123:mykey=hello\n", check=True, timeout=MAX_WAIT_S)
         becomes(lambda: value(three[0], "user123", "mykey"), "hello")
         shard = three[0].ask("GET", "/api/v1/memory/shards").json["shards"][0]
         victim, left, other = sorted(three, key=lambda node: not shard["leaderId"].endswith(

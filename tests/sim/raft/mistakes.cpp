@@ -170,7 +170,7 @@ void world::stop_cleanly(node& n) {
 bool world::are_back() const {
   return std::ranges::all_of(mistake_.who, [this](node_id id) {
     const auto& n = nodes_.at(id);
-    return n.core && !n.core->is_astray() && n.core->is_in_touch()
+    return n.core && !n.core->is_diverged() && n.core->is_in_touch()
            && n.tables.applied.index >= mistake_.goal;
   });
 }
@@ -187,7 +187,7 @@ void world::end_mistake() {
 // -- beginning anew -----------------------------------------------------------
 
 /// Somebody found out that its tables are not those of the others.
-void world::ask_to_begin_anew(node& n) {
+void world::ask_for_log_reset(node& n) {
   if (now_ >= n.aside_until)
     n.aside_until = now_ + aside_ms;
 }
@@ -198,11 +198,11 @@ bool world::stands_aside(const node& n, const letter& l) const {
          && std::holds_alternative<raft::append_request>(m->body);
 }
 
-void world::begin_anew_if_due(node& n) {
-  n.core->want_to_begin_anew(now_ < n.aside_until);
-  if (!n.core->is_astray() && now_ >= n.aside_until)
+void world::reset_log_if_due(node& n) {
+  n.core->request_log_reset(now_ < n.aside_until);
+  if (!n.core->is_diverged() && now_ >= n.aside_until)
     return;
-  const auto floor = n.core->may_begin_anew();
+  const auto floor = n.core->may_reset_log();
   if (!floor)
     return;
   n.aside_until = 0;

@@ -124,7 +124,7 @@ void world::use_group() {
   if (weather_.dismiss > 0 && chance_.chance(weather_.dismiss))
     dismiss(n);
   if (weather_.rebuild > 0 && !is_calm() && chance_.chance(weather_.rebuild))
-    ask_to_begin_anew(n);
+    ask_for_log_reset(n);
   drain(n);
 }
 

@@ -122,7 +122,7 @@ void world::step() {
     if (runs(n))
       live(n);
     if (runs(n))
-      begin_anew_if_due(n);
+      reset_log_if_due(n);
     else if (n.gone && now_ >= n.paused_until)
       live_without(n);
   }
@@ -283,10 +283,10 @@ void world::carry_out(node& n, raft::output& out) {
       outages_->elected(now_);
     trace(event::led, n.id.value);
   }
-  if (out.astray.value_or(false)) {
+  if (out.diverged.value_or(false)) {
     if (!mistake_.who.contains(n.id))
       throw violation{"a member takes itself for astray for no reason"};
-    ++report_.astray;
+    ++report_.diverged;
   }
   if (out.state)
     checker_.persists(n.id, *out.state);
@@ -538,7 +538,7 @@ void report::add(const report& other) {
   given_up += other.given_up;
   begun_anew += other.begun_anew;
   mistakes += other.mistakes;
-  astray += other.astray;
+  diverged += other.diverged;
   rebuilt += other.rebuilt;
   healed_after_ms = std::max(healed_after_ms, other.healed_after_ms);
   episodes.insert(episodes.end(), other.episodes.begin(), other.episodes.end());
@@ -556,7 +556,7 @@ void report::tell(board& line, double seconds) const {
       .add("given_up", given_up)
       .add("begun_anew", begun_anew)
       .add("mistakes", mistakes)
-      .add("astray", astray)
+      .add("astray", diverged)
       .add("rebuilt", rebuilt)
       .add("healed_ms_max", healed_after_ms);
   if (!episodes.empty()) {

@@ -78,7 +78,7 @@ struct report {
   std::uint64_t given_up = 0;   ///< replicas
   std::uint64_t begun_anew = 0; ///< where one was given up before
   std::uint64_t mistakes = 0;
-  std::uint64_t astray = 0;  ///< members that found out that they were
+  std::uint64_t diverged = 0;  ///< members that found out that they were
   std::uint64_t rebuilt = 0; ///< members that forgot everything
   std::uint64_t healed_after_ms = 0;      ///< of several: the longest
   std::vector<outages::episode> episodes; ///< where outages were judged
@@ -233,9 +233,9 @@ private:
   }
   bool others_agree();
   bool are_back() const;
-  void ask_to_begin_anew(node& n);
+  void ask_for_log_reset(node& n);
   bool stands_aside(const node& n, const letter& l) const;
-  void begin_anew_if_due(node& n);
+  void reset_log_if_due(node& n);
   void forget_replica(node& n, const raft::log_position& floor);
   node* some_leader();
   bool runs(const node& n) const { return n.core && now_ >= n.paused_until; }

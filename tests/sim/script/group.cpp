@@ -189,8 +189,8 @@ void group::dismiss(node_id id, node_id to) {
 
 void group::begin_anew(node_id id) {
   auto& n = running(id);
-  n.core->want_to_begin_anew(true);
-  const auto floor = n.core->may_begin_anew();
+  n.core->request_log_reset(true);
+  const auto floor = n.core->may_reset_log();
   if (!floor) {
     say(id, "stays: " + floor.error().message);
     return;
@@ -256,8 +256,8 @@ void group::carry_out(node& n, raft::output& out) {
       throw failure{"two leaders in term "
                     + std::to_string(n.core->term().value)};
   }
-  if (out.astray)
-    say(id, *out.astray ? "is astray" : "is not astray any more");
+  if (out.diverged)
+    say(id, *out.diverged ? "is astray" : "is not astray any more");
   if (out.write != 0)
     write(n, out);
   for (auto& m : out.messages)

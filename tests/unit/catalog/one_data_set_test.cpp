@@ -48,7 +48,7 @@ pb::CatalogChange registration(const std::string& ip,
 }
 
 /// By the group of rows that it belongs to.
-std::map<std::string, std::string> contents(const catalog::book& of) {
+std::map<std::string, std::string> contents(const catalog::table_snapshot& of) {
   std::map<std::string, std::string> out{{"hosts", ""},
                                          {"services", ""},
                                          {"checks", ""},
@@ -76,7 +76,7 @@ std::map<std::string, std::string> contents(const catalog::book& of) {
   return out;
 }
 
-struct two_doors : test::logged_catalog {
+struct two_apis : test::logged_catalog {
   std::mt19937 random;
   catalog::merger merger{{}};
   std::map<service_key, naming::service_view_ptr> views;
@@ -121,20 +121,20 @@ struct two_doors : test::logged_catalog {
     change(what);
   }
 
-  catalog::book_ptr step() {
+  catalog::table_snapshot_ptr step() {
     changed.Clear();
     now += 10ms;
     random() % 2 == 0 ? publish() : store();
-    merger.merge(*book, changed, now);
-    return merger.merged() ? merger.merged() : book;
+    merger.merge(*table_snapshot, changed, now);
+    return merger.merged() ? merger.merged() : table_snapshot;
   }
 
-  catalog::book_ptr on_a_new_node() const {
+  catalog::table_snapshot_ptr on_a_new_node() const {
     catalog::merger other({});
     for (const auto& [key, view] : views)
       other.see(key, view);
-    other.merge(*book, {}, now + 1h);
-    return other.merged() ? other.merged() : book;
+    other.merge(*table_snapshot, {}, now + 1h);
+    return other.merged() ? other.merged() : table_snapshot;
   }
 };
 
@@ -143,9 +143,9 @@ struct two_doors : test::logged_catalog {
 TEST_CASE(
     "merger: all nodes show the same, and each change has a greater index") {
   for (unsigned seed = 1; seed <= 20; ++seed) {
-    two_doors node;
+    two_apis node;
     node.random.seed(seed);
-    auto before = node.book;
+    auto before = node.table_snapshot;
     for (int n = 0; n < 100; ++n) {
       CAPTURE(seed);
       CAPTURE(n);
@@ -167,7 +167,7 @@ TEST_CASE(
     for (const auto& each : node.views)
       node.merger.see(each.first, nullptr);
     for (const auto later : {0min, 1min})
-      node.merger.merge(*node.book, {}, node.now + later);
+      node.merger.merge(*node.table_snapshot, {}, node.now + later);
     CHECK_FALSE(node.merger.merged());
   }
 }
@@ -180,10 +180,11 @@ TEST_CASE_FIXTURE(
   naming::service_core core(key_of("web"), rules, start);
   change(registration("10.0.0.1", "web"));
   change(registration("10.0.0.2", "web", false));
-  core.change_catalog(catalog::changes_for(core.key(), nullptr,
-                                           book->find_service("web").get(), now,
-                                           start),
-                      start);
+  core.change_catalog(
+      catalog::changes_for(core.key(), nullptr,
+                           table_snapshot->find_service("web").get(), now,
+                           start),
+      start);
   const auto view = core.publish_view(now);
   CHECK(select(*view, {}).hosts.size() == 2);
   CHECK(view->kind_fixed);

@@ -24,12 +24,12 @@ namespace {
 
 /// Changes go through the domain, as from a log.
 struct followed_tables : catalog_tables {
-  muster::catalog::book book;
+  muster::catalog::table_snapshot table_snapshot;
   pb::Rows changed; ///< by the last change
 
   void change(const pb::CatalogChange& what) {
     const auto step = next();
-    model::told_rows told{state, model::catalog_domain::told_tables};
+    model::row_recorder told{state, model::catalog_domain::watched_tables};
     auto out = model::catalog_domain::apply(
         {step.time_ms, step.partition, step.index, told}, to_bytes(what));
     told.tell(step, out);
@@ -44,10 +44,10 @@ struct followed_tables : catalog_tables {
     if (rows.keys().empty())
       return;
     model::catalog_domain::query(state, rows, changed);
-    book = book.with(changed);
+    table_snapshot = table_snapshot.with(changed);
   }
-  muster::catalog::book anew() const {
-    muster::catalog::book out;
+  muster::catalog::table_snapshot anew() const {
+    muster::catalog::table_snapshot out;
     pb::RowsRead page;
     page.set_limit(3);
     for (pb::Rows rows;; rows.Clear()) {
@@ -65,19 +65,20 @@ struct followed_tables : catalog_tables {
   }
 };
 
-std::vector<std::string> shown(const muster::catalog::book& book) {
+std::vector<std::string>
+shown(const muster::catalog::table_snapshot& table_snapshot) {
   std::vector<std::string> out;
-  book.keys().visit({}, [&](const muster::catalog::key& one) {
+  table_snapshot.keys().visit({}, [&](const muster::catalog::key& one) {
     out.push_back(one.name + '=' + one.record.ShortDebugString());
     return true;
   });
-  book.sessions().visit({}, [&](const muster::catalog::session& one) {
+  table_snapshot.sessions().visit({}, [&](const muster::catalog::session& one) {
     out.push_back(one.name + '=' + one.record.ShortDebugString());
     return true;
   });
-  book.services().visit({}, [&](const muster::catalog::service& one) {
+  table_snapshot.services().visit({}, [&](const muster::catalog::service& one) {
     out.push_back(one.name + ':'
-                  + std::to_string(book.index_of_service(one.name)));
+                  + std::to_string(table_snapshot.index_of_service(one.name)));
     for (const auto& each : one.instances) {
       out.push_back(each.on->record->ShortDebugString()
                     + each.what->ShortDebugString());
@@ -90,11 +91,11 @@ std::vector<std::string> shown(const muster::catalog::book& book) {
     out.push_back(one.name);
     return true;
   };
-  book.hosts_with_renamed_services().visit({}, add_name);
-  book.hosts_at("10.0.0.1", add_name);
-  book.sessions_on("h2", add_name);
+  table_snapshot.hosts_with_renamed_services().visit({}, add_name);
+  table_snapshot.hosts_at("10.0.0.1", add_name);
+  table_snapshot.sessions_on("h2", add_name);
   for (const char* prefix : {"", "a", "a/", "a/b", "b"})
-    out.push_back(std::to_string(book.index_below(prefix)));
+    out.push_back(std::to_string(table_snapshot.index_below(prefix)));
   return out;
 }
 
@@ -160,7 +161,7 @@ TEST_CASE("catalog: from change to change it is what reading all gives") {
       CAPTURE(what.ShortDebugString());
       t.now_ms += by.below(30) == 0 ? 1'000'000 : 1;
       t.change(what);
-      REQUIRE(shown(t.book) == shown(t.anew()));
+      REQUIRE(shown(t.table_snapshot) == shown(t.anew()));
     }
   }
 }
@@ -199,14 +200,14 @@ TEST_CASE_FIXTURE(followed_tables, "sessions: who does not renew for twice the "
   change(made);
   const steady_time start{std::chrono::hours{1}};
   using std::chrono::seconds;
-  CHECK(timers.look(book, start).empty());
-  CHECK(timers.look(book, start + seconds{19}).empty());
+  CHECK(timers.look(table_snapshot, start).empty());
+  CHECK(timers.look(table_snapshot, start + seconds{19}).empty());
   pb::CatalogChange renew;
   renew.mutable_session_renew()->set_id("s");
   change(renew);
-  CHECK(timers.look(book, start + seconds{20}).empty());
-  CHECK(timers.look(book, start + seconds{39}).empty());
-  const auto late = timers.look(book, start + seconds{40});
+  CHECK(timers.look(table_snapshot, start + seconds{20}).empty());
+  CHECK(timers.look(table_snapshot, start + seconds{39}).empty());
+  const auto late = timers.look(table_snapshot, start + seconds{40});
   REQUIRE(late.size() == 1);
   CHECK(late.front().id == "s");
   // Renewed in the last moment.
@@ -235,8 +236,8 @@ pb::CatalogChange service_on_one_host(const std::string& name,
 }
 
 /// How many instances and checks `now` does not share with `before`.
-std::size_t entries_copied(const muster::catalog::book& before,
-                           const muster::catalog::book& now) {
+std::size_t entries_copied(const muster::catalog::table_snapshot& before,
+                           const muster::catalog::table_snapshot& now) {
   std::size_t count = 0;
   const auto add = [&](const auto*, const auto*) { ++count; };
   now.services().compare_with(
@@ -257,19 +258,19 @@ TEST_CASE_FIXTURE(followed_tables,
   for (int n = 0; n < 600; ++n)
     change(service_on_one_host(n % 2 == 0 ? "web" : std::to_string(n),
                                std::to_string(n)));
-  auto before = book;
+  auto before = table_snapshot;
   change(service_on_one_host("web", "more"));
-  CHECK(book.find_service("web")->instances.size() == 301);
-  CHECK(entries_copied(before, book) < 70);
+  CHECK(table_snapshot.find_service("web")->instances.size() == 301);
+  CHECK(entries_copied(before, table_snapshot) < 70);
 
-  before = book;
+  before = table_snapshot;
   pb::CatalogChange heartbeat;
   heartbeat.mutable_check_update()->set_host("h");
   heartbeat.mutable_check_update()->set_id("c0");
   heartbeat.mutable_check_update()->set_renews(true);
   change(heartbeat);
-  CHECK(book.find_host("h")->checks.at("c0")->renewals() == 1);
-  CHECK(book.find_service("web") == before.find_service("web"));
+  CHECK(table_snapshot.find_host("h")->checks.at("c0")->renewals() == 1);
+  CHECK(table_snapshot.find_service("web") == before.find_service("web"));
 }
 
 TEST_CASE_FIXTURE(followed_tables, "catalog: documents are found by index") {
@@ -284,7 +285,8 @@ TEST_CASE_FIXTURE(followed_tables, "catalog: documents are found by index") {
     change(what);
   };
   const auto policies_named = [&](std::string_view name) {
-    return book.documents_with("acl-policy", field::name, name).size();
+    return table_snapshot.documents_with("acl-policy", field::name, name)
+        .size();
   };
   write("acl-policy", "1",
         R"({"Rules":"\"Name\":\"a\\","In":[{"Name":"b"}],"Name":"C\n\u0001"})");
@@ -300,7 +302,8 @@ TEST_CASE_FIXTURE(followed_tables, "catalog: documents are found by index") {
   write("query", "2", R"({"Name":"Geo-","Template":{"Type":"t"}})");
   write("query", "3", R"({"Name":"geo-d","Template":{"Type":""}})");
   const auto template_for = [&](std::string_view name) {
-    return book.longest_prefix("query", field::template_name, name)->own_name();
+    return table_snapshot.longest_prefix("query", field::template_name, name)
+        ->own_name();
   };
   CHECK(template_for("geo-db") == "2");
   CHECK(template_for("geo") == "1");

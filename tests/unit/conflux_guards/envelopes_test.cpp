@@ -29,7 +29,7 @@ struct vault {
     name.set_tenant("acme");
     name.set_name("db.toml");
     write("a");
-    start_anew();
+    start_again();
   }
 
   /// A key for each letter.
@@ -46,7 +46,7 @@ struct vault {
     return make_sealer({file, kms, {}, {}, kek});
   }
 
-  void start_anew() { seals = make({}, {}).value(); }
+  void start_again() { seals = make({}, {}).value(); }
 
   template <class T>
   T await(awaitable<T> work) {
@@ -104,7 +104,7 @@ TEST_CASE_FIXTURE(vault, "only what was rewrapped outlives its key") {
                                   .value_or(pb::Envelope{});
   CHECK_FALSE(await(rewrap(*seals, after.envelope(), {})).value());
   write("b");
-  start_anew();
+  start_again();
   CHECK(opened(after).value().content() == "abc");
   CHECK(code_of(opened(before)) == errc::unavailable);
   std::ofstream(file) << "half a line";

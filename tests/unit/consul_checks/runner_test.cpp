@@ -34,7 +34,7 @@ struct running_checks : test::whole_node {
     return {{*node, node->job_host(), pool},
             [this] {
               const std::lock_guard lock(mutex);
-              return rows.book();
+              return rows.table_snapshot();
             },
             [this] { return node->members(); },
             [this](const std::vector<pb::CatalogChange>& all) {
@@ -71,7 +71,7 @@ struct running_checks : test::whole_node {
   }
 
   std::mutex mutex;
-  test::books rows;
+  test::table_snapshots rows;
   std::map<pb::CheckRecord::Status, std::set<std::string>> proposed;
   std::size_t added = 0;
   caf::actor killed;

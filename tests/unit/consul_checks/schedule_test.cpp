@@ -20,7 +20,7 @@ cluster::member_list_ptr one_of_two(std::uint64_t self, member_state other) {
               {.id = node_id{3 - self}, .state = other}}});
 }
 
-struct node : test::books {
+struct node : test::table_snapshots {
   schedule core;
   cluster::member_list_ptr members = one_of_two(1, member_state::down);
   milliseconds now{1'000'000};
@@ -29,7 +29,8 @@ struct node : test::books {
 
   schedule::effects after(int ms) {
     now += milliseconds(ms);
-    return core.step(book(), members, steady_time{now}, wall_time{now});
+    return core.step(table_snapshot(), members, steady_time{now},
+                     wall_time{now});
   }
   /// Empty: nothing is proposed.
   std::string proposed_after(int ms) {
@@ -271,8 +272,10 @@ TEST_CASE("a TTL does not count a pause, and restarts after a long one") {
     for (bool has_expired = false; !has_expired && steps < 20;) {
       const auto now =
           time.read(real += milliseconds(++steps == 3 ? pause : 200));
-      const auto book = time.take_outage() ? nullptr : one.book();
-      has_expired = !one.core.step(book, one.members, now, {}).changes.empty();
+      const auto table_snapshot =
+          time.take_outage() ? nullptr : one.table_snapshot();
+      has_expired =
+          !one.core.step(table_snapshot, one.members, now, {}).changes.empty();
     }
     CHECK(steps == (pause == 2'000 ? 6 : 9));
   }

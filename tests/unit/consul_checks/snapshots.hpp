@@ -22,7 +22,7 @@ inline pb::CheckRecord check_of(const std::string& type,
 }
 
 /// Makes each book of the one before and of rows.
-class books {
+class table_snapshots {
 public:
   void put(const pb::CheckRecord& check) {
     row<model::catalog::check_table>(check.host(), check.id())
@@ -45,11 +45,12 @@ public:
         service.SerializeAsString());
   }
 
-  muster::catalog::book_ptr book() {
+  muster::catalog::table_snapshot_ptr table_snapshot() {
     if (!rows_.rows().empty())
-      book_ = std::make_shared<muster::catalog::book>(book_->with(rows_));
+      table_snapshot_ = std::make_shared<muster::catalog::table_snapshot>(
+          table_snapshot_->with(rows_));
     rows_.Clear();
-    return book_;
+    return table_snapshot_;
   }
 
 private:
@@ -62,7 +63,8 @@ private:
   }
 
   pb::Rows rows_;
-  muster::catalog::book_ptr book_ = std::make_shared<muster::catalog::book>();
+  muster::catalog::table_snapshot_ptr table_snapshot_ =
+      std::make_shared<muster::catalog::table_snapshot>();
 };
 
 } // namespace muster::test

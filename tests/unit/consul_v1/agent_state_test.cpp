@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-struct agent_fixture : muster::test::consul_door {
+struct agent_fixture : muster::test::consul_api {
   agent_fixture() { from = "10.0.0.1"; }
 
   void put(std::string_view route, std::string_view target,
@@ -35,14 +35,14 @@ struct agent_fixture : muster::test::consul_door {
   }
   muster::pb::CheckRecord stored(const std::string& id = "service:web") {
     const auto on =
-        book->find_host(from == "10.0.0.1" ? "10-0-0-1" : "10-0-0-2");
+        table_snapshot->find_host(from == "10.0.0.1" ? "10-0-0-1" : "10-0-0-2");
     REQUIRE(on);
     return *on->checks.at(id);
   }
   void sync() {
     std::string cursor;
     do {
-      if (const auto page = sync_agent_state(*book, cursor))
+      if (const auto page = sync_agent_state(*table_snapshot, cursor))
         change(*page);
     } while (!cursor.empty());
   }
@@ -57,7 +57,7 @@ constexpr std::string_view web_with_ttl =
 TEST_CASE_FIXTURE(agent_fixture, "a new note alone moves no index") {
   add_service(web_with_ttl);
   beat("a");
-  const auto before = book->index_of_service("web");
+  const auto before = table_snapshot->index_of_service("web");
   for (const auto* note : {"b", "a", "", "c", "c"}) {
     const auto renewals = stored().renewals();
     beat(note);
@@ -65,11 +65,11 @@ TEST_CASE_FIXTURE(agent_fixture, "a new note alone moves no index") {
     CHECK(stored().renewals() == renewals + 1);
   }
   CHECK(stored().output() == "a");
-  CHECK(book->index_of_service("web") == before);
+  CHECK(table_snapshot->index_of_service("web") == before);
 
   SUBCASE("a new status replaces it") {
     put("check/warn/", "service:web?note=slow");
-    CHECK(book->index_of_service("web") > before);
+    CHECK(table_snapshot->index_of_service("web") > before);
     sync();
     CHECK(at_agent("Output") == "slow");
     put("check/warn/", "service:web?note=c");
@@ -80,17 +80,17 @@ TEST_CASE_FIXTURE(agent_fixture, "a new note alone moves no index") {
     const auto file = ask("GET", "/v1/snapshot").body;
     REQUIRE(ask("PUT", "/v1/snapshot", "", file).status == 200);
     CHECK(stored().output() == "c");
-    CHECK(book->documents().empty());
+    CHECK(table_snapshot->documents().empty());
   }
   SUBCASE("a late copy does not undo a newer heartbeat") {
     std::string cursor;
-    const auto page = sync_agent_state(*book, cursor);
+    const auto page = sync_agent_state(*table_snapshot, cursor);
     put("check/fail/", "service:web");
     change(page.value());
     CHECK(stored().status() == muster::pb::CheckRecord::CRITICAL);
   }
   SUBCASE("without an interval it does") {
-    door.check_update_interval = 0ms;
+    api_context.check_update_interval = 0ms;
     for (const auto* note : {"a", "d"}) {
       beat(note);
       CHECK(at_agent("Output") == note);
@@ -107,7 +107,7 @@ TEST_CASE_FIXTURE(agent_fixture, "notes are copied, and go with their checks") {
   }
   put("check/deregister/", "9");
   sync();
-  CHECK(book->documents().size() == 69);
+  CHECK(table_snapshot->documents().size() == 69);
   CHECK(stored("0").output() == "down");
   CHECK(stored("8").output() == "down");
   const auto before = index;
@@ -120,11 +120,11 @@ TEST_CASE_FIXTURE(agent_fixture, "registering again restarts the timers") {
   SUBCASE("of a passing check, without moving an index") {
     beat("up");
     const auto was = stored();
-    const auto before = book->index_of_service("web");
+    const auto before = table_snapshot->index_of_service("web");
     add_service(web_with_ttl);
     CHECK(stored().renewals() > was.renewals());
     CHECK(at_agent("Status") == "passing");
-    CHECK(book->index_of_service("web") == before);
+    CHECK(table_snapshot->index_of_service("web") == before);
   }
   SUBCASE("of a critical check, which a failing heartbeat does not") {
     const auto since = stored().critical_since_ms();
@@ -168,10 +168,10 @@ TEST_CASE_FIXTURE(agent_fixture,
   put("service/maintenance/", "web?enable=true");
   from = "10.0.0.2";
   add_service(service);
-  const auto& all = book->find_service("web")->instances;
+  const auto& all = table_snapshot->find_service("web")->instances;
   REQUIRE(all.size() == 1);
   CHECK(all[0].on->name == host);
-  CHECK(book->hosts().size() == 1);
+  CHECK(table_snapshot->hosts().size() == 1);
   CHECK(all[0].own_checks.contains("_service_maintenance:web"));
   const auto& check = *all[0].own_checks.at("service:web");
   CHECK(check.status() == muster::pb::CheckRecord::PASSING);
@@ -192,7 +192,7 @@ TEST_CASE_FIXTURE(agent_fixture, "a check outlives the name of its service") {
   CHECK(later.body == "[]");
   CHECK(later.index > before.index);
   CHECK(listed("api").body.contains("service:web"));
-  CHECK(book->hosts_with_renamed_services().empty());
+  CHECK(table_snapshot->hosts_with_renamed_services().empty());
   CHECK(at_agent("ServiceName") == "web");
   add_service(R"({"Name":"api","ID":"web","Check":{"TTL":"9s"}})");
   CHECK(at_agent("ServiceName") == "api");

@@ -8,16 +8,16 @@
 
 using namespace muster::consul::v1;
 using namespace std::chrono_literals;
-using muster::test::consul_door;
+using muster::test::consul_api;
 
 namespace {
 
 constexpr std::string_view register_service = "/v1/agent/service/register";
 
-struct guarded_door : consul_door {
-  guarded_door() {
-    door.acl_enabled = true;
-    door.otherwise = muster::consul::acl::default_policy::deny;
+struct guarded_api : consul_api {
+  guarded_api() {
+    api_context.acl_enabled = true;
+    api_context.otherwise = muster::consul::acl::default_policy::deny;
     become(ask("PUT", "/v1/acl/bootstrap"));
   }
   void become(const reply& made) {
@@ -28,20 +28,20 @@ struct guarded_door : consul_door {
 
 } // namespace
 
-TEST_CASE_FIXTURE(consul_door,
+TEST_CASE_FIXTURE(consul_api,
                   "a caller's node is there while anything stands on it") {
   from = "10.0.0.7";
   ask("PUT", register_service, "", R"({"Name":"web"})");
   const auto session =
       text_of(parse_object(ask("PUT", "/v1/session/create").body), "ID");
   ask("PUT", "/v1/agent/service/deregister/", "web");
-  CHECK(book->find_host("10-0-0-7"));
+  CHECK(table_snapshot->find_host("10-0-0-7"));
   ask("PUT", "/v1/session/destroy/", session);
-  CHECK_FALSE(book->find_host("10-0-0-7"));
+  CHECK_FALSE(table_snapshot->find_host("10-0-0-7"));
 }
 
 TEST_CASE_FIXTURE(
-    consul_door,
+    consul_api,
     "a host reaches another one's instance only if there is no doubt") {
   for (const auto* host : {"10.0.0.1", "10.0.0.2"}) {
     from = host;
@@ -51,18 +51,19 @@ TEST_CASE_FIXTURE(
   CHECK(ask("PUT", "/v1/agent/service/deregister/", "web").status == 404);
   from = "10.0.0.1";
   CHECK(ask("PUT", "/v1/agent/service/deregister/", "web").status == 200);
-  REQUIRE(book->find_service("web"));
-  CHECK(book->find_service("web")->instances.at(0).on->name == "10-0-0-2");
+  REQUIRE(table_snapshot->find_service("web"));
+  CHECK(table_snapshot->find_service("web")->instances.at(0).on->name
+        == "10-0-0-2");
   // A stop script that runs twice, or a heartbeat of who was removed.
   CHECK(ask("PUT", "/v1/agent/service/deregister/", "web").status == 404);
 
   ask("PUT", register_service, "", R"({"Name":"db","Address":"10.0.1.9"})");
   from = "10.0.0.3"; // the same client, through another balancer
   CHECK(ask("PUT", "/v1/agent/service/deregister/", "db").status == 200);
-  CHECK_FALSE(book->find_service("db"));
+  CHECK_FALSE(table_snapshot->find_service("db"));
 }
 
-TEST_CASE_FIXTURE(consul_door,
+TEST_CASE_FIXTURE(consul_api,
                   "a restore moves no index back, and locks stay locks") {
   const auto session =
       text_of(parse_object(ask("PUT", "/v1/session/create").body), "ID");
@@ -75,12 +76,12 @@ TEST_CASE_FIXTURE(consul_door,
   for (const auto* target : {"a", "b", "?recurse"})
     CHECK(ask("GET", "/v1/kv/", target).index > before);
   CHECK(ask("GET", "/v1/kv/", "?keys").body == R"(["a"])");
-  CHECK(book->keys().find("a")->record.session() == session);
+  CHECK(table_snapshot->keys().find("a")->record.session() == session);
   ask("PUT", "/v1/session/destroy/", session);
-  CHECK(book->keys().find("a")->record.session().empty());
+  CHECK(table_snapshot->keys().find("a")->record.session().empty());
 }
 
-TEST_CASE_FIXTURE(consul_door,
+TEST_CASE_FIXTURE(consul_api,
                   "lists of the console and the mesh take filters") {
   ask("PUT", register_service, "", R"({"Name":"web","Port":80})");
   ask("PUT", "/v1/config", "",
@@ -101,7 +102,7 @@ TEST_CASE_FIXTURE(consul_door,
   }
 }
 
-TEST_CASE_FIXTURE(consul_door, "what is missing is told as Consul tells it") {
+TEST_CASE_FIXTURE(consul_api, "what is missing is told as Consul tells it") {
   ask("PUT", "/v1/catalog/register", "",
       R"({"Node":"n","Address":"10.0.0.1"})");
   CHECK(ask("GET", "/v1/catalog/node-services/", "n")
@@ -114,16 +115,16 @@ TEST_CASE_FIXTURE(consul_door, "what is missing is told as Consul tells it") {
   CHECK(text_of(errors.at(1), "What") == "Missing service registration");
 }
 
-TEST_CASE_FIXTURE(guarded_door, "what was decided by an old book is not done") {
-  const auto before = book;
+TEST_CASE_FIXTURE(guarded_api, "what was decided by an old book is not done") {
+  const auto before = table_snapshot;
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})").status == 200);
-  book = before;
+  table_snapshot = before;
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"p"})")
             .body.contains("was modified concurrently"));
   CHECK(changed.rows().empty());
 }
 
-TEST_CASE_FIXTURE(guarded_door, "a token ends with its time") {
+TEST_CASE_FIXTURE(guarded_api, "a token ends with its time") {
   become(ask("PUT", "/v1/acl/token", "", R"({"ExpirationTTL":"2m"})"));
   now += 119s;
   CHECK(ask("GET", "/v1/catalog/nodes").status == 200);
@@ -131,7 +132,7 @@ TEST_CASE_FIXTURE(guarded_door, "a token ends with its time") {
   CHECK(ask("GET", "/v1/catalog/nodes").body == "ACL not found");
 }
 
-TEST_CASE_FIXTURE(guarded_door, "nobody takes another one's place by its id") {
+TEST_CASE_FIXTURE(guarded_api, "nobody takes another one's place by its id") {
   ask("PUT", register_service, "", R"({"Name":"db","Check":{"TTL":"5s"}})");
   become(ask("PUT", "/v1/acl/token", "",
              R"({"ServiceIdentities":[{"ServiceName":"web"}]})"));
@@ -150,18 +151,18 @@ TEST_CASE_FIXTURE(guarded_door, "nobody takes another one's place by its id") {
       == 409);
 }
 
-TEST_CASE_FIXTURE(consul_door, "what accounts guard is not open here") {
+TEST_CASE_FIXTURE(consul_api, "what accounts guard is not open here") {
   CHECK(ask("GET", "/v1/agent/monitor").status == 200);
-  door.has_accounts = true;
+  api_context.has_accounts = true;
   for (const bool has_acls : {false, true}) {
-    door.acl_enabled = has_acls;
+    api_context.acl_enabled = has_acls;
     CHECK(ask("GET", "/v1/agent/monitor").status == 403);
     CHECK(ask("DELETE", "/v1/operator/raft/peer", "?id=x").status == 403);
   }
   CHECK(ask("PUT", "/v1/acl/bootstrap").status == 403);
 }
 
-TEST_CASE_FIXTURE(guarded_door, "a handler cannot skip the check of its row") {
+TEST_CASE_FIXTURE(guarded_api, "a handler cannot skip the check of its row") {
   const auto status_of = [this](right needs, reply (*handle)(call&)) {
     return ask(endpoint{"PUT", "/v1/example", handle, needs}, {}, {}).status;
   };
@@ -178,7 +179,7 @@ TEST_CASE_FIXTURE(guarded_door, "a handler cannot skip the check of its row") {
         == 200);
 }
 
-TEST_CASE_FIXTURE(guarded_door, "policies and queries are found by name") {
+TEST_CASE_FIXTURE(guarded_api, "policies and queries are found by name") {
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"Web"})").status == 200);
   CHECK(ask("PUT", "/v1/acl/policy", "", R"({"Name":"wEB"})").status == 500);
   for (const auto* name : {"web", "global-management"})
@@ -197,7 +198,7 @@ TEST_CASE_FIXTURE(guarded_door, "policies and queries are found by name") {
   CHECK(add_query("geo-db", "name_prefix_match") == 500);
 }
 
-TEST_CASE_FIXTURE(consul_door, "intentions are found from both of their ends") {
+TEST_CASE_FIXTURE(consul_api, "intentions are found from both of their ends") {
   const std::string routes = "/v1/connect/intentions/";
   ask("PUT", routes + "exact", "?source=*&destination=*",
       R"({"Action":"deny"})");
@@ -222,20 +223,19 @@ TEST_CASE_FIXTURE(consul_door, "intentions are found from both of their ends") {
   CHECK(matches("destination", "a") == 1);
 }
 
-TEST_CASE_FIXTURE(consul_door,
-                  "a sidecar is found and removed by its service") {
+TEST_CASE_FIXTURE(consul_api, "a sidecar is found and removed by its service") {
   ask("PUT", register_service, "",
       R"({"Name":"web","Port":80,"Connect":{"SidecarService":{}}})");
   CHECK(ask("GET", "/v1/health/connect/", "Web")
             .body.contains("web-sidecar-proxy"));
   CHECK(ask("GET", "/v1/agent/health/service/name/", "web").status == 200);
   ask("PUT", "/v1/agent/service/deregister/", "web");
-  CHECK(book->services().empty());
+  CHECK(table_snapshot->services().empty());
 }
 
 namespace {
 
-struct racing_requests : guarded_door {
+struct racing_requests : guarded_api {
   struct write {
     std::string method, pattern, target = {}, body = {};
   };
@@ -310,7 +310,7 @@ TEST_CASE_FIXTURE(racing_requests,
   CHECK_FALSE(conflicts(rule, auth_method("o")));
   CHECK(conflicts(erase_method, rule));
   CHECK(conflicts(rule, erase_method));
-  CHECK(book->documents_of("acl-binding").empty());
+  CHECK(table_snapshot->documents_of("acl-binding").empty());
 }
 
 TEST_CASE_FIXTURE(racing_requests,
@@ -323,10 +323,10 @@ TEST_CASE_FIXTURE(racing_requests,
   CHECK_FALSE(conflicts(query, query));
   meanwhile = [&] { ask("PUT", "/v1/session/destroy/", session); };
   CHECK(send(query).body.contains("invalid session"));
-  CHECK(book->documents_of("query").empty());
+  CHECK(table_snapshot->documents_of("query").empty());
 }
 
-TEST_CASE_FIXTURE(consul_door,
+TEST_CASE_FIXTURE(consul_api,
                   "an intention check follows precedence and changes") {
   const auto set = [&](const std::string& pair, const std::string& verdict) {
     REQUIRE(ask("PUT", "/v1/connect/intentions/exact", '?' + pair,
@@ -352,7 +352,8 @@ TEST_CASE_FIXTURE(consul_door,
     CHECK(is_allowed() == allows); // from the cache
     allows = !allows;
   }
-  CHECK(book->find_document("config:service-intentions", "b")->derived.load());
+  CHECK(table_snapshot->find_document("config:service-intentions", "b")
+            ->derived.load());
 }
 
 TEST_CASE_FIXTURE(racing_requests, "racing sidecars get different ports") {
@@ -363,14 +364,14 @@ TEST_CASE_FIXTURE(racing_requests, "racing sidecars get different ports") {
   };
   SUBCASE("decided at once") {}
   SUBCASE("decided before a name lookup") {
-    door.resolve = [](const auto&) { return std::string("127.0.0.9"); };
+    api_context.resolve = [](const auto&) { return std::string("127.0.0.9"); };
   }
   from = "10.0.0.7";
   REQUIRE(send(web("a")).status == 200);
   CHECK(conflicts(web("b"), web("c")));
   REQUIRE(send(web("b")).status == 200);
   CHECK_FALSE(conflicts(web("d", R"("Port":1)"), web("a")));
-  const auto on = book->find_host("10-0-0-7");
+  const auto on = table_snapshot->find_host("10-0-0-7");
   CHECK(on->services.at("a-sidecar-proxy")->port() == 21'000);
   CHECK(on->services.at("c-sidecar-proxy")->port() == 21'001);
   CHECK(on->services.at("b-sidecar-proxy")->port() == 21'002);
@@ -384,24 +385,24 @@ TEST_CASE_FIXTURE(racing_requests, "racing sidecars get different ports") {
 
 namespace {
 
-struct queued_writes : consul_door {
+struct queued_writes : consul_api {
   /// Adds a document if nothing of its kind has changed, like taking a name.
   muster::pb::CatalogChange claim(const std::string& name,
                                   std::string_view sort = "thing") {
     const muster::common::params none;
-    call c{door, none};
-    c.stored = book;
+    call c{api_context, none};
+    c.stored = table_snapshot;
     return edit(c).relies_on(sort).put(sort, name, {}).take();
   }
   bool succeeds(const muster::pb::CatalogChange& what) {
     return change(what).code == muster::errc::ok;
   }
   void enqueue(write_ticket& ticket, const muster::pb::CatalogChange& aborted) {
-    const auto entry = ticket.enqueue(*book, aborted);
+    const auto entry = ticket.enqueue(*table_snapshot, aborted);
     REQUIRE((entry && succeeds(*entry)));
   }
   bool waits(const write_ticket& ticket, std::string_view sort = "thing") {
-    return !ticket.blocker(*book, claim("any", sort)).empty();
+    return !ticket.blocker(*table_snapshot, claim("any", sort)).empty();
   }
 };
 
@@ -417,7 +418,7 @@ TEST_CASE_FIXTURE(queued_writes, "aborted writes go first, oldest first") {
   REQUIRE_FALSE(succeeds(outdated));
   enqueue(second, outdated);
   enqueue(oldest, outdated);
-  CHECK_FALSE(oldest.enqueue(*book, outdated).has_value());
+  CHECK_FALSE(oldest.enqueue(*table_snapshot, outdated).has_value());
   CHECK_FALSE(waits(oldest));
   CHECK(waits(second));
   CHECK_FALSE(waits(newcomer, "things"));
@@ -430,17 +431,17 @@ TEST_CASE_FIXTURE(queued_writes, "aborted writes go first, oldest first") {
   muster::pb::CatalogChange batch;
   *batch.mutable_batch()->add_changes() = claim("a");
   CHECK(has_guards(batch));
-  CHECK_FALSE(newcomer.blocker(*book, batch).empty());
+  CHECK_FALSE(newcomer.blocker(*table_snapshot, batch).empty());
   oldest.release_with(batch);
   REQUIRE(succeeds(batch));
-  CHECK_FALSE(oldest.release(*book).has_value());
+  CHECK_FALSE(oldest.release(*table_snapshot).has_value());
   CHECK_FALSE(waits(second));
   CHECK(waits(newcomer));
 
-  const auto unused = second.release(*book);
+  const auto unused = second.release(*table_snapshot);
   REQUIRE((unused && succeeds(*unused)));
   CHECK_FALSE(has_guards(*unused));
-  CHECK(book->documents_of(write_tickets).empty());
+  CHECK(table_snapshot->documents_of(write_tickets).empty());
 }
 
 TEST_CASE_FIXTURE(queued_writes, "abandoned tickets are evicted") {
@@ -449,9 +450,9 @@ TEST_CASE_FIXTURE(queued_writes, "abandoned tickets are evicted") {
   write_ticket younger(now + 2ms);
   for (auto* each : {&abandoned, &waiting, &younger})
     enqueue(*each, claim("a"));
-  REQUIRE(succeeds(waiting.evict_older(*book, claim("a"))));
+  REQUIRE(succeeds(waiting.evict_older(*table_snapshot, claim("a"))));
   CHECK_FALSE(waits(waiting));
-  CHECK(book->documents_of(write_tickets).size() == 2);
+  CHECK(table_snapshot->documents_of(write_tickets).size() == 2);
   enqueue(abandoned, claim("a")); // it was only slow, and regains its place
   CHECK(waits(waiting));
 }

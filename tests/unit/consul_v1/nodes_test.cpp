@@ -15,14 +15,14 @@ namespace nodes_test {
 namespace v1 = muster::consul::v1;
 using muster::node_id;
 using muster::cluster::member_state;
-using muster::test::consul_door;
+using muster::test::consul_api;
 
 constexpr const char* chosen_id = "adf4238a-882b-9ddc-4a9d-5b6758e4159e";
 
 /// Members a, b and c. The first one leads, and the other two share a machine.
-struct three_members : consul_door {
+struct three_members : consul_api {
   muster::cluster::member_list members;
-  v1::door settings[3];
+  v1::api_context settings[3];
   muster::common::params no_query;
 
   three_members() {
@@ -42,7 +42,7 @@ struct three_members : consul_door {
     auto seen = std::make_shared<muster::cluster::member_list>(members);
     seen->self = members.all.at(i).id;
     v1::call c{settings[i], no_query};
-    c.stored = c.merged = book;
+    c.stored = c.merged = table_snapshot;
     c.cluster = [seen] { return v1::cluster_view{seen, node_id{1}, {}}; };
     return c;
   }
@@ -64,15 +64,15 @@ struct three_members : consul_door {
   std::string servers() {
     settle();
     std::string out;
-    for (const auto& each : book->find_service("consul")->instances)
+    for (const auto& each : table_snapshot->find_service("consul")->instances)
       out += each.on->name
              + (status_of(each) == muster::pb::CheckRecord::PASSING ? "" : "!");
     return out;
   }
 
   const muster::pb::HostRecord& node(const char* name) const {
-    REQUIRE(book->find_host(name));
-    return *book->find_host(name)->record;
+    REQUIRE(table_snapshot->find_host(name));
+    return *table_snapshot->find_host(name)->record;
   }
 };
 
@@ -87,7 +87,7 @@ TEST_CASE_FIXTURE(three_members, "the consul service follows member states") {
   }
   members.all.pop_back();
   CHECK(servers() == "ab");
-  CHECK_FALSE(book->find_host("c"));
+  CHECK_FALSE(table_snapshot->find_host("c"));
 }
 
 TEST_CASE_FIXTURE(three_members, "a shared node passes while a member is up") {
@@ -105,8 +105,8 @@ TEST_CASE_FIXTURE(three_members, "a dead member's machine keeps its sessions") {
   REQUIRE(ask("PUT", "/v1/session/create").status == 200);
   members.all[1].state = member_state::down;
   CHECK(servers() == "ab!c");
-  CHECK_FALSE(book->sessions().empty());
-  const auto web = book->find_service("web")->instances.at(0);
+  CHECK_FALSE(table_snapshot->sessions().empty());
+  const auto web = table_snapshot->find_service("web")->instances.at(0);
   CHECK(web.on->name == "b");
   CHECK(status_of(web) == muster::pb::CheckRecord::PASSING);
 }
@@ -127,7 +127,7 @@ TEST_CASE_FIXTURE(three_members,
   settle();
   CHECK(node("b").id() == derived);
   CHECK_FALSE(node("b").meta().contains("rack"));
-  CHECK(book->find_service("web"));
+  CHECK(table_snapshot->find_service("web"));
 }
 
 TEST_CASE_FIXTURE(three_members, "a renamed member has one node") {
@@ -153,8 +153,7 @@ TEST_CASE_FIXTURE(three_members, "a member never takes another node's ID") {
   CHECK(v1::node_id_conflict(call_at(2)) == "b");
 }
 
-TEST_CASE_FIXTURE(consul_door,
-                  "callers find their own node while it is empty") {
+TEST_CASE_FIXTURE(consul_api, "callers find their own node while it is empty") {
   from = "10.0.0.7";
   const auto id = muster::catalog::implicit_host(from).id();
   for (const auto* route : {"/v1/catalog/node/", "/v1/catalog/node-services/",
@@ -165,18 +164,17 @@ TEST_CASE_FIXTURE(consul_door,
     CHECK_FALSE(ask("GET", route, "10-0-0-8").body.contains("Address"));
   }
   CHECK(ask("GET", "/v1/health/node/", "10-0-0-7").body.contains("serfHealth"));
-  CHECK(book->hosts().empty());
+  CHECK(table_snapshot->hosts().empty());
 }
 
-TEST_CASE_FIXTURE(consul_door,
-                  "a malformed intention ID is not a missing one") {
+TEST_CASE_FIXTURE(consul_api, "a malformed intention ID is not a missing one") {
   constexpr const char* route = "/v1/connect/intentions/";
   CHECK(ask("GET", route, "hello").status == 400);
   CHECK(ask("DELETE", route, "hello").status == 500);
   CHECK(ask("GET", route, chosen_id).status == 404);
 }
 
-TEST_CASE_FIXTURE(consul_door, "config entries come back with their defaults") {
+TEST_CASE_FIXTURE(consul_api, "config entries come back with their defaults") {
   const struct {
     std::string entry, fields, expected;
   } rows[] = {

@@ -53,7 +53,7 @@ bool naive_may(const std::vector<accounts::permission>& granted, action what,
 }
 
 struct bookkeeper : model_fixture {
-  accounts::book book;
+  accounts::table_snapshot table_snapshot;
   /// Rows that changed since the book was made.
   pb::Query changed;
 
@@ -70,30 +70,30 @@ struct bookkeeper : model_fixture {
       return;
     pb::Answer answer;
     REQUIRE(model::answer(state, changed, answer));
-    book = book.with(answer.account_rows());
+    table_snapshot = table_snapshot.with(answer.account_rows());
     changed.Clear();
   }
   void change(const pb::Command& command) {
     note(command);
     catch_up();
   }
-  accounts::book anew() const {
-    return accounts::book{}.with(all_account_rows(state, 1'000));
+  accounts::table_snapshot anew() const {
+    return accounts::table_snapshot{}.with(all_account_rows(state, 1'000));
   }
 };
 
 /// All that a book says, with what each user may do there.
-std::vector<std::string> told(const accounts::book& book,
+std::vector<std::string> told(const accounts::table_snapshot& table_snapshot,
                               const std::vector<std::string>& resources) {
   std::vector<std::string> out;
   const auto add = [&out](const auto&... parts) {
     out.emplace_back();
     ((out.back() += std::string(parts) + '|'), ...);
   };
-  book.users().visit({}, [&](const accounts::user& u) {
+  table_snapshot.users().visit({}, [&](const accounts::user& u) {
     add("user", u.name, u.password_hash, u.source,
         std::to_string(u.credentials.value));
-    const auto who = book.directory()->find(u.name);
+    const auto who = table_snapshot.directory()->find(u.name);
     REQUIRE(who);
     add(who->name, who->unbounded ? "admin" : "");
     for (const auto& each : resources)
@@ -102,17 +102,17 @@ std::vector<std::string> told(const accounts::book& book,
             access::caller{.who = who, .from = {}}.may(what, each) ? 'y' : 'n';
     return true;
   });
-  book.roles_of_users().visit({}, [&](const accounts::user_roles& u) {
+  table_snapshot.roles_of_users().visit({}, [&](const accounts::user_roles& u) {
     for (const auto& role : u.roles)
       add("has", u.name, role);
     return true;
   });
-  book.roles().visit({}, [&](const accounts::role& r) {
+  table_snapshot.roles().visit({}, [&](const accounts::role& r) {
     for (const auto& each : r.permissions)
       add("may", r.name, each.resource, each.action);
     return true;
   });
-  book.secrets().visit({}, [&](const accounts::secret& s) {
+  table_snapshot.secrets().visit({}, [&](const accounts::secret& s) {
     add("secret", s.name, s.value);
     return true;
   });
@@ -196,9 +196,9 @@ TEST_CASE("accounts: a book that follows changes is one that is read anew") {
       auto& keys = *b.changed.mutable_account_rows()->mutable_keys();
       std::reverse(keys.begin(), keys.end());
       b.catch_up();
-      REQUIRE(told(b.book, resources) == told(b.anew(), resources));
+      REQUIRE(told(b.table_snapshot, resources) == told(b.anew(), resources));
     }
-    CHECK(b.book.users().size() == b.state.count(table_id::user));
+    CHECK(b.table_snapshot.users().size() == b.state.count(table_id::user));
   }
 }
 
@@ -213,10 +213,10 @@ TEST_CASE("accounts: the book tells what adopting a user would come to") {
       CAPTURE(command.ShortDebugString());
       const auto expected =
           command.has_user_adopt()
-              ? accounts::is_adopted(b.book, command.user_adopt())
+              ? accounts::is_adopted(b.table_snapshot, command.user_adopt())
               : result<bool>{false};
       const auto done = b.apply(command);
-      b.book = b.anew();
+      b.table_snapshot = b.anew();
       if (!command.has_user_adopt())
         continue;
       if (expected) {
@@ -239,7 +239,7 @@ TEST_CASE_FIXTURE(bookkeeper, "accounts: roles give users their rights, and an "
   change(user_put("bob"));
   change(role_bind("dev", "bob"));
   const auto may = [this](const char* who, const char* resource) {
-    const auto found = book.directory()->find(who);
+    const auto found = table_snapshot.directory()->find(who);
     return found
            && access::caller{.who = found, .from = {}}.may(action::read,
                                                            resource);
@@ -252,7 +252,7 @@ TEST_CASE_FIXTURE(bookkeeper, "accounts: roles give users their rights, and an "
   change(role_unbind("dev"));
   CHECK_FALSE(may("bob", "dev:g:config/a"));
   change(user_remove("bob"));
-  CHECK(book.directory()->find("bob") == nullptr);
+  CHECK(table_snapshot.directory()->find("bob") == nullptr);
 }
 
 TEST_CASE_FIXTURE(bookkeeper, "accounts: the next book shares what did not "
@@ -262,24 +262,24 @@ TEST_CASE_FIXTURE(bookkeeper, "accounts: the next book shares what did not "
   catch_up();
   change(role_bind("dev", "user7"));
   change(role_bind("ops", "user8"));
-  const auto before = book;
+  const auto before = table_snapshot;
 
   // Who may do what is the same with another password.
   change(user_put("user7", pb::UserPut::UPDATE, "other"));
-  CHECK(book.directory() == before.directory());
+  CHECK(table_snapshot.directory() == before.directory());
   CHECK(before.users().find("user7")->password_hash == "hash");
-  CHECK(book.users().find("user7")->password_hash == "other");
-  CHECK(book.users().find("user8") == before.users().find("user8"));
+  CHECK(table_snapshot.users().find("user7")->password_hash == "other");
+  CHECK(table_snapshot.users().find("user8") == before.users().find("user8"));
 
   change(permission_put("dev", "*:*:*", "r"));
   std::size_t others = 0;
-  book.users().visit({}, [&](const accounts::user& each) {
-    const auto is_same = book.directory()->find(each.name)
+  table_snapshot.users().visit({}, [&](const accounts::user& each) {
+    const auto is_same = table_snapshot.directory()->find(each.name)
                          == before.directory()->find(each.name);
     others += is_same ? 0 : 1;
     return true;
   });
   CHECK(others == 1);
   CHECK(before.directory()->find("user7")->roles.empty());
-  CHECK(book.directory()->find("user7")->roles.size() == 1);
+  CHECK(table_snapshot.directory()->find("user7")->roles.size() == 1);
 }

@@ -33,7 +33,7 @@ using note_table =
     table<table_id{200}, NoteRecord, notes_by_tag, notes_per_author>;
 
 struct note_domain {
-  static constexpr std::array told_tables{note_table::id};
+  static constexpr std::array watched_tables{note_table::id};
   using commands = model::kinds<
       model::command_kind<Command::kNotePut, &Command::note_put>,
       model::command_kind<Command::kNoteRemove, &Command::note_remove>>;

@@ -15,7 +15,7 @@ struct guarded_server {
   explicit guarded_server(milliseconds rights_every = 3s)
       : server(settings(rights_every)) {
     accounts.put_user_who_may("ann", "item/1*", "r");
-    server.node.book = [this] { return accounts.book(); };
+    server.node.table_snapshot = [this] { return accounts.table_snapshot(); };
   }
 
   static http::server_settings settings(milliseconds rights_every) {

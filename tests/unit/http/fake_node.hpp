@@ -25,11 +25,11 @@ public:
   const api::config_index& configs() const override { return configs_; }
   const api::service_directory& services() const override { return services_; }
   access::directory_ptr accounts() const override {
-    const auto now = account_book();
+    const auto now = account_snapshot();
     return now ? now->directory() : known;
   }
-  api::account_book_ptr account_book() const override {
-    return book ? book() : nullptr;
+  api::account_snapshot_ptr account_snapshot() const override {
+    return table_snapshot ? table_snapshot() : nullptr;
   }
   api::replica_actor replica(partition_id) const override { return {}; }
   api::state_actor tables(partition_id) const override { return {}; }
@@ -45,7 +45,7 @@ public:
   /// Whom the node knows; null = it has no accounts.
   access::directory_ptr known;
   /// Gives all accounts, for nodes that have more than that.
-  std::function<api::account_book_ptr()> book;
+  std::function<api::account_snapshot_ptr()> table_snapshot;
 
 private:
   caf::actor_system_config config_;

@@ -289,7 +289,7 @@ running_server::running_server(http::server_settings s, std::size_t threads)
     quick.token_key = test_key();
     quick.checker_limits.cost = quick_cost;
     quick.login_limits.of_user.at_once = 2;
-    s.who_is = who_is = std::make_shared<common::authenticator>(quick, node);
+    s.authn = authn = std::make_shared<common::authenticator>(quick, node);
   }
   server = std::make_unique<http::server>(s, node, pool, products(), metrics);
   if (auto ok = server->start(); !ok)
@@ -298,8 +298,8 @@ running_server::running_server(http::server_settings s, std::size_t threads)
 
 running_server::~running_server() {
   server->stop();
-  if (who_is)
-    who_is->stop();
+  if (authn)
+    authn->stop();
   pool.stop();
 }
 

@@ -45,7 +45,7 @@ public:
       std::make_shared<common::metrics_registry>();
   common::io_pool pool;
   /// If anything is guarded.
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   std::unique_ptr<http::server> server;
 };
 

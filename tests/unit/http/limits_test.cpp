@@ -103,7 +103,7 @@ TEST_CASE("HTTP limits: a user that asks too often, and strangers") {
   auto settings = limited_server::patient();
   settings.auth.open = true;
   limited_server s(limits, settings);
-  s.server.node.book = [&] { return accounts.book(); };
+  s.server.node.table_snapshot = [&] { return accounts.table_snapshot(); };
   s.traffic->apply(one_an_hour());
   auto c = s.server.client();
   const auto status = [&](std::string_view target, const std::string& user) {

@@ -89,7 +89,8 @@ public:
     }
   }
 
-  bool was_told(std::size_t i, order::what kind, const std::string& client) {
+  bool was_reported(std::size_t i, order::what kind,
+                    const std::string& client) {
     return std::ranges::any_of(all_[i].orders, [&](const order& o) {
       return o.kind == kind && o.publication->client_id == client;
     });
@@ -149,8 +150,8 @@ TEST_CASE("cluster: nodes that were there know better than who remembers") {
   for (const std::size_t i : {0U, 1U, 2U})
     for (const auto& gone : {beating(1), connected(2), connected(3)}) {
       CHECK(!all.knows(i, gone));
-      CHECK(!all.was_told(i, order::what::apply, gone));
-      CHECK(!all.was_told(i, order::what::adopt, gone));
+      CHECK(!all.was_reported(i, order::what::apply, gone));
+      CHECK(!all.was_reported(i, order::what::adopt, gone));
     }
 }
 
@@ -167,15 +168,15 @@ TEST_CASE("cluster: all nodes restart at once, and show what all remember") {
     for (const auto& client : {connected(1), connected(2), beating(1)}) {
       CAPTURE(client);
       CHECK(all.knows(i, client));
-      CHECK(all.was_told(i, order::what::apply, client));
+      CHECK(all.was_reported(i, order::what::apply, client));
     }
     // Nobody has its connection: it has its time to come back.
-    CHECK(all.was_told(i, order::what::abandon, connected(1)));
+    CHECK(all.was_reported(i, order::what::abandon, connected(1)));
   }
   // One node takes over who lives by beats.
   int takers = 0;
   for (const std::size_t i : {0U, 1U, 2U})
-    takers += all.was_told(i, order::what::adopt, beating(1)) ? 1 : 0;
+    takers += all.was_reported(i, order::what::adopt, beating(1)) ? 1 : 0;
   CHECK(takers == 1);
 }
 
@@ -215,7 +216,7 @@ TEST_CASE("cluster: that all clients had left is remembered, too") {
     CHECK(all[i].loaded());
     for (const auto& gone : {connected(1), beating(2)}) {
       CHECK(!all.knows(i, gone));
-      CHECK(!all.was_told(i, order::what::apply, gone));
+      CHECK(!all.was_reported(i, order::what::apply, gone));
     }
   }
 }
@@ -261,7 +262,7 @@ TEST_CASE("cluster: a node that finds nobody believes what it remembers") {
   all.pass(5s);
   CHECK(all[0].loaded());
   CHECK(all.knows(0, connected(1)));
-  CHECK(all.was_told(0, order::what::adopt, beating(1)));
+  CHECK(all.was_reported(0, order::what::adopt, beating(1)));
 }
 
 TEST_CASE("cluster: who only remembers does not speak as one who knows") {

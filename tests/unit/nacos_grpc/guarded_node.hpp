@@ -71,13 +71,13 @@ struct guarded_node {
     REQUIRE(key);
     common::authenticator_settings wanted;
     wanted.token_key = *key;
-    who_is = std::make_shared<common::authenticator>(wanted, *node);
+    authn = std::make_shared<common::authenticator>(wanted, *node);
     tokens.emplace(std::move(*key), std::nullopt, wanted.token_ttl);
     remote::sdk_server_settings settings;
     settings.address = "127.0.0.1";
     settings.port = 0;
     settings.auth.open = true;
-    settings.who_is = who_is;
+    settings.authn = authn;
     settings.audit = audit;
     auto opened = remote::sdk_server::open(*node, node->system(), settings);
     REQUIRE(opened);
@@ -86,7 +86,7 @@ struct guarded_node {
   ~guarded_node() {
     sdk->stop(std::chrono::milliseconds{100});
     sdk.reset();
-    who_is->stop();
+    authn->stop();
     node->stop();
   }
 
@@ -95,7 +95,7 @@ struct guarded_node {
     caf::scoped_actor self{node->system()};
     api::change_accounts what{
         {}, std::make_shared<const pb::Command>(std::move(command))};
-    self->request(node->account_keeper(), std::chrono::seconds{20},
+    self->request(node->account_cache(), std::chrono::seconds{20},
                   std::move(what))
         .receive([](const model::outcome& o) { CHECK(o.code == errc::ok); },
                  [](const caf::error& e) { FAIL(to_string(e)); });
@@ -109,7 +109,7 @@ struct guarded_node {
   /// What a client has after it logged in.
   std::string token_of(const std::string& user,
                        std::chrono::hours ago = {}) const {
-    const auto known = node->account_book()->users().find(user);
+    const auto known = node->account_snapshot()->users().find(user);
     REQUIRE(known);
     return tokens->make(user, known->credentials, system_clock().wall() - ago);
   }
@@ -117,7 +117,7 @@ struct guarded_node {
   storage::memory_log_store logs;
   storage::memory_state_store tables;
   std::optional<runtime::node> node;
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   const std::shared_ptr<memory_audit> audit = std::make_shared<memory_audit>();
   std::optional<accounts::tokens> tokens;
   std::unique_ptr<remote::sdk_server> sdk;

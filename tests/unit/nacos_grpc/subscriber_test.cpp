@@ -45,7 +45,7 @@ struct application {
                 .contains(R"("success":true)"));
   }
   /// Whether one of its next pushes names that.
-  bool is_told(std::string_view what, milliseconds within = 20s) {
+  bool got_notified(std::string_view what, milliseconds within = 20s) {
     while (const auto told = stream->receive(within))
       if (told->contains(what))
         return true;
@@ -82,7 +82,7 @@ TEST_CASE("accounts: a quiet subscriber outlives the token it showed") {
   application app{w.node};
   const auto& tokens = *w.node.tokens;
   const auto last = with_token(tokens.make(
-      "app", w.node.node->account_book()->users().find("app")->credentials,
+      "app", w.node.node->account_snapshot()->users().find("app")->credentials,
       system_clock().wall() - tokens.ttl() + 3s));
   app.join("10.0.0.1", last);
   app.subscribe(last);
@@ -93,7 +93,7 @@ TEST_CASE("accounts: a quiet subscriber outlives the token it showed") {
       },
       20s));
   w.others->join("10.0.0.2", w.root);
-  CHECK(app.is_told("10.0.0.2"));
+  CHECK(app.got_notified("10.0.0.2"));
   CHECK(w.lists("10.0.0.1"));
 }
 
@@ -105,10 +105,10 @@ TEST_CASE("accounts: a subscriber without rights hears nothing, and stays") {
   app.subscribe(token);
   w.node.change(permission_remove("apps", "public:*:*", "rw"));
   w.others->join("10.0.0.2", w.root);
-  CHECK(w.others->is_told("10.0.0.2"));
-  CHECK_FALSE(app.is_told("10.0.0.2", 0ms));
+  CHECK(w.others->got_notified("10.0.0.2"));
+  CHECK_FALSE(app.got_notified("10.0.0.2", 0ms));
   CHECK(w.lists("10.0.0.1"));
   // It hears what it missed as soon as it may.
   w.node.change(permission_put("apps", "public:*:*", "r"));
-  CHECK(app.is_told("10.0.0.2"));
+  CHECK(app.got_notified("10.0.0.2"));
 }

@@ -17,7 +17,7 @@ struct fixture {
     common::authenticator_settings settings;
     settings.checker_limits.cost = quick_cost;
     auto made = std::make_shared<nacos::http_parts>();
-    made->who_is = std::make_shared<common::authenticator>(settings, node);
+    made->authn = std::make_shared<common::authenticator>(settings, node);
     made->asks_who = asks_who;
     run.parts = std::move(made);
   }

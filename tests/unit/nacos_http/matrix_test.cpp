@@ -34,9 +34,9 @@ public:
     quick.login_limits.of_user.at_once = 3;
     quick.server_header = "X-Server";
     quick.server_secret = "only servers know";
-    who_is_ = std::make_shared<common::authenticator>(quick, node);
+    authn_ = std::make_shared<common::authenticator>(quick, node);
     auto parts = std::make_shared<nacos::http_parts>();
-    parts->who_is = who_is_;
+    parts->authn = authn_;
     parts->asks_who = true;
     auto nobody = std::make_shared<nacos::topology_parts>();
     nobody->balancer = [] { return api::balancer_actor{}; };
@@ -49,7 +49,7 @@ public:
     http::server_settings settings;
     settings.port = 0;
     settings.auth = {true, true, true, true};
-    settings.who_is = who_is_;
+    settings.authn = authn_;
     settings.audit = audit;
     pool_.start();
     server_ = std::make_unique<http::server>(
@@ -59,7 +59,7 @@ public:
   }
   ~guarded_server() {
     server_->stop();
-    who_is_->stop();
+    authn_->stop();
     pool_.stop();
   }
 
@@ -80,7 +80,7 @@ public:
   }
   std::string token_of(const std::string& user,
                        std::chrono::hours ago = {}) const {
-    const auto known = node.account_book()->users().find(user);
+    const auto known = node.account_snapshot()->users().find(user);
     REQUIRE(known);
     return accounts::tokens(test_key(), {}, std::chrono::hours(5))
         .make(user, known->credentials, node.time().wall() - ago);
@@ -94,7 +94,7 @@ public:
 
 private:
   common::io_pool pool_;
-  std::shared_ptr<common::authenticator> who_is_;
+  std::shared_ptr<common::authenticator> authn_;
   std::vector<common::product> products_;
   std::unique_ptr<http::server> server_;
 };
@@ -173,7 +173,7 @@ TEST_CASE("matrix: no route lets in who may not") {
         const auto target = product.context_path + std::string(row.pattern);
         const auto verb = http::to_string(row.verb);
         const auto answer = ask(client, verb, target, headers);
-        const bool is_let_in = answer.status != 401 && answer.status != 403;
+        const bool is_admitted = answer.status != 401 && answer.status != 403;
         CAPTURE(name);
         CAPTURE(verb);
         CAPTURE(target);
@@ -181,7 +181,7 @@ TEST_CASE("matrix: no route lets in who may not") {
         CHECK(answer.status != 0);
         // Log-in is open to all, and refuses wrong tokens itself.
         if (row.needs.what != action::none)
-          CHECK(is_let_in == may(who, row.needs));
+          CHECK(is_admitted == may(who, row.needs));
         CHECK(is_recorded(s, row, answer.status));
         ++cases;
         wrong += answer.status / 100 == 2 && !may(who, row.needs) ? 1 : 0;

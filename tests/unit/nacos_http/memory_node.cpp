@@ -63,7 +63,7 @@ api::state_actor::behavior_type tables_of(shared_state s) {
           }};
 }
 
-api::account_keeper_actor::behavior_type account_keeper_of(shared_state s) {
+api::account_cache_actor::behavior_type account_cache_of(shared_state s) {
   return {[s](const api::change_accounts& c) -> caf::result<model::outcome> {
     if (auto fine = model::check_command(*c.command); !fine)
       return api::to_caf(fine.error());
@@ -235,7 +235,7 @@ memory_node::memory_node()
     : replica_(system_.spawn(&replica_of, shared)),
       tables_(system_.spawn(&tables_of, shared)),
       namespaces_(system_.spawn(&namespaces_of, shared)),
-      account_keeper_(system_.spawn(&account_keeper_of, shared)) {
+      account_cache_(system_.spawn(&account_cache_of, shared)) {
   shared->group = system_.spawn(&group_of, shared);
 }
 
@@ -246,7 +246,7 @@ memory_node::~memory_node() {
   all.push_back(caf::actor_cast<caf::actor>(replica_));
   all.push_back(caf::actor_cast<caf::actor>(tables_));
   all.push_back(caf::actor_cast<caf::actor>(namespaces_));
-  all.push_back(caf::actor_cast<caf::actor>(account_keeper_));
+  all.push_back(caf::actor_cast<caf::actor>(account_cache_));
   all.push_back(caf::actor_cast<caf::actor>(shared->group));
   for (const auto& handle : all)
     caf::anon_send_exit(handle, caf::exit_reason::user_shutdown);

@@ -30,8 +30,8 @@ struct memory_state {
   api::config_index configs{1 << 20};
   api::service_directory services;
   /// As of the last change of an account.
-  std::atomic<api::account_book_ptr> accounts{
-      std::make_shared<const accounts::book>()};
+  std::atomic<api::account_snapshot_ptr> accounts{
+      std::make_shared<const accounts::table_snapshot>()};
   api::config_group_actor group;
   std::vector<caf::actor> spawned; ///< services
   std::size_t watched = 0;
@@ -57,13 +57,13 @@ public:
     return shared->services;
   }
   access::directory_ptr accounts() const override {
-    return account_book()->directory();
+    return account_snapshot()->directory();
   }
-  api::account_book_ptr account_book() const override {
+  api::account_snapshot_ptr account_snapshot() const override {
     return shared->accounts.load();
   }
-  api::account_keeper_actor account_keeper() const override {
-    return account_keeper_;
+  api::account_cache_actor account_cache() const override {
+    return account_cache_;
   }
   api::replica_actor replica(partition_id) const override { return replica_; }
   api::state_actor tables(partition_id) const override { return tables_; }
@@ -90,7 +90,7 @@ private:
   api::replica_actor replica_;
   api::state_actor tables_;
   api::namespaces_actor namespaces_;
-  api::account_keeper_actor account_keeper_;
+  api::account_cache_actor account_cache_;
 };
 
 /// A request with its own memory.

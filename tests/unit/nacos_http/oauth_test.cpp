@@ -29,14 +29,14 @@ struct one_node {
     common::authenticator_settings quick;
     quick.checker_limits.cost = quick_cost;
     auto parts = std::make_shared<nacos::oauth_parts>();
-    parts->who_is = std::make_shared<common::authenticator>(quick, of);
+    parts->authn = std::make_shared<common::authenticator>(quick, of);
     const auto send = [&provider](const oidc::http_request& what,
                                   const std::stop_token&) {
       return response_of(provider, what);
     };
     parts->oidc = std::make_shared<common::oidc_log_in>(
-        checked(settings), send, *parts->who_is, of.time());
-    who_is = parts->who_is;
+        checked(settings), send, *parts->authn, of.time());
+    authn = parts->authn;
     oidc = parts->oidc;
     run = std::make_unique<caller>(of);
     run->parts = std::move(parts);
@@ -44,7 +44,7 @@ struct one_node {
   ~one_node() { oidc->stop(); }
 
   std::unique_ptr<caller> run;
-  std::shared_ptr<common::authenticator> who_is;
+  std::shared_ptr<common::authenticator> authn;
   std::shared_ptr<common::oidc_log_in> oidc;
 };
 
@@ -75,7 +75,7 @@ struct fixture {
   /// What an administrator of the cluster's own asks.
   unsigned ask_as_admin(const std::string& path, const std::string& form) {
     auto parts = std::make_shared<nacos::http_parts>();
-    parts->who_is = first.who_is;
+    parts->authn = first.authn;
     caller administrator(node);
     administrator.parts = parts;
     return administrator({method::post, path, form}).status;
@@ -131,7 +131,7 @@ TEST_CASE("oauth: begun at one node, ended at another") {
   const std::string token(said.at("accessToken").as_string());
   CHECK(header_of(back, "Authorization") == "Bearer " + token);
   CHECK(header_of(back, "Set-Cookie").contains("; Max-Age=0;"));
-  const auto known = f.first.who_is->recognise({.token = token});
+  const auto known = f.first.authn->recognise({.token = token});
   REQUIRE(known);
   REQUIRE(*known);
   CHECK((*known)->who->name == "oauth_corp_ann");
@@ -161,7 +161,7 @@ TEST_CASE("oauth: only the browser that began a log-in ends it, and once") {
     CHECK(answer.status == 403);
     CHECK(body_of(answer) == not_logged_in);
   }
-  CHECK(f.node.account_book()->users().size() == 0);
+  CHECK(f.node.account_snapshot()->users().size() == 0);
   CHECK(f.come_back(mine).status == 200);
   CHECK(f.come_back(mine).status == 403);
 }

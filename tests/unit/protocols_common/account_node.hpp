@@ -42,17 +42,19 @@ public:
 class account_node final : public timed_node {
 public:
   account_node()
-      : keeper_(system().spawn(&keeper_of, this)),
+      : cache_actor_(system().spawn(&cache_actor_of, this)),
         pool_({.threads = 2}, system(), time()) {
-    book = [this] { return tables.book(); };
+    table_snapshot = [this] { return tables.table_snapshot(); };
     pool_.start();
   }
   account_node(const account_node&) = delete;
   ~account_node() override {
     pool_.stop();
-    caf::anon_send_exit(keeper_, caf::exit_reason::user_shutdown);
+    caf::anon_send_exit(cache_actor_, caf::exit_reason::user_shutdown);
   }
-  api::account_keeper_actor account_keeper() const override { return keeper_; }
+  api::account_cache_actor account_cache() const override {
+    return cache_actor_;
+  }
 
   /// Waits for what a coroutine gives on a thread with an actor bridge.
   template <class T>
@@ -73,15 +75,15 @@ public:
   std::atomic<int> changes{0}; ///< that were proposed
 
 private:
-  static api::account_keeper_actor::behavior_type
-  keeper_of(api::account_keeper_actor::pointer, account_node* of) {
+  static api::account_cache_actor::behavior_type
+  cache_actor_of(api::account_cache_actor::pointer, account_node* of) {
     return {[of](const api::change_accounts& c) {
       ++of->changes;
       return of->tables.change(*c.command);
     }};
   }
 
-  api::account_keeper_actor keeper_;
+  api::account_cache_actor cache_actor_;
   common::io_pool pool_;
 };
 

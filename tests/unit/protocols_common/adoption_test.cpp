@@ -64,6 +64,6 @@ TEST_CASE("adoption: nobody becomes a user of another source") {
   CHECK(f.adopt(user_adopt("bob", "ldap", {}, {}, true)).error().code
         == errc::not_found);
   CHECK(f.node.changes == 0);
-  f.node.book = [] { return nullptr; };
+  f.node.table_snapshot = [] { return nullptr; };
   CHECK(f.adopt(user_adopt("bob", "ldap")).error().code == errc::unavailable);
 }

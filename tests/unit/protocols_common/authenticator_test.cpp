@@ -41,7 +41,7 @@ struct fixture {
   explicit fixture(authenticator_settings settings = quick())
       : by(settings, node) {
     tables.put_user("ann", "right");
-    node.book = [this] { return tables.book(); };
+    node.table_snapshot = [this] { return tables.table_snapshot(); };
   }
 
   static authenticator_settings quick() {
@@ -82,7 +82,7 @@ TEST_CASE("authenticator: who has the password, and who has not, all alike") {
   fixture f;
   const auto ann = f.log_in("ann", "right");
   REQUIRE(ann);
-  CHECK(ann->who == f.tables.book()->directory()->find("ann"));
+  CHECK(ann->who == f.tables.table_snapshot()->directory()->find("ann"));
   CHECK(ann->by == access::credential::password);
   CHECK(f.by.still_counts(*ann));
   for (const auto& [user, password] : {std::pair{"ann", "wrong"},
@@ -149,13 +149,13 @@ TEST_CASE("authenticator: a token ends with its password and its user") {
 
 TEST_CASE("authenticator: another node may know of a password earlier") {
   fixture f;
-  const auto before = f.tables.book();
+  const auto before = f.tables.table_snapshot();
   f.tables.put_user("ann", "newer", pb::UserPut::UPDATE);
   const auto token = f.tables.token_of("ann", f.node.now.wall());
-  f.node.book = [before] { return before; };
+  f.node.table_snapshot = [before] { return before; };
   const auto ann = f.show(token);
   REQUIRE(ann);
-  f.node.book = [&] { return f.tables.book(); };
+  f.node.table_snapshot = [&] { return f.tables.table_snapshot(); };
   CHECK(f.by.still_counts(*ann));
 }
 

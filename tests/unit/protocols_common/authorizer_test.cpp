@@ -22,9 +22,10 @@ access::principal_ptr somebody(std::string name, std::string_view may_read) {
 }
 
 /// Who shows that, and is known at once.
-admitted who_is(const authorizer& by, scope where,
-                const shown_credentials& shown = {}) {
-  const auto known = by.recognise(where, access::door::http, "10.0.0.7", shown);
+admitted authn(const authorizer& by, scope where,
+               const shown_credentials& shown = {}) {
+  const auto known =
+      by.recognise(where, access::transport_kind::http, "10.0.0.7", shown);
   REQUIRE(known);
   REQUIRE(*known);
   return **known;
@@ -55,7 +56,7 @@ TEST_CASE("guarded scopes are closed while there are no accounts") {
                         || (where == scope::console && has(4))
                         || (where == scope::metrics && has(8))
                         || (where == scope::accounts && has(1 | 2 | 4));
-        const auto who = who_is(by, where).caller;
+        const auto who = authn(by, where).caller;
         CHECK(by.guards(where) == on);
         CHECK(who.from == "10.0.0.7");
         CHECK(passes(by, {where, what, resource::config, {}}, who, {"x"})
@@ -69,7 +70,7 @@ TEST_CASE("with accounts each resource that is named must be allowed") {
   node.known =
       std::make_shared<access::directory>(std::vector<access::principal_ptr>{});
   const authorizer by({.open = true, .nobody = somebody("", "a*")}, node);
-  const auto who = who_is(by, scope::open).caller;
+  const auto who = authn(by, scope::open).caller;
   CHECK(passes(by, read_config, who, {"a", "ab"}));
   CHECK_FALSE(passes(by, read_config, who, {"a", "b"}));
   // Nothing named is nothing allowed.
@@ -88,7 +89,7 @@ TEST_CASE("for an identity it takes somebody, not a permission") {
       std::vector{somebody("ann", "nothing")});
   const authorizer by({.open = true, .nobody = somebody("", "*")}, node);
   const permission needs{scope::open, action::read, resource::identity};
-  auto who = who_is(by, scope::open).caller;
+  auto who = authn(by, scope::open).caller;
   CHECK_FALSE(passes(by, needs, who, {}));
   who.who = node.known->find("ann");
   CHECK(passes(by, needs, who, {}));
@@ -104,7 +105,7 @@ TEST_CASE("other servers pass by their header, but not to the console") {
                           settings, const_cast<test::fake_node&>(node)));
   CHECK(by.server_header() == "X-Server");
   const auto passes_by = [&](scope where, std::string_view value) {
-    const auto who = who_is(by, where, {.server = value}).caller;
+    const auto who = authn(by, where, {.server = value}).caller;
     return passes(by, {where, action::write, resource::config, {}}, who, {"x"});
   };
   CHECK(passes_by(scope::open, "only servers know"));
@@ -118,13 +119,13 @@ TEST_CASE("who lasts has the rights of now") {
   test::account_tables tables;
   tables.put_user_who_may("ann", "a", "r");
   test::fake_node node;
-  node.book = [&] { return tables.book(); };
+  node.table_snapshot = [&] { return tables.table_snapshot(); };
   authenticator_settings settings;
   settings.token_key = test::test_key();
   const authorizer by({true, false, false}, node,
                       std::make_shared<authenticator>(settings, node));
   const auto token = tables.token_of("ann", system_clock().wall());
-  const auto before = who_is(by, scope::open, {.token = token});
+  const auto before = authn(by, scope::open, {.token = token});
   const auto may_now = [&] {
     return passes(by, read_config, by.renew(before), {"a"});
   };
@@ -137,6 +138,6 @@ TEST_CASE("who lasts has the rights of now") {
   tables.put_user("ann", "a new one", pb::UserPut::UPDATE);
   CHECK_FALSE(by.renew(before).who);
   // Where nobody is asked that does not change.
-  const auto anybody = who_is(by, scope::admin);
+  const auto anybody = authn(by, scope::admin);
   CHECK(access::may_everything(by.renew(anybody)));
 }

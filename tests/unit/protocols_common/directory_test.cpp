@@ -123,7 +123,8 @@ TEST_CASE("directory: whom it lets in is a user, and known for a while") {
   fixture f;
   CHECK(f.known("ann", "secret").empty());
   CHECK(f.who("ann", "secret") == "LDAP_ann");
-  CHECK(f.node.tables.book()->users().find("LDAP_ann")->source == "ldap");
+  CHECK(f.node.tables.table_snapshot()->users().find("LDAP_ann")->source
+        == "ldap");
   CHECK(f.known("ann", "secret") == "LDAP_ann");
   CHECK(f.known("ann", "Secret").empty());
   CHECK(f.directory->asked() == 1);

@@ -150,9 +150,9 @@ TEST_CASE("json values keep their spelling and order") {
   CHECK((*parse_json("1 2", loose))->text() == "1");
   CHECK((*parse_json("\xEF\xBB\xBF[]"))->is(json_kind::array));
   const std::string gbk = "[\"\xD6\xD0\"]";
-  auto mended = parse_json(gbk);
-  REQUIRE(mended);
-  const auto moved = std::move(*mended);
+  auto repaired = parse_json(gbk);
+  REQUIRE(repaired);
+  const auto moved = std::move(*repaired);
   CHECK(moved->items()[0].text() == "\uFFFD\uFFFD");
 }
 

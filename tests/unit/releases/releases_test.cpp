@@ -215,7 +215,7 @@ struct cluster {
     REQUIRE(owed().mirrors().empty());
   }
 
-  bool told_watchers() const {
+  bool notified_watchers() const {
     return std::ranges::any_of(told, [](const model::event& one) {
       return std::get<model::row_changed>(one.what).table
              == releases::release_table;
@@ -390,7 +390,7 @@ struct random_run : cluster {
     REQUIRE(tries(what) == (is_full ? errc::resource_exhausted : errc::ok));
     if (is_full)
       return;
-    REQUIRE(told_watchers() == publishes);
+    REQUIRE(notified_watchers() == publishes);
     REQUIRE(changed.version() == ++it.latest);
     it.kept.insert(it.latest);
     if (is_sealed)
@@ -577,7 +577,7 @@ TEST_CASE_FIXTURE(cluster, "a canary is promoted unless another decided") {
   now_ms += 60'000;
   SUBCASE("in time") {
     CHECK(does(promotion).config().rules_size() == 1);
-    CHECK(told_watchers());
+    CHECK(notified_watchers());
     CHECK(fetch("a") == "v2");
     CHECK(home.count(releases::chore_table) == 0);
   }
@@ -602,7 +602,7 @@ TEST_CASE_FIXTURE(cluster, "a proposal takes only the legal steps") {
   require_approval(1);
   does(webhook());
   does(publication(1, "v2"));
-  CHECK(!told_watchers());
+  CHECK(!notified_watchers());
   does(rollback(1, 1, true));
   CHECK(tries(about(&Change::set_remove, 1)) == errc::failed_precondition);
   CHECK(tries(decision(1, Proposal::APPROVED)) == errc::permission_denied);
@@ -615,7 +615,7 @@ TEST_CASE_FIXTURE(cluster, "a proposal takes only the legal steps") {
   CHECK(tries(decision(1, Proposal::CANCELED)) == errc::failed_precondition);
   CHECK(fetch("a") == "v1");
   does(decision(1, Proposal::EXECUTED));
-  CHECK(told_watchers());
+  CHECK(notified_watchers());
   CHECK(does(decision(2, Proposal::EXECUTED)).proposal().status()
         == Proposal::FAILED);
   CHECK(fetch("a") == "v2");
@@ -749,7 +749,7 @@ TEST_CASE_FIXTURE(cluster, "each config has one master") {
 TEST_CASE_FIXTURE(cluster, "the SQL mirror hears of grays that come and go") {
   does(creation("a"));
   does(publication(1, "v2", {{"canary", "true"}}));
-  const auto rows_told = [this] {
+  const auto reported_rows = [this] {
     mirror::backlog due(partition_id{1}, index);
     pb::Command command;
     model::pack(mirror_domain::number, owed().mirrors(0), command);
@@ -764,9 +764,9 @@ TEST_CASE_FIXTURE(cluster, "the SQL mirror hears of grays that come and go") {
     });
     return out;
   };
-  auto rows = rows_told();
+  auto rows = reported_rows();
   CHECK((rows.contains("+") && rows.contains("+conflux-01")));
   CHECK(rows.contains("history"));
   does(rollback(1, 1, true));
-  CHECK(rows_told().contains("-conflux-01"));
+  CHECK(reported_rows().contains("-conflux-01"));
 }

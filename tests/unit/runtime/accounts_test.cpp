@@ -23,21 +23,21 @@ std::shared_ptr<const pb::Command> shared(pb::Command command) {
 }
 
 struct kept_accounts : naming_node {
-  api::account_keeper_actor keeper;
+  api::account_cache_actor table_actor;
 
   kept_accounts() { start(); }
   ~kept_accounts() {
-    kill(keeper);
+    kill(table_actor);
     run();
   }
 
   void keep() {
-    keeper = runtime::spawn_account_keeper(system, context);
+    table_actor = runtime::spawn_account_cache(system, context);
     run();
   }
   result<model::outcome> change(pb::Command command) {
     return ask<model::outcome>(
-        keeper, api::change_accounts{{}, shared(std::move(command))});
+        table_actor, api::change_accounts{{}, shared(std::move(command))});
   }
   /// Nobody is told.
   void change_silently(const pb::Command& command) {
@@ -47,10 +47,10 @@ struct kept_accounts : naming_node {
             == errc::ok);
   }
   std::size_t users() const {
-    return context.account_book.load()->users().size();
+    return context.account_snapshot.load()->users().size();
   }
   bool knows(const std::string& user) const {
-    return context.account_book.load()->users().find(user) != nullptr;
+    return context.account_snapshot.load()->users().find(user) != nullptr;
   }
 };
 
@@ -58,9 +58,9 @@ struct kept_accounts : naming_node {
 
 TEST_CASE_FIXTURE(kept_accounts, "accounts: who changes them is answered when "
                                  "the node knows it") {
-  CHECK(context.account_book.load() == nullptr);
+  CHECK(context.account_snapshot.load() == nullptr);
   keep();
-  REQUIRE(context.account_book.load());
+  REQUIRE(context.account_snapshot.load());
   CHECK(users() == 0);
   const auto done = change(user_put("bob"));
   REQUIRE(done);
@@ -82,7 +82,7 @@ TEST_CASE_FIXTURE(kept_accounts,
   change_silently(permission_put("dev", "*:*:*", "r"));
   keep();
   CHECK(users() == 2'500);
-  const auto who = context.account_book.load()->directory()->find("user7");
+  const auto who = context.account_snapshot.load()->directory()->find("user7");
   REQUIRE(who);
   CHECK(access::caller{.who = who, .from = {}}.may(access::action::read,
                                                    "public:g:config/a"));
@@ -93,9 +93,9 @@ TEST_CASE_FIXTURE(kept_accounts,
                   "keeper knows better") {
   keep();
   REQUIRE(change(user_put("bob")));
-  kill(keeper);
+  kill(table_actor);
   run();
-  CHECK(context.owners.keepers().empty());
+  CHECK(context.owners.row_subscribers().empty());
   REQUIRE(
       ask<model::outcome>(replica, api::propose{{}, shared(user_put("eve"))}));
   CHECK(knows("bob"));
@@ -109,7 +109,7 @@ TEST_CASE_FIXTURE(kept_accounts, "accounts: what nobody told of is found") {
   keep();
   const auto before = meta.tables;
   change_silently(user_put("bob"));
-  runtime::tell_keepers(context, partition_id{1});
+  runtime::notify_row_subscribers(context, partition_id{1});
   run();
   CHECK_FALSE(knows("bob"));
   SUBCASE("after a snapshot") {
@@ -118,7 +118,7 @@ TEST_CASE_FIXTURE(kept_accounts, "accounts: what nobody told of is found") {
     run();
   }
   SUBCASE("when nobody knows what changed") {
-    runtime::tell_keepers(context, partition_id{0});
+    runtime::notify_row_subscribers(context, partition_id{0});
     run();
   }
   SUBCASE("when who reads the tables died") {
@@ -134,11 +134,11 @@ TEST_CASE_FIXTURE(kept_accounts, "accounts: what nobody told of is found") {
 
 TEST_CASE("accounts: a node has none until there is a user") {
   whole_node f;
-  REQUIRE(f.node->account_book());
+  REQUIRE(f.node->account_snapshot());
   CHECK(f.node->accounts() == nullptr);
   caf::scoped_actor self{f.node->system()};
   bool is_done = false;
-  self->request(f.node->account_keeper(), deadline,
+  self->request(f.node->account_cache(), deadline,
                 api::change_accounts{{}, shared(user_put("bob"))})
       .receive([&](const model::outcome& o) { is_done = o.code == errc::ok; },
                [](const caf::error&) {});

@@ -13,8 +13,8 @@ TEST_CASE("rows: who keeps a table's rows hears of each change") {
   naming_node n;
   n.start();
   told out;
-  const auto keeper = n.watcher(out);
-  n.context.owners.put_keeper(table_id::name_space, keeper);
+  const auto table_actor = n.watcher(out);
+  n.context.owners.add_row_subscriber(table_id::name_space, table_actor);
   const auto put = [&](const std::string& id) {
     auto command = std::make_shared<pb::Command>();
     command->mutable_namespace_put()->set_id(id);
@@ -27,7 +27,7 @@ TEST_CASE("rows: who keeps a table's rows hears of each change") {
   CHECK(std::get<model::row_changed>(out.events[1].what)
         == model::row_changed{table_id::name_space, key_codec::encode("two"),
                               false});
-  n.context.owners.drop_keeper(table_id::name_space, keeper);
+  n.context.owners.drop_row_subscriber(table_id::name_space, table_actor);
   put("three");
   CHECK(out.events.size() == 2);
 }

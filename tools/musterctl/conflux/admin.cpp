@@ -32,16 +32,17 @@ std::string ask_name() {
 
 /// Makes this server the default for later commands. An existing defaults file
 /// belongs to the user and is not changed.
-void remember_server(const client& door) {
+void remember_server(const client& api_client) {
   const auto file = defaults_file();
   const auto usual = text_at(read_defaults(), "server_endpoint");
   for (const auto& each :
        addresses_in(with_port(usual.empty() ? usual_server : usual)))
-    if (must(address_in(each)) == door.node().where())
+    if (must(address_in(each)) == api_client.node().where())
       return;
   std::error_code unknown;
   std::filesystem::create_directory(file.parent_path(), unknown);
-  if (write_file(file, to_yaml(json::object{{"server_endpoint", door.url()}})))
+  if (write_file(file,
+                 to_yaml(json::object{{"server_endpoint", api_client.url()}})))
     say("Conflux commands now use this server by default (" + file.string()
         + ')');
   else
@@ -64,15 +65,15 @@ std::string verdict(const wishes& wanted, const json::value& answer) {
 } // namespace
 
 std::string log_in(const wishes& wanted) {
-  auto door = client::of_nobody(wanted);
+  auto api_client = client::of_nobody(wanted);
   const auto user = wanted.user.empty() ? ask_name() : wanted.user;
-  const auto password =
-      must(read_password("Password for " + user + " at " + door.node().name()));
+  const auto password = must(read_password("Password for " + user + " at "
+                                           + api_client.node().name()));
   json::value answer;
   try {
-    answer =
-        door.send("POST", "/api/v1/auth/login",
-                  json::object{{"username", user}, {"password", password}});
+    answer = api_client.send(
+        "POST", "/api/v1/auth/login",
+        json::object{{"username", user}, {"password", password}});
   } catch (stop& refusal) {
     auto& [code, why] = refusal.why;
     if (code == errc::unauthenticated)
@@ -81,14 +82,15 @@ std::string log_in(const wishes& wanted) {
     throw;
   }
   if (text_at(answer, "token") == "AUTH_DISABLED") {
-    say(door.url() + " has authentication disabled, so no login is needed");
+    say(api_client.url()
+        + " has authentication disabled, so no login is needed");
   } else {
-    door.keep_login(user, answer);
-    say("Login successful for user '" + user + "' at " + door.url());
+    api_client.keep_login(user, answer);
+    say("Login successful for user '" + user + "' at " + api_client.url());
     if (secure_getenv("MUSTER_TOKEN") != nullptr)
       say("MUSTER_TOKEN is set and overrides this login");
   }
-  remember_server(door);
+  remember_server(api_client);
   return {};
 }
 
@@ -103,24 +105,25 @@ std::string log_out(const wishes& wanted) {
 }
 
 std::string login_status(const wishes& wanted) {
-  const auto door = client::of_user(wanted);
-  if (door.token().empty())
-    refuse("not logged in; log in with: musterctl login --server " + door.url(),
+  const auto api_client = client::of_user(wanted);
+  if (api_client.token().empty())
+    refuse("not logged in; log in with: musterctl login --server "
+               + api_client.url(),
            errc::unauthenticated);
   // Only the node knows whether the token is still valid.
   try {
-    door.get("/api/v1/_cluster/leader");
+    api_client.get("/api/v1/_cluster/leader");
   } catch (const stop& refusal) {
     if (refusal.why.code != errc::permission_denied)
       throw;
   }
-  const auto claims = claims_of(door.token());
+  const auto claims = claims_of(api_client.token());
   const auto end = static_cast<std::uint64_t>(number_at(claims, "exp"));
   return shown_as(
       wanted.output,
       json::object{{"user", text_at(claims, "sub")},
                    {"tenant", wanted.tenant},
-                   {"server", door.url()},
+                   {"server", api_client.url()},
                    {"expires_at", end == 0 ? "" : utc_text(end * 1000) + 'Z'}},
       {"user", "tenant", "server", "expires_at"});
 }
@@ -140,7 +143,7 @@ std::string create_tenant(const wishes& wanted) {
 
 std::string create_user(const wishes& wanted) {
   const auto path = path_of_tenant(wanted) + "/users";
-  const auto door = client::of_user(wanted);
+  const auto api_client = client::of_user(wanted);
   json::object given{{"username", wanted.name}};
   if (!wanted.role.empty())
     given["role"] = wanted.role;
@@ -149,7 +152,7 @@ std::string create_user(const wishes& wanted) {
       password || isatty(STDIN_FILENO) != 0
       || !password.error().message.starts_with("no password"))
     given["password"] = must(password);
-  const auto answer = door.send("POST", path, given);
+  const auto answer = api_client.send("POST", path, given);
   if (member(answer, "created") == false)
     say("The user already exists; the password was not changed");
   std::vector<std::string> columns{"username", "roles"};
@@ -176,14 +179,14 @@ std::string add_permission(const wishes& wanted) {
 }
 
 std::string cluster_status(const wishes& wanted) {
-  const auto door = client::of_user(wanted);
-  const auto status = door.get("/api/v1/_cluster/status");
+  const auto api_client = client::of_user(wanted);
+  const auto status = api_client.get("/api/v1/_cluster/status");
   if (wanted.output != "table")
     return shown_as(wanted.output, status, {});
   for (const auto& each : list_of(member(status, "errors")))
     say(text_of(each));
   return shown_as(
-      "table", member(door.get("/api/v1/_cluster/nodes"), "nodes"),
+      "table", member(api_client.get("/api/v1/_cluster/nodes"), "nodes"),
       {"node_id", "address", "status", "is_reachable", "log_index"});
 }
 

@@ -21,9 +21,9 @@ void stop_for(const std::vector<std::string>& faults) {
 }
 
 /// In a dry run, a user with read-only access still sees the differences.
-void check(const client& door, const plan& what, bool is_dry) {
+void check(const client& api_client, const plan& what, bool is_dry) {
   try {
-    validate(door, what);
+    validate(api_client, what);
   } catch (const stop& refusal) {
     if (!is_dry || refusal.why.code != errc::permission_denied)
       throw;
@@ -32,15 +32,16 @@ void check(const client& door, const plan& what, bool is_dry) {
 }
 
 /// Reports the errors of all files together, but an unavailable node only once.
-std::vector<plan> plans_for(const client& door, const wanted_folder& folder,
+std::vector<plan> plans_for(const client& api_client,
+                            const wanted_folder& folder,
                             const std::string& message, bool is_dry) {
   std::vector<plan> plans;
   std::vector<std::string> faults;
   for (const auto& config : folder.configs)
     try {
-      plans.push_back(make_plan(door, config, message));
+      plans.push_back(make_plan(api_client, config, message));
       if (plans.back().changes())
-        check(door, plans.back(), is_dry);
+        check(api_client, plans.back(), is_dry);
     } catch (const stop& refusal) {
       const auto& [code, why] = refusal.why;
       if (code == errc::unauthenticated || code == errc::unavailable)
@@ -55,7 +56,7 @@ std::vector<plan> plans_for(const client& door, const wanted_folder& folder,
 
 /// Returns, by path, the configs in the folder's applications that have no
 /// file.
-std::map<std::string, json::value> strays_of(const client& door,
+std::map<std::string, json::value> strays_of(const client& api_client,
                                              const wanted_folder& folder) {
   std::set<std::string> known;
   for (const auto& config : folder.configs)
@@ -63,9 +64,9 @@ std::map<std::string, json::value> strays_of(const client& door,
   std::map<std::string, json::value> out;
   for (const auto& [tenant, app] : folder.applications)
     for (const auto& config :
-         door.all("/api/v1/mgt/configs?"
-                      + encoded({{"tenant", tenant}, {"app", app}}),
-                  "configs")) {
+         api_client.all("/api/v1/mgt/configs?"
+                            + encoded({{"tenant", tenant}, {"app", app}}),
+                        "configs")) {
       std::string path;
       for (const auto* part : {"tenant", "app", "env"})
         path += text_at(member(config, "namespace"), part) + '/';
@@ -163,7 +164,7 @@ std::string action_of(const plan& what) {
   return what.changes_rules() && what.needs_approval() ? "propose" : "update";
 }
 
-void carry_all(const client& door, std::vector<plan>& plans,
+void carry_all(const client& api_client, std::vector<plan>& plans,
                const std::map<std::string, json::value>& strays, report& to) {
   std::string at;
   try {
@@ -171,13 +172,13 @@ void carry_all(const client& door, std::vector<plan>& plans,
       at = one.wanted->path();
       const auto action = action_of(one);
       if (one.changes() && !to.is_dry())
-        follow(door, one);
+        follow(api_client, one);
       to.add(at, action, text_at(one.proposal, "id"), one.diff);
     }
     for (const auto& [path, config] : strays) {
       at = path;
       if (!to.is_dry())
-        door.send("DELETE", path_by_id(config), nullptr);
+        api_client.send("DELETE", path_by_id(config), nullptr);
       to.add(path, "delete", "", "");
     }
   } catch (const stop& refusal) {
@@ -202,14 +203,14 @@ std::string apply_folder(const wishes& wanted) {
   // A path that is one level off must not be taken as "delete everything".
   if (folder.configs.empty())
     refuse(wanted.file + " has no config; the layout is TENANT/APP/ENV/NAME");
-  auto door = client::of_user(wanted);
-  door.be_patient();
+  auto api_client = client::of_user(wanted);
+  api_client.be_patient();
   report done(wanted);
-  auto plans = plans_for(door, folder, wanted.description, done.is_dry());
+  auto plans = plans_for(api_client, folder, wanted.description, done.is_dry());
   std::map<std::string, json::value> strays;
   if (wanted.prunes)
-    strays = strays_of(door, folder);
-  carry_all(door, plans, strays, done);
+    strays = strays_of(api_client, folder);
+  carry_all(api_client, plans, strays, done);
   say(done.summary());
   if (std::ferror(stdout) != 0)
     refuse("standard output cannot be written");

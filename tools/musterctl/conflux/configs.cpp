@@ -76,18 +76,19 @@ json::object content_fields(const wishes& wanted) {
 std::string get_config(const wishes& wanted) {
   const auto path = path_by_name(wanted);
   const auto labels = pairs_in(wanted.labels, "--labels");
-  const auto door = client::of_user(wanted);
-  const auto config = path_by_id(door.get(path));
+  const auto api_client = client::of_user(wanted);
+  const auto config = path_by_id(api_client.get(path));
   auto id = wanted.version;
   if (id.empty()) {
     parameters query;
     for (const auto& each : labels)
       query.emplace_back("label." + std::string(each.key()),
                          text_of(each.value()));
-    id = text_at(door.get(config + "/resolve?" + encoded(query)), "version_id");
+    id = text_at(api_client.get(config + "/resolve?" + encoded(query)),
+                 "version_id");
   }
   auto version =
-      door.get(config + "/versions/" + std::to_string(version_in(id)));
+      api_client.get(config + "/versions/" + std::to_string(version_in(id)));
   if (wanted.output == "raw" || wanted.output == "table")
     return for_output(content_of(version));
   return shown_as(wanted.output, version, {});
@@ -139,11 +140,11 @@ std::string list_versions(const wishes& wanted) {
 std::string create_config(const wishes& wanted) {
   const auto path = path_to_put(wanted);
   const auto given = content_fields(wanted);
-  const auto door = client::of_user(wanted);
+  const auto api_client = client::of_user(wanted);
   const auto answer =
       wanted.holds_back
-          ? door.send("POST", path_by_name(wanted) + "/versions", given)
-          : door.send("PUT", path, given);
+          ? api_client.send("POST", path_by_name(wanted) + "/versions", given)
+          : api_client.send("PUT", path, given);
   if (!member(answer, "proposal_id").is_null())
     return released(wanted, answer);
   if (member(answer, "changed") == json::value(false))
@@ -167,9 +168,10 @@ std::string apply_release(const wishes& wanted) {
   const json::object plan{{"version_id", version_in(wanted.version)},
                           {"strategy", strategy},
                           {"comment", wanted.description}};
-  const auto door = client::of_user(wanted);
+  const auto api_client = client::of_user(wanted);
   return released(
-      wanted, door.send("POST", path_by_id(door.get(path)) + "/publish", plan));
+      wanted, api_client.send(
+                  "POST", path_by_id(api_client.get(path)) + "/publish", plan));
 }
 
 std::string roll_back(const wishes& wanted) {
@@ -178,9 +180,9 @@ std::string roll_back(const wishes& wanted) {
       {"version_id", version_in(wanted.version)},
       {"mode", wanted.mode.empty() ? "stable_only" : wanted.mode},
       {"comment", wanted.description}};
-  const auto door = client::of_user(wanted);
-  const auto answer =
-      door.send("POST", path_by_id(door.get(path)) + "/rollback", plan);
+  const auto api_client = client::of_user(wanted);
+  const auto answer = api_client.send(
+      "POST", path_by_id(api_client.get(path)) + "/rollback", plan);
   if (list_of(member(answer, "releases")).size() > 1)
     say("Canary rules remain in place; --mode emergency removes them");
   return released(wanted, answer);

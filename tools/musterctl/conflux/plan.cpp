@@ -110,17 +110,18 @@ bool is_same_kek(const std::string& stored, const std::string& wanted) {
 /// The versions of a config; each content is read once at most.
 class history {
 public:
-  history(const client& door, const json::value& config) : door_(door) {
+  history(const client& api_client, const json::value& config)
+      : api_client_(api_client) {
     if (config.is_null())
       return;
     path_ = path_by_id(config) + "/versions";
-    newest_ = list_of(member(door.get(path_ + "?limit=200"), "versions"));
+    newest_ = list_of(member(api_client.get(path_ + "?limit=200"), "versions"));
   }
 
   const json::value& whole(std::int64_t id) {
     auto& known = read_[id];
     if (known.is_null())
-      known = door_.get(path_ + '/' + std::to_string(id));
+      known = api_client_.get(path_ + '/' + std::to_string(id));
     return known;
   }
 
@@ -162,7 +163,7 @@ public:
   }
 
 private:
-  const client& door_;
+  const client& api_client_;
   std::string path_;
   json::array newest_;
   std::map<std::int64_t, json::value> read_;
@@ -227,10 +228,10 @@ void compare_content(plan& to, history& known, const wanted_rule& rule,
 /// Ignores proposals based on another revision, because they can only fail. A
 /// rejection stands until the files or the message change; otherwise a CI job
 /// would propose again on every run.
-json::value proposal_for(const client& door, const plan& what) {
+json::value proposal_for(const client& api_client, const plan& what) {
   const auto rules = rules_text(rules_of(what));
   json::value rejected;
-  for (const auto& one : door.all(
+  for (const auto& one : api_client.all(
            "/api/v1/proposals?tenant=" + percent_encode(what.wanted->tenant)
                + "&config_id=" + text_at(what.there, "id"),
            "proposals")) {
@@ -256,13 +257,13 @@ bool plan::needs_approval() const {
   return member(approval, "required") == true;
 }
 
-plan make_plan(const client& door, const wanted_config& wanted,
+plan make_plan(const client& api_client, const wanted_config& wanted,
                const std::string& message) {
   plan out;
   out.wanted = &wanted;
   out.comment = message.empty() ? wanted.description : message;
-  out.there = door.find(path_by_name(name_of(wanted)));
-  history known(door, out.there);
+  out.there = api_client.find(path_by_name(name_of(wanted)));
+  history known(api_client, out.there);
   for (const auto& rule : wanted.rules) {
     const auto released = released_for(out.there, rule.labels);
     out.versions.push_back(known.find(out, rule.content, released));
@@ -276,17 +277,17 @@ plan make_plan(const client& door, const wanted_config& wanted,
   compare_settings(out);
   if (out.rules_differ && out.needs_approval()
       && std::ranges::count(out.versions, 0) == 0)
-    out.proposal = proposal_for(door, out);
+    out.proposal = proposal_for(api_client, out);
   return out;
 }
 
 /// Also validates existing versions, because they must match the new schema.
-void validate(const client& door, const plan& what) {
+void validate(const client& api_client, const plan& what) {
   for (const auto& rule : what.wanted->rules)
     try {
       auto given = with_settings(content_given(what, rule), what);
       given["validate_only"] = true;
-      door.send("PUT", path_to_put(name_of(*what.wanted)), given);
+      api_client.send("PUT", path_to_put(name_of(*what.wanted)), given);
     } catch (stop& refusal) {
       if (rule.file != what.wanted->path())
         refusal.why.message.insert(0, rule.file + ": ");
@@ -294,7 +295,7 @@ void validate(const client& door, const plan& what) {
     }
 }
 
-void follow(const client& door, plan& what) {
+void follow(const client& api_client, plan& what) {
   const auto& wanted = *what.wanted;
   std::map<std::string_view, std::int64_t> made; // by content
   if (what.there.is_null()) {
@@ -302,12 +303,12 @@ void follow(const client& door, plan& what) {
     given["namespace"] = json::object{
         {"tenant", wanted.tenant}, {"app", wanted.app}, {"env", wanted.env}};
     given["name"] = wanted.name;
-    what.there = door.send("POST", "/api/v1/mgt/configs", given);
+    what.there = api_client.send("POST", "/api/v1/mgt/configs", given);
     if (wanted.rules.size() == 1)
       return;
     made[wanted.rules.back().content] = number_at(what.there, "version_id");
   } else if (!what.settings.empty()) {
-    door.send("PUT", path_by_id(what.there), what.settings);
+    api_client.send("PUT", path_by_id(what.there), what.settings);
   }
   if (!what.changes_rules())
     return;
@@ -317,17 +318,17 @@ void follow(const client& door, plan& what) {
       continue;
     auto& id = made[wanted.rules[i].content];
     if (id == 0)
-      id = number_at(door.send("POST", path + "/versions",
-                               content_given(what, wanted.rules[i])),
+      id = number_at(api_client.send("POST", path + "/versions",
+                                     content_given(what, wanted.rules[i])),
                      "version_id");
     what.versions[i] = id;
   }
   // `if_revision` protects a release that was made since the plan was built.
-  const auto answer =
-      door.send("PUT", path + "/releases",
-                json::object{{"releases", rules_of(what)},
-                             {"comment", what.comment},
-                             {"if_revision", member(what.there, "revision")}});
+  const auto answer = api_client.send(
+      "PUT", path + "/releases",
+      json::object{{"releases", rules_of(what)},
+                   {"comment", what.comment},
+                   {"if_revision", member(what.there, "revision")}});
   if (const auto& id = member(answer, "proposal_id"); !id.is_null())
     what.proposal = json::object{{"id", id}, {"status", "PENDING"}};
 }

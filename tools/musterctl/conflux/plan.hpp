@@ -30,14 +30,14 @@ struct plan {
 };
 
 /// Changes nothing.
-plan make_plan(const client& door, const wanted_config& wanted,
+plan make_plan(const client& api_client, const wanted_config& wanted,
                const std::string& message);
 
 /// Throws `stop` if the node would reject a content or a setting. Changes
 /// nothing.
-void validate(const client& door, const plan& what);
+void validate(const client& api_client, const plan& what);
 
 /// Applies the plan. Sets `proposal` if the rules now wait for approval.
-void follow(const client& door, plan& what);
+void follow(const client& api_client, plan& what);
 
 } // namespace muster::ctl::conflux

@@ -9,7 +9,7 @@ namespace muster::model {
 /// Rejections use Nacos' error texts.
 struct account_domain {
   static constexpr std::uint32_t command_set = 2;
-  static constexpr std::array told_tables{
+  static constexpr std::array watched_tables{
       table_id::user, table_id::role_binding, table_id::permission,
       table_id::secret};
   using commands = kinds<

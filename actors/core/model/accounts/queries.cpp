@@ -72,7 +72,7 @@ void account_domain::query(const state_reader& state,
 
 void account_domain::query(const state_reader& state, const pb::RowsRead& what,
                            pb::Rows& answer) {
-  read_rows(state, told_tables, what, answer);
+  read_rows(state, watched_tables, what, answer);
 }
 
 } // namespace muster::model

@@ -12,7 +12,7 @@ namespace muster::model {
 struct ai_domain {
   static constexpr std::uint32_t number = 14;
   static constexpr std::uint32_t command_set = 7;
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands = packed_command<number, pb::McpIndexBuild>;
   using queries = packed_query<number, pb::McpIdsRead, pb::McpIds>;
 

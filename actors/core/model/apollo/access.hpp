@@ -25,8 +25,8 @@ struct apollo_access_domain {
   static constexpr std::uint32_t rows_max = 5'000;    ///< per response
 
   /// Users and their roles are stored in Muster's account tables.
-  static constexpr std::array told_tables{table_id::user,
-                                          table_id::role_binding};
+  static constexpr std::array watched_tables{table_id::user,
+                                             table_id::role_binding};
   using change = pb::apollo::access::Change;
   using changed = pb::apollo::access::Changed;
   using read = pb::apollo::access::Read;

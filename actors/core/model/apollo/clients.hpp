@@ -35,8 +35,8 @@ struct apollo_clients_domain {
   using read = pb::apollo::clients::Read;
   using found = pb::apollo::clients::Found;
 
-  static constexpr std::array told_tables{apollo::notice_table,
-                                          apollo::renewal_table};
+  static constexpr std::array watched_tables{apollo::notice_table,
+                                             apollo::renewal_table};
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 

@@ -10,7 +10,7 @@
 /// namespaces.
 ///
 /// Users' roles are rows in Muster's account tables, so a domain that calls
-/// these functions must list `table_id::role_binding` in its `told_tables`.
+/// these functions must list `table_id::role_binding` in its `watched_tables`.
 namespace muster::model::apollo {
 
 /// Makes these users masters of the application: its owner, its `admins` and

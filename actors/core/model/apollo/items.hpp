@@ -26,7 +26,7 @@ struct apollo_items_domain {
   static constexpr int targets_max = 100; ///< per sync
   static constexpr int pieces_max = 200;  ///< per import command
 
-  static constexpr std::array told_tables{table_id::role_binding};
+  static constexpr std::array watched_tables{table_id::role_binding};
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 

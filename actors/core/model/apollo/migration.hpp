@@ -25,8 +25,8 @@ struct apollo_migration_domain {
   using read = pb::apollo::migration::Read;
   using found = changed;
 
-  static constexpr std::array told_tables{apollo::notice_table,
-                                          table_id::role_binding};
+  static constexpr std::array watched_tables{apollo::notice_table,
+                                             table_id::role_binding};
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 

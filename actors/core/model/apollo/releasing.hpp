@@ -25,7 +25,7 @@ struct apollo_releases_domain {
   using read = pb::apollo::releasing::Read;
   using found = pb::apollo::releasing::Found;
 
-  static constexpr std::array told_tables{apollo::notice_table};
+  static constexpr std::array watched_tables{apollo::notice_table};
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 

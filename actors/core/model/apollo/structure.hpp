@@ -29,8 +29,8 @@ struct apollo_structure_domain {
   using read = pb::apollo::structure::Read;
   using found = pb::apollo::structure::Found;
 
-  static constexpr std::array told_tables{apollo::notice_table,
-                                          table_id::role_binding};
+  static constexpr std::array watched_tables{apollo::notice_table,
+                                             table_id::role_binding};
   using commands = packed_command<number, change>;
   using queries = packed_query<number, read, found>;
 

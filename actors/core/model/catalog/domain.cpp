@@ -97,7 +97,7 @@ applied catalog_domain::apply(const apply_step& step,
 
 void catalog_domain::query(const state_reader& state, const pb::RowsRead& what,
                            pb::Rows& answer) {
-  read_rows(state, told_tables, what, answer);
+  read_rows(state, watched_tables, what, answer);
 }
 
 } // namespace muster::model

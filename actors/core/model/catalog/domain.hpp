@@ -16,7 +16,7 @@ struct catalog_domain {
   static constexpr std::uint32_t command_set = 3;
   /// Keys, tombstones, sessions, hosts, services, checks, newest changes,
   /// documents.
-  static constexpr std::array told_tables{
+  static constexpr std::array watched_tables{
       table_id{70}, table_id{72}, table_id{76}, table_id{78},
       table_id{80}, table_id{82}, table_id{83}, table_id{84}};
   using commands =

@@ -15,7 +15,7 @@ struct checks_domain {
   static constexpr std::uint32_t command_set = 5;
   static constexpr int verdicts_max = 1'000;
   static constexpr table_id switches_table_id{110};
-  static constexpr std::array told_tables{switches_table_id};
+  static constexpr std::array watched_tables{switches_table_id};
   using commands = packed_command<number, pb::ChecksChange>;
   using queries = packed_query<number, pb::ChecksRead, pb::ChecksFound>;
 

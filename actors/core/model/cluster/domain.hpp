@@ -7,7 +7,7 @@ namespace muster::model {
 
 /// Cluster membership and the comparison of tables.
 struct cluster_domain {
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands = kinds<
       command_kind<pb::Command::kEnterCluster, &pb::Command::enter_cluster>,
       command_kind<pb::Command::kMemberAdd, &pb::Command::member_add>,

@@ -13,13 +13,13 @@ namespace muster::model {
 
 /// The tables of partition 0 that can have such rows.
 inline constexpr std::array former_cluster_tables{
-    table_id::cluster, apollo::door_table, table_id::secret};
+    table_id::cluster, apollo::endpoint_table, table_id::secret};
 
 /// These are the members and the claim on their SQL mirror, which may hold
 /// newer data.
 inline bool is_of_former_cluster(table_id in, std::string_view key) {
   std::string name;
-  return in == table_id::cluster || in == apollo::door_table
+  return in == table_id::cluster || in == apollo::endpoint_table
          || (in == table_id::secret && key_codec::decode(key, name)
              && name.starts_with("sql."));
 }

@@ -32,7 +32,7 @@ private:
 struct config_admin_domain {
   static constexpr std::uint32_t number = 1;
   static constexpr std::uint32_t command_set = 5;
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands = packed_command<number, pb::ConfigChange>;
   using queries = packed_query<number, pb::ConfigQuestion, pb::ConfigFindings>;
 

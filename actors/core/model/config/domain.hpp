@@ -7,7 +7,7 @@ namespace muster::model {
 
 /// Configs: formal versions, gray versions, and the history of both.
 struct config_domain {
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands = kinds<
       command_kind<pb::Command::kConfigPublish, &pb::Command::config_publish>,
       command_kind<pb::Command::kConfigRemove, &pb::Command::config_remove>,

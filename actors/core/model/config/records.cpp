@@ -31,7 +31,7 @@ void append_json(std::string& out, std::string_view text) {
 
 /// Contents were once stored with whatever bytes came. Clients read UTF-8 and
 /// compare the digest of what they read: both have to fit.
-void mend_content(config_version& version) {
+void repair_content(config_version& version) {
   if (is_utf8(version.content))
     return;
   version.content = to_utf8(version.content);
@@ -53,7 +53,7 @@ std::shared_ptr<const gray_version> to_gray(pb::GrayRecord&& record,
   body.app_name = std::move(*record.mutable_app_name());
   body.encrypted_data_key = std::move(*record.mutable_encrypted_data_key());
   body.modify_time_ms = record.modify_time_ms();
-  mend_content(body);
+  repair_content(body);
   return gray;
 }
 
@@ -111,7 +111,7 @@ std::shared_ptr<const config_version> to_version(pb::ConfigRecord&& record) {
   version->app_name = std::move(*record.mutable_app_name());
   version->encrypted_data_key = std::move(*record.mutable_encrypted_data_key());
   version->modify_time_ms = record.modify_time_ms();
-  mend_content(*version);
+  repair_content(*version);
   return version;
 }
 

@@ -12,7 +12,7 @@ namespace muster::model {
 /// tables, because older versions do not know its command.
 struct config_value_domain {
   static constexpr std::uint32_t command_set = 3;
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands = kinds<
       command_kind<pb::Command::kConfigValue, &pb::Command::config_value>>;
   using queries =

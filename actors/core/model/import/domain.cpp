@@ -208,7 +208,7 @@ void put_row(const apply_step& step, const imported& one,
   static constexpr std::array told{table_id::name_space, table_id::user,
                                    table_id::role_binding,
                                    table_id::permission};
-  told_rows rows{step.state, told};
+  row_recorder rows{step.state, told};
   row.set_revision(step.index.value);
   Table::put(rows, imports::key_of(one), row);
   rows.tell(step, out);

@@ -17,7 +17,7 @@ struct import_domain {
   static constexpr std::uint32_t command_set = 4;
   /// The tables belong to other domains, which report a snapshot's changes to
   /// them.
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands =
       kinds<command_kind<pb::Command::kImported, &pb::Command::imported>>;
   using queries = kinds<query_kind<pb::Query::kImported, &pb::Query::imported,

@@ -22,7 +22,7 @@ struct lock_domain {
   static constexpr std::uint32_t rows_max = 1'000;
 
   static constexpr table_id locks{120};
-  static constexpr std::array told_tables{locks};
+  static constexpr std::array watched_tables{locks};
   using commands = packed_command<number, pb::LockChange>;
   using queries = packed_query<number, pb::LocksRead, pb::Locks>;
 

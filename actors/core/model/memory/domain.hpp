@@ -32,7 +32,7 @@ struct memory_domain {
 
   /// Keyed by the encoded topic; a row changes with each entry.
   static constexpr table_id streams{132};
-  static constexpr std::array told_tables{streams};
+  static constexpr std::array watched_tables{streams};
   using commands = packed_command<number, pb::memory::Change>;
   using queries = packed_query<number, pb::memory::Read, pb::memory::Found>;
 

@@ -8,7 +8,7 @@ namespace muster::model {
 /// Namespaces, and the durable parts of services: definitions, persistent
 /// instances, overrides.
 struct naming_domain {
-  static constexpr std::array told_tables{table_id::name_space};
+  static constexpr std::array watched_tables{table_id::name_space};
   using commands = kinds<
       command_kind<pb::Command::kNamespacePut, &pb::Command::namespace_put>,
       command_kind<pb::Command::kNamespaceRemove,

@@ -54,7 +54,7 @@ void add_usage(pb::QuotaUsage& sum, const pb::QuotaUsage& part);
 struct quota_domain {
   static constexpr std::uint32_t number = 15;
   static constexpr std::uint32_t command_set = 7;
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands = packed_command<number, pb::QuotaChange>;
   using queries = packed_query<number, pb::QuotaQuery, pb::QuotaUsage>;
 

@@ -22,7 +22,7 @@ struct release_mirror_domain {
   static constexpr int page_rows_max = 256;
   static constexpr std::size_t page_bytes_max = std::size_t{4} << 20U;
 
-  static constexpr std::array<table_id, 0> told_tables{};
+  static constexpr std::array<table_id, 0> watched_tables{};
   using commands = packed_command<number, pb::conflux::Mirror>;
   using queries =
       packed_query<number, pb::conflux::MirrorsRead, pb::conflux::Mirrors>;

@@ -108,7 +108,7 @@ private:
     case Read::kUnmirrored:
       return list<unmirrored>({}, answer_.mutable_releases());
     case Read::kChores:
-      return list_chores();
+      return list_maintenance();
     default:
       return;
     }
@@ -248,7 +248,7 @@ private:
       add(answer_.mutable_webhooks(), webhooks::get(state_, encode(id)));
   }
 
-  void list_chores() {
+  void list_maintenance() {
     list_by<proposals>(chore_table, encode("execute"),
                        answer_.mutable_proposals());
     list_by<configs>(chore_table, encode("promote"), answer_.mutable_configs());

@@ -75,7 +75,7 @@ make_token(std::string accessor, acl::rights rights, std::uint64_t expires_ms) {
   const access::caller caller{
       .who = acl::make_principal(std::move(accessor), rights),
       .by = access::credential::token,
-      .through = access::door::http,
+      .through = access::transport_kind::http,
       .from = {}};
   return std::make_shared<const token>(
       token{caller, std::move(rights), expires_ms});

@@ -74,7 +74,8 @@ void call::require_datacenter(std::string_view wanted) const {
     refuse(500, "No path to datacenter");
 }
 
-reply&& reply::of(const catalog::book& in, std::string_view group) && {
+reply&& reply::of(const catalog::table_snapshot& in,
+                  std::string_view group) && {
   index = std::max({index, in.index_of(group), std::uint64_t{1}});
   watches.push_back(catalog::name_of_group(group));
   return std::move(*this);

@@ -56,7 +56,7 @@ struct cluster_view {
 /// One request and a snapshot of the node's state. The views are valid as long
 /// as the request.
 struct call {
-  const door& at;
+  const api_context& at;
   const common::params& query;
   std::function<cluster_view()> cluster = {};
   std::string_view name = {}; ///< the variable part of the route's pattern
@@ -66,11 +66,11 @@ struct call {
   std::string_view consistency = "leader";
 
   wall_time now = {};
-  catalog::book_ptr stored = {};
+  catalog::table_snapshot_ptr stored = {};
   /// The hosts, services and checks, including those from other APIs.
-  catalog::book_ptr merged = {};
+  catalog::table_snapshot_ptr merged = {};
   /// The catalog of the namespace in `ns`, or null if it is not exposed.
-  catalog::book_ptr of_namespace = {};
+  catalog::table_snapshot_ptr of_namespace = {};
   /// Null if ACLs are disabled or the route needs no token.
   std::shared_ptr<const token> who = {};
   std::string_view secret = {}; ///< of the token, as the request has it
@@ -162,7 +162,7 @@ struct reply {
   std::function<reply(call&, const outcome&)> then = {};
 
   /// Declares that the reply also depends on this group of rows.
-  reply&& of(const catalog::book& in, std::string_view group) &&;
+  reply&& of(const catalog::table_snapshot& in, std::string_view group) &&;
   reply&& of_documents(const call& c, std::string_view sort) &&;
   reply&& when(news ends) &&;
 };

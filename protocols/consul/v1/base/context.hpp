@@ -17,7 +17,7 @@ namespace muster::consul::v1 {
 inline constexpr std::string_view spoken_version = "1.20.1";
 
 /// Shared by all requests on all threads, and set up before the first request.
-struct door {
+struct api_context {
   std::string datacenter = "dc1";
   std::string node_name; ///< empty: derived from this node's address
   std::string node_id;   ///< empty: derived from this node's address

@@ -45,7 +45,7 @@ private:
   pb::DocumentChange::Write& write(std::string_view sort,
                                    std::string_view name);
 
-  const catalog::book& seen_;
+  const catalog::table_snapshot& seen_;
   pb::CatalogChange change_;
 };
 

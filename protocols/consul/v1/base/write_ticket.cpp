@@ -27,7 +27,7 @@ std::set<std::string> guarded_kinds(const pb::CatalogChange& change) {
 }
 
 /// Up to `limit` of the tickets that are before `id` and block the change.
-std::vector<const catalog::document*> older(const catalog::book& in,
+std::vector<const catalog::document*> older(const catalog::table_snapshot& in,
                                             const pb::CatalogChange& change,
                                             const std::string& id,
                                             std::size_t limit) {
@@ -72,14 +72,14 @@ write_ticket::write_ticket(wall_time arrived)
   id_ += '-' + std::to_string(draw_number());
 }
 
-std::string write_ticket::blocker(const catalog::book& in,
+std::string write_ticket::blocker(const catalog::table_snapshot& in,
                                   const pb::CatalogChange& change) const {
   const auto found = ticket_queue::older(in, change, id_, 1);
   return found.empty() ? std::string{} : found.front()->name;
 }
 
 std::optional<pb::CatalogChange>
-write_ticket::enqueue(const catalog::book& in,
+write_ticket::enqueue(const catalog::table_snapshot& in,
                       const pb::CatalogChange& aborted) {
   pb::CatalogChange out;
   for (const auto& guarded : ticket_queue::guarded_kinds(aborted)) {
@@ -104,7 +104,7 @@ void write_ticket::release_with(pb::CatalogChange& change) const {
 }
 
 std::optional<pb::CatalogChange>
-write_ticket::release(const catalog::book& in) const {
+write_ticket::release(const catalog::table_snapshot& in) const {
   pb::CatalogChange out;
   for (const auto& name : stored_names_)
     if (in.find_document(write_tickets, name))
@@ -113,7 +113,7 @@ write_ticket::release(const catalog::book& in) const {
 }
 
 pb::CatalogChange
-write_ticket::evict_older(const catalog::book& in,
+write_ticket::evict_older(const catalog::table_snapshot& in,
                           const pb::CatalogChange& change) const {
   pb::CatalogChange out;
   for (const auto* each :

@@ -33,17 +33,18 @@ public:
   explicit write_ticket(wall_time arrived);
 
   /// The key of an older ticket that `change` has to wait for, or "".
-  std::string blocker(const catalog::book& in,
+  std::string blocker(const catalog::table_snapshot& in,
                       const pb::CatalogChange& change) const;
   /// Stores the ticket after `aborted` failed. Nothing if it is stored already.
-  std::optional<pb::CatalogChange> enqueue(const catalog::book& in,
+  std::optional<pb::CatalogChange> enqueue(const catalog::table_snapshot& in,
                                            const pb::CatalogChange& aborted);
   /// Makes a change with guards also remove the ticket, if it succeeds.
   void release_with(pb::CatalogChange& change) const;
   /// Removes the ticket. Nothing if it is not stored.
-  std::optional<pb::CatalogChange> release(const catalog::book& in) const;
+  std::optional<pb::CatalogChange>
+  release(const catalog::table_snapshot& in) const;
   /// Removes the tickets that block `change`, for when their node has failed.
-  pb::CatalogChange evict_older(const catalog::book& in,
+  pb::CatalogChange evict_older(const catalog::table_snapshot& in,
                                 const pb::CatalogChange& change) const;
 
 private:

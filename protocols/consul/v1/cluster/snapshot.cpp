@@ -17,8 +17,9 @@ reply save(call& c) {
                                + std::to_string(to_unix_ms(c.now))},
                     {"Index", now.applied},
                     {"Term", now.term}};
-  return {.effect = slow_work([book = c.stored, meta]() mutable {
-            const auto state = catalog::image_of(*book).SerializeAsString();
+  return {.effect = slow_work([table_snapshot = c.stored, meta]() mutable {
+            const auto state =
+                catalog::image_of(*table_snapshot).SerializeAsString();
             meta["Size"] = state.size();
             return pack_snapshot(json::serialize(meta), state);
           }),

@@ -194,7 +194,7 @@ void write_key(common::json_out& out, std::string_view name,
 }
 
 /// Without ACLs, this API would bypass the Nacos accounts.
-bool serves_configs(const door& at) {
+bool serves_configs(const api_context& at) {
   return !at.config_prefix.empty() && (at.acl_enabled || !at.has_accounts);
 }
 

@@ -20,7 +20,7 @@ void write_key(common::json_out& out, std::string_view name,
 /// Whether the key, or all keys with this prefix, are configs.
 bool is_config(const call& c, std::string_view key);
 /// Whether the settings allow configs to be read and written as keys.
-bool serves_configs(const door& at);
+bool serves_configs(const api_context& at);
 /// Whether plain keys exist under the config prefix. They hide all configs.
 bool has_keys_below_config_prefix(const call& c);
 /// Refuses to create the first plain key below the config prefix.

@@ -53,7 +53,7 @@ const pb::CheckRecord* find_check(const catalog::host* on,
 }
 
 /// The inverse of `catalog::document_name_of`.
-const pb::CheckRecord* check_named(const catalog::book& in,
+const pb::CheckRecord* check_named(const catalog::table_snapshot& in,
                                    std::string_view name) {
   const auto colon = name.find(':');
   const auto length = parse_number<std::size_t>(name.substr(0, colon));
@@ -92,7 +92,8 @@ const catalog::instance* find_on_other_host(const call& c,
 }
 
 /// Moving would end such a session and release its locks.
-bool has_session(const catalog::book& in, const catalog::instance& one) {
+bool has_session(const catalog::table_snapshot& in,
+                 const catalog::instance& one) {
   return std::ranges::any_of(one.own_checks, [&](const auto& check) {
     return in.has_session_with(one.on->name, check.first);
   });
@@ -169,8 +170,8 @@ void remember_service(const call& c, const catalog::host& on,
   }
 }
 
-void sync_document(const catalog::book& in, const catalog::document& one,
-                   pb::CatalogBatch& batch) {
+void sync_document(const catalog::table_snapshot& in,
+                   const catalog::document& one, pb::CatalogBatch& batch) {
   const auto sort = std::string_view(one.name).substr(0, one.name.find('/'));
   if (sort != catalog::check_notes && sort != registered_with)
     return;
@@ -187,7 +188,7 @@ void sync_document(const catalog::book& in, const catalog::document& one,
 } // namespace agent_state
 } // namespace
 
-const pb::CheckRecord& agent_view(const catalog::book& in,
+const pb::CheckRecord& agent_view(const catalog::table_snapshot& in,
                                   const pb::CheckRecord& check,
                                   pb::CheckRecord& buffer) {
   const auto& output = catalog::latest_output(in, check);
@@ -237,7 +238,7 @@ pb::CatalogChange heartbeat_change(const call& c, const pb::CheckRecord& check,
   return out;
 }
 
-void deregister_with_sidecars(const catalog::book& in,
+void deregister_with_sidecars(const catalog::table_snapshot& in,
                               const pb::HostedServiceRecord& one,
                               pb::CatalogBatch& batch) {
   auto ids = in.sidecars_of(one.host(), one.id());
@@ -277,8 +278,8 @@ void complete_registration(const call& c, pb::Registration& what,
       agent_state::remember_service(c, *on, each, what, afterwards);
 }
 
-std::optional<pb::CatalogChange> sync_agent_state(const catalog::book& in,
-                                                  std::string& cursor) {
+std::optional<pb::CatalogChange>
+sync_agent_state(const catalog::table_snapshot& in, std::string& cursor) {
   pb::CatalogChange out;
   std::size_t visited = 0;
   auto from = std::exchange(cursor, {});

@@ -11,7 +11,7 @@
 namespace muster::consul::v1 {
 
 /// The check as the `/v1/agent` routes show it: either `check` or `buffer`.
-const pb::CheckRecord& agent_view(const catalog::book& in,
+const pb::CheckRecord& agent_view(const catalog::table_snapshot& in,
                                   const pb::CheckRecord& check,
                                   pb::CheckRecord& buffer);
 
@@ -31,11 +31,11 @@ void complete_registration(const call& c, pb::Registration& what,
 
 /// Copies deferred outputs to the catalog and removes the state of deleted
 /// checks, one page per call. `cursor` starts empty and is empty at the end.
-std::optional<pb::CatalogChange> sync_agent_state(const catalog::book& in,
-                                                  std::string& cursor);
+std::optional<pb::CatalogChange>
+sync_agent_state(const catalog::table_snapshot& in, std::string& cursor);
 
 /// Adds the removal of a service and of the sidecars that came with it.
-void deregister_with_sidecars(const catalog::book& in,
+void deregister_with_sidecars(const catalog::table_snapshot& in,
                               const pb::HostedServiceRecord& one,
                               pb::CatalogBatch& batch);
 

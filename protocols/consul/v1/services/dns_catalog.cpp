@@ -69,7 +69,7 @@ std::string pack(const instances& all, bool with_critical = false) {
 class packed_list : public instance_list {
 public:
   packed_list(const call& c, render_cache::bytes entries)
-      : books_{c.stored, c.merged}, entries_(std::move(entries)) {}
+      : table_snapshots_{c.stored, c.merged}, entries_(std::move(entries)) {}
   packed_list(const call& c, std::string entries)
       : packed_list(c,
                     std::make_shared<const std::string>(std::move(entries))) {}
@@ -91,7 +91,7 @@ private:
     return out;
   }
 
-  std::array<catalog::book_ptr, 2> books_;
+  std::array<catalog::table_snapshot_ptr, 2> table_snapshots_;
   render_cache::bytes entries_;
 };
 
@@ -124,7 +124,7 @@ class dns_catalog final : public member_nodes {
 public:
   using list_ptr = std::shared_ptr<const instance_list>;
 
-  dns_catalog(std::shared_ptr<const door> at,
+  dns_catalog(std::shared_ptr<const api_context> at,
               std::function<void(call&)> refresh)
       : at_(std::move(at)), refresh_(std::move(refresh)) {}
 
@@ -240,7 +240,7 @@ private:
     }
   }
 
-  const std::shared_ptr<const door> at_;
+  const std::shared_ptr<const api_context> at_;
   const std::function<void(call&)> refresh_;
   const common::params none_;
 };
@@ -248,7 +248,7 @@ private:
 } // namespace
 
 std::shared_ptr<const member_nodes>
-make_dns_catalog(std::shared_ptr<const door> at,
+make_dns_catalog(std::shared_ptr<const api_context> at,
                  std::function<void(call&)> refresh) {
   return std::make_shared<dns_catalog>(std::move(at), std::move(refresh));
 }

@@ -14,7 +14,7 @@ namespace muster::consul::v1 {
 /// as the API, limited to what the DNS token is allowed to read. `refresh`
 /// updates a call to the node's current state.
 std::shared_ptr<const member_nodes>
-make_dns_catalog(std::shared_ptr<const door> at,
+make_dns_catalog(std::shared_ptr<const api_context> at,
                  std::function<void(call&)> refresh);
 
 /// Whether the DNS token can read every instance of `service` that was

@@ -277,7 +277,7 @@ void vet_check(const call& c, const pb::CheckRecord& record) {
     require_about(c, *on, was->second->service_id());
 }
 
-const catalog::host* host_with_id(const catalog::book& in,
+const catalog::host* host_with_id(const catalog::table_snapshot& in,
                                   std::string_view front) {
   std::vector<const catalog::host*> found;
   if (!front.empty())

@@ -133,7 +133,7 @@ void vet_service(const call& c, const pb::HostedServiceRecord& record);
 void vet_check(const call& c, const pb::CheckRecord& record);
 
 /// Returns the only node whose ID has this prefix, or null for an empty prefix.
-const catalog::host* host_with_id(const catalog::book& in,
+const catalog::host* host_with_id(const catalog::table_snapshot& in,
                                   std::string_view front);
 
 /// Returns the service that `one` represents in a mesh, or "" if there is none.

@@ -16,7 +16,8 @@ namespace muster::consul::v1 {
 namespace {
 
 /// Also accepts Nacos names such as `ORDER@@web`.
-std::string spelled(const catalog::book& in, std::string_view service) {
+std::string spelled(const catalog::table_snapshot& in,
+                    std::string_view service) {
   return service.contains("@@") && !in.find_service(service)
              ? catalog::name_in_catalog(catalog::meant_service(service))
              : std::string(service);

@@ -118,7 +118,7 @@ response download_skill(const call& in) {
     std::function<result<std::string>()> pack = [&files] {
       return common::write_zip(files);
     };
-    auto bytes = co_await common::aside(std::move(pack));
+    auto bytes = co_await common::run_on_worker(std::move(pack));
     out = http::reply(200, "application/zip", answered(std::move(bytes)));
     out.headers.emplace_back("Content-Disposition",
                              "attachment;filename=" + name_of(in) + ".zip");
@@ -324,7 +324,7 @@ response upload_asset(const call& in) {
   std::function<result<object>()> unpack = [&] {
     return unpack_asset(kind_of(in), *bytes);
   };
-  auto got = co_await common::aside(std::move(unpack));
+  auto got = co_await common::run_on_worker(std::move(unpack));
   const auto content = answered(std::move(got));
   const auto name = text_in(content, "name");
   std::string version(in.get("targetVersion"));

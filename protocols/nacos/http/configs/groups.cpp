@@ -148,7 +148,7 @@ awaitable<result<census_ptr>> census_of(common::asker by,
   std::function<result<std::vector<std::uint64_t>>()> job = [&] {
     return carry_over(*last, *now, *next);
   };
-  const auto unknown = co_await common::aside(std::move(job));
+  const auto unknown = co_await common::run_on_worker(std::move(job));
   if (!unknown)
     co_return std::unexpected(unknown.error());
   const auto done = co_await read_names(by, *unknown, *next);
@@ -199,7 +199,7 @@ handled list_groups(context& c) {
   std::function<result<std::string>()> job = [&] {
     return groups_json(**all, c.request.caller);
   };
-  auto body = co_await common::aside(std::move(job));
+  auto body = co_await common::run_on_worker(std::move(job));
   if (!body)
     co_return refused(body.error());
   co_return data_answer(c, std::move(*body));

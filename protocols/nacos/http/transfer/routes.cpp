@@ -172,7 +172,7 @@ awaitable<response> ship(context& c, const shipment& sent,
   std::function<result<void>()> check = [&] {
     return check_all(sent.configs, to);
   };
-  const auto fine = co_await common::aside(std::move(check));
+  const auto fine = co_await common::run_on_worker(std::move(check));
   if (!fine)
     co_return refused(c, fine.error());
   const auto done = co_await deliver(c, sent.configs, to);
@@ -215,7 +215,7 @@ awaitable<response> import_configs(context& c) {
     fault = &bad_metadata;
     return unpack(std::move(*files));
   };
-  const auto sent = co_await common::aside(std::move(job));
+  const auto sent = co_await common::run_on_worker(std::move(job));
   if (!sent && sent.error().code == errc::invalid_argument)
     co_return say(c, *fault, sent.error().message);
   if (!sent)
@@ -314,7 +314,7 @@ awaitable<response> clone_configs(context& c) {
   std::function<result<shipment>()> job = [&] {
     return copies_of(*originals, *orders);
   };
-  const auto sent = co_await common::aside(std::move(job));
+  const auto sent = co_await common::run_on_worker(std::move(job));
   if (!sent)
     co_return refused(c, sent.error());
   co_return co_await ship(c, *sent, *to, cloned);
@@ -382,7 +382,7 @@ awaitable<response> export_configs(context& c) {
     return archive_of(std::move(*stored),
                       is_older ? metadata_form::lines : metadata_form::yaml);
   };
-  auto bytes = co_await common::aside(std::move(job));
+  auto bytes = co_await common::run_on_worker(std::move(job));
   if (!bytes)
     co_return refused(c, bytes.error());
   co_return attachment(c, std::move(*bytes));

@@ -54,7 +54,7 @@ using counted = counting_index<count_table, Group>;
 using visits =
     table<table_id{180}, cl::Visit, visit_index, counted<in_all>,
           counted<by_namespace>, counted<by_app>, counted<by_release>>;
-using doors = table<door_table, cl::Door>;
+using endpoint_rows = table<endpoint_table, cl::Door>;
 
 std::uint64_t count_at(const state_reader& state, std::string_view group) {
   const auto stored = state.get(count_table, group);
@@ -99,8 +99,8 @@ bool note(state_writer& state, cl::Visit row) {
   return true;
 }
 
-void open_door(const apply_step& step, const cl::Change::Opening& what) {
-  const auto known = rows_of<doors>(step.state, {});
+void open_endpoint(const apply_step& step, const cl::Change::Opening& what) {
+  const auto known = rows_of<endpoint_rows>(step.state, {});
   auto renewal = serving::renewals::get(step.state, serving::renewal_key);
   if (!renewal) {
     serving::renewals::put(step.state, serving::renewal_key, {});
@@ -114,8 +114,8 @@ void open_door(const apply_step& step, const cl::Change::Opening& what) {
   }
   for (const auto& one : known)
     if (std::ranges::count(what.members(), one.member()) == 0)
-      doors::erase(step.state, one.member());
-  doors::put(step.state, what.door().member(), what.door());
+      endpoint_rows::erase(step.state, one.member());
+  endpoint_rows::put(step.state, what.door().member(), what.door());
 }
 
 /// Passes the values on the requested page to `take`.
@@ -259,7 +259,7 @@ applied apollo_clients_domain::apply(const apply_step& step,
                                      const change& what) {
   changed out;
   if (what.has_opening()) {
-    apollo::open_door(step, what.opening());
+    apollo::open_endpoint(step, what.opening());
   } else {
     apollo::forget_old(step);
     for (const auto& one : what.visits().all())
@@ -280,8 +280,8 @@ void apollo_clients_domain::query(const state_reader& state, const read& what,
   else if (what.has_instances())
     apollo::find_for_operators(state, what.instances(), answer);
   else if (what.doors())
-    for (auto& one : apollo::rows_of<apollo::doors>(state, {}))
-      *answer.add_doors() = std::move(one);
+    for (auto& one : apollo::rows_of<apollo::endpoint_rows>(state, {}))
+      *answer.add_endpoints() = std::move(one);
   else if (what.oldest_visit())
     for (auto& [key, one] : apollo::visits::read_by<apollo::visit_index>(
                                 state, key_codec::encode("seen"), {}, 1)

@@ -114,10 +114,10 @@ result<void> apollo_nacos_domain::check(const change& what) {
 applied apollo_nacos_domain::apply(const apply_step& step, const change& what) {
   if (what.has_show())
     return apollo::show_config(step, what.show());
-  // If this were in `told_tables`, a snapshot would report Nacos' namespaces
+  // If this were in `watched_tables`, a snapshot would report Nacos' namespaces
   // twice.
   static constexpr std::array borrowed{table_id::name_space};
-  told_rows rows{step.state, borrowed};
+  row_recorder rows{step.state, borrowed};
   changed out;
   auto done =
       apollo::apply_whole({step.time_ms, step.partition, step.index, rows},

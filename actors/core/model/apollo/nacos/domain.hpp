@@ -28,9 +28,9 @@ struct apollo_nacos_domain {
 
   static constexpr table_id progress_table{193};
   /// One row, which changes whenever a link is made or removed.
-  static constexpr table_id link_news_table{194};
-  static constexpr std::array told_tables{apollo::notice_table, progress_table,
-                                          link_news_table};
+  static constexpr table_id link_events_table{194};
+  static constexpr std::array watched_tables{apollo::notice_table,
+                                             progress_table, link_events_table};
 
   using change = pb::apollo::nacos::Change;
   using changed = pb::apollo::nacos::Changed;

@@ -33,7 +33,8 @@ nx::Linked linked_of(const state_reader& state, ap::Namespace row) {
 }
 
 void tell_of_links(work& on) {
-  on.state.put(links_domain::link_news_table, "links", encode(on.draw("link")));
+  on.state.put(links_domain::link_events_table, "links",
+               encode(on.draw("link")));
 }
 
 result<void> release_version(work& on, ap::Namespace& row,
