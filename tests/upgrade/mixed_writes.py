@@ -5,6 +5,7 @@ import contextlib
 import uuid
 from pathlib import Path
 
+from support.cluster import member_arguments
 from support.consul_api import Answer
 from support.server import Server, wait_until
 from upgrade import fixtures
@@ -78,13 +79,13 @@ def write_while_down(absent: Server, others: list[Server]) -> list[str]:
 
 
 def upgrade_while_writing(old_server: Path) -> None:
-    members = ",".join(f"127.0.0.1:{port('nacos', n)}" for n in range(NODES))
+    members = member_arguments(f"127.0.0.1:{port('nacos', n)}" for n in range(NODES))
     settings = {"config.capacity.limit-check": "true", "storage.partitions": 4, "console.port": 0}
     with contextlib.ExitStack() as stack:
         nodes = stack.enter_context(fixtures.serving([
             Server(port=port("nacos", n), data=stack.enter_context(fixtures.scratch()),
                    binary=old_server, ready_s=fixtures.READY_S, name=f"upgrade-writes-{n}",
-                   args=["--members", members], settings=settings) for n in range(NODES)]))
+                   args=members, settings=settings) for n in range(NODES)]))
         api(nodes[0]).write("POST", "/admin/core/namespace", namespaceId="roomy",
                             namespaceName="roomy")
         api(nodes[0]).write("POST", CAPACITY, namespaceId="full", quota=1)
