@@ -281,7 +281,7 @@ void apollo_clients_domain::query(const state_reader& state, const read& what,
     apollo::find_for_operators(state, what.instances(), answer);
   else if (what.doors())
     for (auto& one : apollo::rows_of<apollo::endpoint_rows>(state, {}))
-      *answer.add_endpoints() = std::move(one);
+      *answer.add_doors() = std::move(one);
   else if (what.oldest_visit())
     for (auto& [key, one] : apollo::visits::read_by<apollo::visit_index>(
                                 state, key_codec::encode("seen"), {}, 1)
