@@ -24,10 +24,9 @@ applied service_applied(const apply_step& step, const pb::ServiceKey& key,
 
 applied delta_applied(const apply_step& step, const pb::ServiceKey& key,
                       bool existed, service_delta delta) {
-  auto out = step.done(0, existed);
-  step.tell(out, service_changed{
-                     to_service_key(key), false,
-                     std::make_shared<const service_delta>(std::move(delta))});
+  auto out = service_applied(step, key, existed);
+  std::get<service_changed>(out.events.back().what).delta =
+      std::make_shared<const service_delta>(std::move(delta));
   return out;
 }
 
