@@ -46,7 +46,8 @@ WINDOW_MS = 500
 # These make several calls within one window. A busy machine needs a wider one for that.
 WIDE_WINDOW_MS = 4000
 WITHIN_WINDOW = ("naming-subscribe-merge-window", "naming-reconnect-within-window",
-                 "naming-persistent")
+                 "naming-persistent", "core-stream-cancelled-by-client",
+                 "live-silent-client-no-ack")
 
 
 # -- one TCP connection -----------------------------------------------------------
