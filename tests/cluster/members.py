@@ -5,6 +5,7 @@ import time
 from cluster.history import OK
 from cluster.states import expect_not_ready, join_with_instances
 from support.server import wait_until
+from support.stored_bytes import total_size
 
 # Hand-overs are planned: nobody waits for an election.
 STALL_MS_MAX = 3000
@@ -132,7 +133,7 @@ def cut_while_it_fetches(stage, node):
 
     cuts = 0
     for share in (0.1, 0.5, 0.9):
-        wait_until(lambda share=share: disk_bytes(node) > share * wanted or has_its_share(),
+        wait_until(lambda share=share: total_size(node.data) > share * wanted or has_its_share(),
                    60, f"{share:.0%} have come", pause_s=0.1)
         if has_its_share():
             break
@@ -168,13 +169,3 @@ def joins_with_cuts(stage):
         stage.cluster.wait_for_members(first, "three nodes have all groups",
                                        lambda all: are_spread(all, 3))
     stage.figures |= {"joins": joins, "cuts": cuts, "rss_mib_max": round(rss_mib)}
-
-
-def disk_bytes(node):
-    total = 0
-    for file in node.data.rglob("*"):
-        try:
-            total += file.stat().st_size if file.is_file() else 0
-        except FileNotFoundError:  # compacted away meanwhile
-            pass
-    return total

@@ -11,6 +11,7 @@ from contextlib import ExitStack
 from support.cluster import Cluster
 from cluster.network import Loopback
 from support.server import ROOT, wait_until
+from support.stored_bytes import total_size
 
 from . import loadgen
 from .peers import READY_S, Etcd, Rnacos
@@ -68,8 +69,7 @@ class MusterCluster(Cluster):
         return sum(metric(node, name) for node in self.nodes)
 
     def disk_bytes(self):
-        return [sum(file.stat().st_size for file in node.data.rglob("*") if file.is_file())
-                for node in self.nodes]
+        return [total_size(node.data) for node in self.nodes]
 
     def close(self):
         super().close()
@@ -208,7 +208,7 @@ def join(sizes, _):
                 - min(m["leads"] for m in all.values()) <= 1)
             even = time.monotonic() - begun
         during = checked(during[0], "publish while a node joins")
-        size = sum(file.stat().st_size for file in fourth.data.rglob("*") if file.is_file())
+        size = total_size(fourth.data)
     yield Row("fourth node joins: it serves after", serves, "s",
               note=f"{count * VALUE_KIB / KIB:.0f} MiB of configs ({size / KIB / KIB:.0f} MiB on its "
                    f"disk); votes and leaders are even after {even:.1f} s")
