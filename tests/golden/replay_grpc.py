@@ -32,6 +32,7 @@ import grpc
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent))
 from support.nacos_payload import decode, encode  # noqa: E402
+from support.naming_admin import Operator  # noqa: E402
 from support.server import SDK_OFFSET, wait_until  # noqa: E402
 from support.stopping import CheckedServer  # noqa: E402
 
@@ -47,7 +48,10 @@ WINDOW_MS = 500
 WIDE_WINDOW_MS = 4000
 WITHIN_WINDOW = ("naming-subscribe-merge-window", "naming-reconnect-within-window",
                  "naming-persistent", "core-stream-cancelled-by-client",
-                 "live-silent-client-no-ack")
+                 "live-silent-client-no-ack", "naming-persistent-health",
+                 "naming-subscribe-clusters")
+# An instance is pushed as it was registered only if its first probe comes after the window.
+WIDE_PROBE_DELAY_MS = WIDE_WINDOW_MS + 2000
 
 
 # -- one TCP connection -----------------------------------------------------------
@@ -528,6 +532,9 @@ def main():
             return []
         with CheckedServer(name="golden-grpc",
                            settings={"naming.push.pushTaskDelay": window_ms}) as node:
+            if window_ms == WIDE_WINDOW_MS:
+                Operator(node).switch("tcpHealthParams", {
+                    "min": WIDE_PROBE_DELAY_MS, "max": WIDE_PROBE_DELAY_MS, "factor": 1})
             return run_all(own, differences, node.address, window_ms, options)
 
     with concurrent.futures.ThreadPoolExecutor() as pool:
