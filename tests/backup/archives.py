@@ -96,7 +96,8 @@ def bad_archives_change_nothing() -> None:
         shell.fails("restore", "a", "--data", "", says="cannot create the directory")
         for name in ("empty", "unused"):  # as a new file system is
             (shell.folder / name / "lost+found").mkdir(parents=True)
-        shell.node(data="unused").start()
+        # A running node would change its files while `fails` compares them.
+        shell.node(data="unused").start().kill9()
         shell.does("restore", "a", "--data", "empty")
         shell.fails("restore", "a", "--data", "empty", says="is not empty")
 
