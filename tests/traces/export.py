@@ -2,6 +2,7 @@
 
 import contextlib
 import re
+import select
 import socket
 import subprocess
 import tempfile
@@ -90,9 +91,12 @@ def a_silent_receiver_holds_nothing_up() -> None:
             node = exporting(protocol, silent.getsockname()[1], TIMEOUT="3600000")
             node.env |= {"OTEL_BSP_MAX_QUEUE_SIZE": "10", "OTEL_BSP_EXPORT_TIMEOUT": "3600000"}
             with node:
+                one_span(node)
+                # The exporter connects when it has taken that span, and then takes no more.
+                assert select.select([silent], [], [], MAX_WAIT_S)[0], "nothing is exported"
                 for _ in range(50):
                     one_span(node)
-                assert 30 <= counts(node)["queue_full"] < 40
+                becomes(partial(counts, node), {"queue_full": 40})
                 same(node.stop(MAX_WAIT_S), 0)
 
 
