@@ -55,12 +55,17 @@ class PortFamily:
     """HTTP port N with N+1000 and N+1001 free; held against other test
     processes by a lock file until `release()` or the end of this process."""
 
+    # Logs and cached connections are found by port, so a process uses each port only once.
+    _used = set()
+
     def __init__(self):
         # Suites that share a network have different TMPDIRs, but must share the locks.
         folder = Path(os.environ.get("MUSTER_TEST_PORTS")
                       or Path(tempfile.gettempdir()) / "muster-test-ports")
         folder.mkdir(exist_ok=True)
         for port in random.sample(PORTS, 500):
+            if port in self._used:
+                continue
             family = (port, port + SDK_OFFSET, port + CLUSTER_OFFSET)
             locks = []
             try:
@@ -72,6 +77,7 @@ class PortFamily:
             else:
                 if all(map(_bindable, family)):
                     self.port, self._locks = port, locks
+                    self._used.add(port)
                     return
             for lock in locks:
                 lock.close()
