@@ -158,7 +158,7 @@ def grow(places: list[Place], contents: dict[str, str]) -> None:
         place.running().wait_ready()
     all_are_there(places, contents)
     # That comes last, once all vote for good: the first one may go.
-    wait_until(lambda: all(int(each["leads"]) >= 5 for each in members(node).values()),
+    wait_until(lambda: [int(each["leads"]) >= 5 for each in members(node).values()] == [True] * 3,
                READY_S, lambda: f"all lead their share: {members(node)}")
     node.kill9()
     publish(others[0].running(), "without", "the first")
