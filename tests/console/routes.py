@@ -172,7 +172,7 @@ def changes_and_refusals_are_audited() -> None:
     assert ask(node, "call", {"method": "PUT", "target": f"/v1/kv/{user}"}, token).json is True
 
     def recorded() -> set[tuple[str, str]]:
-        lines = (node.data / "audit/audit.log").read_text().splitlines()
+        lines = (node.data / "audit/audit.log").read_text().split("\n")[:-1]  # complete lines
         return {(one["resource"], one["outcome"]) for one in map(json.loads, lines)
                 if one.get("user") == user and one["door"] == "console"}
     wanted = {("public:EDGE:config/mine", "ok"), ("public:EDGE:config/theirs", "denied"),

@@ -98,7 +98,7 @@ def socket_acts_for_this_machine() -> None:
                   X_Forwarded_For="127.0.7.7").status, 200)
         same(list(door.api.get("/v1/agent/services")), ["web"])
         audit = server.data / "audit/audit.log"
-        becomes(lambda: [json.loads(line)["address"] for line in audit.read_text().splitlines()
+        becomes(lambda: [json.loads(line)["address"] for line in audit.read_text().split("\n")[:-1]
                          if "service/register" in line], ["unix"])
         assert (f"Consul on unix://{path}; TLS: off; authentication: none, file mode 640; "
                 "anonymous read: keys") in server.log_text(), server.log_tail()
