@@ -432,6 +432,8 @@ def limits_by_files() -> None:
                 begin = len(node.log_text())
                 node.process.send_signal(signal.SIGHUP)
                 said_after(node, begin, expected)
+                # The rules are logged before they apply.
+                said_after(node, begin, "reloaded settings")
 
             hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is not a whole")
             assert answers(node) == 503
@@ -442,7 +444,7 @@ def limits_by_files() -> None:
             begin = len(node.log_text())
             (rules / "ConfigQuery").write_text(" \n")
             said_after(node, begin, "rate limit rules: none")  # without a signal
-            assert answers(node) == 404
+            wait_until(lambda: answers(node) == 404, SAID_S, "the limit is lifted")
 
 
 # -- accounts ---------------------------------------------------------------------
