@@ -5,8 +5,8 @@ The tool itself is not on Maven Central, so the SDKs make the calls of its round
 
 from functools import partial
 
+from consul.consul_cluster import addresses
 from consul.data_set import Ends, instance
-from consul.trio import addresses
 
 from support.consul_api import MAX_WAIT_S
 from support.consul_tally import becomes, same

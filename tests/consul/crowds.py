@@ -5,7 +5,7 @@ import contextlib
 import functools
 import multiprocessing
 
-from consul.trio import Trio
+from consul.consul_cluster import Trio
 
 from support.consul_waiting import Crowd, after
 

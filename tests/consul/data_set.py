@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from consul.trio import Trio, addresses, passing
+from consul.consul_cluster import Trio, addresses, passing
 
 from clients.consul.programs import adapter
 from clients.harness.accounts import User, ask

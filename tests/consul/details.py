@@ -3,7 +3,7 @@
 import re
 from functools import partial
 
-from consul.trio import Trio, register
+from consul.consul_cluster import Trio, register
 
 from support.consul_api import Api
 from support.consul_tally import becomes, same

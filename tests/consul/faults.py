@@ -5,10 +5,10 @@ import time
 from functools import partial
 from typing import Any
 
+from consul.consul_cluster import Trio, addresses, holder, locked, register, statuses
 from consul.data_set import Ends
 from consul.load import Load
 from consul.probes import shows
-from consul.trio import Trio, addresses, holder, locked, register, statuses
 
 from clients.harness.accounts import ask
 from support.consul_api import MAX_WAIT_S, Api, receive

@@ -9,7 +9,7 @@ import uuid
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from consul.trio import Trio
+from consul.consul_cluster import Trio
 
 from support.consul_api import MAX_WAIT_S, Answer
 from support.consul_tally import same

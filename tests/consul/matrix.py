@@ -11,8 +11,8 @@ import uuid
 from collections.abc import Iterator
 from typing import Any
 
-from consul.rights import MANAGEMENT, Issuer, known
-from consul.trio import Trio, passing, register
+from consul.acls import MANAGEMENT, Issuer, known
+from consul.consul_cluster import Trio, passing, register
 
 from clients.harness.accounts import ask
 from interfaces.check import printed_by

@@ -2,8 +2,8 @@
 
 from functools import partial
 
+from consul.consul_cluster import addresses
 from consul.data_set import Ends, instance
-from consul.trio import addresses
 
 from clients.harness.accounts import ask
 from support.consul_api import Answer, consul_node, receive

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from consul.trio import Trio, three_nodes
+from consul.consul_cluster import Trio, three_nodes
 
 from clients.harness.accounts import ask
 from support.consul_api import MAX_WAIT_S, Answer, Api, consul_node, receive

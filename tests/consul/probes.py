@@ -3,7 +3,7 @@
 import socket
 import time
 
-from consul.trio import Trio, holder, locked, register, statuses
+from consul.consul_cluster import Trio, holder, locked, register, statuses
 
 from support.consul_tally import becomes, same
 from support.consul_target import Target

@@ -9,6 +9,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))
 
 from consul import (
+    acls,
     copies,
     crowds,
     data_set,
@@ -18,10 +19,9 @@ from consul import (
     namespaces,
     own_node,
     probes,
-    rights,
     snapshots,
 )
-from consul.trio import three_nodes
+from consul.consul_cluster import three_nodes
 
 from clients.harness.accounts import Admin, RefusedError
 from support.consul_api import MAX_WAIT_S
@@ -77,9 +77,9 @@ def guarded(tally: Tally) -> None:
             wait_until(partial(can_log_in, admin), 2 * MAX_WAIT_S, "the administrator logs in", 1)
             with data_set.both_ends(trio, admin.me) as ends:
                 tally.in_turn(snapshots.CHECKS, ends, admin)
-    if tally.chosen(rights.CHECKS + matrix.ALONE):
-        with three_nodes("acl", rights.SETTINGS, rights.MANAGEMENT) as trio:
-            tally.in_turn(rights.CHECKS + matrix.ALONE, trio)
+    if tally.chosen(acls.CHECKS + matrix.ALONE):
+        with three_nodes("acl", acls.SETTINGS, acls.MANAGEMENT) as trio:
+            tally.in_turn(acls.CHECKS + matrix.ALONE, trio)
 
 
 if __name__ == "__main__":

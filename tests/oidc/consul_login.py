@@ -9,7 +9,7 @@ import tempfile
 import threading
 from pathlib import Path
 
-from consul.rights import MANAGEMENT, SETTINGS, Issuer
+from consul.acls import MANAGEMENT, SETTINGS, Issuer
 
 from support.consul_api import consul_node
 

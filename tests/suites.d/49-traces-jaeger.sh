@@ -5,7 +5,7 @@
 # cpu: 0.3
 # seconds: 35
 # minutes: 15
-# covers: tests/traces/ tests/consul/trio.py tests/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
+# covers: tests/traces/ tests/consul/consul_cluster.py tests/cluster/ tests/clients/harness/ protocols/ tools/musterctl/
 export MUSTER_TEST_JAEGER=1
 . "$ROOT/tools/lib/venv.sh"
 exec "$(python_with traces-venv "$ROOT/tests/traces/requirements.txt")" \

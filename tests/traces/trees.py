@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 import grpc
-from consul.trio import register, three_nodes
+from consul.consul_cluster import register, three_nodes
 from traces.callers import ON_DEMAND, PARENT, Trace, traced
 from traces.receivers import Backend, Span, backend
 

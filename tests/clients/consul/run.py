@@ -9,9 +9,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
-from consul import rights
+from consul import acls
+from consul.consul_cluster import SETTINGS, three_nodes
 from consul.data_set import CONFIGS, Ends, instance
-from consul.trio import SETTINGS, three_nodes
 
 from clients.consul import programs
 from clients.consul.concurrent_writes import concurrent_writes
@@ -124,8 +124,8 @@ def victoria_metrics(ends: Ends) -> None:
 def libraries(tally: Tally) -> None:
     if not tally.chosen([py_consul, npm_consul, go_api, concurrent_writes]):
         return
-    with consul_node("clients-consul", {**SETTINGS, **rights.SETTINGS}) as (server, door):
-        api = door.api.but(token=rights.MANAGEMENT)
+    with consul_node("clients-consul", {**SETTINGS, **acls.SETTINGS}) as (server, door):
+        api = door.api.but(token=acls.MANAGEMENT)
         becomes(lambda: len(api.get("/v1/health/service/consul")), 1)
         tally.together([py_consul, npm_consul], api)
         if tally.chosen([go_api]):

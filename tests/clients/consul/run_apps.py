@@ -14,8 +14,8 @@ from typing import Any
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
 
+from consul.consul_cluster import holder, passing, three_nodes
 from consul.data_set import CONFIGS, Ends
-from consul.trio import holder, passing, three_nodes
 
 from clients.consul import programs
 from clients.consul.programs import adapter, environment, free_port, running, scratch

@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from consul.trio import Trio, register
+from consul.consul_cluster import Trio, register
 
 from clients.consul.programs import scratch
 from clients.harness.accounts import ask
