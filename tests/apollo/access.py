@@ -93,7 +93,7 @@ def one_request_makes_the_first_consumer() -> None:
         assert status(nobody, "/consumers") == 401 and may_modify(script, namespace)
 
 
-def credentials_are_told_apart() -> None:
+def credentials_are_distinct() -> None:
     node = guarded().node
     script = new_consumer(guarded())
     for token in (ADMIN_TOKEN, f"Bearer {ADMIN_TOKEN}", script.token, administrator().token,
@@ -307,7 +307,7 @@ def a_role_in_a_cluster_covers_its_branch() -> None:
         assert not may_modify(who, path_of(app, cluster_name=theirs))
 
 
-def what_is_deleted_leaves_no_rights() -> None:
+def deletion_removes_permissions() -> None:
     root, (name, user) = guarded(), ann()
     app, script = root.new_app(), new_consumer(guarded())
     root.do("POST", "/apps", app_body(f"{app}0"))
@@ -457,7 +457,7 @@ def every_node_knows_at_once() -> None:
     assert [status(Portal(node, token)) for node in cluster()] == [401] * 3
 
 
-def the_audit_log_tells_who_did_what() -> None:
+def the_audit_log_shows_who_did_what() -> None:
     """Before the matrix, whose refusals are more than the log tells apart in a minute."""
     root, body = guarded(), consumer_body()
     app, script = root.new_app(), Portal(root.node, root.do("POST", "/consumers", body)["token"])
@@ -489,8 +489,8 @@ def the_audit_log_tells_who_did_what() -> None:
 
 
 CHECKS = [
-    one_request_makes_the_first_consumer, credentials_are_told_apart, consumers_come_and_go,
+    one_request_makes_the_first_consumer, credentials_are_distinct, consumers_come_and_go,
     tokens_end_and_are_limited, roles_are_given_and_shown, owners_and_masters_begin_as_in_apollo,
-    a_role_in_a_cluster_covers_its_branch, what_is_deleted_leaves_no_rights,
+    a_role_in_a_cluster_covers_its_branch, deletion_removes_permissions,
     users_are_those_of_the_accounts, users_keep_their_tokens, every_node_knows_at_once,
-    an_access_key_limits_reading_to_members, the_audit_log_tells_who_did_what]
+    an_access_key_limits_reading_to_members, the_audit_log_shows_who_did_what]

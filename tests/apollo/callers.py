@@ -15,7 +15,7 @@ ADMINISTRATOR, PASSWORD = "nacos", "a long pass word 1"
 
 
 def at_nacos(node: Node, method: str, path: str, token: str = "", **form: str) -> Any:
-    """Asks the door that keeps the accounts."""
+    """Asks the Nacos API, which manages the accounts."""
     request = urllib.request.Request(
         node.server.url(f"/v3/auth{path}?{urllib.parse.urlencode(form)}"), method=method,
         headers={"Authorization": token} if token else {})

@@ -77,7 +77,7 @@ def the_meta_service_names_this_node() -> None:
     own = f"{node.url}/"
     assert node.ask("POST", "/services/config").json == [
         {"appName": "apollo-configservice", "instanceId": own, "homepageUrl": own}]
-    for host, url in (("door.example:81", "http://door.example:81/"), ("a/b@c", None)):
+    for host, url in (("host.example:81", "http://host.example:81/"), ("a/b@c", None)):
         named = node.ask("GET", "/services/config", headers={"Host": host}).json[0]["homepageUrl"]
         assert named == url if url else named.endswith(f":{node.http_port}/"), named
     for front, below in (("", ""), ("/envs/prod", "envs/PRO/")):
@@ -257,7 +257,7 @@ def access_keys_guard_every_request() -> None:
          "YTLpXmFJvolp+7Gnla6M65HgPMk="),
         (1700000000000, "/configs/demo/default/%E4%B8%AD%E6%96%87", demo,
          "m5XcnvoO6OUDUEvpzw8xacLArBc="))
-    # A server draws its own secrets: so the vectors prove the signer, and that the server.
+    # The server generates its secrets, so the vectors check our signer, which checks the server.
     assert all(signature(*each[:3]) == each[3] for each in vectors)
     node = single()
     portal = Portal(node)

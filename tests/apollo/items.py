@@ -245,7 +245,7 @@ def revocation_brings_back_what_is_released() -> None:
     portal.refused(404, "namespace not found", "GET", f"{space}/branches/other/items")
 
 
-def commits_tell_who_changed_what() -> None:
+def commits_show_who_changed_what() -> None:
     portal = Portal(single())
     app = portal.new_app()
     space = path_of(app)
@@ -296,7 +296,7 @@ def items_are_compared_and_synchronized_whole() -> None:
     assert list(values(other, space)) == ["same", "differs", "added"]
 
 
-def each_target_needs_the_right() -> None:
+def each_target_needs_permission() -> None:
     portal = Portal(single())
     app = portal.new_app()
     script = script_of(app, "application", "DEV")
@@ -320,5 +320,5 @@ CHECKS = [items_are_made_changed_paged_and_deleted, encoded_keys_are_read_in_bot
           a_text_replaces_the_items, stored_keys_that_differ_in_case_can_be_saved_as_text,
           files_have_to_be_well_formed,
           limits_count_as_java_does_and_follow_the_settings, the_first_editor_has_the_lock,
-          revocation_brings_back_what_is_released, commits_tell_who_changed_what,
-          items_are_compared_and_synchronized_whole, each_target_needs_the_right]
+          revocation_brings_back_what_is_released, commits_show_who_changed_what,
+          items_are_compared_and_synchronized_whole, each_target_needs_permission]

@@ -66,7 +66,7 @@ class Case:
     at: dict[str, str] = dataclasses.field(default_factory=dict)
     # A list leaves out what is not for its reader; this is in it for the others.
     shows: str = ""
-    # For the first who is let in; the others may find it done.
+    # For the first admitted caller; the others may find it done.
     status: int = 200
 
 
@@ -199,7 +199,7 @@ CASES: list[tuple[str, Case]] = [
     *each(Case(TOKENS), "GET", "/user-tokens", "/current", "/current/capabilities", "/whoami"),
     *each(Case(USERS), "GET", "/user-tokens", "", "/capabilities"),
     ("POST /user-tokens", Case(USERS, body={"name": "x"})),
-    # All but its owner are told that there is none.
+    # For all but its owner, it does not exist.
     *each(Case(USERS, status=404), "POST", "/user-tokens/{id}", "/rotate", "/revoke"),
     ("DELETE /user-tokens/{id}", Case(USERS, status=404)),
     ("GET /user-tokens/admin", Case(ROOTS)),
@@ -338,13 +338,13 @@ def everybody_may_what_their_roles_say() -> None:
         verdicts += [(route, caller, caller in case.who,
                       scene.lets_in(caller, route, case, caller == min(case.who)))
                      for caller in order]
-    let_in = [(route, caller) for route, caller, may, was in verdicts if was and not may]
-    kept_out = [(route, caller) for route, caller, may, was in verdicts if may and not was]
-    print(f"board: access_cases={len(verdicts)} wrongly_let_in={len(let_in)}")
-    assert not let_in and not kept_out, f"let in: {let_in}; kept out: {kept_out}"
+    admitted = [(route, caller) for route, caller, may, was in verdicts if was and not may]
+    denied = [(route, caller) for route, caller, may, was in verdicts if may and not was]
+    print(f"board: access_cases={len(verdicts)} wrongly_let_in={len(admitted)}")
+    assert not admitted and not denied, f"admitted: {admitted}; denied: {denied}"
 
 
-def a_token_is_told_what_the_matrix_lets_it_do() -> None:
+def a_token_lists_what_the_matrix_allows() -> None:
     def shape(route: str) -> str:
         return re.sub(r"\{\w+\}", "{}", route.replace("/openapi/v1", ""))
 
@@ -354,8 +354,8 @@ def a_token_is_told_what_the_matrix_lets_it_do() -> None:
         may = cases[shape(f"{action['method']} {action['path']}")].who
         needs = set(action["requiredOperations"])
         for kind in ("read", "structure", "roles", "system"):
-            is_told = not needs or bool(needs & set(SCOPES[kind]["operations"]))
-            assert is_told == (f"t:{kind}" in may), f"{action['id']}: {kind}"
+            is_listed = not needs or bool(needs & set(SCOPES[kind]["operations"]))
+            assert is_listed == (f"t:{kind}" in may), f"{action['id']}: {kind}"
 
 
-CHECKS = [everybody_may_what_their_roles_say, a_token_is_told_what_the_matrix_lets_it_do]
+CHECKS = [everybody_may_what_their_roles_say, a_token_lists_what_the_matrix_allows]

@@ -77,7 +77,7 @@ class Config:
             urllib.parse.urlencode({"Listening-Configs": known}),
             {**FORM, "Long-Pulling-Timeout": "50000"})
 
-    def was_told(self, poll: http.client.HTTPConnection) -> None:
+    def expect_change(self, poll: http.client.HTTPConnection) -> None:
         said = urllib.parse.unquote(receive(poll).text).strip()
         assert said == f"{self.data_id}\x02{self.group}\x02{self.space}\x01", said
 

@@ -50,7 +50,7 @@ def hold(node: Node, *targets: str) -> list[http.client.HTTPConnection]:
     return lines
 
 
-def news(line: http.client.HTTPConnection) -> Any:
+def changes(line: http.client.HTTPConnection) -> Any:
     answer = receive(line)
     assert answer.status == 200, answer
     return answer.json
@@ -61,7 +61,7 @@ def entry(name: str, details: dict[str, int]) -> Any:
             "messages": {"details": details}}
 
 
-def what_is_new_is_told_at_once() -> None:
+def changes_are_reported_at_once() -> None:
     node = single()
     portal = Portal(node)
     app = portal.new_app()
@@ -116,11 +116,11 @@ def a_release_wakes_those_it_is_for() -> None:
     portal.release(path_of(app, "same"))
     now = newest(node, app, "same")
     for line in many:
-        assert news(line) == [entry("SAME", {f"{app}+default+same": now})]
-    assert news(foreign)[0]["notificationId"] == now
-    assert news(old) == {"namespaceName": "same", "notificationId": now}
+        assert changes(line) == [entry("SAME", {f"{app}+default+same": now})]
+    assert changes(foreign)[0]["notificationId"] == now
+    assert changes(old) == {"namespaceName": "same", "notificationId": now}
     portal.release(path_of(app, "same", env="PRO"))
-    assert news(of_pro)[0]["notificationId"] > now
+    assert changes(of_pro)[0]["notificationId"] > now
 
 
 def a_public_namespace_may_come_and_go_meanwhile() -> None:
@@ -132,14 +132,14 @@ def a_public_namespace_may_come_and_go_meanwhile() -> None:
     (line,) = hold(node, poll(app, {name: -1}))
     portal.new_namespace(owner, name, public=True)
     portal.release(path_of(owner, name), {"k": "1"})
-    assert news(line) == [entry(name, {key: newest(node, app, name)})]
+    assert changes(line) == [entry(name, {key: newest(node, app, name)})]
     (line,) = hold(node, poll(app, {name: newest(node, app, name)}))
     associate(portal, neighbour, name)
     portal.release(path_of(neighbour, name))
     portal.do("DELETE", f"/apps/{neighbour}/envs/DEV/clusters/default/namespaces/{name}"
               f"?operator={USER}")
     portal.do("DELETE", f"/apps/{owner}/appnamespaces/{name}?operator={USER}")
-    assert list(news(line)[0]["messages"]["details"]) == [key]
+    assert list(changes(line)[0]["messages"]["details"]) == [key]
     assert status(node, f"/configs/{app}/default/{name}") == 404
 
 
@@ -153,17 +153,17 @@ def a_quiet_poll_ends_with_304() -> None:
         assert (answer.status, answer.body) == (304, b"")
 
 
-def any_node_tells_and_any_node_shows() -> None:
-    trio = cluster()
-    app = Portal(trio[0]).new_app()
+def any_node_notifies_and_serves() -> None:
+    three = cluster()
+    app = Portal(three[0]).new_app()
     known = -1
     for turn in range(3):
-        (line,) = hold(trio[turn - 1], poll(app, {"application": known}))
-        Portal(trio[turn]).release(path_of(app), {"turn": str(turn)})
-        (told,) = news(line)
-        known = told["notificationId"]
-        assert values(trio[turn - 2], f"/configs/{app}/default/application",
-                      messages=json.dumps(told["messages"])) == {"turn": str(turn)}
+        (line,) = hold(three[turn - 1], poll(app, {"application": known}))
+        Portal(three[turn]).release(path_of(app), {"turn": str(turn)})
+        (notification,) = changes(line)
+        known = notification["notificationId"]
+        assert values(three[turn - 2], f"/configs/{app}/default/application",
+                      messages=json.dumps(notification["messages"])) == {"turn": str(turn)}
 
 
 def the_last_node_serves_what_it_can_vouch_for() -> None:
@@ -184,7 +184,7 @@ def the_last_node_serves_what_it_can_vouch_for() -> None:
         wait_until(lambda: homepages(last) == [f"{last.url}/"], MAX_WAIT_S, "it names only itself")
 
 
-def clients_are_told_of_a_restore() -> None:
+def a_restore_notifies_clients() -> None:
     with (tempfile.TemporaryDirectory() as folder,
           nodes(1, SETTINGS, name="apollo-restored") as (node,)):
         def musterctl(*words: str) -> None:
@@ -197,7 +197,7 @@ def clients_are_told_of_a_restore() -> None:
         app = portal.new_app()
         path = f"/configs/{app}/default/application"
         portal.release(path_of(app), {"k": "kept"})
-        # Instances are written only after the node has said where its door is.
+        # Instances are written only after the node has published its address.
         read(node, path)
         wait_until(lambda: portal.do("GET", f"{path_of(app)}/instances") == 1, MAX_WAIT_S,
                    "the instance is noted")
@@ -211,12 +211,12 @@ def clients_are_told_of_a_restore() -> None:
             node.server.start()
         finally:
             node.server.data = own
-        (told,) = node.ask("GET", poll(app, {"application": lost})).json
-        assert told["notificationId"] > lost
-        assert values(node, path, messages=json.dumps(told["messages"])) == {"k": "kept"}
+        (notification,) = node.ask("GET", poll(app, {"application": lost})).json
+        assert notification["notificationId"] > lost
+        assert values(node, path, messages=json.dumps(notification["messages"])) == {"k": "kept"}
 
 
-CHECKS = [what_is_new_is_told_at_once, bad_polls_are_refused, a_release_wakes_those_it_is_for,
+CHECKS = [changes_are_reported_at_once, bad_polls_are_refused, a_release_wakes_those_it_is_for,
           a_public_namespace_may_come_and_go_meanwhile, a_quiet_poll_ends_with_304,
-          any_node_tells_and_any_node_shows, the_last_node_serves_what_it_can_vouch_for,
-          clients_are_told_of_a_restore]
+          any_node_notifies_and_serves, the_last_node_serves_what_it_can_vouch_for,
+          a_restore_notifies_clients]

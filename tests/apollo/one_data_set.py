@@ -85,7 +85,7 @@ def a_release_reaches_listeners_of_nacos() -> None:
     config.becomes("# empty")
     poll = config.listen("# empty")
     portal.release(path_of(app), {"z": " grün\nb=c", "a": "1"})
-    config.was_told(poll)
+    config.expect_change(poll)
     text = "z=\\ grün\\nb\\=c\na=1\n"
     assert config.content() == text, config.content()
     for method, path, more in (("POST", CLIENT, {}), ("DELETE", CLIENT, {}), ("POST", ADMIN, {}),
@@ -199,7 +199,7 @@ def the_mirror_follows_the_settings() -> None:
             mirror_of(node, app, space=space).becomes(None)
 
 
-def clients_are_told_of_a_linked_config_behind_their_own_releases() -> None:
+def a_linked_config_notifies_clients_with_newer_releases() -> None:
     link = new_link(shared.single(), "\ufeff# db\r\nb = 1\r\na: \\u00fc\\\r\n  x\r\nb=2\r\n")
     portal, node = link.portal, link.portal.node
     assert list(link.values().items()) == [("b", "2"), ("a", "üx")], link.values()
@@ -312,7 +312,7 @@ def the_next_leader_goes_on_both_ways() -> None:
         config.becomes("n=1\n")
         poll = config.listen("n=1\n")
         link.portal.release(path_of(app), {"n": "2"})
-        config.was_told(poll)
+        config.expect_change(poll)
         assert config.ask("POST", content="n=9").status == 400
         assert link.releases() == [{"n": turn} for turn in "01234"], link.releases()
     for node in three:
@@ -321,6 +321,6 @@ def the_next_leader_goes_on_both_ways() -> None:
 
 CHECKS = [a_release_reaches_listeners_of_nacos, a_config_comes_and_goes_with_its_namespace,
           an_access_key_cannot_be_avoided, the_mirror_follows_the_settings,
-          clients_are_told_of_a_linked_config_behind_their_own_releases,
+          a_linked_config_notifies_clients_with_newer_releases,
           a_link_keeps_its_last_release, what_cannot_be_linked_is_refused,
           the_next_leader_goes_on_both_ways]

@@ -1,4 +1,4 @@
-"""Apollo's door: runs the list CHECKS of every module here.
+"""Apollo's API: runs the list CHECKS of every module here.
 
     run.py [MODULE or CHECK]...     those that are named, or all
 """

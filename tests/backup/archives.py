@@ -116,7 +116,7 @@ def interruptions_leave_nothing_that_passes() -> None:
         assert shell.does(*backup) == shell.does("verify", "a")
         assert (shell.folder / "a").stat().st_mode & 0o777 == 0o600
         shell.fails(*backup, says="already exists")
-        assert node.stop(MAX_WAIT_S) == 0, "with the pins of the back-up that was killed"
+        assert node.stop(MAX_WAIT_S) == 0, "with the pins of the backup that was killed"
 
         restore = ("restore", "a", "--data", "half")
         shell.fails(*restore, wrap=CANNOT_WRITE, says="File too large")

@@ -1,4 +1,4 @@
-"""The steps of a back-up at one node, and who may ask for them."""
+"""The steps of a backup at one node, and who may ask for them."""
 
 import http.server
 import subprocess
@@ -80,7 +80,7 @@ def all_routes_refuse(node: Node) -> None:
         assert answer.status in (401, 403), f"{node.args[-2:]} {method} {path}: {answer}"
 
 
-def any_guarded_door_closes_the_routes() -> None:
+def any_guarded_api_closes_the_routes() -> None:
     for settings in (["--core.auth.enabled=true", "--core.auth.admin.enabled=false",
                       "--core.auth.console.enabled=false"],
                      ["--core.auth.admin.enabled=true"], ["--core.auth.console.enabled=true"],
@@ -92,7 +92,7 @@ def any_guarded_door_closes_the_routes() -> None:
             all_routes_refuse(node.start())
 
 
-def each_door_wants_its_administrator() -> None:
+def each_api_needs_its_administrator() -> None:
     secret = str(uuid.uuid4())
     # Muster's administrator is also Apollo's, and does not need its token.
     guards = ("--core.auth.enabled=true", "--consul.acl.enabled=true", "--apollo.admin-token=x",
@@ -137,5 +137,5 @@ def apollos_admin_token_guards_backups() -> None:
         shell.does(*backup)
 
 
-CHECKS = [steps_are_bounded, unproven_cuts_are_not_written, any_guarded_door_closes_the_routes,
-          each_door_wants_its_administrator, apollos_admin_token_guards_backups]
+CHECKS = [steps_are_bounded, unproven_cuts_are_not_written, any_guarded_api_closes_the_routes,
+          each_api_needs_its_administrator, apollos_admin_token_guards_backups]

@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from support.consul_api import Door
+from support.consul_api import ConsulPorts
 from support.server import ROOT, Server
 from upgrade.contents import Request, ask
 
@@ -19,12 +19,12 @@ MAX_WAIT_S = 120
 class Node(Server):
     """With Consul's API."""
 
-    def __init__(self, door: Door, **how: Any) -> None:
+    def __init__(self, ports: ConsulPorts, **how: Any) -> None:
         super().__init__(name="backup", ready_s=MAX_WAIT_S, **how)
-        self.args[:0] = [f"--{name}={value}" for name, value in door.settings.items()]
+        self.args[:0] = [f"--{name}={value}" for name, value in ports.settings.items()]
         # Nothing listens at the addresses of the persistent instances.
         self.env["MUSTER_NAMING_HEALTHCHECK_ENABLED"] = "false"
-        self.consul = door.api
+        self.consul = ports.api
 
     def publish(self, group: str, content: str) -> bool:
         form = {"dataId": "key", "group": group, "content": content}
@@ -44,8 +44,8 @@ class Shell(contextlib.ExitStack):
 
     def node(self, *args: str, data: str = "", port: int | None = None) -> Node:
         """Not started yet."""
-        door = self.enter_context(contextlib.closing(Door()))
-        node = Node(door, args=args, port=port, data=self.folder / data if data else None)
+        ports = self.enter_context(contextlib.closing(ConsulPorts()))
+        node = Node(ports, args=args, port=port, data=self.folder / data if data else None)
         self.callback(node.close)
         return node
 

@@ -56,7 +56,7 @@ def exchange(nodes: list[Server], writing: str, reading: str) -> None:
     here, there = nodes[0], nodes[-1]
     with client(writing, here) as writer, client(reading, there) as reader:
         def arrives(content: str | None) -> None:
-            reader.await_event("it", lambda told: told == content, MAX_WAIT_S, content)
+            reader.await_event("it", lambda received: received == content, MAX_WAIT_S, content)
             assert reader.call("get", **NAME) == content
 
         reader.call("listen", tag="it", **NAME)

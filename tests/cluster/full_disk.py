@@ -10,15 +10,15 @@ VOLUME_MIB = 96
 BIG = 100_000
 
 
-def write_until_it_tells(stage: Stage, victim: Server) -> None:
+def write_until_not_ready(stage: Stage, victim: Server) -> None:
     """A log has some room of its own, which is to be used up first."""
     client = stage.client(stage.others(victim)[0], "big")
 
-    def tells() -> bool:
+    def is_not_ready() -> bool:
         client.publish("big/big", f"{time.monotonic_ns()}{BIG * 'x'}")
         return not victim.ready()
     try:
-        wait_until(tells, RETURN_S_MAX, f"{victim.name} tells that it can store nothing")
+        wait_until(is_not_ready, RETURN_S_MAX, f"{victim.name} reports that it can store nothing")
     finally:
         client.close()
 
@@ -38,7 +38,7 @@ def full_disk(stage: Stage) -> None:
             stage.wait_for_writes_at(victim)
             since = time.monotonic_ns()
             volume.fill()
-            write_until_it_tells(stage, victim)
+            write_until_not_ready(stage, victim)
             stage.wait_for_progress(since, f"the disk of {victim.name} is full")
             stage.note_outages(since)
             stage.play(2)
@@ -47,7 +47,7 @@ def full_disk(stage: Stage) -> None:
             victim.wait_ready(RETURN_S_MAX)
             stage.wait_for_writes_at(victim)
             returns.append(time.monotonic() - freed)
-        assert "storage works again" in victim.log_text(), "it was started anew"
+        assert "storage works again" in victim.log_text(), "it was restarted"
         # What it has now is what is judged, from its usual disk.
         stage.cluster.kill9([victim])
         volume.move_back()

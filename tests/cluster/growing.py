@@ -85,10 +85,10 @@ def members(node: Server) -> dict[str, dict[str, str]]:
     try:
         with urllib.request.urlopen(node.url("/v1/cluster/members", "/muster"),
                                     timeout=10) as answer:
-            told = json.load(answer)
+            response = json.load(answer)
     except (urllib.error.URLError, OSError):
         return {}
-    return {each["address"]: each for each in told["members"]}
+    return {each["address"]: each for each in response["members"]}
 
 
 def musterctl(asked: Server, *words: str) -> None:
@@ -134,7 +134,7 @@ def knows_all(place: Place, places: list[Place]) -> bool:
 
 
 def all_have_written(places: list[Place]) -> None:
-    """Once the directories know where the members are, nobody has to be told again."""
+    """Once the directories know where the members are, --moved is no longer needed."""
     wait_until(lambda: all(knows_all(place, places) for place in places), READY_S,
                "all have written down where the members are")
 

@@ -36,7 +36,7 @@ def lose_a_leader(stage: Stage, node: Server) -> None:
 
 
 def expect_filled(stage: Stage, keys: list[str]) -> None:
-    """What was written before the first node changed is told by all."""
+    """Every node serves what was written before the first node was upgraded."""
     for node in stage.nodes:
         client = stage.client(node, "old")
         for key in keys:

@@ -1,4 +1,4 @@
-"""A member that misses more than the logs keep gets both doors' tables, and tells its watchers."""
+"""A member that is behind the logs gets the tables of both APIs, and notifies its watchers."""
 
 import concurrent.futures
 import contextlib
@@ -56,7 +56,7 @@ def a_member_catches_up_by_snapshots() -> None:
             finally:
                 late.server.process.send_signal(signal.SIGCONT)
             assert any(event["event_type"] == "LAGGED" or event["new_version"] == 2
-                       for event in events), "the watcher was not told"
+                       for event in events), "the watcher was not notified"
         config.through(late).await_content("n = 2\n")
         wait_until(lambda: late.ask("GET", VALUE).status == 200, MAX_WAIT_S, "it reads values")
         assert ok(late.ask("GET", VALUE))["value"] == "new"

@@ -159,7 +159,7 @@ def cli_releases_and_rolls_back() -> None:
     assert len(me.json(f"release rollback {one} --to-version 1 --mode emergency")["releases"]) == 1
     me.fails(f"release rollback {one} --to-version 7", "7")
     me.fails(f"config get nothing {me.at}", "nothing")
-    # The same words without Conflux' flags ask the other door, which has the release, too.
+    # The same words without Conflux' flags use the Nacos API, which has the release, too.
     nacos = f"config get db.toml --node {me.node.server.address} -n {me.tenant} -g shop.prod"
 
     def is_mirrored() -> bool:
@@ -201,9 +201,9 @@ def apply_follows_git() -> None:
     shown = me.does("apply -f repo --check", code=1, says="differs")
     assert "-n = 7\n+n = 1\n" in shown and "keep: 5" in shown, shown
     assert me.applies() == {"db.toml": "update"}
-    mended = ok(db.ask("GET"))
-    assert (db.fetch().text, mended["latest_version_id"]) == ("n = 1\n", 3)
-    assert mended["retention_policy"] == before["configs"][0]["retention_policy"]
+    restored = ok(db.ask("GET"))
+    assert (db.fetch().text, restored["latest_version_id"]) == ("n = 1\n", 3)
+    assert restored["retention_policy"] == before["configs"][0]["retention_policy"]
     assert me.applies("--prune --dry-run") == me.applies("--prune") == {"stray.toml": "delete"}
     assert len(me.state()["configs"]) == 3
 
@@ -256,8 +256,8 @@ def apply_proposes_once_and_hides_secrets() -> None:
                "key.txt.conflux.yaml": "approval_settings: {required: true}\nencryption: {}\n"})
     assert "secret" not in me.does("apply -f repo") and me.applies() == {}
     key, user = me.config("key.txt"), fresh("bob")
-    drawn = me.json(f"admin user create {user} --tenant {me.tenant} --role admin")["password"]
-    token = ok(me.node.ask("POST", "/v1/login", {"username": user, "password": drawn}))["token"]
+    password = me.json(f"admin user create {user} --tenant {me.tenant} --role admin")["password"]
+    token = ok(me.node.ask("POST", "/v1/login", {"username": user, "password": password}))["token"]
 
     def decide(word: str) -> None:
         row, = me.json("apply -f repo -m why")

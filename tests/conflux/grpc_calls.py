@@ -47,7 +47,7 @@ def grpc_publishes_fetches_and_rolls_back() -> None:
     assert config.fetch().text == "n = 2\n"
 
 
-def grpc_tells_a_proposal_from_a_release() -> None:
+def grpc_reports_a_proposal_as_such() -> None:
     config = create(single(), approval_settings={"required": True})
     answer = call(config, "Publish", content="n = 2\n")
     assert answer.WhichOneof("outcome") == "proposal_id", answer
@@ -55,7 +55,7 @@ def grpc_tells_a_proposal_from_a_release() -> None:
     assert config.fetch().text == "n = 1\n"
 
 
-def grpc_asks_for_rights() -> None:
+def grpc_checks_permissions() -> None:
     node, root = guarded()
     config, other = create(node, token=root), create(node, token=root)
     viewer = user_of(node, root, config.tenant, "viewer")
@@ -72,5 +72,5 @@ def grpc_asks_for_rights() -> None:
     assert codes(config, root) == ["OK"] * 3
 
 
-CHECKS = [grpc_publishes_fetches_and_rolls_back, grpc_tells_a_proposal_from_a_release,
-          grpc_asks_for_rights]
+CHECKS = [grpc_publishes_fetches_and_rolls_back, grpc_reports_a_proposal_as_such,
+          grpc_checks_permissions]

@@ -1,4 +1,4 @@
-"""Every route of the door, asked by everybody. A route without a case here fails."""
+"""Every route of the API, asked by everybody. A route without a case here fails."""
 
 import contextlib
 import dataclasses
@@ -20,11 +20,11 @@ from support.api_nodes import MAX_WAIT_S
 from support.consul_api import Answer
 
 Who = frozenset[str]
-DOOR = frozenset({"administrator", "super_admin"})
-ADMINS = DOOR | {"admin"}
+SUPER_ADMINS = frozenset({"administrator", "super_admin"})
+ADMINS = SUPER_ADMINS | {"admin"}
 WRITERS = ADMINS | {"developer"}
 READERS = WRITERS | {"viewer"}
-CLUSTER_ADMINS = DOOR | {"cluster_admin"}
+CLUSTER_ADMINS = SUPER_ADMINS | {"cluster_admin"}
 OPERATORS = CLUSTER_ADMINS | {"cluster_operator"}
 OBSERVERS = OPERATORS | {"cluster_viewer"}
 # `wild` has all that Nacos' permissions can give.
@@ -110,12 +110,12 @@ CASES: dict[str, Case] = {
     "GET /_config/webhooks": Case(ADMINS, shows="{idle}"),
     "DELETE /_config/webhooks/{id}": Case(ADMINS),
     "POST /_config/rewrap": Case(ADMINS, {"tenant": "{idle}"}),
-    "POST /sa/tenants": Case(DOOR, {"name": "{new}"}),
-    "GET /sa/tenants": Case(DOOR),
-    "GET /sa/tenants/{tenant}": Case(DOOR),
-    "PUT /sa/tenants/{tenant}/quotas": Case(DOOR, {}),
-    "POST /sa/tenants/{tenant}/suspend": Case(DOOR),
-    "POST /sa/tenants/{tenant}/resume": Case(DOOR),
+    "POST /sa/tenants": Case(SUPER_ADMINS, {"name": "{new}"}),
+    "GET /sa/tenants": Case(SUPER_ADMINS),
+    "GET /sa/tenants/{tenant}": Case(SUPER_ADMINS),
+    "PUT /sa/tenants/{tenant}/quotas": Case(SUPER_ADMINS, {}),
+    "POST /sa/tenants/{tenant}/suspend": Case(SUPER_ADMINS),
+    "POST /sa/tenants/{tenant}/resume": Case(SUPER_ADMINS),
     "GET /tenants/{tenant}/status": Case(READERS),
     "GET /tenants/{tenant}/audit": Case(ADMINS, query="limit=1"),
     "GET /tenants/{tenant}/applications": Case(READERS),
@@ -131,7 +131,7 @@ CASES: dict[str, Case] = {
     "DELETE /tenants/{tenant}/roles/{role}/permissions": Case(ADMINS, RULE),
     "POST /_auth/roles/{role}/permissions": Case(ADMINS, RULE),
     "POST /_auth/check": Case(ADMINS, {"user_id": "{user}", "tenant": "{tenant}", **RULE}),
-    "POST /_auth/reload": Case(DOOR),
+    "POST /_auth/reload": Case(SUPER_ADMINS),
     "GET /_cluster/status": Case(ALL),
     "GET /_cluster/leader": Case(OBSERVERS),
     "GET /_cluster/nodes": Case(OBSERVERS),
@@ -142,8 +142,8 @@ CASES: dict[str, Case] = {
     **{f"POST {path}": Case(CLUSTER_ADMINS, status=501) for path in (
         "/_cluster/initialize", "/_cluster/backup", "/_cluster/restore",
         "/mgt/cluster/restore-from-backup")},
-    "POST /_cluster/gc": Case(DOOR),
-    "GET /_cluster/gc/status": Case(DOOR),
+    "POST /_cluster/gc": Case(SUPER_ADMINS),
+    "GET /_cluster/gc/status": Case(SUPER_ADMINS),
     "GET /_cluster/gc/configs/{id}": Case(READERS),
     "GET /_cluster/gc/configs/{id}/preview": Case(READERS),
 }
@@ -195,7 +195,7 @@ class Scene:
             "tenant": self.idle, "name": fresh(), "target_url": self.node.url})["id"])
 
     def words(self, path: str, case: Case) -> dict[str, object]:
-        """Good for one request that is let in, and any number before it that are not."""
+        """Good for one request that is admitted, and any number before it that are not."""
         config: Config = self.config
         if case.deletes:
             config = create(self.node, name=fresh(), tenant=self.tenant, token=self.root)
@@ -218,7 +218,7 @@ class Scene:
                 return Answer(endless.status, endless.headers, b"")
 
 
-def is_let_in(scene: Scene, who: str, route: str, case: Case, words: dict[str, object]) -> bool:
+def is_admitted(scene: Scene, who: str, route: str, case: Case, words: dict[str, object]) -> bool:
     def fill(text: str) -> str:
         return re.sub(r"\{(\w+)\}", lambda word: str(words[word[1]]), text)
 
@@ -234,7 +234,7 @@ def is_let_in(scene: Scene, who: str, route: str, case: Case, words: dict[str, o
 
 
 def verdicts_of_grpc(scene: Scene) -> list[tuple[str, str, bool, bool]]:
-    """Method, who, whether they may, and whether they were let in."""
+    """Method, who, whether they may, and whether they were admitted."""
     config = scene.config
 
     def watch(token: str) -> None:
@@ -265,14 +265,14 @@ def everybody_may_what_their_roles_say() -> None:
         case = CASES[key]
         words = scene.words(route, case)
         for who in [*sorted(ALL - case.who), *sorted(case.who)]:
-            was_let_in = is_let_in(scene, who, route, case, words)
-            verdicts.append((route, who, who in case.who, was_let_in))
-            if was_let_in and not route.startswith("GET"):
+            was_admitted = is_admitted(scene, who, route, case, words)
+            verdicts.append((route, who, who in case.who, was_admitted))
+            if was_admitted and not route.startswith("GET"):
                 words = scene.words(route, case)
-    let_in = [(route, who) for route, who, may, was in verdicts if was and not may]
-    kept_out = [(route, who) for route, who, may, was in verdicts if may and not was]
-    print(f"board: access_cases={len(verdicts)} wrongly_let_in={len(let_in)}")
-    assert not let_in and not kept_out, f"let in: {let_in}; kept out: {kept_out}"
+    admitted = [(route, who) for route, who, may, was in verdicts if was and not may]
+    denied = [(route, who) for route, who, may, was in verdicts if may and not was]
+    print(f"board: access_cases={len(verdicts)} wrongly_let_in={len(admitted)}")
+    assert not admitted and not denied, f"admitted: {admitted}; denied: {denied}"
 
 
 CHECKS = [everybody_may_what_their_roles_say]

@@ -28,17 +28,17 @@ def one_node_leads_itself() -> None:
 
 
 def the_leader_hands_over() -> None:
-    trio = cluster()
-    assert [ok(node.ask("GET", "/ready"))["status"] for node in trio] == ["ready"] * 3
-    members = ok(trio[0].ask("GET", "/_cluster/nodes"))["nodes"]
-    assert {one["address"] for one in members} == {node.server.address for node in trio}
-    before = ok(trio[0].ask("GET", "/_cluster/leader"))
+    three = cluster()
+    assert [ok(node.ask("GET", "/ready"))["status"] for node in three] == ["ready"] * 3
+    members = ok(three[0].ask("GET", "/_cluster/nodes"))["nodes"]
+    assert {one["address"] for one in members} == {node.server.address for node in three}
+    before = ok(three[0].ask("GET", "/_cluster/leader"))
     target = next(one["node_id"] for one in members if one["node_id"] != before["leader_id"])
-    refused(trio[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": 7}), 404)
-    after = ok(trio[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": target}))
+    refused(three[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": 7}), 404)
+    after = ok(three[0].ask("POST", "/_cluster/leader/transfer", {"target_node_id": target}))
     assert after["leader_id"] == target and after["current_term"] > before["current_term"], after
-    wait_until(lambda: len({leader_of(node) for node in trio} - {None}) == 1
-               and all(map(leader_of, trio)), MAX_WAIT_S, "all know one leader")
+    wait_until(lambda: len({leader_of(node) for node in three} - {None}) == 1
+               and all(map(leader_of, three)), MAX_WAIT_S, "all know one leader")
 
 
 def a_member_is_added_and_removed() -> None:

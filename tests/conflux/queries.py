@@ -45,12 +45,12 @@ def everything(kind: Any) -> str:
     return f" {{ {inner} }}" if inner else ""
 
 
-def introspection_tells_the_same_schema_as_the_text() -> None:
-    told = graphql.build_client_schema(data(graphql.get_introspection_query(
+def introspection_matches_the_schema_text() -> None:
+    reported = graphql.build_client_schema(data(graphql.get_introspection_query(
         specified_by_url=True, directive_is_repeatable=True, schema_description=True,
         input_value_deprecation=True)))
-    assert not graphql.validate_schema(told) and not graphql.validate_schema(schema())
-    assert graphql.print_schema(told) == graphql.print_schema(schema())
+    assert not graphql.validate_schema(reported) and not graphql.validate_schema(schema())
+    assert graphql.print_schema(reported) == graphql.print_schema(schema())
     some = data('{ __typename a: __type(name: "Rule") { kind } b: __type(name: "X") { kind } }')
     assert some == {"__typename": "Query", "a": {"kind": "OBJECT"}, "b": None}
 
@@ -165,7 +165,7 @@ def mutations_run_in_order_and_fail_alone() -> None:
         ["b"], [{"line": 3, "column": 3}], {"code": "INVALID_ARGUMENT"}), error
 
 
-def graphql_asks_for_rights() -> None:
+def graphql_checks_permissions() -> None:
     node, root = guarded()
     config, other = create(node, token=root), create(node, token=root)
     viewer = user_of(node, root, config.tenant, "viewer")
@@ -188,7 +188,7 @@ def graphql_asks_for_rights() -> None:
     assert config.fetch().text == "n = 1\n"
 
 
-CHECKS = [introspection_tells_the_same_schema_as_the_text, every_field_of_the_schema_is_served,
+CHECKS = [introspection_matches_the_schema_text, every_field_of_the_schema_is_served,
           queries_have_variables_aliases_fragments_and_directives,
           what_is_not_valid_changes_nothing, mutations_run_in_order_and_fail_alone,
-          graphql_asks_for_rights]
+          graphql_checks_permissions]

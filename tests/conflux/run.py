@@ -1,4 +1,4 @@
-"""Conflux' door: runs the list CHECKS of every module here.
+"""Conflux' API: runs the list CHECKS of every module here.
 
     run.py [MODULE or CHECK]...     those that are named, or all
     run.py --basics                 those of BASICS, which need no cluster and no musterctl

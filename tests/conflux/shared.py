@@ -67,7 +67,7 @@ def guarded() -> tuple[Node, str]:
 
 
 def nacos(node: Node, path: str, token: str = "", **form: str) -> Any:
-    """Posts a form to the Nacos door of the same process."""
+    """Posts a form to the Nacos API of the same process."""
     request = urllib.request.Request(node.server.url(path), urllib.parse.urlencode(form).encode(),
                                      {"Authorization": f"Bearer {token}"} if token else {})
     with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:

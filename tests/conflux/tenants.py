@@ -1,4 +1,4 @@
-"""Tenants: quotas, suspension, log-in, users, roles and the audit log."""
+"""Tenants: quotas, suspension, login, users, roles and the audit log."""
 
 import concurrent.futures
 import itertools
@@ -95,18 +95,18 @@ def tenants_are_made_with_the_usual_quotas() -> None:
 
 
 def counts_are_exact_through_all_nodes_at_once() -> None:
-    trio = cluster()
-    tenant = make_tenant(trio[0], max_configs=10, max_versions_per_config=5)
+    three = cluster()
+    tenant = make_tenant(three[0], max_configs=10, max_versions_per_config=5)
     with concurrent.futures.ThreadPoolExecutor(12) as pool:
-        made = list(pool.map(lambda n: try_create(trio[n % 3], tenant, f"{n}.toml"), range(30)))
+        made = list(pool.map(lambda n: try_create(three[n % 3], tenant, f"{n}.toml"), range(30)))
         assert sorted(one.status for one in made) == [201] * 10 + [403] * 20, made
         assert {one.json["error"] for one in made if one.status == 403} == {"QuotaExceeded"}
         config = next(one.json["id"] for one in made if one.status == 201)
-        added = pool.map(lambda n: trio[n % 3].ask("POST", f"{CONFIGS}/{config}/versions",
-                                                   {"content": f"n = {n}\n"}).status, range(12))
+        added = pool.map(lambda n: three[n % 3].ask("POST", f"{CONFIGS}/{config}/versions",
+                                                    {"content": f"n = {n}\n"}).status, range(12))
         assert sorted(added) == [201] * 4 + [403] * 8
-    ok(trio[1].ask("DELETE", f"{CONFIGS}/{config}"))
-    ok(try_create(trio[2], tenant, "one-more.toml"), 201)
+    ok(three[1].ask("DELETE", f"{CONFIGS}/{config}"))
+    ok(try_create(three[2], tenant, "one-more.toml"), 201)
 
 
 def a_content_above_the_quota_is_413() -> None:
@@ -116,13 +116,13 @@ def a_content_above_the_quota_is_413() -> None:
 
 
 def nodes_share_the_requests_of_a_minute() -> None:
-    trio = cluster()
-    other = create(trio[0])
+    three = cluster()
+    other = create(three[0])
     # Once more if the minute turns meanwhile.
     for _ in range(3):
-        tenant = make_tenant(trio[0], max_api_requests_per_minute=10)
+        tenant = make_tenant(three[0], max_api_requests_per_minute=10)
         answers = [node.ask("GET", f"/api/v1/configs/{tenant}/shop/prod/none")
-                   for node in trio for _ in range(6)]
+                   for node in three for _ in range(6)]
         if sum(one.status != 429 for one in answers) == 10:
             break
     else:
@@ -265,16 +265,16 @@ def changes_and_refusals_are_in_the_tenants_audit_log() -> None:
         "query": f"mutation {{ deleteConfig(id: {config.id}) {{ __typename }} }}"}, token=token))
     records = ok(node.ask("GET", f"/tenants/{tenant}/audit", token=token))["records"]
     name = f"/tenants/{tenant}/apps/shop/envs/prod/configs/app.toml"
-    told = [(one["user_id"], one["action"], one["resource"], one["outcome"], one["denied"])
-            for one in records]
+    entries = [(one["user_id"], one["action"], one["resource"], one["outcome"], one["denied"])
+               for one in records]
     assert [one["protocol"] for one in records[:4]] == ["http", "grpc", "grpc", "http"], records
-    assert told == [(admin, "delete", name, "SUCCESS", False),
-                    (viewer, "publish", name, "FAILURE", True),
-                    (admin, "publish", name, "SUCCESS", False),
-                    (admin, "publish", name, "FAILURE", False),
-                    (viewer, "delete", name, "FAILURE", True),
-                    (admin, "write", name, "SUCCESS", False),
-                    *[(ADMIN, "admin", f"/tenants/{tenant}/*", "SUCCESS", False)] * 5], told
+    assert entries == [(admin, "delete", name, "SUCCESS", False),
+                       (viewer, "publish", name, "FAILURE", True),
+                       (admin, "publish", name, "SUCCESS", False),
+                       (admin, "publish", name, "FAILURE", False),
+                       (viewer, "delete", name, "FAILURE", True),
+                       (admin, "write", name, "SUCCESS", False),
+                       *[(ADMIN, "admin", f"/tenants/{tenant}/*", "SUCCESS", False)] * 5], entries
     assert "private" not in json.dumps(records) and PASSWORD not in json.dumps(records)
     first = ok(node.ask("GET", f"/tenants/{tenant}/audit?limit=3", token=token))
     rest = ok(node.ask("GET", f"/tenants/{tenant}/audit?cursor="

@@ -128,15 +128,15 @@ def releases_reach_watchers_at_all_nodes() -> None:
     with in_all_ways(cluster(), keys) as streams:
         a = create(cluster()[0], tenant=tenant, name="a.toml")
         expect(streams, event_type="UPSERT", key=keys[0], new_version=1)
-        # Nobody is told of these two: the next event is the release.
+        # These two cause no event: the next event is the release.
         create(cluster()[0], tenant=tenant, name="c.toml")
         assert a.ask("POST", "/versions", {"content": "n = 2\n"}).status in (200, 201)
         ok(a.through(cluster()[1]).ask("POST", "/publish",
                                        {"content": "n = 3\n", "description": text}))
-        told = expect(streams, event_type="UPSERT", key=keys[0], new_version=3, description=text)
-        assert abs(datetime.datetime.fromisoformat(told["timestamp"]).timestamp()
+        event = expect(streams, event_type="UPSERT", key=keys[0], new_version=3, description=text)
+        assert abs(datetime.datetime.fromisoformat(event["timestamp"]).timestamp()
                    - time.time()) < 3600
-        # A node that has told of a release has it.
+        # A node that has reported a release has it.
         assert [a.through(node).fetch().text for node in cluster()] == ["n = 3\n"] * 3
         create(cluster()[2], tenant=tenant, name="b.toml")
         expect(streams, event_type="UPSERT", key=keys[1])
@@ -204,7 +204,7 @@ def release_often(config: Config, count: int) -> None:
     ok(config.ask("POST", "/publish", {"content": "n = 2\n"}))
 
 
-def slow_readers_are_told_that_they_lagged() -> None:
+def slow_readers_get_a_lagged_event() -> None:
     config, count = create(single()), 1400  # more than any of the two connections holds
     line = http.client.HTTPConnection("127.0.0.1")
     line.sock = socket.socket()
@@ -225,7 +225,7 @@ def slow_readers_are_told_that_they_lagged() -> None:
             assert types[::-1].index("LAGGED") >= KEPT - 1
 
 
-def watching_needs_the_right_to_fetch() -> None:
+def watching_needs_permission_to_fetch() -> None:
     node, root = guarded()
     config, other = create(node, token=root), create(node, token=root)
     who = {"username": fresh("user"), "password": PASSWORD}
@@ -255,7 +255,7 @@ def watching_needs_the_right_to_fetch() -> None:
         expect(streams, event_type="CLOSED", code="unauthenticated")
 
 
-def five_thousand_watchers_are_told_and_ended_by_a_stop() -> None:
+def five_thousand_watchers_get_events_until_a_stop() -> None:
     count = 5000
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
@@ -288,5 +288,5 @@ def five_thousand_watchers_are_told_and_ended_by_a_stop() -> None:
 
 CHECKS = [releases_reach_watchers_at_all_nodes, conflux_own_clients_get_only_events_they_know,
           a_websocket_changes_what_it_watches, bad_watches_are_refused,
-          slow_readers_are_told_that_they_lagged, watching_needs_the_right_to_fetch,
-          five_thousand_watchers_are_told_and_ended_by_a_stop]
+          slow_readers_get_a_lagged_event, watching_needs_permission_to_fetch,
+          five_thousand_watchers_get_events_until_a_stop]

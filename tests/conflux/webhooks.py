@@ -56,9 +56,9 @@ def an_approval_goes_its_whole_way_though_calls_fail() -> None:
         proposal = propose(config)
         tries = outside.await_calls("/in?team=a", 4)
         assert len({(call.body, call.headers["X-Conflux-Delivery"]) for call in tries}) == 1
-        told = tries[-1]
-        assert told.headers[SIGNATURE] == signature(SECRET, told.body)
-        assert told.json["proposal_id"] == proposal and config.fetch().text == "n = 1\n"
+        last = tries[-1]
+        assert last.headers[SIGNATURE] == signature(SECRET, last.body)
+        assert last.json["proposal_id"] == proposal and config.fetch().text == "n = 1\n"
         ok(send(config.node, proposal, "approve", decision(proposal, "approve")))
         config.await_content("n = 2\n")
         calls = outside.await_calls("/in?team=a", 6)[3:]
@@ -184,14 +184,14 @@ def administrators_keep_webhooks_and_see_no_secret() -> None:
     developer, boss = (shared.user_of(node, admin, tenant, role)
                        for role in ("developer", "tenant_admin"))
     url = "http://127.0.0.1:1/in"
-    wish = {"tenant": tenant, "name": "desk", "target_url": url}
-    refused(node.ask("POST", HOOKS, wish, token=developer), 403)
+    webhook = {"tenant": tenant, "name": "desk", "target_url": url}
+    refused(node.ask("POST", HOOKS, webhook, token=developer), 403)
     refused(node.ask("POST", HOOKS, {"target_url": url}, token=boss), 403)
     for word, value in (("target_url", "ftp://127.0.0.1"), ("target_url", url + "\r\na: b"),
                         ("event_types", ["PROPOSAL_PENDING"]), ("retry_policy", {"tries": 1}),
                         ("secret", "misspelt")):
-        refused(node.ask("POST", HOOKS, {**wish, word: value}, token=boss), 400, word)
-    made = ok(node.ask("POST", "/api/v1" + HOOKS, wish, token=boss), 201)
+        refused(node.ask("POST", HOOKS, {**webhook, word: value}, token=boss), 400, word)
+    made = ok(node.ask("POST", "/api/v1" + HOOKS, webhook, token=boss), 201)
     assert len(made.pop("secret_token")) > 40
     refused(node.ask("DELETE", f"{HOOKS}/{hook(foreign, url)}", token=boss), 403)
     assert ok(node.ask("GET", HOOKS, token=boss))["webhooks"] == [made]
@@ -200,7 +200,7 @@ def administrators_keep_webhooks_and_see_no_secret() -> None:
     refused(node.ask("DELETE", f"{HOOKS}/{made['id']}", token=boss), 404)
 
 
-def a_new_leader_makes_the_call_that_was_owed() -> None:
+def a_new_leader_makes_the_pending_call() -> None:
     members = shared.cluster()
     config = guarded_config(members[0])
     is_killed = threading.Event()
@@ -231,4 +231,4 @@ CHECKS = [an_approval_goes_its_whole_way_though_calls_fail, a_signature_is_good_
           a_slow_target_holds_up_no_other_and_tries_end, calls_stay_within_the_networks,
           unreachable_systems_open_their_breakers_and_use_every_try,
           administrators_keep_webhooks_and_see_no_secret,
-          a_new_leader_makes_the_call_that_was_owed]
+          a_new_leader_makes_the_pending_call]

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from support import cluster as harness
-from support.consul_api import Api, Door
+from support.consul_api import Api, ConsulPorts
 from support.server import CLUSTER_OFFSET, Server, wait_until
 from support.stopping import stop_cleanly
 
@@ -23,11 +23,11 @@ GUARDED = {"core.auth.enabled": "true", "consul.acl.enabled": "true",
 
 class Node(Server):
     def __init__(self, settings: Mapping[str, object]) -> None:
-        self.door = Door()
-        # The one of the door's three ports that it does not use.
-        self.console_port: int = self.door.api.port + CLUSTER_OFFSET
+        self.ports = ConsulPorts()
+        # Consul and DNS use only two of the three reserved ports.
+        self.console_port: int = self.ports.api.port + CLUSTER_OFFSET
         super().__init__(name="console", ready_s=MAX_WAIT_S, settings={
-            **self.door.settings, "console.port": self.console_port, **settings})
+            **self.ports.settings, "console.port": self.console_port, **settings})
 
     @property
     def console(self) -> str:
@@ -35,7 +35,7 @@ class Node(Server):
 
     def close(self) -> None:
         super().close()
-        self.door.close()
+        self.ports.close()
 
 
 class Cluster:
@@ -53,7 +53,7 @@ class Cluster:
         return self._consul_at(-1)
 
     def _consul_at(self, node: int) -> Api:
-        return self.nodes[node].door.api.but(token=CONSUL_TOKEN if self.is_guarded else "")
+        return self.nodes[node].ports.api.but(token=CONSUL_TOKEN if self.is_guarded else "")
 
     def ask(self, method: str, path: str, params: Mapping[str, object] | None = None,
             headers: Mapping[str, str] | None = None, node: int = -1) -> tuple[int, str]:

@@ -107,7 +107,7 @@ def only_json_of_the_own_page_is_taken() -> None:
     assert ask(node, "call", reading(name), guarded().token).json["data"]["content"] == "a&b=c +%"
 
 
-def bad_calls_are_told_why() -> None:
+def bad_calls_get_a_reason() -> None:
     node, good = unguarded().nodes[0], publish("never")
     for name, body, status, cause in (
             ("call", "{", 400, ""), ("call", "[]", 400, "method"),
@@ -138,8 +138,8 @@ def no_route_is_more_open_than_at_its_own_port() -> None:
     token = guarded().log_in(user)
     listed = subprocess.check_output([node.binary, "--list-interfaces"], text=True)
     reached = 0
-    for door, method, pattern in re.findall(r"^(http|consul) (GET|POST|PUT|DELETE) (\S+)", listed,
-                                            re.MULTILINE):
+    for api, method, pattern in re.findall(r"^(http|consul) (GET|POST|PUT|DELETE) (\S+)", listed,
+                                           re.MULTILINE):
         call = {"method": method, "target": re.sub(r"{.*?}", "x", pattern)}
         # `may` changes nothing, so the administrator can be asked, too.
         admin, plain, nobody = (ask(node, "may", {"calls": [call]}, shown).json[0]
@@ -149,10 +149,10 @@ def no_route_is_more_open_than_at_its_own_port() -> None:
             continue
         reached += 1
         assert re.match(r"(/nacos)?/v3/(console|auth)/|/muster/v1/cluster/|/v1/", pattern), call
-        for shown, is_let_in in ((token, plain), ("bad", nobody)):
-            if not is_let_in:
+        for shown, is_admitted in ((token, plain), ("bad", nobody)):
+            if not is_admitted:
                 assert ask(node, "call", call, shown).status in (401, 403), call
-            elif door == "consul":
+            elif api == "consul":
                 assert shown == token and pattern.endswith("/authorize"), call
             else:
                 direct = Api(node.port).call(method, call["target"], None,
@@ -180,7 +180,7 @@ def changes_and_refusals_are_audited() -> None:
     wait_until(lambda: recorded() == wanted, MAX_WAIT_S, lambda: str(recorded()))
 
 
-def a_stream_loses_its_rights_with_its_user() -> None:
+def a_stream_loses_access_with_its_user() -> None:
     cluster, user = guarded(), "watcher"
     node = cluster.nodes[0]
     cluster.add_user(user, {"public:EDGE:*": "r"})
@@ -253,9 +253,9 @@ def shared_nodes_stop_cleanly() -> None:
 if __name__ == "__main__":
     with RUNNING:
         sys.exit(run_checks([
-            files_are_confined_and_small, bad_calls_are_told_why,
+            files_are_confined_and_small, bad_calls_get_a_reason,
             a_silent_member_holds_up_no_other_call, only_json_of_the_own_page_is_taken,
             no_route_is_more_open_than_at_its_own_port, changes_and_refusals_are_audited,
-            a_stream_loses_its_rights_with_its_user, shared_nodes_stop_cleanly,
+            a_stream_loses_access_with_its_user, shared_nodes_stop_cleanly,
             streams_are_bounded_and_do_not_hold_up_the_end, a_setting_closes_the_page,
             one_guarded_api_guards_the_whole_console]))

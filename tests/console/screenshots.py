@@ -1,4 +1,4 @@
-"""Makes the manual's pictures anew, of a cluster with an invented shop in it."""
+"""Regenerates the manual's pictures, of a cluster with an invented shop in it."""
 
 import contextlib
 import itertools

@@ -1,4 +1,4 @@
-"""What can be told from the page's files alone: types, form, and that each text has its Chinese.
+"""Static checks of the page's files: types, form, and that each text has its Chinese.
 
 As a program it formats the files that it is given, and then checks all.
 """

@@ -1,4 +1,4 @@
-"""On a cluster whose ACLs deny by default: logins, and rights that end."""
+"""On a cluster whose ACLs deny by default: logins, and revoked permissions."""
 
 import base64
 import json
@@ -7,7 +7,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from consul.consul_cluster import Trio, register
+from consul.consul_cluster import ConsulCluster, register
 
 from clients.consul.programs import scratch
 from clients.harness.accounts import ask
@@ -46,22 +46,22 @@ class Issuer:
         return (text + b"." + _encoded(b"" if alg == "none" else signature)).decode()
 
 
-def token_with(trio: Trio, name: str, rules: str) -> Any:
+def token_with(cluster: ConsulCluster, name: str, rules: str) -> Any:
     """Known at all nodes; its one policy has that name."""
-    trio.apis[0].put("/v1/acl/policy", {"Name": name, "Rules": rules})
-    token = trio.apis[0].put("/v1/acl/token", {"Policies": [{"Name": name}]})
-    known(trio, token, True)
+    cluster.apis[0].put("/v1/acl/policy", {"Name": name, "Rules": rules})
+    token = cluster.apis[0].put("/v1/acl/token", {"Policies": [{"Name": name}]})
+    known(cluster, token, True)
     return token
 
 
-def known(trio: Trio, token: Any, is_known: bool) -> None:
-    trio.everywhere(
+def known(cluster: ConsulCluster, token: Any, is_known: bool) -> None:
+    cluster.everywhere(
         lambda api: api.but(token=token["SecretID"]).call("GET", "/v1/acl/token/self").status,
         200 if is_known else 403)
 
 
-def jwt_login_and_logout(trio: Trio) -> None:
-    issuer, admin = Issuer(), trio.apis[0]
+def jwt_login_and_logout(cluster: ConsulCluster) -> None:
+    issuer, admin = Issuer(), cluster.apis[0]
     admin.put("/v1/acl/auth-method",
               {"Name": "teams", "Type": "jwt", "MaxTokenTTL": "1h", "Config": issuer.config})
     admin.put("/v1/acl/binding-rule", {"AuthMethod": "teams", "BindType": "service",
@@ -69,8 +69,8 @@ def jwt_login_and_logout(trio: Trio) -> None:
                                        "Selector": 'value.team == "blue"'})
 
     def login(jwt: str) -> Answer:
-        return trio.apis[1].but(token="").call("POST", "/v1/acl/login",
-                                               {"AuthMethod": "teams", "BearerToken": jwt})
+        return cluster.apis[1].but(token="").call("POST", "/v1/acl/login",
+                                                  {"AuthMethod": "teams", "BearerToken": jwt})
 
     logins = [login(issuer.jwt()) for _ in range(2)]
     assert all(each.status == 200 for each in logins), logins
@@ -82,18 +82,18 @@ def jwt_login_and_logout(trio: Trio) -> None:
                       "no rule": issuer.jwt(team="red"), "no JWT": "a.b"}.items():
         assert (answer := login(jwt)).status >= 400, f"{what}: {answer}"
     same(len(admin.get("/v1/acl/tokens?authmethod=teams")), 2)
-    user = trio.apis[2].but(token=token["SecretID"])
+    user = cluster.apis[2].but(token=token["SecretID"])
     register(user, "of-blue")
     same(user.call("PUT", "/v1/agent/service/register", {"Name": "of-red"}).status, 403)
     user.ok("POST", "/v1/acl/logout")
-    known(trio, token, False)
-    known(trio, second, True)
+    known(cluster, token, False)
+    known(cluster, second, True)
     admin.ok("DELETE", "/v1/acl/auth-method/teams")
-    known(trio, second, False)
+    known(cluster, second, False)
 
 
-def _waiters_learn_nothing(trio: Trio, name: str, by_policy: bool) -> None:
-    admin = trio.apis[0]
+def _waiters_learn_nothing(cluster: ConsulCluster, name: str, by_policy: bool) -> None:
+    admin = cluster.apis[0]
     config = f"/v1/kv/nacos/public/G/{name}"
 
     def write(value: str) -> None:
@@ -103,9 +103,9 @@ def _waiters_learn_nothing(trio: Trio, name: str, by_policy: bool) -> None:
         register(admin, name, Tags=[value])
 
     write("before")
-    token = token_with(trio, name, "\n".join(f'{rule} {{ policy = "read" }}' for rule in (
+    token = token_with(cluster, name, "\n".join(f'{rule} {{ policy = "read" }}' for rule in (
         f'key_prefix "{name}"', 'key_prefix "nacos/"', f'service "{name}"', 'node_prefix ""')))
-    user = trio.apis[2].but(token=token["SecretID"])
+    user = cluster.apis[2].but(token=token["SecretID"])
     targets = [f"/v1/kv/{name}?raw", f"/v1/kv/{name}/?keys", f"{config}?raw",
                f"/v1/health/service/{name}", "/v1/catalog/services"]
     becomes(lambda: [each for each in targets if "before" not in user.ok("GET", each).text], [])
@@ -120,19 +120,19 @@ def _waiters_learn_nothing(trio: Trio, name: str, by_policy: bool) -> None:
         assert "afterwards" not in (answer := receive(query)).text, f"{target}: {answer}"
 
 
-def deleted_token_ends_the_rights_of_waiters(trio: Trio) -> None:
-    _waiters_learn_nothing(trio, "deleted", by_policy=False)
+def deleted_token_applies_to_waiters(cluster: ConsulCluster) -> None:
+    _waiters_learn_nothing(cluster, "deleted", by_policy=False)
 
 
-def changed_policy_ends_the_rights_of_waiters(trio: Trio) -> None:
-    _waiters_learn_nothing(trio, "narrowed", by_policy=True)
+def changed_policy_applies_to_waiters(cluster: ConsulCluster) -> None:
+    _waiters_learn_nothing(cluster, "narrowed", by_policy=True)
 
 
-def only_rules_for_configs_open_them(trio: Trio) -> None:
+def only_rules_for_configs_open_them(cluster: ConsulCluster) -> None:
     def user(name: str, rules: str) -> Api:
-        return trio.apis[1].but(token=token_with(trio, name, rules)["SecretID"])
+        return cluster.apis[1].but(token=token_with(cluster, name, rules)["SecretID"])
 
-    ask(trio.nodes[0], "POST", "/v1/cs/configs", dataId="ruled", group="G", content="secret")
+    ask(cluster.nodes[0], "POST", "/v1/cs/configs", dataId="ruled", group="G", content="secret")
     key = "/v1/kv/nacos/public/G/ruled?raw"
     reader = user("configs", 'key_prefix "nacos/public/" { policy = "read" }')
     broad = user("all-keys", 'key_prefix "" { policy = "write" }')
@@ -142,21 +142,21 @@ def only_rules_for_configs_open_them(trio: Trio) -> None:
     assert "ruled" not in broad.call("GET", "/v1/kv/nacos/public/G/?recurse").text
 
 
-def dns_shows_what_anonymous_may_read(trio: Trio) -> None:
-    admin, anonymous = trio.apis[0], "/v1/acl/token/00000000-0000-0000-0000-000000000002"
+def dns_shows_what_anonymous_may_read(cluster: ConsulCluster) -> None:
+    admin, anonymous = cluster.apis[0], "/v1/acl/token/00000000-0000-0000-0000-000000000002"
     for name in ("veiled", "shown"):
         register(admin, name, Address="127.0.40.1")
     admin.put("/v1/acl/policy", {"Name": "dns", "Rules": json.dumps({
         "service": {"shown": {"policy": "read"}}, "node_prefix": {"": {"policy": "read"}}})})
     admin.put(anonymous, {"Policies": [{"Name": "dns"}]})
     try:
-        becomes(lambda: trio.dig(2, "shown.service.consul"), ["127.0.40.1"])
-        same(trio.dig(2, "veiled.service.consul"), [])
+        becomes(lambda: cluster.dig(2, "shown.service.consul"), ["127.0.40.1"])
+        same(cluster.dig(2, "veiled.service.consul"), [])
     finally:
         admin.put(anonymous, {})
-    becomes(lambda: trio.dig(2, "shown.service.consul"), [])
+    becomes(lambda: cluster.dig(2, "shown.service.consul"), [])
 
 
-CHECKS = [jwt_login_and_logout, deleted_token_ends_the_rights_of_waiters,
-          changed_policy_ends_the_rights_of_waiters, only_rules_for_configs_open_them,
+CHECKS = [jwt_login_and_logout, deleted_token_applies_to_waiters,
+          changed_policy_applies_to_waiters, only_rules_for_configs_open_them,
           dns_shows_what_anonymous_may_read]

@@ -42,9 +42,9 @@ class Cli:
 
     def run(self, words: str, *more: str, given: str = "", fails: bool = False) -> str:
         with self.started(words, *more) as process:
-            told = process.communicate(given, MAX_WAIT_S)[0]
-        assert bool(process.returncode) == fails, f"{words}: code {process.returncode}: {told}"
-        return told.strip()
+            output = process.communicate(given, MAX_WAIT_S)[0]
+        assert bool(process.returncode) == fails, f"{words}: code {process.returncode}: {output}"
+        return output.strip()
 
     def json(self, words: str, *more: str) -> Any:
         return json.loads(self.run(words, *more))
@@ -56,12 +56,12 @@ class Cli:
         return dataclasses.replace(self, api=self.api.but(token=secret))
 
 
-def _shows(told: str, pattern: str) -> None:
-    assert re.search(pattern, told), f"no {pattern} in {told}"
+def _shows(output: str, pattern: str) -> None:
+    assert re.search(pattern, output), f"no {pattern} in {output}"
 
 
-def _field(told: str, name: str) -> str:
-    return re.findall(rf"(?m)^{name}:? +(\S+)", told)[0]
+def _field(output: str, name: str) -> str:
+    return re.findall(rf"(?m)^{name}:? +(\S+)", output)[0]
 
 
 def put_and_get(cli: Cli) -> None:
@@ -133,8 +133,8 @@ def _contend(cli: Cli, slots: int) -> None:
         becomes(lambda: any(each not in earlier for each in cli.api.get("/v1/session/list")), True)
         same(heir.poll(), None)
         for process in (holders[0], heir, *holders[1:]):
-            told = process.communicate("", MAX_WAIT_S)[0].strip()
-            same((process.returncode, told), (0, "true" if process is heir else ""))
+            output = process.communicate("", MAX_WAIT_S)[0].strip()
+            same((process.returncode, output), (0, "true" if process is heir else ""))
     cli.refused(f"kv get job{slots}/.lock", "No key exists")
 
 

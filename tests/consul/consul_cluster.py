@@ -1,4 +1,4 @@
-"""Three nodes with Consul's door open."""
+"""Three nodes that serve Consul's API."""
 
 import contextlib
 import json
@@ -10,7 +10,7 @@ from typing import Any
 from clients.harness.accounts import ask
 from cluster.network import Loopback
 from support.cluster import Cluster
-from support.consul_api import MAX_WAIT_S, Api, Door
+from support.consul_api import MAX_WAIT_S, Api, ConsulPorts
 from support.consul_tally import becomes, same
 from support.server import CLUSTER_OFFSET, Server, wait_until
 
@@ -20,11 +20,11 @@ SETTINGS = {"consul.trusted-proxies": "127.0.0.1/32", "consul.session-ttl-min": 
             "server.grpc.max-connections": 1000}
 
 
-class Trio:
-    def __init__(self, cluster: Cluster, doors: list[Door], token: str) -> None:
-        self.cluster, self.doors = cluster, doors
-        self.nodes: list[Server] = cluster.nodes
-        self.apis = [door.api.but(token=token) for door in doors]
+class ConsulCluster:
+    def __init__(self, members: Cluster, ports: list[ConsulPorts], token: str) -> None:
+        self.members, self.ports = members, ports
+        self.nodes: list[Server] = members.nodes
+        self.apis = [own.api.but(token=token) for own in ports]
         self.peers = [f"{node.host}:{node.port + CLUSTER_OFFSET}" for node in self.nodes]
 
     def living(self) -> list[Api]:
@@ -48,12 +48,12 @@ class Trio:
         return self.peers.index(named.pop())
 
     def revive(self) -> None:
-        self.cluster.start(self.cluster.dead())
+        self.members.start(self.members.dead())
         self.everywhere(lambda api: api.call("GET", "/v1/kv/none?consistent").status, 404)
 
     @contextlib.contextmanager
     def without(self, *numbers: int) -> Iterator[None]:
-        self.cluster.kill9([self.nodes[number] for number in numbers])
+        self.members.kill9([self.nodes[number] for number in numbers])
         try:
             yield
         finally:
@@ -62,7 +62,7 @@ class Trio:
     def dig_as(self, number: int, *words: str) -> str:
         """What dig prints with these arguments."""
         done = subprocess.run(
-            ["dig", "@127.0.0.1", "-p", str(self.doors[number].dns_port), "+time=15", *words],
+            ["dig", "@127.0.0.1", "-p", str(self.ports[number].dns_port), "+time=15", *words],
             capture_output=True, text=True, timeout=MAX_WAIT_S, check=False)
         same(done.returncode, 0)
         return done.stdout
@@ -71,8 +71,8 @@ class Trio:
         return sorted(self.dig_as(number, "+short", name, kind).splitlines())
 
     def nacos_ips(self, number: int, service: str) -> list[str]:
-        told = ask(self.nodes[number], "GET", "/v1/ns/instance/list", serviceName=service)
-        return sorted(host["ip"] for host in json.loads(told)["hosts"])
+        response = ask(self.nodes[number], "GET", "/v1/ns/instance/list", serviceName=service)
+        return sorted(host["ip"] for host in json.loads(response)["hosts"])
 
     def nacos_register(self, number: int, service: str, ip: str) -> None:
         """An instance that needs no beats while the tests run."""
@@ -84,22 +84,22 @@ class Trio:
 
 @contextlib.contextmanager
 def three_nodes(label: str, settings: Mapping[str, object], token: str = "",
-                names: Sequence[str] = ()) -> Iterator[Trio]:
+                names: Sequence[str] = ()) -> Iterator[ConsulCluster]:
     """Without `names`, the members share one catalog node."""
     with contextlib.ExitStack() as stack:
         network = stack.enter_context(contextlib.closing(Loopback(3)))
-        doors = [stack.enter_context(contextlib.closing(Door())) for _ in range(3)]
-        cluster = Cluster.on_network(network, f"consul-{label}")
-        stack.callback(cluster.close)
-        for node, door in zip(cluster.nodes, doors, strict=True):
-            named = {**door.settings, **SETTINGS, **settings}
+        ports = [stack.enter_context(contextlib.closing(ConsulPorts())) for _ in range(3)]
+        members = Cluster.on_network(network, f"consul-{label}")
+        stack.callback(members.close)
+        for node, own in zip(members.nodes, ports, strict=True):
+            named = {**own.settings, **SETTINGS, **settings}
             node.args += [f"--{name}={value}" for name, value in named.items()]
-        for node, name in zip(cluster.nodes, names, strict=False):
+        for node, name in zip(members.nodes, names, strict=False):
             node.args.append(f"--consul.node-name={name}")
-        trio = Trio(cluster, doors, token)
-        trio.revive()
-        yield trio
-        for node in trio.nodes:
+        cluster = ConsulCluster(members, ports, token)
+        cluster.revive()
+        yield cluster
+        for node in cluster.nodes:
             assert node.running() and node.stop(MAX_WAIT_S) == 0, node.log_tail()
 
 

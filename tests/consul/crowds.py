@@ -5,7 +5,7 @@ import contextlib
 import functools
 import multiprocessing
 
-from consul.consul_cluster import Trio
+from consul.consul_cluster import ConsulCluster
 
 from support.consul_waiting import Crowd, after
 
@@ -21,22 +21,22 @@ def _do(method: str, *arguments: object) -> None:
     getattr(_crowd(), method)(*arguments)
 
 
-def one_change_answers_20000(trio: Trio) -> None:
+def one_change_answers_20000(cluster: ConsulCluster) -> None:
     target = "/v1/kv/crowd?raw"
-    trio.apis[0].put("/v1/kv/crowd", "old")
-    trio.everywhere(lambda api: api.ok("GET", target).text, "old")
-    waiting = after(target, trio.apis[0].ok("GET", target).index)
+    cluster.apis[0].put("/v1/kv/crowd", "old")
+    cluster.everywhere(lambda api: api.ok("GET", target).text, "old")
+    waiting = after(target, cluster.apis[0].ok("GET", target).index)
     with contextlib.ExitStack() as stack:
         # One process may not have that many files.
         workers = [stack.enter_context(concurrent.futures.ProcessPoolExecutor(
-            1, multiprocessing.get_context("spawn"))) for _ in trio.apis]
-        for worker, api in zip(workers, trio.apis, strict=True):
+            1, multiprocessing.get_context("spawn"))) for _ in cluster.apis]
+        for worker, api in zip(workers, cluster.apis, strict=True):
             worker.submit(_do, "gather", api.port, waiting, AT_EACH_NODE).result()
-        trio.apis[1].put("/v1/kv/crowded", "other")
-        trio.everywhere(lambda api: api.ok("GET", "/v1/kv/crowded?raw").text, "other")
+        cluster.apis[1].put("/v1/kv/crowded", "other")
+        cluster.everywhere(lambda api: api.ok("GET", "/v1/kv/crowded?raw").text, "other")
         for worker in workers:
             worker.submit(_do, "still_waits").result()
-        trio.apis[2].put("/v1/kv/crowd", "new")
+        cluster.apis[2].put("/v1/kv/crowd", "new")
         for worker in workers:
             worker.submit(_do, "answered", b"new").result()
 

@@ -1,4 +1,4 @@
-"""What goes in by one door comes out by the other.
+"""What is written through one API can be read through the other.
 
 Nacos' Java SDK is at the first node; consul/api writes at the second and reads at the third.
 """
@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
-from consul.consul_cluster import Trio, addresses, passing
+from consul.consul_cluster import ConsulCluster, addresses, passing
 
 from clients.consul.programs import adapter
 from clients.harness.accounts import User, ask
@@ -33,13 +33,13 @@ def instance(ip: str, **more: object) -> dict[str, object]:
 
 @dataclass(frozen=True)
 class Ends:
-    trio: Trio
+    cluster: ConsulCluster
     sdk: Adapter
     go: Adapter
 
     def add_client(self, name: str, node: int, namespace: str = "", user: User = NOBODY) -> None:
         """The SDK gives up early on a call that comes while it still connects."""
-        self.nacos("account", client=name, server=self.trio.nodes[node].address,
+        self.nacos("account", client=name, server=self.cluster.nodes[node].address,
                    namespace=namespace, username=user.name, password=user.password)
         becomes(partial(self.nacos, "list", client=name, service="none"), [])
 
@@ -52,7 +52,7 @@ class Ends:
         return self.sdk.call(op, group=group, **members)
 
     def consul(self, op: str, node: int = 1, **members: Any) -> Any:
-        return self.go.call(op, server=self.trio.apis[node].address, **members)
+        return self.go.call(op, server=self.cluster.apis[node].address, **members)
 
     def by_nacos(self, service: str, ip: str, client: str = "main", **more: object) -> None:
         self.nacos("register", client=client, service=service, instance=instance(ip, **more))
@@ -74,15 +74,15 @@ class Ends:
 
 
 @contextlib.contextmanager
-def both_ends(trio: Trio, user: User = NOBODY) -> Iterator[Ends]:
-    with (adapter("java3", trio.nodes[0].address) as sdk,
-          adapter("consul/api", trio.apis[1].address) as go):
-        ends = Ends(trio, sdk, go)
+def both_ends(cluster: ConsulCluster, user: User = NOBODY) -> Iterator[Ends]:
+    with (adapter("java3", cluster.nodes[0].address) as sdk,
+          adapter("consul/api", cluster.apis[1].address) as go):
+        ends = Ends(cluster, sdk, go)
         ends.connect(user)
         yield ends
 
 
-def news(api: Api, target: str, known: Answer) -> Answer:
+def next_change(api: Api, target: str, known: Answer) -> Answer:
     """As a watch gets it: an answer with the index that it has is thrown away."""
     end = time.monotonic() + MAX_WAIT_S
     index = known.index
@@ -103,9 +103,9 @@ def nacos_instance_in_health_and_dns(ends: Ends) -> None:
          ("127-0-1-1", "nacos-web-80", ["x", "y"], 3))
     same((service["Meta"]["zone"], service["Meta"]["external-source"]), ("a", "nacos"))
     assert "service:nacos-web-80" in [check["CheckID"] for check in entry["Checks"]], entry
-    becomes(lambda: len(ends.trio.dig(2, "web.service.consul", "SRV")), 1)
-    _, _, port, name = ends.trio.dig(2, "web.service.consul", "SRV")[0].split()
-    same((port, ends.trio.dig(2, name)), ("80", ["127.0.1.1"]))
+    becomes(lambda: len(ends.cluster.dig(2, "web.service.consul", "SRV")), 1)
+    _, _, port, name = ends.cluster.dig(2, "web.service.consul", "SRV")[0].split()
+    same((port, ends.cluster.dig(2, name)), ("80", ["127.0.1.1"]))
 
 
 def consul_instance_is_pushed(ends: Ends) -> None:
@@ -116,7 +116,7 @@ def consul_instance_is_pushed(ends: Ends) -> None:
                             "external-source": "consul"})])
 
 
-def half_by_each_door(ends: Ends) -> None:
+def half_by_each_api(ends: Ends) -> None:
     ips = [f"127.0.3.{number}" for number in range(1, 5)]
     for ip in ips[:2]:
         ends.by_consul("halves", ip)
@@ -126,15 +126,15 @@ def half_by_each_door(ends: Ends) -> None:
 
 
 def silent_nacos_client_turns_critical_and_goes(ends: Ends) -> None:
-    api, target = ends.trio.apis[2], "/v1/health/service/beating"
-    with adapter("python-http", ends.trio.nodes[0].address) as sdk:  # it never deregisters
+    api, target = ends.cluster.apis[2], "/v1/health/service/beating"
+    with adapter("python-http", ends.cluster.nodes[0].address) as sdk:  # it never deregisters
         began = time.monotonic()
         sdk.call("register", service="beating", group=GROUP, instance=instance("127.0.4.1"))
         becomes(lambda: passing(api, "beating"), ["127.0.4.1"])
         answer = api.ok("GET", target)
-    answer = news(api, target, answer)
+    answer = next_change(api, target, answer)
     assert '"critical"' in answer.text and time.monotonic() - began > 14, answer
-    same(news(api, target, answer).json, [])
+    same(next_change(api, target, answer).json, [])
     assert time.monotonic() - began > 29, "gone too early"
 
 
@@ -158,24 +158,24 @@ def disabled_and_in_maintenance(ends: Ends) -> None:
     for ip in ips[1:]:
         ends.by_consul("resting", ip)
     ends.both_list("resting", *ips)
-    becomes(lambda: ends.trio.dig(2, "resting.service.consul"), ips)
+    becomes(lambda: ends.cluster.dig(2, "resting.service.consul"), ips)
     ends.by_nacos("resting", ips[0], enabled=False)
-    ends.trio.everywhere(lambda api: [each["ServiceAddress"] for each in
-                                      api.get("/v1/catalog/service/resting")], ips[1:])
-    becomes(lambda: ends.trio.dig(2, "resting.service.consul"), ips[1:])
+    ends.cluster.everywhere(lambda api: [each["ServiceAddress"] for each in
+                                         api.get("/v1/catalog/service/resting")], ips[1:])
+    becomes(lambda: ends.cluster.dig(2, "resting.service.consul"), ips[1:])
     ends.consul("maintenance", host=ips[1], name="resting")
     ends.both_list("resting", ips[2])
 
 
-def one_address_by_both_doors(ends: Ends) -> None:
-    ends.by_consul("twice", "127.0.7.1", Meta={"door": "consul"})
+def one_address_by_both_apis(ends: Ends) -> None:
+    ends.by_consul("twice", "127.0.7.1", Meta={"api": "consul"})
     ends.both_list("twice", "127.0.7.1")
     # The second instance shows that the first has arrived.
     ends.nacos("batch", service="twice", instances=[
-        instance(ip, metadata={"door": "nacos"}) for ip in ("127.0.7.1", "127.0.7.2")])
+        instance(ip, metadata={"api": "nacos"}) for ip in ("127.0.7.1", "127.0.7.2")])
     ends.both_list("twice", "127.0.7.1", "127.0.7.2")
-    same(ends.in_nacos("twice", "metadata"), [{"door": "nacos"}] * 2)
-    same(ends.in_consul("twice")[0]["Service"]["Meta"], {"door": "consul"})
+    same(ends.in_nacos("twice", "metadata"), [{"api": "nacos"}] * 2)
+    same(ends.in_consul("twice")[0]["Service"]["Meta"], {"api": "consul"})
 
 
 def one_id_from_two_hosts(ends: Ends) -> None:
@@ -195,7 +195,7 @@ def deregistered_at_another_node(ends: Ends) -> None:
 
 def without_an_address(ends: Ends) -> None:
     ends.by_consul("bare", "127.0.11.1", Address="")
-    untrusted = ends.trio.apis[1].but(source="127.0.11.2")
+    untrusted = ends.cluster.apis[1].but(source="127.0.11.2")
     same(untrusted.call("PUT", "/v1/agent/service/register", {"Name": "bare", "Port": 80},
                         {"X-Forwarded-For": "127.0.11.3"}).status, 200)
     ends.both_list("bare", "127.0.11.1", "127.0.11.2")
@@ -203,7 +203,7 @@ def without_an_address(ends: Ends) -> None:
 
 def watch_hops_between_nodes(ends: Ends) -> None:
     target, ips = "/v1/health/service/hopped", ["127.0.15.1", "127.0.15.2"]
-    apis = itertools.cycle(ends.trio.apis)
+    apis = itertools.cycle(ends.cluster.apis)
     known = next(apis).ok("GET", target)
 
     def watch() -> None:
@@ -221,7 +221,7 @@ def watch_hops_between_nodes(ends: Ends) -> None:
 
 
 def newest_instance_removed(ends: Ends) -> None:
-    api, target = ends.trio.apis[2], "/v1/health/service/shrinking"
+    api, target = ends.cluster.apis[2], "/v1/health/service/shrinking"
     ends.by_nacos("shrinking", "127.0.16.1", "second")
     ends.by_nacos("shrinking", "127.0.16.2")
     ends.both_list("shrinking", "127.0.16.1", "127.0.16.2")
@@ -234,7 +234,7 @@ def newest_instance_removed(ends: Ends) -> None:
 
 def published_config_wakes_a_query(ends: Ends) -> None:
     for content in ("a: 1", "a: 二"):
-        waiting = hold(ends.trio.apis[2], f"/v1/kv/{CONFIGS}/app.yml?raw")
+        waiting = hold(ends.cluster.apis[2], f"/v1/kv/{CONFIGS}/app.yml?raw")
         same(ends.nacos("publish", dataId="app.yml", content=content), True)
         same(receive(waiting).text, content)
         pair = ends.consul("get", 2, name=f"{CONFIGS}/app.yml")
@@ -243,7 +243,7 @@ def published_config_wakes_a_query(ends: Ends) -> None:
 
 def config_written_with_cas(ends: Ends) -> None:
     key = f"{CONFIGS}/typed.txt"
-    node = ends.trio.nodes[0]
+    node = ends.cluster.nodes[0]
     ask(node, "POST", "/v1/cs/configs", dataId="typed.txt", group=GROUP, content="a: 1",
         type="yaml")
     ends.nacos("listen", dataId="typed.txt", tag="typed")
@@ -259,8 +259,8 @@ def config_written_with_cas(ends: Ends) -> None:
 def import_is_exported_by_every_node(ends: Ends) -> None:
     entries = [{"Key": f"public/IMPORTED-{number}/app", "Flags": 0, "Value": "YTogMQ=="}
                for number in range(8)]
-    same(ends.trio.apis[0].put("/v1/kv/import?namespaceId=public", entries)["successCount"], 8)
-    for node in ends.trio.nodes:
+    same(ends.cluster.apis[0].put("/v1/kv/import?namespaceId=public", entries)["successCount"], 8)
+    for node in ends.cluster.nodes:
         same(Api(node.port).get("/v1/kv/export?prefix=public/IMPORTED-"), entries)
 
 
@@ -268,14 +268,14 @@ def deleting_all_keys_spares_configs(ends: Ends) -> None:
     same(ends.nacos("publish", dataId="spared", content="here"), True)
     same(ends.consul("cas", name="doomed", value="x"), True)
     ends.consul("delete-tree", name="")
-    ends.trio.everywhere(lambda api: api.call("GET", "/v1/kv/?recurse").status, 404)
-    ends.trio.everywhere(lambda api: api.ok("GET", f"/v1/kv/{CONFIGS}/spared?raw").text, "here")
+    ends.cluster.everywhere(lambda api: api.call("GET", "/v1/kv/?recurse").status, 404)
+    ends.cluster.everywhere(lambda api: api.ok("GET", f"/v1/kv/{CONFIGS}/spared?raw").text, "here")
     same(ends.nacos("get", dataId="spared"), "here")
 
 
-CHECKS = [nacos_instance_in_health_and_dns, consul_instance_is_pushed, half_by_each_door,
+CHECKS = [nacos_instance_in_health_and_dns, consul_instance_is_pushed, half_by_each_api,
           silent_nacos_client_turns_critical_and_goes, failing_check_in_nacos,
-          disabled_and_in_maintenance, one_address_by_both_doors, one_id_from_two_hosts,
+          disabled_and_in_maintenance, one_address_by_both_apis, one_id_from_two_hosts,
           deregistered_at_another_node, without_an_address, watch_hops_between_nodes,
           newest_instance_removed, published_config_wakes_a_query, config_written_with_cas,
           import_is_exported_by_every_node]

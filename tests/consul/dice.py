@@ -197,7 +197,7 @@ class Dice:
             "ID": self.one(*CHECKS), "Name": "up", **self._ttl(),
             **self._some(ServiceID=self.one(*IDS))})
 
-    def tell_agent(self) -> Request:
+    def write_agent(self) -> Request:
         check = self.one(*CHECKS, "service:db", "service:web:1")
         switch = {"enable": self.one("true", "false", "false"), **self._some(reason="repairs")}
         return _request("PUT", *self.one(
@@ -223,5 +223,5 @@ THEMES: dict[str, list[Callable[[Dice], Request]]] = {
     "locks": [Dice.register, Dice.deregister, Dice.bind_session, Dice.use_session,
               Dice.write_key, Dice.write_key, Dice.list_keys],
     "agent": [Dice.add_service, Dice.add_check, Dice.read_catalog, Dice.read_checks,
-              *[Dice.tell_agent, Dice.read_agent, Dice.read_health] * 2],
+              *[Dice.write_agent, Dice.read_agent, Dice.read_health] * 2],
 }

@@ -103,8 +103,8 @@ class Pair:
 @contextlib.contextmanager
 def _fresh_pair(program: real.Program, tolerated: collections.Counter[str]) -> Iterator[Pair]:
     with (real.server(program) as theirs,
-          consul_node("differential", SETTINGS) as (_, door)):
-        yield Pair(program.version, Side(theirs), Side(door.api), tolerated)
+          consul_node("differential", SETTINGS) as (_, ports)):
+        yield Pair(program.version, Side(theirs), Side(ports.api), tolerated)
 
 
 def play(program: real.Program, theme: str, seed: str, tolerated: collections.Counter[str]) -> None:
@@ -127,7 +127,7 @@ def play(program: real.Program, theme: str, seed: str, tolerated: collections.Co
 
 
 def planted_differences_are_found(program: real.Program) -> None:
-    """Neither masks nor the table swallow what only one side was told."""
+    """Neither masks nor the table swallow what was sent to only one side."""
     node = {"Node": "n1", "Address": "127.0.9.1"}
     check = {"Name": "c1", "TTL": "1h"}
     with _fresh_pair(program, collections.Counter()) as pair:

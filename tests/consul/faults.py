@@ -5,7 +5,7 @@ import time
 from functools import partial
 from typing import Any
 
-from consul.consul_cluster import Trio, addresses, holder, locked, register, statuses
+from consul.consul_cluster import ConsulCluster, addresses, holder, locked, register, statuses
 from consul.data_set import Ends
 from consul.load import Load
 from consul.probes import shows
@@ -18,50 +18,50 @@ from support.consul_waiting import hold
 from support.server import wait_until
 
 
-def leader_killed_under_load(trio: Trio) -> None:
-    with Load(trio, "killed").running() as load:
+def leader_killed_under_load(cluster: ConsulCluster) -> None:
+    with Load(cluster, "killed").running() as load:
         for _ in range(3):
-            with trio.without(trio.leader()):
+            with cluster.without(cluster.leader()):
                 load.advances()
             load.advances()
 
 
-def leader_transferred_under_load(trio: Trio) -> None:
-    with Load(trio, "handed").running() as load:
-        old = trio.leader()
-        new, asked = (old + 1) % 3, trio.apis[(old + 2) % 3]
+def leader_transferred_under_load(cluster: ConsulCluster) -> None:
+    with Load(cluster, "handed").running() as load:
+        old = cluster.leader()
+        new, asked = (old + 1) % 3, cluster.apis[(old + 2) % 3]
         servers = asked.get("/v1/operator/raft/configuration")["Servers"]
         ids = {server["Address"]: server["ID"] for server in servers}
-        same(sorted(ids), sorted(trio.peers))
+        same(sorted(ids), sorted(cluster.peers))
         transfer = "/v1/operator/raft/transfer-leader"
-        same(asked.ok("POST", f"{transfer}?id={ids[trio.peers[new]]}").json, {"Success": True})
-        becomes(trio.leader, new)
+        same(asked.ok("POST", f"{transfer}?id={ids[cluster.peers[new]]}").json, {"Success": True})
+        becomes(cluster.leader, new)
         load.advances()
-        old = trio.leader()
-        same(trio.apis[old].ok("POST", transfer).json, {"Success": True})
-        becomes(lambda: trio.leader() != old, True)
+        old = cluster.leader()
+        same(cluster.apis[old].ok("POST", transfer).json, {"Success": True})
+        becomes(lambda: cluster.leader() != old, True)
         load.advances()
 
 
-def timers_and_waiters_outlive_the_leader(trio: Trio) -> None:
-    leader = trio.leader()
-    other = trio.apis[leader - 1]
+def timers_and_waiters_outlive_the_leader(cluster: ConsulCluster) -> None:
+    leader = cluster.leader()
+    other = cluster.apis[leader - 1]
     other.put("/v1/kv/awaited", "old")
     waiting = hold(other, "/v1/kv/awaited?raw")
-    register(trio.apis[leader], "lapsing", Check={"TTL": "3s", "Status": "passing"})
-    locked(trio.apis[leader], "lapsing", TTL="2s")
-    with trio.without(leader):
-        shows(trio, "lapsing", "critical")
-        trio.everywhere(lambda api: holder(api, "lapsing"), None)
+    register(cluster.apis[leader], "lapsing", Check={"TTL": "3s", "Status": "passing"})
+    locked(cluster.apis[leader], "lapsing", TTL="2s")
+    with cluster.without(leader):
+        shows(cluster, "lapsing", "critical")
+        cluster.everywhere(lambda api: holder(api, "lapsing"), None)
         other.put("/v1/kv/awaited", "new")
         same(receive(waiting).text, "new")
 
 
-def timers_restart_after_the_majority_was_paused(trio: Trio) -> None:
+def timers_restart_after_the_majority_was_paused(cluster: ConsulCluster) -> None:
     """The leader is among the paused nodes, so it wakes up with overdue timers of its own."""
-    ttl_s, leader = 8, trio.leader()
-    api, paused = trio.apis[leader - 1], [trio.nodes[leader], trio.nodes[leader - 2]]
-    lock = partial(ask, trio.nodes[leader - 1], path="/v3/client/lock", key="paused")
+    ttl_s, leader = 8, cluster.leader()
+    api, paused = cluster.apis[leader - 1], [cluster.nodes[leader], cluster.nodes[leader - 2]]
+    lock = partial(ask, cluster.nodes[leader - 1], path="/v3/client/lock", key="paused")
 
     def has_expired() -> list[bool]:
         return ["critical" in statuses(api, "paused"), holder(api, "paused") is None,
@@ -72,7 +72,7 @@ def timers_restart_after_the_majority_was_paused(trio: Trio) -> None:
     locked(api, "paused", TTL=f"{ttl_s // 2}s")  # a session lasts twice its TTL
     lock("POST", ttlMs=str(ttl_s * 1000))
     for node in paused:
-        trio.cluster.pause(node)
+        cluster.members.pause(node)
     paused_at = time.monotonic()
     try:
         while time.monotonic() < paused_at + ttl_s:  # each request waits seconds for a leader
@@ -80,8 +80,8 @@ def timers_restart_after_the_majority_was_paused(trio: Trio) -> None:
     finally:
         resumed_at = time.monotonic()
         for node in paused:
-            trio.cluster.resume(node)
-    trio.everywhere(lambda each: each.call("GET", "/v1/kv/none?consistent").status, 404)
+            cluster.members.resume(node)
+    cluster.everywhere(lambda each: each.call("GET", "/v1/kv/none?consistent").status, 404)
     time_left = ttl_s - (paused_at - began) - 1
 
     def all_have_expired() -> bool:
@@ -92,24 +92,24 @@ def timers_restart_after_the_majority_was_paused(trio: Trio) -> None:
     wait_until(all_have_expired, MAX_WAIT_S, "checks, session and lock expire", 0.2)
 
 
-def checks_are_taken_over(trio: Trio) -> None:
+def checks_are_taken_over(cluster: ConsulCluster) -> None:
     ids = [f"probed-{number}" for number in range(12)]
     with Target() as target:
         for number, name in enumerate(ids):
-            register(trio.apis[number % 3], "probed", ID=name, Port=8000 + number,
+            register(cluster.apis[number % 3], "probed", ID=name, Port=8000 + number,
                      Check={"HTTP": f"http://{target.address}/{name}", "Interval": "1s"})
-        shows(trio, "probed", *["passing"] * len(ids))
+        shows(cluster, "probed", *["passing"] * len(ids))
         for dead, (code, status) in enumerate(((429, "warning"), (500, "critical"),
                                                (200, "passing"))):
-            with trio.without(dead):
+            with cluster.without(dead):
                 target.status = code
-                shows(trio, "probed", *[status] * len(ids))
+                shows(cluster, "probed", *[status] * len(ids))
         for name in ids:
-            trio.apis[0].put(f"/v1/agent/service/deregister/{name}")
+            cluster.apis[0].put(f"/v1/agent/service/deregister/{name}")
 
 
 def lock_and_service_outlive_the_node_used(ends: Ends) -> None:
-    trio, host = ends.trio, "127.0.10.1"
+    cluster, host = ends.cluster, "127.0.10.1"
     ends.by_consul("steady", host, Address="")
     session = ends.consul("lock", host=host, name="steady")
 
@@ -117,20 +117,20 @@ def lock_and_service_outlive_the_node_used(ends: Ends) -> None:
         becomes(lambda: ends.consul("get", node, name="steady")["Session"], session)
         becomes(lambda: [each["ip"] for each in
                          ends.nacos("list", client=client, service="steady")], [host])
-        becomes(partial(trio.dig, node, "steady.service.consul"), [host])
+        becomes(partial(cluster.dig, node, "steady.service.consul"), [host])
 
-    same(trio.nodes[1].stop(MAX_WAIT_S), 0)
-    with trio.without(1):
+    same(cluster.nodes[1].stop(MAX_WAIT_S), 0)
+    with cluster.without(1):
         all_is_there(2, "main")
     all_is_there(1, "second")
     same(ends.consul("renew", host=host, name=session)["Node"], "127-0-10-1")
 
 
-def a_node_alone_answers_only_stale_reads(trio: Trio) -> None:
-    leader = trio.leader()
-    api = trio.apis[leader]
+def a_node_alone_answers_only_stale_reads(cluster: ConsulCluster) -> None:
+    leader = cluster.leader()
+    api = cluster.apis[leader]
     api.put("/v1/kv/alone", "kept")
-    with trio.without(leader - 1, leader - 2):
+    with cluster.without(leader - 1, leader - 2):
         refused = [api.send("GET", "/v1/kv/alone?consistent"), api.send("PUT", "/v1/kv/unsure")]
         same([receive(each).status // 100 for each in refused], [5, 5])
         stale = partial(api.ok, "GET", "/v1/kv/alone?stale&raw")
@@ -155,20 +155,20 @@ def contents(api: Api, name: str) -> dict[str, Any]:
         "config/service-defaults", "agent/services", "agent/checks")}
 
 
-def restart_of_all_keeps_everything(trio: Trio) -> None:
+def restart_of_all_keeps_everything(cluster: ConsulCluster) -> None:
     host = "127.0.30.1"
-    api = trio.apis[0].but(source=host)
+    api = cluster.apis[0].but(source=host)
     fill(api, "kept")
     api.put("/v1/kv/kept/gone")
     api.ok("DELETE", "/v1/kv/kept/gone")
     before, of_keys = contents(api, "kept"), api.ok("GET", "/v1/kv/kept?keys").index
-    with trio.without(0, 1, 2):
+    with cluster.without(0, 1, 2):
         pass
-    for each in trio.apis:
+    for each in cluster.apis:
         for path, content in contents(each.but(source=host), "kept").items():
             same((path, content), (path, before[path]))
         assert each.ok("GET", "/v1/kv/kept?keys").index >= of_keys, "the index went back"
-    becomes(lambda: trio.nacos_ips(2, "kept"), [host, "127.0.30.2"])
+    becomes(lambda: cluster.nacos_ips(2, "kept"), [host, "127.0.30.2"])
 
 
 def old_indexes_are_answered_after_a_restart(ends: Ends) -> None:
@@ -182,7 +182,7 @@ def old_indexes_are_answered_after_a_restart(ends: Ends) -> None:
         ends.by_nacos("beaten", ips[count - 1], client)
         becomes(partial(listed, 0), ips[:count])
         indexes.append(watch(0)["index"])
-    with ends.trio.without(0, 1, 2):
+    with ends.cluster.without(0, 1, 2):
         pass
     for node in range(3):  # the SDK registers them again by itself
         becomes(partial(listed, node), ips)

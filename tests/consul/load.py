@@ -9,7 +9,7 @@ import uuid
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from consul.consul_cluster import Trio
+from consul.consul_cluster import ConsulCluster
 
 from support.consul_api import MAX_WAIT_S, Answer
 from support.consul_tally import same
@@ -25,8 +25,8 @@ def _names(entry: Any) -> list[str]:
 
 
 class Load:
-    def __init__(self, trio: Trio, prefix: str) -> None:
-        self._trio, self._prefix = trio, prefix
+    def __init__(self, cluster: ConsulCluster, prefix: str) -> None:
+        self._cluster, self._prefix = cluster, prefix
         self._keys = f"/v1/kv/{prefix}"
         self._end = threading.Event()
         self._inside = threading.Lock()
@@ -38,7 +38,7 @@ class Load:
 
     def _call(self, method: str, target: str, body: Any = None) -> Answer:
         """OSError if nobody knows what came of it."""
-        answer = random.choice(self._trio.apis).call(method, target, body)
+        answer = random.choice(self._cluster.apis).call(method, target, body)
         if answer.status >= 500:
             raise OSError(repr(answer))
         assert answer.status == 200, f"{method} {target}: {answer}"
@@ -124,7 +124,7 @@ class Load:
     def running(self) -> Iterator["Load"]:
         self._call("PUT", f"{self._keys}/list")
         self._write_parts()
-        self._trio.everywhere(lambda api: len(api.get(f"{self._keys}/parts/?keys&stale")), PARTS)
+        self._cluster.everywhere(lambda api: len(api.get(f"{self._keys}/parts/?keys&stale")), PARTS)
         works = [self._append, self._lock] * 3 + [self._write_parts, self._read_parts]
         threads = [threading.Thread(target=self._repeat, args=(work,)) for work in works]
         for thread in threads:
@@ -137,8 +137,8 @@ class Load:
             for thread in threads:
                 thread.join()
         same(self._wrong, [])
-        self._trio.everywhere(lambda api: self._audit(api.get(f"{self._keys}/list?stale")[0]),
-                              {"lost": set(), "refused but there": set()})
+        self._cluster.everywhere(lambda api: self._audit(api.get(f"{self._keys}/list?stale")[0]),
+                                 {"lost": set(), "refused but there": set()})
 
     def _audit(self, entry: Any) -> dict[str, set[str]]:
         names = set(_names(entry))

@@ -1,7 +1,7 @@
 """Every route that the server lists, called with each kind of token.
 
 Everything that exists is named NAME, which requests say, and holds MARK, which they never do: an
-answer with it has leaked. A new route has to refuse all without rights, unless it is listed here.
+answer with it has leaked. A new route has to refuse unauthorized callers, unless it is listed here.
 """
 
 import base64
@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from consul.acls import MANAGEMENT, Issuer, known
-from consul.consul_cluster import Trio, passing, register
+from consul.consul_cluster import ConsulCluster, passing, register
 
 from clients.harness.accounts import ask
 from interfaces.check import printed_by
@@ -41,24 +41,24 @@ STATE = ("kv/?recurse&consistent", "kv/nacos/public/G/?recurse", "catalog/nodes"
 Request = tuple[str, str, Any]
 
 
-def _plant(trio: Trio, api: Api, method: dict[str, Any]) -> dict[str, list[str]]:
+def _plant(cluster: ConsulCluster, api: Api, method: dict[str, Any]) -> dict[str, list[str]]:
     """What stands for the variable part of a path, by the path's beginning; else NAME."""
     for name in (NAME, MARK):
         api.put(f"/v1/kv/{name}", MARK)
-        ask(trio.nodes[0], "POST", "/v1/cs/configs", dataId=name, group="G", content=MARK)
+        ask(cluster.nodes[0], "POST", "/v1/cs/configs", dataId=name, group="G", content=MARK)
         register(api, name, Tags=[MARK],
                  Check={"CheckID": name, "TTL": "1h", "Notes": MARK, "Status": "passing"})
     api.put("/v1/catalog/register", {
         "Node": NAME, "Address": "127.0.50.2", "NodeMeta": {"is": MARK},
         "Service": {"ID": "other", "Service": NAME, "Tags": [MARK]}, "Check": {"Name": MARK}})
-    trio.nacos_register(0, f"{MARK}-nacos", "127.0.50.3")
-    trio.everywhere(lambda each: passing(each, f"{MARK}-nacos"), ["127.0.50.3"])
+    cluster.nacos_register(0, f"{MARK}-nacos", "127.0.50.3")
+    cluster.everywhere(lambda each: passing(each, f"{MARK}-nacos"), ["127.0.50.3"])
     api.put(f"/v1/event/fire/{NAME}", MARK)
     api.put("/v1/config", {"Kind": "service-defaults", "Name": NAME, "Meta": {"is": MARK}})
-    told = {"Description": MARK}
+    described = {"Description": MARK}
     api.put(f"/v1/connect/intentions/exact?source={NAME}&destination={NAME}",
-            {"Action": "allow", **told})
-    api.put("/v1/acl/auth-method", method | told)
+            {"Action": "allow", **described})
+    api.put("/v1/acl/auth-method", method | described)
     rule = {"AuthMethod": NAME, "BindType": "service", "BindName": MARK}
     asked = {"Service": NAME, "IgnoreCheckIDs": [MARK]}
     query = api.ok("POST", "/v1/query", {"Name": NAME, "Service": asked}).json["ID"]
@@ -71,9 +71,9 @@ def _plant(trio: Trio, api: Api, method: dict[str, Any]) -> dict[str, list[str]]
         "query/": [query],
         "connect/intentions/": [api.ok("POST", "/v1/connect/intentions", {
             "SourceName": MARK, "DestinationName": MARK, "Action": "allow"}).json["ID"]],
-        "acl/token/": [api.put("/v1/acl/token", told)["AccessorID"]],
-        "acl/policy/": [api.put("/v1/acl/policy", {"Name": NAME, **told})["ID"]],
-        "acl/role/": [api.put("/v1/acl/role", {"Name": NAME, **told})["ID"]],
+        "acl/token/": [api.put("/v1/acl/token", described)["AccessorID"]],
+        "acl/policy/": [api.put("/v1/acl/policy", {"Name": NAME, **described})["ID"]],
+        "acl/role/": [api.put("/v1/acl/role", {"Name": NAME, **described})["ID"]],
         "acl/binding-rule/": [api.put("/v1/acl/binding-rule", rule)["ID"]],
         "acl/templated-policy/": ["builtin/service"],
         "config/": ["service-defaults", f"service-defaults/{NAME}"],
@@ -116,12 +116,12 @@ def _chosen(table: dict[str, Any], path: str, otherwise: Any) -> Any:
     return next((value for start, value in table.items() if re.match(start, path)), otherwise)
 
 
-def _requests(trio: Trio, api: Api) -> list[Request]:
+def _requests(cluster: ConsulCluster, api: Api) -> list[Request]:
     auth_method = {"Name": NAME, "Type": "jwt", "Config": Issuer().config}
     bodies = {**BODIES, "acl/auth-method": auth_method,
               "snapshot": api.ok("GET", "/v1/snapshot").body}
-    names = _plant(trio, api, auth_method)
-    routes = [found.groups() for line in printed_by(trio.nodes[0].binary)
+    names = _plant(cluster, api, auth_method)
+    routes = [found.groups() for line in printed_by(cluster.nodes[0].binary)
               if (found := re.match(r"consul (\w+) /v1/(\S+)", line))]
     assert len(routes) > 100, f"only {len(routes)} routes are listed"
     targets = {(method, re.sub(r"\{.*\}", name, path) + _chosen(QUERIES, path, ""))
@@ -169,16 +169,16 @@ def _faults(who: str, route: str, got: tuple[int, str], full: tuple[int, str]) -
         yield "is not refused"
 
 
-def every_route_with_every_token(trio: Trio) -> None:
-    admin = trio.apis[1].but(source=HOST)
+def every_route_with_every_token(cluster: ConsulCluster) -> None:
+    admin = cluster.apis[1].but(source=HOST)
     reader, deleted = (admin.put("/v1/acl/token", {"Policies": [{"Name": policy}]})
                        for policy in ("builtin/global-read-only", "global-management"))
-    known(trio, deleted, True)
-    trio.apis[0].ok("DELETE", f"/v1/acl/token/{deleted['AccessorID']}")
-    known(trio, deleted, False)
+    known(cluster, deleted, True)
+    cluster.apis[0].ok("DELETE", f"/v1/acl/token/{deleted['AccessorID']}")
+    known(cluster, deleted, False)
     tokens = {"no": "", "bad": str(uuid.uuid4()), "deleted": deleted["SecretID"],
               "read-only": reader["SecretID"]}
-    requests = _requests(trio, admin)
+    requests = _requests(cluster, admin)
     state = {path: admin.get(f"/v1/{path}") for path in STATE}
     wrong, answers = [], []
     for request in requests:

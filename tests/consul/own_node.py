@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from functools import partial
 from pathlib import Path
 
-from consul.consul_cluster import Trio, three_nodes
+from consul.consul_cluster import ConsulCluster, three_nodes
 
 from clients.harness.accounts import ask
 from support.consul_api import MAX_WAIT_S, Answer, Api, consul_node, receive
@@ -53,29 +53,30 @@ def dead_member_leaves_the_consul_service() -> None:
     def passing(api: Api) -> list[str]:
         return [each["Node"]["Node"] for each in api.get("/v1/health/service/consul?passing")]
 
-    def shows(trio: Trio, *names: str) -> None:
-        trio.everywhere(passing, list(names))
+    def shows(cluster: ConsulCluster, *names: str) -> None:
+        cluster.everywhere(passing, list(names))
         targets = [f"{name}.node.dc1.consul." for name in names]
-        becomes(partial(trio.dig, 0, "consul", "NS"), targets)
+        becomes(partial(cluster.dig, 0, "consul", "NS"), targets)
         becomes(lambda: sorted(line.split()[-1] for line in
-                               trio.dig(0, "consul.service.consul", "SRV")), targets)
+                               cluster.dig(0, "consul.service.consul", "SRV")), targets)
 
-    with three_nodes("members", {}, names=("a", "b", "c")) as trio:
-        shows(trio, "a", "b", "c")
-        with trio.without(2):
-            shows(trio, "a", "b")
-        shows(trio, "a", "b", "c")
+    with three_nodes("members", {}, names=("a", "b", "c")) as cluster:
+        shows(cluster, "a", "b", "c")
+        with cluster.without(2):
+            shows(cluster, "a", "b")
+        shows(cluster, "a", "b", "c")
 
 
 def node_has_its_settings_and_its_nacos_instances() -> None:
     settings = {"consul.node-id": NODE_ID.upper(), "consul.node-meta": "rack=r1, url:http://a/?b=c",
                 "naming.healthcheck.enabled": "false"}
-    with consul_node("consul-own-node", settings) as (server, door):
+    with consul_node("consul-own-node", settings) as (server, ports):
         ask(server, "POST", "/v1/ns/instance", serviceName="web", ip="127.0.0.1", port="80",
             ephemeral="false")
-        becomes(lambda: [each["ID"] for each in door.api.get("/v1/catalog/service/web")], [NODE_ID])
-        [node] = door.api.get("/v1/catalog/nodes")
-        agent = door.api.get("/v1/agent/self")
+        becomes(lambda: [each["ID"] for each in ports.api.get("/v1/catalog/service/web")],
+                [NODE_ID])
+        [node] = ports.api.get("/v1/catalog/nodes")
+        agent = ports.api.get("/v1/agent/self")
         same((agent["Config"]["NodeID"], agent["Meta"]), (NODE_ID, node["Meta"]))
         same((node["Meta"]["rack"], node["Meta"]["url"]), ("r1", "http://a/?b=c"))
 
@@ -92,11 +93,11 @@ def wrong_settings_stop_the_start() -> None:
 def socket_acts_for_this_machine() -> None:
     with socket_path() as path, consul_node("consul-socket", {
             "consul.unix-socket.path": f"unix://{path}", "consul.unix-socket.mode": "640",
-            "consul.trusted-proxies": "127.0.0.1/32", "audit.enabled": "true"}) as (server, door):
+            "consul.trusted-proxies": "127.0.0.1/32", "audit.enabled": "true"}) as (server, ports):
         same(stat.S_IMODE(path.stat().st_mode), 0o640)
         same(call(path, "PUT", "/v1/agent/service/register", '{"Name": "web"}',
                   X_Forwarded_For="127.0.7.7").status, 200)
-        same(list(door.api.get("/v1/agent/services")), ["web"])
+        same(list(ports.api.get("/v1/agent/services")), ["web"])
         audit = server.data / "audit/audit.log"
         becomes(lambda: [json.loads(line)["address"] for line in audit.read_text().split("\n")[:-1]
                          if "service/register" in line], ["unix"])

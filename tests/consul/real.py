@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from bench.driver.consul import Consul
-from support.consul_api import Api, Door
+from support.consul_api import Api, ConsulPorts
 from support.server import ROOT
 
 Version = tuple[int, ...]
@@ -29,10 +29,10 @@ def find() -> Program | None:
     path = shutil.which(os.environ.get("CONSUL") or shutil.which("consul") or INSTALLED)
     if not path:
         return None
-    told = subprocess.run([path, "version"], capture_output=True, text=True, check=True).stdout
-    found = re.match(r"Consul v?(\d+)\.(\d+)", told)
-    assert found, f"no version in {told}"
-    print(f"beside {told.splitlines()[0]}", flush=True)
+    output = subprocess.run([path, "version"], capture_output=True, text=True, check=True).stdout
+    found = re.match(r"Consul v?(\d+)\.(\d+)", output)
+    assert found, f"no version in {output}"
+    print(f"beside {output.splitlines()[0]}", flush=True)
     return Program(str(Path(path).absolute()), tuple(map(int, found.groups())))
 
 
@@ -50,6 +50,6 @@ class _Reference(Consul):
 
 @contextlib.contextmanager
 def server(program: Program) -> Iterator[Api]:
-    with (contextlib.closing(Door()) as door,
+    with (contextlib.closing(ConsulPorts()) as ports,
           contextlib.closing(_Reference(program.version)) as consul):
-        yield consul.start(program.path, door).api
+        yield consul.start(program.path, ports).api

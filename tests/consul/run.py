@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Consul's door on clusters of three. Arguments: names of checks or of their modules."""
+"""Consul's API on clusters of three. Arguments: names of checks or of their modules."""
 
 import contextlib
 import sys
@@ -34,25 +34,25 @@ def calm(tally: Tally) -> None:
     plain = [*probes.CHECKS, *details.CHECKS]
     if not tally.chosen([*with_sdks, *plain, *data_set.ALONE, *crowds.ALONE]):
         return
-    with three_nodes("calm", namespaces.SETTINGS) as trio:
-        with data_set.both_ends(trio) as ends:
+    with three_nodes("calm", namespaces.SETTINGS) as cluster:
+        with data_set.both_ends(cluster) as ends:
             at_once([partial(tally.together, with_sdks, ends),
-                     partial(tally.together, plain, trio)])
+                     partial(tally.together, plain, cluster)])
             tally.in_turn(data_set.ALONE, ends)
-        tally.in_turn(crowds.ALONE, trio)
+        tally.in_turn(crowds.ALONE, cluster)
 
 
 def dying_leaders(tally: Tally) -> None:
     if tally.chosen(faults.OF_LEADERS):
-        with three_nodes("leaders", {}) as trio:
-            tally.in_turn(faults.OF_LEADERS, trio)
+        with three_nodes("leaders", {}) as cluster:
+            tally.in_turn(faults.OF_LEADERS, cluster)
 
 
 def dying_nodes(tally: Tally) -> None:
     if tally.chosen([*faults.OF_NODES, *faults.WITH_SDKS]):
-        with three_nodes("nodes", {}) as trio:
-            tally.in_turn(faults.OF_NODES, trio)
-            with data_set.both_ends(trio) as ends:
+        with three_nodes("nodes", {}) as cluster:
+            tally.in_turn(faults.OF_NODES, cluster)
+            with data_set.both_ends(cluster) as ends:
                 tally.in_turn(faults.WITH_SDKS, ends)
 
 
@@ -72,14 +72,14 @@ def can_log_in(admin: Admin) -> bool:
 
 def guarded(tally: Tally) -> None:
     if tally.chosen(snapshots.CHECKS):
-        with three_nodes("accounts", snapshots.SETTINGS) as trio:
-            admin = Admin(trio.nodes[0])
+        with three_nodes("accounts", snapshots.SETTINGS) as cluster:
+            admin = Admin(cluster.nodes[0])
             wait_until(partial(can_log_in, admin), 2 * MAX_WAIT_S, "the administrator logs in", 1)
-            with data_set.both_ends(trio, admin.me) as ends:
+            with data_set.both_ends(cluster, admin.me) as ends:
                 tally.in_turn(snapshots.CHECKS, ends, admin)
     if tally.chosen(acls.CHECKS + matrix.ALONE):
-        with three_nodes("acl", acls.SETTINGS, acls.MANAGEMENT) as trio:
-            tally.in_turn(acls.CHECKS + matrix.ALONE, trio)
+        with three_nodes("acl", acls.SETTINGS, acls.MANAGEMENT) as cluster:
+            tally.in_turn(acls.CHECKS + matrix.ALONE, cluster)
 
 
 if __name__ == "__main__":

@@ -42,8 +42,8 @@ def main() -> int:
                 with (tempfile.TemporaryDirectory(dir="/tmp") as folder,
                       consul_node("commands", {
                           **settings, "consul.unix-socket.path": f"{folder}/{command_line.SOCKET}",
-                      }) as (_, door)):
-                    tally.in_turn(checks, command_line.Cli(program, door.api, Path(folder)))
+                      }) as (_, ports)):
+                    tally.in_turn(checks, command_line.Cli(program, ports.api, Path(folder)))
 
     return Tally().play([sequences, commands])
 

@@ -1,4 +1,4 @@
-"""On a cluster with Nacos' accounts and without ACLs: what Consul's door reaches of Nacos."""
+"""On a cluster with Nacos' accounts and without ACLs: what Consul's API reaches of Nacos."""
 
 import contextlib
 import hashlib
@@ -31,17 +31,17 @@ def accounts_hide_configs_but_not_services(ends: Ends, _: Admin) -> None:
     ends.by_nacos("web", "127.0.21.1")
     ends.both_list("web", "127.0.21.1")
     key = f"{CONFIGS}/closed"
-    for node, api in enumerate(ends.trio.apis):
+    for node, api in enumerate(ends.cluster.apis):
         same(ends.consul("get", node, name=key), None)
         for target in (f"/v1/kv/{CONFIGS}/?recurse", "/v1/kv/nacos/?keys&separator=/"):
             same((target, api.call("GET", target).status), (target, 404))
     for method in ("PUT", "DELETE"):
-        ends.trio.apis[0].call(method, f"/v1/kv/{key}", "changed")
+        ends.cluster.apis[0].call(method, f"/v1/kv/{key}", "changed")
         same(ends.nacos("get", dataId="closed"), "secret")
 
 
 def restore_brings_back_consuls_data_only(ends: Ends, admin: Admin) -> None:
-    trio, api = ends.trio, ends.trio.apis[0]
+    cluster, api = ends.cluster, ends.cluster.apis[0]
     fill(api, "saved")
     # More than one request, or one entry of the log, usually holds.
     bulk = {f"/v1/kv/bulk/{number}": random.randbytes(500_000) for number in range(8)}
@@ -58,9 +58,9 @@ def restore_brings_back_consuls_data_only(ends: Ends, admin: Admin) -> None:
     ends.by_nacos("later", "127.0.24.1")
     index, waiting = api.ok("GET", "/v1/kv/saved?keys").index, hold(api, "/v1/kv/saved/bytes?raw")
 
-    ends.consul("restore", trio.leader() - 1, archive=archive)
+    ends.consul("restore", cluster.leader() - 1, archive=archive)
     same(receive(waiting).body, bytes(range(256)))
-    trio.everywhere(lambda each: _without_indexes(contents(each, "saved")), saved)
+    cluster.everywhere(lambda each: _without_indexes(contents(each, "saved")), saved)
     assert api.ok("GET", "/v1/kv/saved?keys").index > index, "the index has not grown"
     assert all(api.ok("GET", f"{key}?raw").body == value for key, value in bulk.items())
     ends.add_client("later", 0, user=user)
@@ -87,7 +87,7 @@ def _with_a_wrong_byte(archive: bytes) -> bytes:
 
 
 def broken_restore_changes_nothing(ends: Ends, _: Admin) -> None:
-    api = ends.trio.apis[1]
+    api = ends.cluster.apis[1]
     api.put("/v1/kv/padding", random.randbytes(100_000))
     archive = api.ok("GET", "/v1/snapshot").body
     half = archive[:len(archive) // 2]
@@ -101,7 +101,7 @@ def broken_restore_changes_nothing(ends: Ends, _: Admin) -> None:
             assert not link.recv(100).startswith(b"HTTP/1.1 200")
     for broken in (half, archive[:-4], _with_a_wrong_byte(archive)):
         same(api.call("PUT", "/v1/snapshot", broken).status, 500)
-    for each in ends.trio.apis:
+    for each in ends.cluster.apis:
         same(contents(each, "newer"), before)
 
 

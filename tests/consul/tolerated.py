@@ -65,7 +65,7 @@ OF_OLDER_VERSIONS = [
     Tolerated("agent/[a-z]+/deregister", "status", NOT_FOUND, "200", "404 Unknown", V14),
     Tolerated("agent/service/maintenance", "body", REWORDED, "No service", "Unknown service", V14),
     Tolerated("agent/health/service/id/.*format=text", "body header:Content-Type",
-              "an unknown id is no longer told in JSON", '"ServiceId|application/json',
+              "an unknown id is no longer reported in JSON", '"ServiceId|application/json',
               "ServiceId|text/plain", V14),
 ]
 BY_CHANCE = [

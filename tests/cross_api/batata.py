@@ -14,7 +14,7 @@ from apollo import nacos_http
 from apollo.clients import signature
 from apollo.shared import ADMIN_TOKEN, USER, Portal, path_of
 from support.api_nodes import MAX_WAIT_S, Node, nodes
-from support.consul_api import Api, Door, receive
+from support.consul_api import Api, ConsulPorts, receive
 from support.server import CLUSTER_OFFSET, wait_until
 from support.stopping import stop_cleanly
 
@@ -34,12 +34,12 @@ class Ports:
 
 @contextlib.contextmanager
 def started(settings: Mapping[str, object]) -> Iterator[Ports]:
-    with contextlib.closing(Door()) as door:
-        console = Api(door.api.port + CLUSTER_OFFSET)
-        own = {**door.settings, "storage.partitions": 2, "console.port": console.port, **settings}
+    with contextlib.closing(ConsulPorts()) as ports:
+        console = Api(ports.api.port + CLUSTER_OFFSET)
+        own = {**ports.settings, "storage.partitions": 2, "console.port": console.port, **settings}
         with nodes(1, own, name="batata") as (node,):
             wait_until(lambda: "data in" in node.server.log_text(), MAX_WAIT_S, "ports are open")
-            yield Ports(node, Api(node.server.port), door.api, console)
+            yield Ports(node, Api(node.server.port), ports.api, console)
             stop_cleanly([node.server])
 
 

@@ -5,7 +5,7 @@ import subprocess
 from collections.abc import Iterator, Mapping
 
 from support.api_nodes import MAX_WAIT_S, nodes
-from support.consul_api import Answer, Api, Door
+from support.consul_api import Answer, Api, ConsulPorts
 from support.server import CLUSTER_OFFSET, Server, wait_until
 from support.stopping import stop_cleanly
 
@@ -20,7 +20,7 @@ Ports = dict[str, Api]
 
 @contextlib.contextmanager
 def serving(settings: Mapping[str, object]) -> Iterator[tuple[Server, Ports]]:
-    with contextlib.closing(Door()) as consul:
+    with contextlib.closing(ConsulPorts()) as consul:
         console = consul.api.port + CLUSTER_OFFSET
         own = {**consul.settings, "console.port": console, **settings,
                **{f"{name}.enabled": "true" for name in ("apollo", "conflux", "memquorum")}}

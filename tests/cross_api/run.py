@@ -16,7 +16,7 @@ from apollo.shared import ADMIN_TOKEN, Portal, path_of
 from conflux import webhooks
 from support.api_nodes import MAX_WAIT_S, Node, nodes
 from support.checks import run_checks
-from support.consul_api import Api, Door
+from support.consul_api import Api, ConsulPorts
 from support.naming_admin import Operator
 from support.server import CLUSTER_OFFSET, wait_until
 from support.stopping import stop_cleanly
@@ -28,9 +28,9 @@ ACLS = {"consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
 
 
 @contextlib.contextmanager
-def started(settings: Mapping[str, object]) -> Iterator[tuple[Node, Door]]:
+def started(settings: Mapping[str, object]) -> Iterator[tuple[Node, ConsulPorts]]:
     """A standalone node with Consul's API, DNS and the console."""
-    with contextlib.closing(Door()) as ports:
+    with contextlib.closing(ConsulPorts()) as ports:
         own = {**ports.settings, "console.port": ports.api.port + CLUSTER_OFFSET, **settings}
         with nodes(1, own, name="cross-api") as (node,):
             wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul's API answers")
@@ -38,7 +38,7 @@ def started(settings: Mapping[str, object]) -> Iterator[tuple[Node, Door]]:
             stop_cleanly([node.server])
 
 
-def restart(node: Node, ports: Door, changes: Mapping[str, object]) -> None:
+def restart(node: Node, ports: ConsulPorts, changes: Mapping[str, object]) -> None:
     stop_cleanly([node.server])
     node.server.args = [each for each in node.server.args
                         if each.removeprefix("--").partition("=")[0] not in changes]
@@ -47,7 +47,7 @@ def restart(node: Node, ports: Door, changes: Mapping[str, object]) -> None:
     wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul's API answers")
 
 
-def manager_of(ports: Door) -> Api:
+def manager_of(ports: ConsulPorts) -> Api:
     manager = ports.api.but(token=MANAGEMENT)
     wait_until(lambda: manager.call("GET", "/v1/acl/token/self").status == 200, MAX_WAIT_S,
                "the management token exists")
@@ -117,7 +117,7 @@ def outgoing_requests_cannot_call_the_node() -> None:
         assert node.server.ready()
 
 
-def dig(ports: Door, service: str, kind: str) -> str:
+def dig(ports: ConsulPorts, service: str, kind: str) -> str:
     return subprocess.check_output(
         ["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15", "+short",
          f"{service}.svc.muster.local", kind], text=True, timeout=MAX_WAIT_S)

@@ -21,7 +21,7 @@ LEFT_OUT = ["left out namespace closed/default/application: its cluster does not
 
 
 @contextlib.contextmanager
-def door(**more: str) -> Iterator[Portal]:
+def apollo_api(**more: str) -> Iterator[Portal]:
     with nodes(1, {**SETTINGS, **more}, name="database") as [node]:
         yield Portal(node)
 
@@ -40,7 +40,7 @@ def read(node: Node, query: str = "", what: str = "shop/default/application",
     return list(answer.json["configurations"].items()) if answer.status == 200 else answer.status
 
 
-def news(run: Migration) -> list[str]:
+def changes(run: Migration) -> list[str]:
     return [line for line in run.differences if not line.startswith("left out")]
 
 
@@ -86,7 +86,7 @@ def apollo_comes_in_whole() -> None:
     source, url = database(CONFIG_DB + rows.shop() + rows.base())
     source.sql("SET GLOBAL time_zone = '+08:00'")
     try:
-        with door() as api:
+        with apollo_api() as api:
             same(migrate(api.node, url, "--dry-run").count("added"), EVERYTHING)
             same(api.do("GET", "/apps"), [])
             first = migrate(api.node, url)
@@ -125,7 +125,7 @@ def apollo_comes_in_whole() -> None:
 def apollo_and_muster_go_on() -> None:
     source, url = database(CONFIG_DB + rows.shop() + rows.base() + rows.busy())
     busy, common = "busy/default/application", path_of("shop", "T.common")
-    with door() as api:
+    with apollo_api() as api:
         migrate(api.node, url)
         same(read(api.node, f"releaseKey=busy-{rows.MANY}", busy), 304)
         [oldest] = api.do("GET", f"{path_of('busy')}/releases/active?page={rows.MANY - 1}&size=1")
@@ -136,7 +136,7 @@ def apollo_and_muster_go_on() -> None:
                    + "UPDATE AccessKey SET IsDeleted = 1 WHERE AppId = 'base';"
                    "UPDATE App SET Name = 'renamed' WHERE AppId = 'shop';"
                    "UPDATE ServerConfig SET IsDeleted = 1 WHERE Id = 1")
-        same(news(migrate(api.node, url)),
+        same(changes(migrate(api.node, url)),
              ["extra setting item.key.length.limit: is no longer in Apollo",
               "kept namespace SHOP/default/t.common: was deleted in Muster",
               "kept namespace shop/default/application: was changed on both sides",
@@ -147,7 +147,7 @@ def apollo_and_muster_go_on() -> None:
         same(migrate(api.node, url, "--overwrite").count("kept"), {})
         same((read(api.node), api.do("GET", common)["namespaceName"]), ([("a", "b")], "T.common"))
         source.sql(release(9003, "{cut off", place("busy")) + rows.app("a b"))
-        same(news(migrate(api.node, url, code=1))[1:],
+        same(changes(migrate(api.node, url, code=1))[1:],
              ["refused app a b: a name must have 1 to 128 digits, letters or - _ .",
               (f"refused namespace {busy}: Configurations of the row with Id 9003 is not a JSON "
                "object")])
@@ -161,7 +161,7 @@ def apollo_1_with_its_portal() -> None:
         UPDATE ReleaseHistory SET OperationContext = '{}'""")
     _, portal = database(rows.PORTAL_DB + rows.portal()
                          + "ALTER TABLE ConsumerToken DROP RateLimit")
-    with door(**{"core.auth.enabled": "true"}) as api:
+    with apollo_api(**{"core.auth.enabled": "true"}) as api:
         server = api.node.server
         ask(server, "POST", "/v3/auth/user/admin", password=USER_PASSWORD)
         admin = log_in(server, "nacos")
@@ -181,7 +181,7 @@ def apollo_1_with_its_portal() -> None:
               "Master+elsewhere",
               "added role Master+shop of ann",
               "left out role Master+shop of nobody: Muster has no such user"])
-        same(news(migrate(api.node, url, "--portal", portal)), [])
+        same(changes(migrate(api.node, url, "--portal", portal)), [])
         same(api.do("GET", "/organizations"), [{"orgId": "T", "orgName": "部门"}])
         same(Portal(api.node, "late-token").ask("GET", "/apps").status, 401)
         robot = Portal(api.node, "robots-token")
@@ -214,7 +214,7 @@ def apollo_pieces_count_only_together() -> None:
     """As a musterctl that breaks off, or is wrong. Numbers: apollo_migration.proto."""
     _, url = database(CONFIG_DB + rows.shop())
     path = "/envs/DEV/migration"
-    with door() as api:
+    with apollo_api() as api:
         migrate(api.node, url)
         main = message((2, message((2, "shop"), (3, "default"), (4, "application"))))
         head = message((1, main), (4, 2)) + b"\x19" + b"\x07" * 8

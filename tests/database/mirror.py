@@ -281,9 +281,9 @@ class Load:
                 return
             method, content = "POST" if number % 5 else "DELETE", f"{writer}-{number}"
             with contextlib.suppress(http.client.HTTPException):
-                told = answer(self.nodes[number % 3], method, CONFIGS, dataId=f"c{number % 7}",
-                              group=f"G{writer}", content=content)
-                if told == "true" and method == "POST":
+                response = answer(self.nodes[number % 3], method, CONFIGS, dataId=f"c{number % 7}",
+                                  group=f"G{writer}", content=content)
+                if response == "true" and method == "POST":
                     self.published.append(content)
 
     def goes_on(self) -> None:
@@ -292,7 +292,7 @@ class Load:
 
 
 def the_mirror_is_exact_after_kills_under_load() -> None:
-    base, anew = Database(postgres()), Database(postgres())
+    base, fresh = Database(postgres()), Database(postgres())
     with three_nodes(base.settings) as cluster, ThreadPoolExecutor(4) as pool:
         nodes, load = cluster.nodes, Load(cluster.nodes)
         for node in nodes:
@@ -327,13 +327,13 @@ def the_mirror_is_exact_after_kills_under_load() -> None:
         # A mirror that is written in one go has the same rows, and history in the same order.
         cluster.kill9(nodes)
         for node in nodes:
-            node.args.append(f"--db.url.0={anew.url}")
+            node.args.append(f"--db.url.0={fresh.url}")
         cluster.start()
         stands(leader, "mirroring")
         for rest in (" FROM config_info ORDER BY 1, 2",
                      ", op_type FROM his_config_info ORDER BY 1, nid"):
             query = "SELECT group_id, data_id, content, md5, gmt_create, gmt_modified" + rest
-            shows(anew, query, *base.rows(query))
+            shows(fresh, query, *base.rows(query))
 
 
 CHECKS = [a_fresh_database_shows_every_change, a_database_of_nacos_is_taken_over,

@@ -126,10 +126,10 @@ def nacos(version: str, api: Callable[[str, Query], object] | None = None) -> It
 
         def do_GET(self) -> None:
             try:
-                status, told = self.decide()
+                status, reply = self.decide()
             except KeyError:
-                status, told = 404, {"code": 20004, "message": "resource not found"}
-            body = told if isinstance(told, bytes) else json.dumps(told).encode()
+                status, reply = 404, {"code": 20004, "message": "resource not found"}
+            body = reply if isinstance(reply, bytes) else json.dumps(reply).encode()
             self.send_response_only(status)
             self.send_header("Content-Length", str(len(body)))
             self.end_headers()

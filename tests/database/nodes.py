@@ -55,8 +55,8 @@ def delete(node: Server, name: str, token: str = "", **more: str) -> None:
 
 
 def log_in(node: Server, user: str) -> str:
-    told = ask(node, "POST", "/v1/auth/login", username=user, password=USER_PASSWORD)
-    return json.loads(told)["accessToken"]
+    response = ask(node, "POST", "/v1/auth/login", username=user, password=USER_PASSWORD)
+    return json.loads(response)["accessToken"]
 
 
 def metric(node: Server, name: str) -> float:

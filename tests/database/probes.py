@@ -9,7 +9,7 @@ IS_PRIMARY = "show global variables where variable_name='read_only'"
 
 def mariadb_is_probed() -> None:
     database = mariadb()
-    cases = {"log-in": (True, PASSWORD, ""), "stranger": (False, "wrong", ""),
+    cases = {"login": (True, PASSWORD, ""), "stranger": (False, "wrong", ""),
              "primary": (True, PASSWORD, IS_PRIMARY), "broken": (False, PASSWORD, "SELECT nothing"),
              "no-rows": (True, PASSWORD, "DO 1"), "many-rows": (True, PASSWORD, "SHOW VARIABLES"),
              "huge": (False, PASSWORD, "SELECT REPEAT('a', 100000)"),

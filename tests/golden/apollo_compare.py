@@ -1,4 +1,4 @@
-"""Finds the places where an answer differs from the one that is expected of Apollo's door.
+"""Finds the places where an answer differs from the one that is expected of Apollo's API.
 
 What a recording calls `volatile` is not free: a time has to have the form of one, and an id,
 a release key or a branch's name has to be the same wherever the recorded one is, and only there.

@@ -77,7 +77,7 @@ INSTEAD = [
         200, "application/vnd.spring-boot.actuator.v3+json;charset=UTF-8", {"status": "UP"})),
     Instead("app-create", [3], "the member is named plainly", refusal(400, "name")),
     Instead("app-create", [4], "the member is named plainly", refusal(400, "AppId")),
-    Instead("app-create", [6], "the rule is told plainly", refusal(400, "Only digits, alphabets")),
+    Instead("app-create", [6], "the rule is spelled out", refusal(400, "Only digits, alphabets")),
     Instead("app-create", [8], CLIENTS_MISTAKE, refusal(400, "JSON")),
     Instead("app-read", [6], LATER, ok({
         "name": "golden-app", "appId": "golden-app", "orgId": "TEST1", "orgName": "Test 1",
@@ -89,7 +89,7 @@ INSTEAD = [
         "key": "k>>>", "type": 0, "value": "plus", "comment": "", **BY_APOLLO})),
     Instead("item-encoded", [7], "Java's library sends %2F for such a key", EMPTY),
     Instead("item-encoded", [8], CLIENTS_MISTAKE, refusal(400, "Invalid encoded key")),
-    Instead("item-paging", [5], "the first mistake is told, without the name of a Java method",
+    Instead("item-paging", [5], "the first mistake is reported, without the name of a Java method",
             refusal(400, "page should be positive or 0")),
     Instead("item-delete", [3], CLIENTS_MISTAKE, refusal(400, "operator")),
     Instead("forbidden", [4], f"{LATER}: it takes the right to release",

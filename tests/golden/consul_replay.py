@@ -27,7 +27,7 @@ from golden.consul_compare import Difference, Line, compare
 from golden.consul_differences import WANTED
 from golden.consul_questions import ask
 
-from support.consul_api import Answer, Door, consul_node
+from support.consul_api import Answer, ConsulPorts, consul_node
 from support.server import CLUSTER_OFFSET, Server, wait_until
 
 # These mostly wait: each group has a node of its own. So has DNS, whose data stays.
@@ -78,12 +78,12 @@ def unwanted(line: Line, differences: list[Difference]) -> list[Difference]:
 
 
 class Player:
-    def __init__(self, server: Server, door: Door, token: str) -> None:
-        self.door = door
-        self.ports = {"8300": str(server.port + CLUSTER_OFFSET), "8500": str(door.api.port)}
-        self.names = {"http-port": str(door.api.port)}
+    def __init__(self, server: Server, consul: ConsulPorts, token: str) -> None:
+        self.consul = consul
+        self.ports = {"8300": str(server.port + CLUSTER_OFFSET), "8500": str(consul.api.port)}
+        self.names = {"http-port": str(consul.api.port)}
         self.capture({"node-id": "/Config/NodeID"},
-                     door.api.but(token=token).call("GET", "/v1/agent/self"))
+                     consul.api.but(token=token).call("GET", "/v1/agent/self"))
 
     def capture(self, places: dict[str, str], answer: Answer) -> None:
         for name, place in places.items():
@@ -110,7 +110,7 @@ class Player:
         body = repeat["text"] * repeat["times"] if repeat else line.get("body")
         began = time.monotonic()
         try:
-            answer = self.door.api.but(timeout_s=2 * LATE_S).call(
+            answer = self.consul.api.but(timeout_s=2 * LATE_S).call(
                 line["method"], target(line), body, line.get("headers"))
         except OSError as problem:
             return problem, 0
@@ -142,7 +142,7 @@ class Player:
                 if line["step"] == 1:
                     self.names.pop("secret", None)  # in other sequences it stands for any
                 if "transport" in line:
-                    yield line, unwanted(line, list(ask(self.filled(line), self.door.dns_port)))
+                    yield line, unwanted(line, list(ask(self.filled(line), self.consul.dns_port)))
                 elif line.get("background"):
                     held.append((line, pool.submit(self.exchange, line)))
                 else:
@@ -155,12 +155,12 @@ class Player:
 def play_on_new_node(lines: list[Line], late_s: float) -> list[Outcome]:
     acl = lines[0]["server"] == "acl"
     settings = {"consul.node-name": "n1", **(ACL if acl else {})}
-    with consul_node("golden-consul", settings) as (server, door):
+    with consul_node("golden-consul", settings) as (server, consul):
         if not acl:
             with contextlib.suppress(AssertionError):  # shows as differences
-                wait_until(lambda: door.api.get("/v1/catalog/service/consul"), late_s, "")
+                wait_until(lambda: consul.api.get("/v1/catalog/service/consul"), late_s, "")
         outcomes = []
-        for line, found in Player(server, door, RECOVERY if acl else "").play(lines, late_s):
+        for line, found in Player(server, consul, RECOVERY if acl else "").play(lines, late_s):
             outcomes.append((line, found))
             if not server.running():
                 break

@@ -46,7 +46,7 @@ class FrameProxy:
         self.frames: Counter[tuple[Side, int]] = Counter()
         self.connections = 0
         self._target = target
-        self._news = threading.Condition()
+        self._changed = threading.Condition()
         self._sent = self._silent_until = 0
         self._sockets: list[socket.socket] = []
         self._listener = socket.create_server(("127.0.0.1", port))
@@ -55,11 +55,11 @@ class FrameProxy:
 
     def hold_answers(self, size: int) -> None:
         """Nothing comes from the server any more until clients have sent so many bytes."""
-        with self._news:
+        with self._changed:
             self._silent_until = self._sent + size
 
     def count(self, side: Side, kind: int) -> int:
-        with self._news:
+        with self._changed:
             return self.frames[side, kind]
 
     def close(self) -> None:
@@ -93,13 +93,13 @@ class FrameProxy:
         reader = FrameReader(PREFACE_BYTES if side is Side.CLIENT else 0)
         try:
             while data := source.recv(1 << 18):
-                with self._news:
+                with self._changed:
                     self.frames.update((side, kind) for kind in reader.types(data))
                     if side is Side.CLIENT:
                         self._sent += len(data)
-                        self._news.notify_all()
-                    elif not self._news.wait_for(lambda: self._sent >= self._silent_until,
-                                                 MAX_WAIT_S):
+                        self._changed.notify_all()
+                    elif not self._changed.wait_for(lambda: self._sent >= self._silent_until,
+                                                    MAX_WAIT_S):
                         break  # the client waits, too
                 sink.sendall(data)
             sink.shutdown(socket.SHUT_WR)

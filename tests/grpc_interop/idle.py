@@ -47,7 +47,7 @@ def memory_of_idle_clients(long: bool) -> str:
             for _ in range(count):
                 for each in clients:
                     code = each.call("HealthCheckRequest", {}, "internal")[1]["resultCode"]
-                    assert code == 200, f"a client that is connected was told {code}"
+                    assert code == 200, f"a client that is connected got {code}"
             return (node.rss_bytes() - before) // CONNECTIONS
 
         first = rounds(3)

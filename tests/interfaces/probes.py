@@ -8,7 +8,7 @@ import subprocess
 from collections.abc import Iterator
 
 from support.api_nodes import MAX_WAIT_S, nodes
-from support.consul_api import Api, Door
+from support.consul_api import Api, ConsulPorts
 from support.grpc_connection import GrpcConnection
 from support.grpc_curl import framed
 from support.server import PortFamily, Server
@@ -106,7 +106,7 @@ def add_limits_and_mirror(server: Server) -> None:
 def node_with_everything() -> Iterator[Node]:
     with contextlib.ExitStack() as stack:
         folder = stack.enter_context(scratch())
-        consul, console = stack.enter_context(contextlib.closing(Door())), PortFamily()
+        consul, console = stack.enter_context(contextlib.closing(ConsulPorts())), PortFamily()
         stack.callback(console.release)
         (node,) = stack.enter_context(nodes(1, {
             **FEATURES, **consul.settings, "console.port": console.port,

@@ -1,4 +1,4 @@
-"""Log-ins to a cluster of two nodes, whose users are in a real directory."""
+"""Logins to a cluster of two nodes, whose users are in a real directory."""
 
 import json
 import urllib.request
@@ -97,7 +97,7 @@ class Nodes:
         wait_until(is_known, MAX_WAIT_S, "the other node knows the user")
 
     def roles(self) -> None:
-        """Those of the groups, as they are at each log-in."""
+        """Those of the groups, as they are at each login."""
         first, second = self._nodes
         assert self._is_admin(first), "a member of the group is no administrator"
         for member, expected in (("locked", False), ("ann", True)):
@@ -122,7 +122,7 @@ class Nodes:
             sdk.close()
 
     def directory_away(self) -> None:
-        """Whoever was let in a moment ago still is, and users of the server are; the log
+        """Recent logins and local users still work; the log
         says it once."""
         node = self._nodes[0]
         assert self._read(node, WITHOUT_ROLE)[0] == 403
@@ -131,7 +131,7 @@ class Nodes:
         for who in (ANN, WRONG, {"username": "twin", "password": "secret"}):
             status, text = self._log_in(node, who)
             assert status == 503 and "directory" in text, f"{status}: {text}"
-            assert "127.0.0.1" not in text, f"a client is told too much: {text}"
+            assert "127.0.0.1" not in text, f"the response reveals an address: {text}"
         assert self._log_in(node, ADMIN)[0] == 200
         log = node.log_text()
         assert log.count("LDAP logins are failing") == 1, log

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Log-ins by a real OpenLDAP server, and by servers that fail; see README.md."""
+"""Logins by a real OpenLDAP server, and by servers that fail; see README.md."""
 
 import argparse
 import re
@@ -73,7 +73,7 @@ def same(got: object, wanted: object) -> None:
 
 
 def no_answer(why: str, **settings: object) -> None:
-    """Ann is told nothing, and the operator why."""
+    """Ann gets no details, and the operator gets the reason."""
     code, *text = log_in(("ann", "secret"), **settings)[0]
     assert code == "unavailable" and why in text[0], f"{code}: {text}"
 
@@ -154,7 +154,7 @@ class Suite:
         no_answer("does not support TLS 1.2", url=old.secure, ca=self.authority.file)
 
     def no_way_back(self) -> None:
-        """A server without TLS is not told a password."""
+        """A server without TLS is not sent a password."""
         plain = Slapd(self.folder / "plain")
         self.at_the_end.callback(plain.stop)
         plain.add(ENTRIES)
@@ -165,7 +165,7 @@ class Suite:
     # -- failures -----------------------------------------------------------------
 
     def second_server(self) -> None:
-        """The first says nothing: only one log-in waits for it."""
+        """The first says nothing: only one login waits for it."""
         with Silent() as silent:
             same(log_in(("ann", "secret"), ("ann", "secret"), timeout=4000,
                         url=f"{silent.url} {self.directory.plain}"), [ANN_IN] * 2)

@@ -82,7 +82,7 @@ def key_path(user: str, key: str) -> str:
 
 
 def nacos(node: Node, method: str, path: str, token: str = "", **params: str) -> Any:
-    """Asks the Nacos door of the same process."""
+    """Asks the Nacos API of the same process."""
     request = urllib.request.Request(
         node.server.url(f"{path}?{urllib.parse.urlencode(params)}"), method=method,
         headers={"Authorization": f"Bearer {token}"} if token else {})

@@ -61,19 +61,19 @@ def await_health(some: list[Node]) -> None:
     soon(lambda: all(rpc(each, "HealthCheck").healthy for each in some), "all shards are led")
 
 
-def move_the_leader(trio: list[Node]) -> None:
-    old = leader_among(trio, trio[0], of_shard=False)
+def move_the_leader(three: list[Node]) -> None:
+    old = leader_among(three, three[0], of_shard=False)
     said = quick_start.curl(old, quick_start.TRANSFER)
-    assert said["success"] and said["leaderId"] in {name(each) for each in trio if each != old}
-    await_registry(old, trio)
-    assert ok(trio[0].ask("POST", TRANSFER, {"nodeId": name(old)}))["leaderId"] == name(old)
+    assert said["success"] and said["leaderId"] in {name(each) for each in three if each != old}
+    await_registry(old, three)
+    assert ok(three[0].ask("POST", TRANSFER, {"nodeId": name(old)}))["leaderId"] == name(old)
     refused(old.ask("POST", TRANSFER, {"nodeId": "nobody"}), 404, "no node")
 
 
-def read_at_a_deposed_leader(trio: list[Node]) -> None:
+def read_at_a_deposed_leader(three: list[Node]) -> None:
     """It finds the question when it wakes, and still takes itself for the leader."""
-    path, old = key_path("user123", "turn"), leader_among(trio, trio[0])
-    other = next(each for each in trio if each != old)
+    path, old = key_path("user123", "turn"), leader_among(three, three[0])
+    other = next(each for each in three if each != old)
     ok(old.ask("POST", path, {"value": "before"}))
     with contextlib.closing(http.client.HTTPConnection(
             "127.0.0.1", old.http_port, timeout=MAX_WAIT_S)) as line:
@@ -91,26 +91,26 @@ def read_at_a_deposed_leader(trio: list[Node]) -> None:
 
 
 def three_nodes_outlive_a_leader() -> None:
-    with nodes(3, SETTINGS, name="memquorum-trio") as trio:
-        await_registry(trio[0], trio)
-        told = engines(trio[0])[trio[1].grpc_port]["metadata"]
-        assert [told[key] for key in ("nodeId", "version", "totalShards", "replicationFactor")] == [
-            name(trio[1]), "1.0.0", "4", "3"] and int(told["startTime"]) <= int(told["lastUpdate"])
-        move_the_leader(trio)
-        await_health(trio)
-        read_at_a_deposed_leader(trio)
-        await_registry(trio[0], trio)
-        await_health(trio)
+    with nodes(3, SETTINGS, name="memquorum-three") as three:
+        await_registry(three[0], three)
+        meta = engines(three[0])[three[1].grpc_port]["metadata"]
+        assert [meta[key] for key in ("nodeId", "version", "totalShards", "replicationFactor")] == [
+            name(three[1]), "1.0.0", "4", "3"] and int(meta["startTime"]) <= int(meta["lastUpdate"])
+        move_the_leader(three)
+        await_health(three)
+        read_at_a_deposed_leader(three)
+        await_registry(three[0], three)
+        await_health(three)
         # The paused member is suspicious until its next probe succeeds.
-        soon(lambda: ok(trio[0].ask("GET", f"{MEMORY}/cluster/status"))["totalNodes"] == 3,
+        soon(lambda: ok(three[0].ask("GET", f"{MEMORY}/cluster/status"))["totalNodes"] == 3,
              "all members are up again")
-        quick_start.look_around(trio[0], 3, SHARDS)
-        quick_start.write(trio[0])
-        for each in trio:
+        quick_start.look_around(three[0], 3, SHARDS)
+        quick_start.write(three[0])
+        for each in three:
             quick_start.read(each)
 
-        leader = leader_among(trio, trio[0])
-        left, right = (each for each in trio if each != leader)
+        leader = leader_among(three, three[0])
+        left, right = (each for each in three if each != leader)
         stream = rpc(left, "Subscribe", topic="t", groupId="g", partition=SHARD)
         produce(right, "t", b"before", partition=SHARD)
         assert take(stream, 1) == [b"before"]
@@ -126,7 +126,7 @@ def three_nodes_outlive_a_leader() -> None:
 
         leader.server.start()
         quick_start.read(leader)
-        await_registry(right, trio)
+        await_registry(right, three)
         quick_start.says(left, quick_start.SHUTDOWN, {"success": True, "message": "Shutting down"})
         assert status_of(lambda: next(stream)) == "UNAVAILABLE"
         assert left.server.process.wait(MAX_WAIT_S) == 0

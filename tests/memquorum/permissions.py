@@ -133,7 +133,7 @@ def changes_and_refusals_are_audited() -> None:
     assert "secret" not in str(page)
 
 
-def a_stream_ends_with_its_right() -> None:
+def a_stream_ends_with_its_permission() -> None:
     node, tokens = guarded()
     stream = rpc(node, "Subscribe", tokens["reader"], topic="ends", groupId="g")
     rpc(node, "Produce", tokens["admin"], topic="ends", entry={"key": "before"})
@@ -153,4 +153,4 @@ def an_administrator_stops_a_node_from_anywhere() -> None:
 
 # The audit log comes first: it sums up refusals that it has seen before.
 CHECKS = [changes_and_refusals_are_audited, who_may_ask_which_route, who_may_call_which_method,
-          a_stream_ends_with_its_right, an_administrator_stops_a_node_from_anywhere]
+          a_stream_ends_with_its_permission, an_administrator_stops_a_node_from_anywhere]

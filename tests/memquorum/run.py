@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""MemQuorum's door, asked by curl and by a generated gRPC client.
+"""MemQuorum's API, asked by curl and by a generated gRPC client.
 
     run.py [CHECK]...               the checks on one node
     run.py --cluster [CHECK]...     the checks on clusters

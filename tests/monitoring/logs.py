@@ -13,7 +13,7 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from monitoring.asking import CONFIG, DEADLINE_S, PASSWORD, admin_token, ask, post, value_in
-from support.consul_api import Api, Door
+from support.consul_api import Api, ConsulPorts
 from support.grpc_connection import GrpcConnection
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
@@ -81,23 +81,23 @@ def logs_share_ids_and_hold_no_secrets() -> None:
             "core.auth.server.identity.key": "ours", "core.auth.server.identity.value": PASSWORD,
             "consul.enabled": "true", "consul.port": str(consul.port)}) as node:
         token = admin_token(node)
-        drawn = ask(node.port, f"{CONFIG}&content=Hidden&Hidden&access%54oken={token}", TRACED,
-                    {"type": "text"}).headers["X-Request-Id"]
+        generated = ask(node.port, f"{CONFIG}&content=Hidden&Hidden&access%54oken={token}", TRACED,
+                        {"type": "text"}).headers["X-Request-Id"]
         ask(node.port, CONFIG, {"Authorization": f"Bearer {token}", "accessToken": token,
                                 "Referer": "/?password=Hidden", "X-Request-Id": "mine"})
         ask(node.port, "/x;token=Hidden?group=g?password=Hidden", {"Ours": PASSWORD})
         ask(consul.port, "/v1/acl/info/Hidden?token=Hidden&stale", {"X-Consul-Token": "Hidden"})
-        wait_until(lambda: f'"requestId":"{drawn}","traceId":"{TRACE}"' in ask(
+        wait_until(lambda: f'"requestId":"{generated}","traceId":"{TRACE}"' in ask(
             node.port, f"/v3/console/audit/logs?accessToken={token}").text,
             DEADLINE_S, "the audit log shows both ids")
         lines = access_lines(node)
         assert "Hidden" not in lines and token not in lines, lines
-        for part in (f"{drawn} {TRACE} nacos {node.port} POST {CONFIG}&***&***&*** ",
+        for part in (f"{generated} {TRACE} nacos {node.port} POST {CONFIG}&***&***&*** ",
                      f"mine - nacos {node.port} GET {CONFIG} text/plain;charset=UTF-8 - *** ",
                      f" {consul.port} GET /v1/acl/info/***?***&stale "):
             assert part in lines, f"{part} is not in {lines}"
         assert all(re.search(r" \d+\.\d{3} 100%$", each) for each in lines.splitlines())
-        assert f'"{drawn}","traceId":"{TRACE}"' in (node.data / "audit/audit.log").read_text()
+        assert f'"{generated}","traceId":"{TRACE}"' in (node.data / "audit/audit.log").read_text()
         assert "written as '-': %Z" in node.log_text()
 
 
@@ -119,7 +119,7 @@ def send_invalid_contents(node: Node, shared: Api) -> None:
 def no_log_has_contents_or_credentials_from_paths() -> None:
     secret = "7d1c2f0e-5b7a-4c1d-9e3f-2a6b8c0d4e51"
     ports = PortFamily()
-    with closing(Door()) as consul, Node(name="debug", settings=ACCESS_LOG | {
+    with closing(ConsulPorts()) as consul, Node(name="debug", settings=ACCESS_LOG | {
             "log.level": "debug", "audit.enabled": "true",
             "consul.enabled": "true", "consul.port": str(consul.api.port),
             "consul.acl.enabled": "true", "consul.acl.default-policy": "deny",
@@ -148,12 +148,12 @@ def no_log_has_contents_or_credentials_from_paths() -> None:
         assert "/v1/acl/token/7d1c2f0e***" in logs["audit"]
 
 
-def ids_are_drawn_only_for_logs() -> None:
+def ids_are_generated_only_for_logs() -> None:
     consul = PortFamily()
     with Node(name="ids", settings={"audit.enabled": "true", "consul.enabled": "true",
                                     "consul.port": str(consul.port)}) as node:
-        drawn = {post(node, CONFIG, content="x").headers["X-Request-Id"] for _ in range(2)}
-        assert len(drawn) == 2 and all(re.fullmatch("[0-9a-f]{32}", each) for each in drawn)
+        generated = {post(node, CONFIG, content="x").headers["X-Request-Id"] for _ in range(2)}
+        assert len(generated) == 2 and all(re.fullmatch("[0-9a-f]{32}", each) for each in generated)
         # A config's answer is rendered once for all clients.
         for given, echoed in (("a", "a"), ("b", "b"), ("", None), ("a b", None), ("a" * 129, None)):
             answer = ask(node.port, CONFIG, TRACED | {"X-Request-Id": given})
@@ -241,5 +241,5 @@ def journal_gets_priorities() -> None:
 
 CHECKS = (access_log_is_like_tomcats, logs_share_ids_and_hold_no_secrets,
           no_log_has_contents_or_credentials_from_paths,
-          ids_are_drawn_only_for_logs, serves_without_log_directory,
+          ids_are_generated_only_for_logs, serves_without_log_directory,
           no_request_waits_for_the_disk, log_file_is_rotated)

@@ -184,7 +184,7 @@ def keys_change_under_load_and_across_a_kill() -> None:
             keys.write("two", "one")
             reload(node, "the key two; this node needs no other")
         assert figure(node, "muster_encryption_rewrapped_total") > 10
-        # A back-up that is under way holds the next change up.
+        # A running backup delays the next key change.
         with contextlib.closing(Connection(node.address, MAX_WAIT_S)) as link:
             assert link.call("POST", "/muster/v1/backup/pins?backup=1&partitions=0")[0] == 200
         keys.write("three", "two")

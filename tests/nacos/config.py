@@ -263,7 +263,7 @@ def check_capacity(writer: Server, reader: Server) -> None:
     with ThreadPoolExecutor(16) as pool:
         codes = pool.map(lambda n: me.code("POST", CONFIG, content="x", groupName=n), range(16))
     same(sorted(codes), [0] * 4 + [5033] * 12)
-    me.put("anew")
+    me.put("next")
     same([me.code("POST", CONFIG, content="large", tag=tag) for tag in ("", "t")], [5034, 5034])
     same(me.call("POST", V1, dataId="b", content="x"), (500, "false"))
     there = me.caught_up(reader)

@@ -18,7 +18,7 @@ from clients.harness.accounts import ask
 from operations.command_line import ACCOUNTS, MUSTERCTL, operator
 from support.archives import unzipped, zipped
 from support.checks import run_checks
-from support.consul_api import Door
+from support.consul_api import ConsulPorts
 from support.server import ROOT, wait_until
 
 MAX_WAIT_S = 60
@@ -163,14 +163,15 @@ def any_request_of_consuls() -> None:
     secret = "5b1f0c52-3d7e-4a19-8c60-2e94d7a1b3f8"
     acls = {"consul.acl.enabled": "true", "consul.acl.default-policy": "allow",
             "consul.acl.tokens.initial-management": secret}
-    with (contextlib.closing(Door()) as door,
-          operator(*(f"--{name}={value}" for name, value in (door.settings | acls).items())) as at):
-        wait_until(door.api.has_leader, MAX_WAIT_S, "Consul's port")
+    with (contextlib.closing(ConsulPorts()) as ports,
+          operator(*(f"--{name}={value}"
+                     for name, value in (ports.settings | acls).items())) as at):
+        wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul's port")
 
         def asks(*words: str) -> tuple[int, bytes]:
             done = subprocess.run(
-                [MUSTERCTL, "api", *words, "--node", f"127.0.0.1:{door.api.port}"], input=b"\0\xff",
-                capture_output=True, timeout=MAX_WAIT_S, check=False,
+                [MUSTERCTL, "api", *words, "--node", f"127.0.0.1:{ports.api.port}"],
+                input=b"\0\xff", capture_output=True, timeout=MAX_WAIT_S, check=False,
                 env={**at.environment, "MUSTER_TOKEN": "of-an-account"})
             return done.returncode, done.stdout
 

@@ -205,9 +205,9 @@ def probes_stay_in_their_networks() -> None:
 
 
 def instances_of_consul_stay_its_own() -> None:
-    with consul_node("naming", {}) as (node, door):
+    with consul_node("naming", {}) as (node, ports):
         by = Operator(node)
-        door.api.call("PUT", "/v1/catalog/register", {
+        ports.api.call("PUT", "/v1/catalog/register", {
             "Node": "n", "Address": HERE, "Service": {"ID": "web-7", "Service": "web", "Port": 1}})
         by.sees("web", True)
         for path in ("instance", "/v3/console/ns/instance"):
@@ -261,12 +261,12 @@ def accounts_see_and_change_only_their_own() -> None:
 
 def three_nodes_share_the_checks() -> None:
     count = 60
-    with (closing(Loopback(3)) as network, closing(Cluster.on_network(network, "naming")) as trio,
-          Port() as port):
-        trio.start()
-        first, *others = everybody = [Operator(node) for node in trio.nodes]
+    with (closing(Loopback(3)) as network,
+          closing(Cluster.on_network(network, "naming")) as cluster, Port() as port):
+        cluster.start()
+        first, *others = everybody = [Operator(node) for node in cluster.nodes]
         wait_until(lambda: all(f"member {other.address} is UP" in node.log_text()
-                               for node in trio.nodes for other in trio.nodes),
+                               for node in cluster.nodes for other in cluster.nodes),
                    MAX_WAIT_S, "all members are up")
         first.hurry()
         first.switch("clientBeatInterval", 7000)

@@ -138,8 +138,8 @@ def log_in(node: Node) -> tuple[str, int]:
         status, text = ask(node.port, "POST",
                            f"/registry/v3/auth/user/{step}?username=nacos&password=First-1-admin")
         assert status == 200, text
-    told = json.loads(text)
-    return told["accessToken"], told["tokenTtl"]
+    response = json.loads(text)
+    return response["accessToken"], response["tokenTtl"]
 
 
 def of_nacos_2() -> None:

@@ -191,8 +191,8 @@ def as_other_tools_pack() -> None:
             data(space.load(zipped({f"folder/{name}": "x", "__MACOSX/._folder": fork}, code_page)))
             assert space.contents() == {name: "x"}, code_page
         strange = ["../x", "../../x/y", "/G/x", "a/b/c", "alone"]
-        told = data(Space(node).load(zipped(dict.fromkeys(["G/a", *strange], "x"))))
-        assert [each["itemName"] for each in told["unrecognizedData"]] == strange
+        reply = data(Space(node).load(zipped(dict.fromkeys(["G/a", *strange], "x"))))
+        assert [each["itemName"] for each in reply["unrecognizedData"]] == strange
         assert Space(node).contents() == {"G/a": "x"}
 
 
@@ -231,12 +231,12 @@ def a_quota_ends_it() -> None:
     with CheckedServer(settings=settings) as node:
         space = Space(node).another("small")
         status, body = space.load(zipped({f"G/{name}": "x" for name in "abcde"}))
-        told = json.loads(body)
-        assert status != 200 and "quota" in told["message"], told
-        assert told["data"]["succCount"] == len(space.contents()) == 3, told
+        reply = json.loads(body)
+        assert status != 200 and "quota" in reply["message"], reply
+        assert reply["data"]["succCount"] == len(space.contents()) == 3, reply
 
 
-def each_config_needs_its_right() -> None:
+def each_config_needs_permission() -> None:
     with CheckedServer(settings={"core.auth.enabled": "true"}) as node:
         admin = Admin(node)
         admin.create()
@@ -270,8 +270,8 @@ def many_on_three_nodes() -> None:
     with three_nodes() as nodes:
         first, second, third = (Space(node) for node in nodes)
         first.publish("c300", "n=300", "G6")
-        told = data(first.load(zipped(files)))
-        assert (told["succCount"], told["skipCount"]) == (300, 399), told["failData"]
+        reply = data(first.load(zipped(files)))
+        assert (reply["succCount"], reply["skipCount"]) == (300, 399), reply["failData"]
         assert data(second.load(zipped(files), policy="SKIP"))["succCount"] == 399
         wait_until(lambda: third.contents() == files, MAX_WAIT_S, "the third exports all")
         copy = third.another("copy")
@@ -311,11 +311,11 @@ def faults_have_line_and_cause() -> None:
         space = Space(node)
         for kind, text in WELL_FORMED.items():
             for content in (text, "\ufeff" + text.replace("\n", "\r\n")):
-                told = data(space.post(CONSOLE + "/validate", dataId=f"a.{kind}", content=content))
-                assert told == {"valid": True}, (kind, told)
+                reply = data(space.post(CONSOLE + "/validate", dataId=f"a.{kind}", content=content))
+                assert reply == {"valid": True}, (kind, reply)
         for kind, text, line, cause in MALFORMED:
-            told = data(space.post(ADMIN + "/validate", type=kind, content=text))
-            assert not told["valid"] and told["line"] == line and cause in told["cause"], told
+            reply = data(space.post(ADMIN + "/validate", type=kind, content=text))
+            assert not reply["valid"] and reply["line"] == line and cause in reply["cause"], reply
         assert space.post(ADMIN + "/validate", type="html", content="<")[0] == 400
 
 
@@ -326,8 +326,8 @@ def check_publishes(node: Server, **asking: str) -> None:
         assert status == 400 and b"line 2" in body, (path, body)
     with contextlib.closing(GrpcConnection(node.host, node.sdk_port, MAX_WAIT_S)) as sdk:
         sent = {**key, "additionMap": {"type": "json", **asking}}
-        told = sdk.call("ConfigPublishRequest", {**sent, "content": " " * 9_000 + "\n{"})[1]
-        assert told["resultCode"] != 200 and "line 2" in told["message"], told
+        reply = sdk.call("ConfigPublishRequest", {**sent, "content": " " * 9_000 + "\n{"})[1]
+        assert reply["resultCode"] != 200 and "line 2" in reply["message"], reply
         assert not space.contents()
         sdk.call("ConfigPublishRequest", {**sent, "content": "{}"})
     assert space.contents() == {"G/a": "{}"}
@@ -346,5 +346,5 @@ def publishes_are_checked_on_request() -> None:
 if __name__ == "__main__":
     sys.exit(run_checks([
         all_arrives_as_it_left, policies_decide, as_other_tools_pack, bad_archives_change_nothing,
-        a_quota_ends_it, each_config_needs_its_right, many_on_three_nodes,
+        a_quota_ends_it, each_config_needs_permission, many_on_three_nodes,
         faults_have_line_and_cause, publishes_are_checked_on_request]))

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Log-ins by a real OpenID Connect provider; see README.md."""
+"""Logins by a real OpenID Connect provider; see README.md."""
 
 import json
 import os
@@ -108,14 +108,14 @@ class Suite:
         admin = who["accessToken"]
 
         def is_recorded() -> bool:
-            told = self._browser().get(self.node.url(
+            response = self._browser().get(self.node.url(
                 f"/v3/console/audit/logs?operator=oauth_corp_ann&accessToken={admin}"))
-            assert told.status == 200, told
-            return "LOGIN" in told.body
-        wait_until(is_recorded, 10, "the audit log has the log-in")
+            assert response.status == 200, response
+            return "LOGIN" in response.body
+        wait_until(is_recorded, 10, "the audit log has the login")
 
     def kept_by_the_browser(self) -> None:
-        """A log-in goes on though the node that began it is another process now."""
+        """A login goes on though the node that began it is another process now."""
         browser = self._browser()
         back = self._visit(browser, "ann")
         self.node.kill9()
@@ -123,7 +123,7 @@ class Suite:
         assert browser.get(back).status == 200
 
     def strangers(self) -> None:
-        """Who did not begin a log-in cannot end it, and nobody can twice."""
+        """Who did not begin a login cannot end it, and nobody can twice."""
         browser, other = self._browser(), self._browser()
         back = self._visit(browser, "ann")
         self._visit(other, "boss")
@@ -161,7 +161,7 @@ class Suite:
 
 
 class KeycloakSuite(Suite):
-    """The same log-ins by another provider, which tells names in a claim of their own."""
+    """The same logins by another provider, which tells names in a claim of their own."""
 
     def _begin_provider(self, _: Path, at_the_end: ExitStack) -> str:
         provider = Keycloak(self.folder, SECRET, self.callback)

@@ -51,7 +51,7 @@ def folder() -> Iterator[Path]:
         yield Path(name)
 
 
-def make_papers(at: Path) -> tuple[str, ...]:
+def make_certificates(at: Path) -> tuple[str, ...]:
     made = musterctl("tls", "init", "--dir", at, "--node", "127.0.0.1,other")
     assert made.returncode == 0, made.stderr
     return (f"--cluster.tls.ca={at}/ca.crt", f"--cluster.tls.certificate={at}/127.0.0.1.crt",
@@ -72,7 +72,7 @@ def wrong_settings() -> None:
     family = PortFamily()
     own = f"127.0.0.1:{family.port}"
     with folder() as at:
-        tls = make_papers(at / "tls")
+        tls = make_certificates(at / "tls")
         mine = ("--members", own)
         rows: list[tuple[str, tuple[str, ...]]] = [
             ("not in the member list", ("--members", "127.0.0.1:1,127.0.0.1:2")),
@@ -179,10 +179,10 @@ def publish(node: Server, content: str) -> None:
         assert answer.read() == b"true"
 
 
-def certificate_of(node: Server, papers: Path) -> bytes:
+def certificate_of(node: Server, certs: Path) -> bytes:
     """What the port between nodes shows."""
-    context = ssl.create_default_context(cafile=str(papers / "ca.crt"))
-    context.load_cert_chain(papers / "other.crt", papers / "other.key")
+    context = ssl.create_default_context(cafile=str(certs / "ca.crt"))
+    context.load_cert_chain(certs / "other.crt", certs / "other.key")
     with (socket.create_connection((node.host, node.port + 1001), 10) as plain,
           context.wrap_socket(plain, server_hostname=node.host) as secured):
         return secured.getpeercert(binary_form=True) or b""
@@ -192,7 +192,7 @@ def renews_certificates() -> None:
     """New certificates are shown after SIGHUP; files that do not do change nothing."""
     family = PortFamily()
     with folder() as at:
-        tls = make_papers(at)
+        tls = make_certificates(at)
         with Server(port=family.port, name="operations-tls",
                     args=["--members", f"127.0.0.1:{family.port}", *tls]) as node:
             first = certificate_of(node, at)
@@ -214,7 +214,7 @@ def serves_by_tls() -> None:
     """HTTPS beside HTTP on one port, and only HTTPS if wanted; files that are replaced are
     shown to new clients without a word from anybody."""
     with folder() as at:
-        make_papers(at)
+        make_certificates(at)
         with Server(name="operations-https",
                     args=[f"--tls.cert=file:{at}/127.0.0.1.crt",
                           f"--tls.key=file:{at}/127.0.0.1.key"]) as node:
@@ -256,7 +256,7 @@ def connects(node: Server) -> bool:
 
 
 def alone_without_certificates() -> None:
-    """A node that stands alone does not say that it read certificates: it has no use for them."""
+    """A standalone node does not say that it read certificates: it has no use for them."""
     with Server(name="operations-alone", args=["--cluster.tls.ca=a", "--cluster.tls.certificate=b",
                                                "--cluster.tls.key=c"]) as node:
         begin = len(node.log_text())
@@ -379,12 +379,12 @@ def shows_who_is_missing() -> None:
         for node in gone:
             node.kill9()
 
-        def told() -> bool:
+        def is_reported() -> bool:
             shown = musterctl("member", "list", "--node", left.address)
             assert shown.returncode == 0 and len(shown.stdout.splitlines()) == 4, shown
             return "partition 0 has no leader" in shown.stderr and all(
                 f"{node.address} is DOWN since 20" in shown.stderr for node in gone)
-        wait_until(told, 40, "musterctl says who is missing", 0.2)
+        wait_until(is_reported, 40, "musterctl says who is missing", 0.2)
         said_after(left, begin, "had no leader for")
         leaderless = 'muster_raft_leaderless_seconds{partition="0"}'
         wait_until(lambda: metric(left, leaderless) > 0, SAID_S, "the metric rises", 0.1)
@@ -407,8 +407,8 @@ def answers(node: Server) -> int:
     """To a read of a config that is not there."""
     try:
         urllib.request.urlopen(node.url("/v1/cs/configs?dataId=no&group=no"), timeout=10)
-    except urllib.error.HTTPError as told:
-        return told.code
+    except urllib.error.HTTPError as refusal:
+        return refusal.code
     raise AssertionError("there is such a config")
 
 

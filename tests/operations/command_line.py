@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""musterctl's log-in and accounts, with real nodes: what it prints, keeps and refuses."""
+"""musterctl's login and accounts, with real nodes: what it prints, keeps and refuses."""
 
 import contextlib
 import json
@@ -87,7 +87,7 @@ def publishes(node: Server, namespace: str, user: str, password: str) -> int:
 
 
 def from_nothing_to_a_client() -> None:
-    """As the manual has it: administrator, accounts on, log-in, a client's user; and back."""
+    """As the manual has it: administrator, accounts on, login, a client's user; and back."""
     with operator() as at:
         at.fails("login", typed="any", says="authentication disabled")
         admin = at.does("user", "add", "--first-admin").removesuffix("\n")
@@ -196,24 +196,24 @@ def tokens_end() -> None:
 def a_log_in_by_tls_stays_there() -> None:
     """The CAs are named once; nothing goes there in plain text unless that is asked for."""
     password = "some-Password"
-    with tempfile.TemporaryDirectory(prefix="muster-papers-") as papers:
+    with tempfile.TemporaryDirectory(prefix="muster-certs-") as certs:
         for folder in ("own", "other"):
-            subprocess.run([MUSTERCTL, "tls", "init", "--dir", f"{papers}/{folder}",
+            subprocess.run([MUSTERCTL, "tls", "init", "--dir", f"{certs}/{folder}",
                             "--node", "127.0.0.1"], check=True, capture_output=True, timeout=20)
-        with operator(ACCOUNTS, f"--tls.cert=file:{papers}/own/127.0.0.1.crt",
-                      f"--tls.key=file:{papers}/own/127.0.0.1.key") as at:
+        with operator(ACCOUNTS, f"--tls.cert=file:{certs}/own/127.0.0.1.crt",
+                      f"--tls.key=file:{certs}/own/127.0.0.1.key") as at:
             at.does("user", "add", "--first-admin", "--ask-password", typed=password)
-            at.fails("login", "--ca", f"{papers}/other/ca.crt", typed=password,
+            at.fails("login", "--ca", f"{certs}/other/ca.crt", typed=password,
                      says="certificate")
-            at.fails("login", "--ca", f"{papers}/none", typed=password, says="--ca")
-            at.fails("user", "list", "--ca", f"{papers}/own/ca.crt",
-                     says=f"login --node https://{at.node.address} --ca {papers}/own/ca.crt")
-            at.does("login", "--ca", f"{papers}/own/ca.crt", typed=password)
+            at.fails("login", "--ca", f"{certs}/none", typed=password, says="--ca")
+            at.fails("user", "list", "--ca", f"{certs}/own/ca.crt",
+                     says=f"login --node https://{at.node.address} --ca {certs}/own/ca.crt")
+            at.does("login", "--ca", f"{certs}/own/ca.crt", typed=password)
             at.node.stop()
             at.node.args.append("--tls.compatibility=false")
             at.node.start(wait=False)
             wait_until(lambda: at.tries("user", "list").returncode == 0, SAID_S,
-                       "the node takes the log-in by TLS")
+                       "the node takes the login by TLS")
             at.does("member", "list")
             at.scheme = "http://"
             at.fails("user", "list", says="https://")

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ldap.certificates import Authority
 from support.cluster import Cluster
-from support.consul_api import Door
+from support.consul_api import ConsulPorts
 from support.server import ROOT, Server, wait_until
 
 MUSTERD = os.environ.get("MUSTERD") or str(ROOT / "build/release/musterd")
@@ -82,7 +82,7 @@ def failover_never_repeats_a_write() -> None:
 
 
 def a_standalone_node() -> None:
-    with (contextlib.closing(Door()) as consul,
+    with (contextlib.closing(ConsulPorts()) as consul,
           Server(name="usability", args=[f"--{name}={value}" for name, value
                                          in consul.settings.items()]) as node):
         wait_until(consul.api.has_leader, TIMEOUT_S, "Consul's port")

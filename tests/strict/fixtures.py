@@ -16,7 +16,7 @@ from typing import Any
 
 from apollo.shared import USER, Portal, path_of
 from support.api_nodes import MAX_WAIT_S, Node, SharedNodes
-from support.consul_api import Answer, Api, Door
+from support.consul_api import Answer, Api, ConsulPorts
 from support.server import SDK_OFFSET, PortFamily, Server, wait_until
 
 RUNNING = SharedNodes()
@@ -48,7 +48,7 @@ class FullNode:
 
 
 def start(settings: Mapping[str, object]) -> FullNode:
-    consul, side = RUNNING.enter_context(contextlib.closing(Door())), PortFamily()
+    consul, side = RUNNING.enter_context(contextlib.closing(ConsulPorts())), PortFamily()
     RUNNING.callback(side.release)
     (node,) = RUNNING.start(1, {
         **ALL_APIS, **consul.settings, "console.port": side.port,

@@ -43,8 +43,8 @@ class Node:
 
 @contextlib.contextmanager
 def nodes(count: int, settings: Settings, env: Mapping[str, str] | None = None,
-          name: str = "doors") -> Iterator[list[Node]]:
-    """One that stands alone, or a cluster. `settings` switch the doors on."""
+          name: str = "apis") -> Iterator[list[Node]]:
+    """A standalone node, or a cluster. `settings` enable the APIs."""
     with contextlib.ExitStack() as stack:
         made = []
         for _ in range(count):

@@ -101,7 +101,7 @@ def receive(connection: http.client.HTTPConnection) -> Answer:
     return Answer(response.status, response.headers, body)
 
 
-class Door:
+class ConsulPorts:
     """Ports for Consul's API and DNS of one node, and the settings that open them."""
 
     def __init__(self) -> None:
@@ -119,8 +119,8 @@ class Door:
 
 
 @contextlib.contextmanager
-def consul_node(name: str, settings: Mapping[str, object]) -> Iterator[tuple[Server, Door]]:
-    with (contextlib.closing(Door()) as door,
-          Server(name=name, settings={**door.settings, **settings}, ready_s=MAX_WAIT_S) as server):
-        wait_until(door.api.has_leader, MAX_WAIT_S, "/v1/status/leader names one")
-        yield server, door
+def consul_node(name: str, settings: Mapping[str, object]) -> Iterator[tuple[Server, ConsulPorts]]:
+    with (contextlib.closing(ConsulPorts()) as ports,
+          Server(name=name, settings={**ports.settings, **settings}, ready_s=MAX_WAIT_S) as server):
+        wait_until(ports.api.has_leader, MAX_WAIT_S, "/v1/status/leader names one")
+        yield server, ports

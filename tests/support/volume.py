@@ -25,15 +25,15 @@ class SmallVolume:
 
     def __init__(self, directory: Path, mib: int) -> None:
         self._directory = directory
-        self._keeper = subprocess.Popen(
+        self._holder = subprocess.Popen(
             ["unshare", "--mount", "sh", "-c", MOUNT, str(directory), str(mib)],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE)
-        assert self._keeper.stdout
-        if self._keeper.stdout.readline() != b"mounted\n":
+        assert self._holder.stdout
+        if self._holder.stdout.readline() != b"mounted\n":
             self.close()
             raise AssertionError(f"no file system can be mounted at {directory}")
-        self.inside = ("nsenter", "--target", str(self._keeper.pid), "--mount")
-        self.path = Path(f"/proc/{self._keeper.pid}/root{directory.resolve()}")
+        self.inside = ("nsenter", "--target", str(self._holder.pid), "--mount")
+        self.path = Path(f"/proc/{self._holder.pid}/root{directory.resolve()}")
         self._filler = self.path / "filler"
         shutil.copytree(directory, self.path, dirs_exist_ok=True)
 
@@ -63,7 +63,7 @@ class SmallVolume:
 
     def close(self) -> None:
         """Programs that use it have ended."""
-        assert self._keeper.stdin and self._keeper.stdout
-        self._keeper.stdin.close()
-        self._keeper.stdout.close()
-        self._keeper.wait(10)
+        assert self._holder.stdin and self._holder.stdout
+        self._holder.stdin.close()
+        self._holder.stdout.close()
+        self._holder.wait(10)

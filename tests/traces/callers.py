@@ -27,8 +27,8 @@ def traced(url: str, method: str = "GET", **parameters: object) -> Trace:
     request = urllib.request.Request(f"{url}?{urllib.parse.urlencode(parameters)}", method=method,
                                      headers=trace.headers)
     with urllib.request.urlopen(request, timeout=MAX_WAIT_S) as answer:
-        told = answer.headers["traceparent"] or ""
-    assert told.startswith(f"00-{trace.id}-") and PARENT not in told, told
+        header = answer.headers["traceparent"] or ""
+    assert header.startswith(f"00-{trace.id}-") and PARENT not in header, header
     return trace
 
 

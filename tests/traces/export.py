@@ -100,7 +100,7 @@ def a_silent_receiver_holds_nothing_up() -> None:
                 same(node.stop(MAX_WAIT_S), 0)
 
 
-def _papers(folder: Path, musterd: str) -> tuple[str, str, str]:
+def _certificates(folder: Path, musterd: str) -> tuple[str, str, str]:
     subprocess.run([Path(musterd).with_name("musterctl"), "tls", "init", "--dir", folder,
                     "--node", "127.0.0.1"], check=True, capture_output=True)
     return f"{folder}/ca.crt", f"{folder}/127.0.0.1.crt", f"{folder}/127.0.0.1.key"
@@ -110,8 +110,8 @@ def both_sides_show_certificates() -> None:
     with tempfile.TemporaryDirectory() as folder:
         with exporting(GRPC, 1, "https", CERTIFICATE=f"{folder}/none") as node:
             assert "cannot be read as PEM certificates; tracing is disabled" in node.log_text()
-        ca, certificate, key = _papers(Path(folder) / "own", node.binary)
-        strange, *_ = _papers(Path(folder) / "other", node.binary)
+        ca, certificate, key = _certificates(Path(folder) / "own", node.binary)
+        strange, *_ = _certificates(Path(folder) / "other", node.binary)
         own = {"CERTIFICATE": ca, "CLIENT_CERTIFICATE": certificate, "CLIENT_KEY": key}
         with backend(Tls(ca, certificate, key)) as to:
             for protocol, port in ((GRPC, to.grpc), (HTTP, to.http)):

@@ -1,4 +1,4 @@
-"""Receivers that answer as they are told, and read with OpenTelemetry's own messages."""
+"""Receivers that follow a script, and read with OpenTelemetry's own messages."""
 
 import contextlib
 import dataclasses
@@ -67,7 +67,7 @@ def by_grpc(tls: Tls | None = None) -> Iterator[Script]:
     class Receiver(service.TraceServiceServicer):
         def Export(self, request: Any, context: Any) -> Any:
             step = script.hear(dict(context.invocation_metadata()), request)
-            status = status_pb2.Status(code=step.code, message="as told")
+            status = status_pb2.Status(code=step.code, message="scripted")
             if step.wait_s:
                 status.details.add().Pack(
                     error_details_pb2.RetryInfo(retry_delay={"seconds": step.wait_s}))

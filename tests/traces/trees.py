@@ -83,17 +83,17 @@ REPLICATED = {"raft commit > log sync": 3, "raft commit > apply": 3}
 
 
 def a_write_over_three_nodes_is_one_tree() -> None:
-    with (backend() as to, three_nodes("traces", towards(to)) as trio,
-          listening(trio.nodes) as clients):
+    with (backend() as to, three_nodes("traces", towards(to)) as cluster,
+          listening(cluster.nodes) as clients):
         pushed = REPLICATED | {"apply > push config": 3}
-        trees = [tree(to, publish(node), pushed) for node in trio.nodes]
+        trees = [tree(to, publish(node), pushed) for node in cluster.nodes]
         hop = "POST /nacos/v1/cs/configs > ask propose > forward to leader > raft commit"
         assert any(span.path == hop and span.node != spans[0].node and span.tags["raft.index"]
                    for spans in trees for span in spans), trees
         wanted = {"span.kind": "server", "http.request.method": "POST", "url.scheme": "http",
                   "http.route": "/nacos/v1/cs/configs", "http.response.status_code": 200,
-                  "client.address": "127.0.0.1", "server.port": trio.nodes[0].port,
-                  "service.instance.id": trio.nodes[0].address}
+                  "client.address": "127.0.0.1", "server.port": cluster.nodes[0].port,
+                  "service.instance.id": cluster.nodes[0].address}
         same({name: trees[0][0].tags.get(name) for name in wanted}, wanted)
 
         by_sdk = call(clients[0], "ConfigPublishRequest", **CONFIG, content="private")
@@ -101,21 +101,23 @@ def a_write_over_three_nodes_is_one_tree() -> None:
 
         # Until then each node takes itself for the one that keeps a client.
         in_time(lambda: all(f"member {other.address} is UP" in node.log_text()
-                            for node in trio.nodes for other in trio.nodes), "all members are up")
+                            for node in cluster.nodes for other in cluster.nodes),
+                "all members are up")
         spread = {"update instances > distro apply": 2, "push service": 3}
         tree(to, call(clients[0], "InstanceRequest", **SERVICE, type="registerInstance",
                       instance={"ip": "127.0.0.9", "port": 1}), spread)
-        for weight, node in enumerate(trio.nodes, 1):  # one of them keeps this client
+        for weight, node in enumerate(cluster.nodes, 1):  # one of them keeps this client
             tree(to, traced(node.url("/v1/ns/instance"), "POST", serviceName=NAME, ip="127.0.0.8",
                             port=1, weight=weight), spread)
-        tree(to, traced(trio.nodes[0].url("/v1/ns/instance"), "POST", serviceName="private",
-                        ip=trio.nodes[0].host, port=trio.nodes[0].port, ephemeral="false"),
+        tree(to, traced(cluster.nodes[0].url("/v1/ns/instance"), "POST", serviceName="private",
+                        ip=cluster.nodes[0].host, port=cluster.nodes[0].port, ephemeral="false"),
              REPLICATED)
 
         def wakes_a_query() -> bool:
             key = f"/v1/kv/{NAME}"
-            waiting = trio.apis[1].send("GET", f"{key}?index={trio.apis[1].call('GET', key).index}")
-            trace = traced(f"http://{trio.apis[0].address}{key}", "PUT",
+            api = cluster.apis[1]
+            waiting = api.send("GET", f"{key}?index={api.call('GET', key).index}")
+            trace = traced(f"http://{cluster.apis[0].address}{key}", "PUT",
                            flags=int(Trace().id[:8], 16))
             receive(waiting)
             return nodes_with(tree(to, trace, REPLICATED), "apply > push catalog") == 1
@@ -123,18 +125,18 @@ def a_write_over_three_nodes_is_one_tree() -> None:
         in_time(wakes_a_query, "a blocking query is woken within the trace")
 
 
-def a_change_is_followed_to_the_other_door() -> None:
-    with (backend() as to, three_nodes("traces", towards(to)) as trio, listening(trio.nodes)):
+def a_change_is_followed_to_the_other_api() -> None:
+    with (backend() as to, three_nodes("traces", towards(to)) as cluster, listening(cluster.nodes)):
         trace = Trace()
-        trio.apis[0].call("PUT", "/v1/agent/service/register",
-                          {"Name": NAME, "Address": "127.0.0.7", "Port": 1}, trace.headers)
+        cluster.apis[0].call("PUT", "/v1/agent/service/register",
+                             {"Name": NAME, "Address": "127.0.0.7", "Port": 1}, trace.headers)
         tree(to, trace, {"apply > push service": 3})
-        api, ports = trio.apis[0], itertools.count(2)
+        api, ports = cluster.apis[0], itertools.count(2)
 
         def wakes_a_query() -> bool:
             path = f"/v1/catalog/service/{NAME}"
             waiting = api.send("GET", f"{path}?index={api.call('GET', path).index}")
-            by_nacos = traced(trio.nodes[0].url("/v1/ns/instance"), "POST", serviceName=NAME,
+            by_nacos = traced(cluster.nodes[0].url("/v1/ns/instance"), "POST", serviceName=NAME,
                               ip="127.0.0.8", port=next(ports))
             receive(waiting)
             return nodes_with(tree(to, by_nacos, {"push service": 1}), "push catalog") == 1
@@ -181,35 +183,35 @@ def grpc_metadata_goes_in_and_out() -> None:
 def checks_and_dns_begin_traces_with_names_if_wanted() -> None:
     everything = {"otel.traces.sampler": "always_on", "otel.record-names": "true"}
     with (backend() as to, Target() as target,
-          consul_node("traces", towards(to) | everything) as (node, door)):
+          consul_node("traces", towards(to) | everything) as (node, ports)):
         def root(find: Callable[..., list[Span]], *query: str) -> Span:
             wait_until(lambda: any(span.parent in ("", PARENT) for span in find(*query)),
                        MAX_WAIT_S, str(query))
             return next(span for span in find(*query) if span.parent in ("", PARENT))
 
         target.status = 500
-        register(door.api, "web", Check={"HTTP": f"http://{target.address}/", "Interval": "1s"})
+        register(ports.api, "web", Check={"HTTP": f"http://{target.address}/", "Interval": "1s"})
         wait_until(lambda: target.calls, MAX_WAIT_S, "the check runs")
         check = root(to.trace, target.calls[0][2]["traceparent"].split("-")[1])
         same((check.path, check.tags["error"], check.tags["muster.resource"]),
              ("check http", True, "service:web"))
-        subprocess.run(["dig", "@127.0.0.1", "-p", str(door.dns_port), "+time=15",
+        subprocess.run(["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15",
                         "web.service.consul", "SRV"], check=True, capture_output=True)
         assert "web.service" in root(to.search, "muster", "DNS SRV").tags["dns.question.name"]
         assert NAME in root(to.trace, publish(node).id).tags["muster.resource"]
 
         # The ID of a prepared query is a credential.
         trace = Trace()
-        door.api.call("GET", "/v1/query/private-id/execute", headers=trace.headers)
+        ports.api.call("GET", "/v1/query/private-id/execute", headers=trace.headers)
         tags = root(to.trace, trace.id).tags
         same((tags["url.path"], tags["muster.resource"]), ("/v1/query/***", "/v1/query/***"))
-        subprocess.run(["dig", "@127.0.0.1", "-p", str(door.dns_port), "+time=15",
+        subprocess.run(["dig", "@127.0.0.1", "-p", str(ports.dns_port), "+time=15",
                         "private-id.Query.consul", "TXT"], check=True, capture_output=True)
         same(root(to.search, "muster", "DNS TXT").tags["dns.question.name"].lower(),
              "***.query.consul.")
 
 
-CHECKS = [a_write_over_three_nodes_is_one_tree, a_change_is_followed_to_the_other_door,
+CHECKS = [a_write_over_three_nodes_is_one_tree, a_change_is_followed_to_the_other_api,
           nodes_without_a_replica_are_in_it,
           a_restart_adds_nothing_to_old_traces, grpc_metadata_goes_in_and_out,
           checks_and_dns_begin_traces_with_names_if_wanted]

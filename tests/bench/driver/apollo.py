@@ -1,4 +1,4 @@
-"""Apollo's door: held notifications, how soon a release ends them, and reads of configs."""
+"""Apollo's API: held notifications, how soon a release ends them, and reads of configs."""
 
 import sys
 from collections.abc import Iterator
@@ -41,7 +41,7 @@ def fill(node: Node) -> None:
     portal.release(path_of("bench"), {f"key.{n}": VALUE for n in range(20)})
 
 
-def told(name: str, figure: Figure, limit_ms: int) -> Row:
+def response(name: str, figure: Figure, limit_ms: int) -> Row:
     return Row(f"{name}, p99", figure["p99_us"] / 1000, "ms", limit_ms,
                note=f"p50 {figure['p50_us'] / 1000:.1f} ms")
 
@@ -50,8 +50,8 @@ def measure(sizes: Sizes) -> Iterator[Row]:
     with nodes(1, SETTINGS, name="bench-apollo") as (node,):
         fill(node)
         side = Side("muster", node.http_port, node.server.pid)
-        yield told("a release to one poll",
-                   side.load("apollo-polls", conns=1, password=ADMIN_TOKEN), ONE_WITHIN_MS)
+        yield response("a release to one poll",
+                       side.load("apollo-polls", conns=1, password=ADMIN_TOKEN), ONE_WITHIN_MS)
         before = node.server.rss_bytes()
         with loadgen.held(side, "apollo-polls", conns=POLLS, held=True,
                           password=ADMIN_TOKEN) as figures:
@@ -61,16 +61,16 @@ def measure(sizes: Sizes) -> Iterator[Row]:
             grown = node.server.rss_bytes() - before
         yield Row(f"memory for each of {POLLS:,} held polls", grown / POLLS / 1024, "KiB",
                   note="with its connection")
-        yield told(f"a release to {POLLS:,} polls", figures[0], ALL_WITHIN_MS)
+        yield response(f"a release to {POLLS:,} polls", figures[0], ALL_WITHIN_MS)
         figure = median([side.load("apollo-configs", keys=INSTANCES, conns=sizes["connections"],
                                    seconds=sizes["seconds"]) for _ in range(sizes["rounds"])])
         yield Row("reads of /configs", figure["rps"], "/s", note=note_of(figure))
-    with nodes(3, SETTINGS, name="bench-apollo-cluster") as trio:
-        fill(trio[0])
-        figures = [Across("muster", node.http_port, node.server.pid, trio[at - 1].http_port).load(
-            "apollo-polls", conns=1, password=ADMIN_TOKEN) for at, node in enumerate(trio)]
-        yield told("a release to a poll on another node of three, the slowest pair",
-                   max(figures, key=lambda each: each["p99_us"]), ONE_WITHIN_MS)
+    with nodes(3, SETTINGS, name="bench-apollo-cluster") as three:
+        fill(three[0])
+        figures = [Across("muster", node.http_port, node.server.pid, three[at - 1].http_port).load(
+            "apollo-polls", conns=1, password=ADMIN_TOKEN) for at, node in enumerate(three)]
+        yield response("a release to a poll on another node of three, the slowest pair",
+                       max(figures, key=lambda each: each["p99_us"]), ONE_WITHIN_MS)
 
 
 if __name__ == "__main__":

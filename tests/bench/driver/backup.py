@@ -1,4 +1,4 @@
-"""Seconds per GB of archive for back-up, verify and restore of one node, beside a plain copy
+"""Seconds per GB of archive for backup, verify and restore of one node, beside a plain copy
 of the archive with a sync. All of them read from the page cache, as far as that holds the data."""
 
 import argparse

@@ -21,9 +21,9 @@ def measure(sizes: Sizes) -> Iterator[Row]:
         side = Side("muster", node.http_port, node.server.pid)
         # Before the writes, whose copying into configs of Nacos goes on after them.
         for count in WATCHERS:
-            told = side.load("conflux-watch", conns=count)
-            yield Row(f"one change to {count:,} watchers, p99", told["p99_us"] / 1000, "ms",
-                      WITHIN_MS, note=f"p50 {told['p50_us'] / 1000:.1f} ms")
+            result = side.load("conflux-watch", conns=count)
+            yield Row(f"one change to {count:,} watchers, p99", result["p99_us"] / 1000, "ms",
+                      WITHIN_MS, note=f"p50 {result['p50_us'] / 1000:.1f} ms")
         side.load("conflux-publish", keys=CONFIGS, count=CONFIGS)
         for work, target in RATES.items():
             figure = median([side.load(f"conflux-{work}", keys=CONFIGS, conns=sizes["connections"],

@@ -17,7 +17,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from support.consul_api import MAX_WAIT_S, Api, Door, consul_node, receive
+from support.consul_api import MAX_WAIT_S, Api, ConsulPorts, consul_node, receive
 from support.consul_tally import at_once, becomes, same
 from support.consul_waiting import Crowd, after
 from support.server import CLUSTER_OFFSET, SDK_OFFSET, wait_until
@@ -48,17 +48,17 @@ class Side:
 class Consul(Process):
     """A server with a data directory: `-dev` would write nothing."""
 
-    def start(self, program: str, door: Door) -> Side:
+    def start(self, program: str, ports: ConsulPorts) -> Side:
         (self.folder / "agent.json").write_text(json.dumps({
             "server": True, "bootstrap": True, "node_name": "bench", "data_dir": "data",
             "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1", "disable_update_check": True,
             "log_level": "warn", "performance": {"raft_multiplier": 1},
             "limits": {"http_max_conns_per_client": 3 * FULL["waiting"]},
-            "ports": {"http": door.api.port, "dns": door.dns_port, "server": self.port,
+            "ports": {"http": ports.api.port, "dns": ports.dns_port, "server": self.port,
                       "serf_lan": self.port + SDK_OFFSET, "serf_wan": self.port + CLUSTER_OFFSET}}))
         self._launch([program, "agent", "-config-file=agent.json"])
-        wait_until(door.api.has_leader, MAX_WAIT_S, "Consul has a leader")
-        return Side("consul", door.api, door.dns_port, self._process.pid)
+        wait_until(ports.api.has_leader, MAX_WAIT_S, "Consul has a leader")
+        return Side("consul", ports.api, ports.dns_port, self._process.pid)
 
 
 def _output(*command: object) -> str:
@@ -96,18 +96,19 @@ def wrk(path: str, body: str, side: Side, sizes: Sizes) -> float:
     url = f"http://{side.api.address}{path}"
     script = Path(__file__).with_suffix(".lua")
     what = ["-s", script, url, "--", path, body, time.monotonic_ns()] if body else [url]
-    told = _output("wrk", "-t1", f"-c{CONNECTIONS}", f"-d{sizes['seconds']}", "--timeout=60", *what)
-    assert not re.search("Non-2xx|Socket errors", told), f"{side.name}: {told}"
-    return _number(r"Requests/sec:\s*([\d.]+)", told)
+    output = _output("wrk", "-t1", f"-c{CONNECTIONS}", f"-d{sizes['seconds']}", "--timeout=60",
+                     *what)
+    assert not re.search("Non-2xx|Socket errors", output), f"{side.name}: {output}"
+    return _number(r"Requests/sec:\s*([\d.]+)", output)
 
 
 def dnsperf(kind: str, side: Side, sizes: Sizes) -> float:
     with tempfile.NamedTemporaryFile("w") as questions:
         print(f"web.service.consul {kind}", file=questions, flush=True)
-        told = _output("dnsperf", "-s", "127.0.0.1", "-p", side.dns_port, "-l", sizes["seconds"],
-                       "-q", CONNECTIONS, "-c", 4, "-t", 1, "-d", questions.name)
-    assert re.search(r"NOERROR \d+ \(100", told), f"{side.name}: {told}"
-    return _number(r"Queries per second:\s*([\d.]+)", told)
+        output = _output("dnsperf", "-s", "127.0.0.1", "-p", side.dns_port, "-l", sizes["seconds"],
+                         "-q", CONNECTIONS, "-c", 4, "-t", 1, "-d", questions.name)
+    assert re.search(r"NOERROR \d+ \(100", output), f"{side.name}: {output}"
+    return _number(r"Queries per second:\s*([\d.]+)", output)
 
 
 def _medians(sides: list[Side], sizes: Sizes, measure: Callable[[Side], float]) -> list[float]:
@@ -218,7 +219,8 @@ def main() -> int:
     sizes |= {"files": raise_file_limit(), "peer": _output(program, "version").splitlines()[0]}
     print(f"beside {sizes['peer']}", flush=True)
     rows, failures = [], []
-    with (consul_node("bench-consul", {}) as (server, ours), contextlib.closing(Door()) as theirs,
+    with (consul_node("bench-consul", {}) as (server, ours),
+          contextlib.closing(ConsulPorts()) as theirs,
           contextlib.closing(Consul("consul")) as consul):
         sides = [Side("muster", ours.api, ours.dns_port, server.pid),
                  consul.start(str(Path(program).absolute()), theirs)]

@@ -9,7 +9,7 @@ from typing import Any
 from urllib.parse import urlencode
 
 from support.api_nodes import MAX_WAIT_S, nodes
-from support.consul_api import Door
+from support.consul_api import ConsulPorts
 from support.grpc_connection import END_STREAM, GrpcConnection
 from support.server import wait_until
 
@@ -26,7 +26,7 @@ class Node:
 
 @contextlib.contextmanager
 def started_node(settings: Mapping[str, object]) -> Iterator[Node]:
-    with contextlib.closing(Door()) as consul:
+    with contextlib.closing(ConsulPorts()) as consul:
         has_consul = "consul.enabled" in settings
         given = {**(consul.settings if has_consul else {}), **settings}
         with nodes(1, given, name="bench-growth") as (node,):

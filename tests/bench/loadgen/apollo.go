@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// What is asked of Apollo's door. The driver has made the application.
+// Requests to Apollo's API. The driver has made the application.
 
 const apolloNamespace = "/openapi/v1/envs/DEV/apps/bench/clusters/default/namespaces/application"
 
@@ -36,14 +36,14 @@ type notification struct {
 
 func awaitNotification(client *httpClient) notification {
 	status, body, err := client.read()
-	told := notification{at: time.Now(), err: err}
-	var news []struct{ NotificationID int64 }
-	if err == nil && (status != 200 || json.Unmarshal(body, &news) != nil || len(news) != 1) {
-		told.err = fmt.Errorf("poll: %d %.200s", status, body)
+	got := notification{at: time.Now(), err: err}
+	var changes []struct{ NotificationID int64 }
+	if err == nil && (status != 200 || json.Unmarshal(body, &changes) != nil || len(changes) != 1) {
+		got.err = fmt.Errorf("poll: %d %.200s", status, body)
 	} else if err == nil {
-		told.id = news[0].NotificationID
+		got.id = changes[0].NotificationID
 	}
-	return told
+	return got
 }
 
 // apolloPolls holds o.conns polls at the last address; with o.held the driver looks at the
@@ -90,7 +90,7 @@ func apolloPolls(o options) (result, error) {
 		if status, body, err := publisher.do(apolloRelease(o.password)); err != nil || status != 200 {
 			return result{}, fmt.Errorf("release: %d %.200s %v", status, body, err)
 		}
-		for told := 0; told < o.conns && last.err == nil; told++ {
+		for n := 0; n < o.conns && last.err == nil; n++ {
 			last = <-answers
 			t.latency.add(last.at.Sub(sent))
 		}

@@ -53,7 +53,7 @@ func openWatch(address string) (*httpClient, error) {
 }
 
 // confluxWatch has o.conns clients watch one config, publishes it again and again, and
-// measures from the sending of each publish until each client was told.
+// measures from the sending of each publish until each client was notified.
 func confluxWatch(o options) (result, error) {
 	start := time.Now()
 	publisher, err := dialHTTP(o.http)
@@ -90,12 +90,12 @@ func confluxWatch(o options) (result, error) {
 		if err := publish(round); err != nil {
 			return result{}, err
 		}
-		for told := 0; told < o.conns; told++ {
+		for woken := 0; woken < o.conns; woken++ {
 			select {
 			case arrival := <-arrivals:
 				t.latency.add(arrival.Sub(sent))
 			case <-late:
-				return result{}, fmt.Errorf("%d of %d watchers were told", told, o.conns)
+				return result{}, fmt.Errorf("%d of %d watchers were notified", woken, o.conns)
 			}
 		}
 	}

@@ -7,7 +7,7 @@ import urllib.parse
 from collections.abc import Callable
 
 from apollo.shared import USER, Portal, path_of
-from clients.apollo.readers import Readers, await_told
+from clients.apollo.readers import Readers, await_change
 from clients.harness.account_kill import find_leader
 from support.api_nodes import MAX_WAIT_S, Node
 from support.consul_api import Answer
@@ -15,7 +15,7 @@ from support.server import wait_until
 
 AROUND_THE_KILL = 10
 RELEASES_MAX = 500
-# Java's client draws a node by lot, and pauses twice as long each time it draws the dead one.
+# Java's client picks a random node, and pauses twice as long each time it picks the dead one.
 BACK_S = 300
 
 
@@ -46,11 +46,11 @@ class LeaderKill:
         app, asked = self._readers.app, {"namespaceName": "application", "notificationId": known}
         query = urllib.parse.urlencode(
             {"appId": app, "cluster": "default", "notifications": json.dumps([asked])})
-        (told,) = insist(lambda: node.ask("GET", f"/envs/PRO/notifications/v2?{query}")).json
-        messages = urllib.parse.urlencode({"messages": json.dumps(told["messages"])})
+        (change,) = insist(lambda: node.ask("GET", f"/envs/PRO/notifications/v2?{query}")).json
+        messages = urllib.parse.urlencode({"messages": json.dumps(change["messages"])})
         read = insist(lambda: node.ask(
             "GET", f"/envs/PRO/configs/{app}/default/application?{messages}"))
-        return told["notificationId"], read.json["configurations"].get("count", "")
+        return change["notificationId"], read.json["configurations"].get("count", "")
 
     def _count_on(self, writer: Node, reader: Node) -> None:
         portal, count = Portal(writer), str(len(self._acknowledged) + 1)
@@ -75,7 +75,7 @@ class LeaderKill:
             portal.release(path_of(readers.app, env=env), {"colour": colour})
         for client in readers.dev + readers.pro:
             if not (client is readers.node and gone is readers.node_host):
-                await_told(client, "application:colour", colour, BACK_S)
+                await_change(client, "application:colour", colour, BACK_S)
         wait_until(lambda: readers.spring.call("fields")["colour"] == colour, MAX_WAIT_S,
                    f"Spring's field is {colour}")
 

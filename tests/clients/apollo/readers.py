@@ -27,9 +27,9 @@ def await_equal(wanted: Any, look: Callable[[], Any], who: str) -> None:
                lambda: f"{who} has {wanted!r}, not {look()!r}", pause_s=0.1)
 
 
-def await_told(client: Adapter, tag: str, wanted: str, within_s: float = MAX_WAIT_S) -> None:
+def await_change(client: Adapter, tag: str, wanted: str, within_s: float = MAX_WAIT_S) -> None:
     wait_until(lambda: wanted in client.events(tag), within_s,
-               lambda: f"{client.sdk} is told {wanted!r} of {tag}, not only {client.events(tag)}")
+               lambda: f"{client.sdk} reports {wanted!r} of {tag}, not only {client.events(tag)}")
 
 
 class Readers:
@@ -148,14 +148,14 @@ class Readers:
         self.portal.release(path_of(self.app, "menu.json"), {"content": "[]"})
         for env, clients in (("DEV", self.dev), ("PRO", self.pro)):
             for client in clients:
-                await_told(client, "application:colour", f"red {env}")
-                await_told(client, "application:added", "new")
-                await_told(client, "application:dropped", "<deleted>")
-                await_told(client, "common:region", f"south {env}")
+                await_change(client, "application:colour", f"red {env}")
+                await_change(client, "application:added", "new")
+                await_change(client, "application:dropped", "<deleted>")
+                await_change(client, "common:region", f"south {env}")
                 assert client.events("application:colour") == [f"red {env}"], client.sdk
         for client in self.dev:
-            await_told(client, "pool.yaml:pool.size", "9")
-        await_told(self.java, "menu.json", "[]")
+            await_change(client, "pool.yaml:pool.size", "9")
+        await_change(self.java, "menu.json", "[]")
         self._await_fields(colour="red DEV", region="south DEV", size=9)
 
     def gray_reaches_the_label_only(self) -> None:
@@ -169,7 +169,7 @@ class Readers:
         # Whoever has this later release of the parent would have had the gray one.
         self.portal.release(own, {"added": "later"})
         for client in self.dev:
-            await_told(client, "application:added", "later")
+            await_change(client, "application:added", "later")
         colours = [each.call("values", namespace="application")["colour"] for each in self.dev]
         assert colours == ["gray", "red DEV", "gray"], colours
 

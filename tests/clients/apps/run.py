@@ -89,8 +89,8 @@ class Apps:
 
     def _await_hosts(self, service: str, *wanted: str) -> None:
         def hosts() -> str:
-            told = json.loads(self._ask("GET", "/v1/ns/instance/list", serviceName=service))
-            return str([each["ip"] for each in told["hosts"]])
+            response = json.loads(self._ask("GET", "/v1/ns/instance/list", serviceName=service))
+            return str([each["ip"] for each in response["hosts"]])
         eventually(str(list(wanted)), hosts)
 
     def _add_names(self, prefix: str) -> None:

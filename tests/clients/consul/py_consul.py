@@ -49,7 +49,7 @@ def services() -> None:
     assert "py-1" not in client.agent.services()
 
 
-def rights() -> None:
+def permissions() -> None:
     try:
         library.Consul("127.0.0.1", PORT).kv.put("py/denied", "x")
     except library.ACLPermissionDenied:
@@ -57,5 +57,5 @@ def rights() -> None:
     raise AssertionError("written without a token")
 
 
-for case in (keys, locks, services, rights):
+for case in (keys, locks, services, permissions):
     case()

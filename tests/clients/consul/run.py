@@ -66,7 +66,7 @@ def consul_template(ends: Ends) -> None:
         for name, text in templates.items():
             (folder / f"{name}.in").write_text(text)
         with running("consul-template", programs.consul_template(),
-                     f"-consul-addr={ends.trio.apis[2].address}",
+                     f"-consul-addr={ends.cluster.apis[2].address}",
                      *(f"-template={name}.in:{name}" for name in templates), cwd=folder) as process:
             becomes((folder / "keys").read_text, "none none")
             for key in ("title", "items/a", "items/b"):
@@ -97,7 +97,7 @@ def victoria_metrics(ends: Ends) -> None:
     with scratch() as folder, free_port() as port, Target(body=b"alive 1\n") as target:
         def job(name: str, interval: str) -> dict[str, object]:
             return {"job_name": name, "scrape_interval": interval,
-                    "consul_sd_configs": [{"server": ends.trio.apis[2].address, "tags": [name]}],
+                    "consul_sd_configs": [{"server": ends.cluster.apis[2].address, "tags": [name]}],
                     "relabel_configs": [
                         {"source_labels": ["__meta_consul_node"], "target_label": "instance"},
                         {"target_label": "__address__", "replacement": target.address}]}
@@ -124,8 +124,8 @@ def victoria_metrics(ends: Ends) -> None:
 def libraries(tally: Tally) -> None:
     if not tally.chosen([py_consul, npm_consul, go_api, concurrent_writes]):
         return
-    with consul_node("clients-consul", {**SETTINGS, **acls.SETTINGS}) as (server, door):
-        api = door.api.but(token=acls.MANAGEMENT)
+    with consul_node("clients-consul", {**SETTINGS, **acls.SETTINGS}) as (server, ports):
+        api = ports.api.but(token=acls.MANAGEMENT)
         becomes(lambda: len(api.get("/v1/health/service/consul")), 1)
         tally.together([py_consul, npm_consul], api)
         if tally.chosen([go_api]):
@@ -137,9 +137,9 @@ def libraries(tally: Tally) -> None:
 def tools(tally: Tally) -> None:
     if not (checks := tally.chosen([consul_template, victoria_metrics])):
         return
-    with (three_nodes("tools", {}) as trio, adapter("java3", trio.nodes[0].address) as sdk,
-          adapter("consul/api", trio.apis[1].address) as go):
-        ends = Ends(trio, sdk, go)
+    with (three_nodes("tools", {}) as cluster, adapter("java3", cluster.nodes[0].address) as sdk,
+          adapter("consul/api", cluster.apis[1].address) as go):
+        ends = Ends(cluster, sdk, go)
         ends.connect()
         tally.in_turn(checks, ends)
 

@@ -43,9 +43,9 @@ def spring(name: str, api: Api, *settings: str) -> Iterator[Started]:
 
 
 def spring_with_keys_and_http_check(ends: Ends) -> None:
-    writer, key = ends.trio.apis[1], "/v1/kv/config/spring-keys/greeting"
+    writer, key = ends.cluster.apis[1], "/v1/kv/config/spring-keys/greeting"
     writer.put(key, "one")
-    with spring("spring-keys", ends.trio.apis[2],
+    with spring("spring-keys", ends.cluster.apis[2],
                 "discovery.health-check-interval=1s") as (app, process):
         same(app.ok("GET", "/greeting").text, "one")
         writer.put(key, "two")
@@ -60,7 +60,7 @@ def spring_with_keys_and_http_check(ends: Ends) -> None:
 
 def spring_with_nacos_files_and_ttl(ends: Ends) -> None:
     ends.nacos("publish", dataId="spring-files.yml", content="greeting: one")
-    with spring("spring-files", ends.trio.apis[2], "config.format=FILES",
+    with spring("spring-files", ends.cluster.apis[2], "config.format=FILES",
                 f"config.prefixes={CONFIGS}", "discovery.heartbeat.enabled=true") as (app, _):
         same(app.ok("GET", "/greeting").text, "one")
         ends.nacos("publish", dataId="spring-files.yml", content="greeting: two")
@@ -68,7 +68,7 @@ def spring_with_nacos_files_and_ttl(ends: Ends) -> None:
 
 
 def traefik(ends: Ends) -> None:
-    api = ends.trio.apis[2]
+    api = ends.cluster.apis[2]
     tags = ["traefik.enable=true", "traefik.http.routers.shop.rule=Path(`/shop`)"]
     with (free_port() as port, Target("127.0.61.1", b"consul") as one,
           Target("127.0.61.2", b"nacos") as other, Target("127.0.61.3", b"twin") as twin):
@@ -87,7 +87,7 @@ def traefik(ends: Ends) -> None:
                      "--providers.consulcatalog.exposedbydefault=false",
                      "--providers.consulcatalog.watch=true"):
             becomes(lambda: reached("/keyed"), {"consul"})
-            ends.trio.apis[1].put(backend, f"http://{other.address}")
+            ends.cluster.apis[1].put(backend, f"http://{other.address}")
             becomes(lambda: reached("/keyed"), {"nacos"})
             ends.by_consul("shop", "127.0.61.1", Port=one.port, Tags=tags,
                            Check={"TTL": "1h", "Status": "passing"})
@@ -150,22 +150,22 @@ def database(name: str, api: Api, python: Path, root: Path) -> Iterator[Api]:
 
 
 def patroni(ends: Ends) -> None:
-    trio, key = ends.trio, "service/db/leader"
-    leader = trio.leader()
-    api = trio.apis[leader - 1]
+    cluster, key = ends.cluster, "service/db/leader"
+    leader = cluster.leader()
+    api = cluster.apis[leader - 1]
 
     def primaries() -> list[str]:
         found = api.get("/v1/health/service/db?passing&tag=primary")
         return [entry["Service"]["ID"] for entry in found]
 
     with readable_programs() as installed, contextlib.ExitStack() as of_first:
-        first = of_first.enter_context(database("one", trio.apis[leader], *installed))
+        first = of_first.enter_context(database("one", cluster.apis[leader], *installed))
         becomes(primaries, ["db/one"], START_S)
         with database("two", api, *installed) as second:
             becomes(lambda: second.call("GET", "/replica").status, 200, START_S)
             session = holder(api, key)
-            with trio.without(leader):
-                trio.leader()
+            with cluster.without(leader):
+                cluster.leader()
             seen = first.get("/patroni")["dcs_last_seen"]
             becomes(lambda: first.get("/primary")["dcs_last_seen"] > seen + 4, True)
             same((holder(api, key), second.call("GET", "/primary").status), (session, 503))
@@ -175,9 +175,9 @@ def patroni(ends: Ends) -> None:
 
 
 def apps(tally: Tally) -> None:
-    with (three_nodes("apps", {}) as trio, adapter("java3", trio.nodes[0].address) as sdk,
-          adapter("consul/api", trio.apis[1].address) as go):
-        ends = Ends(trio, sdk, go)
+    with (three_nodes("apps", {}) as cluster, adapter("java3", cluster.nodes[0].address) as sdk,
+          adapter("consul/api", cluster.apis[1].address) as go):
+        ends = Ends(cluster, sdk, go)
         ends.connect()
         proxies = [traefik] if programs.traefik() else []
         if not proxies:

@@ -173,7 +173,7 @@ def granted(d: Desk) -> None:
 
 
 def taken(d: Desk, user: User, take: Callable[[], None]) -> None:
-    """A witness with the same permission is told what the user is not told any more."""
+    """A witness with the same permission gets the pushes that the user no longer gets."""
     owner = d.client(d.add_user(EVERYTHING))
     loser, witness = d.client(user), d.client(d.add_user(READING))
     key, service = owner.name("config"), owner.name("service")
@@ -195,9 +195,9 @@ def taken(d: Desk, user: User, take: Callable[[], None]) -> None:
     witness.await_told(service, [stays, comes], HEARD_S)
 
     def hears_nothing() -> None:
-        expect("after" not in loser.heard(key), "a listener without the permission is told")
-        told = [host["ip"] for hosts in loser.adapter.events(service) for host in hosts]
-        expect(comes["ip"] not in told, "a subscriber without the permission is told")
+        expect("after" not in loser.heard(key), "a listener without the permission gets a push")
+        pushed = [host["ip"] for hosts in loser.adapter.events(service) for host in hosts]
+        expect(comes["ip"] not in pushed, "a subscriber without the permission gets a push")
 
     hears_nothing()
     d.at_the_end(hears_nothing)

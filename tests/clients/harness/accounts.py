@@ -83,9 +83,9 @@ class Admin:
         """One that lasts for a while."""
         with self._lock:
             if time.monotonic() >= self._renew_at:
-                told = log_in(self.server, self.me)
-                self._token = str(told["accessToken"])
-                self._renew_at = time.monotonic() + int(told["tokenTtl"]) / 2
+                response = log_in(self.server, self.me)
+                self._token = str(response["accessToken"])
+                self._renew_at = time.monotonic() + int(response["tokenTtl"]) / 2
             return self._token
 
     def _change(self, method: str, what: str, **parameters: str) -> None:
@@ -114,7 +114,7 @@ class Admin:
 
 class SignedIn:
     """An adapter whose clients are made with a user's name and password. Has the calls of an
-    Adapter; what its listeners are told is kept apart from what those of others are."""
+    Adapter; the events of its listeners are kept apart from those of other clients."""
 
     _numbers = itertools.count(1)
 

@@ -27,7 +27,7 @@ def find(desk: Desk, label: str, name: str) -> None:
     """Until only that row is left, below the head."""
     before = desk.page.url
     desk.field(label, desk.main.get_by_role("search")).fill(name)
-    # The rows are made anew once the filter is in the address.
+    # The rows are rendered again once the filter is in the address.
     expect(desk.page).not_to_have_url(before)
     expect(desk.main.get_by_role("row")).to_have_count(2)
     expect(desk.row(name)).to_have_count(1)
@@ -195,7 +195,7 @@ def reveal(desk: Desk) -> str:
 
 def consuls_tokens_and_policies(desk: Desk) -> None:
     policy, description = desk.name("auditors"), desk.name(HOSTILE)
-    consul = desk.cluster.nodes[0].door.api.but(token=CONSUL_TOKEN)
+    consul = desk.cluster.nodes[0].ports.api.but(token=CONSUL_TOKEN)
     desk.open("accounts/policies")
     expect(desk.row("global-management").get_by_role("button")).to_have_text(["Rules"])
     desk.button("New policy").click()

@@ -439,7 +439,7 @@ def diffs_are_right_and_shortest_or_in_time(desk: Desk) -> None:
         assert not one["isShortest"] or len(kept) == longest_common(a, b), (a, b)
 
 
-# -- rights and command lines ---------------------------------------------------------------------
+# -- permissions and command lines ----------------------------------------------------------------
 
 def groups_count_only_what_may_be_read(desk: Desk) -> None:
     space, user = new_space(desk), desk.name("counter")

@@ -37,7 +37,7 @@ def log_in_and_out_by_keyboard(desk: Desk) -> None:
         assert not guest.context.cookies()
 
 
-def rights_come_and_go_without_a_reload(desk: Desk) -> None:
+def permissions_change_without_a_reload(desk: Desk) -> None:
     cluster, user = desk.cluster, desk.name("newcomer")
     cluster.add_user(user, {})
     with desk.other(user) as own:
@@ -78,12 +78,12 @@ def the_first_visitor_makes_the_administrator(browser: Browser) -> None:
     with (Node(WITH_ACCOUNTS) as node,
           contextlib.closing(Desk(browser, Cluster([node], WITH_ACCOUNTS), Look(), "")) as desk):
         desk.open()
-        told = desk.main.get_by_role("alert").last
+        alert = desk.main.get_by_role("alert").last
         for first, second, said in ((PASSWORD, "other", "do not match"), ("short", "short", "8")):
             desk.field("Password").fill(first)
             desk.field("Confirm password").fill(second)
             desk.button("Create administrator").click()
-            expect(told).to_contain_text(said)
+            expect(alert).to_contain_text(said)
         desk.inspect()
         for label in ("Password", "Confirm password"):
             desk.field(label).fill(PASSWORD)
@@ -133,6 +133,6 @@ def log_in_by_a_provider(browser: Browser) -> None:
 
 
 OPEN = [language_and_colours_are_kept]
-GUARDED = [log_in_and_out_by_keyboard, rights_come_and_go_without_a_reload]
+GUARDED = [log_in_and_out_by_keyboard, permissions_change_without_a_reload]
 ALONE = [the_first_visitor_makes_the_administrator, strict_mode_offers_no_first_administrator,
          log_in_by_a_provider]

@@ -32,21 +32,21 @@ def see_that_all_is_well(desk: Desk) -> None:
     desk.inspect()
 
 
-def trouble_is_told_while_it_lasts(browser: Browser) -> None:
+def problems_are_shown_while_they_last(browser: Browser) -> None:
     with running(False) as cluster, contextlib.closing(Desk(browser, cluster, Look())) as desk:
         first, second, third = cluster.nodes
         desk.open()
-        told = desk.main.get_by_role("status")
-        expect(told).not_to_be_empty()
+        status = desk.main.get_by_role("status")
+        expect(status).not_to_be_empty()
         cluster.api("POST", "/nacos/v3/admin/ns/service", {"serviceName": "idle"})
         cluster.api("POST", "/nacos/v3/admin/ns/instance", {
             "serviceName": "sick", "ip": "127.0.0.1", "port": 9, "ephemeral": "false"})
-        expect(told).to_contain_text("Services without a healthy instance: 1")
+        expect(status).to_contain_text("Services without a healthy instance: 1")
         third.kill9()
-        expect(told).to_contain_text(f"{third.address} is down.")
-        expect(told).not_to_contain_text("no leader")
+        expect(status).to_contain_text(f"{third.address} is down.")
+        expect(status).not_to_contain_text("no leader")
         second.kill9()
-        expect(told).to_contain_text("these partitions have no leader: 0, 1, 2")
+        expect(status).to_contain_text("these partitions have no leader: 0, 1, 2")
         desk.inspect()
         first.kill9()
         stale = desk.page.get_by_text("This page may be out of date")
@@ -54,8 +54,8 @@ def trouble_is_told_while_it_lasts(browser: Browser) -> None:
         for node in cluster.nodes:
             node.start(wait=False)
         expect(stale).to_be_hidden()
-        expect(told).not_to_contain_text(re.compile("is down|no leader|starting"))
+        expect(status).not_to_contain_text(re.compile("is down|no leader|starting"))
 
 
 TASKS = [see_that_all_is_well]
-ALONE = [trouble_is_told_while_it_lasts]
+ALONE = [problems_are_shown_while_they_last]

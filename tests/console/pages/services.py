@@ -1,4 +1,4 @@
-"""Services and their instances, through both doors."""
+"""Services and their instances, through both APIs."""
 
 import contextlib
 import http.server
@@ -181,7 +181,7 @@ def a_service_is_created_changed_and_deleted(desk: Desk) -> None:
     assert (stored["selector"], stored["metadata"], stored["ephemeral"]) == (
         selector, {"team": "b"}, True), stored
 
-    # From another node, and with metadata that claim the other door.
+    # From another node, and with metadata that claim the other API.
     cluster.api("POST", f"{ADMIN}/instance", {**key, "ip": HERE, "port": 8080, "ephemeral": "true",
                                               "metadata": "external-source=consul"})
     expect(desk.row(":8080")).to_contain_text("NacosHeartbeats")
@@ -230,11 +230,11 @@ class Ailing(http.server.BaseHTTPRequestHandler):
         self.end_headers()
 
 
-def each_node_tells_the_last_probe(desk: Desk) -> None:
+def each_node_shows_the_last_probe(desk: Desk) -> None:
     cluster, name = desk.cluster, desk.name("search")
     make_service(cluster, name, {"type": "HTTP", "path": "/", "headers": "X-Key:hush-hush"})
 
-    def tells(node: int, **wanted: object) -> bool:
+    def reports(node: int, **wanted: object) -> bool:
         status, text = cluster.ask("GET", f"{ADMIN}/instance/probe", place(name, port), node=node)
         assert "hush" not in text, text
         last = json.loads(text)["data"]["last"] if status == 200 else None
@@ -245,13 +245,13 @@ def each_node_tells_the_last_probe(desk: Desk) -> None:
         stack.callback(target.shutdown)
         port = target.server_port
         stack.enter_context(probed(cluster, name, port))
-        wait_until(lambda: all(tells(node, passed=False, cause="status", number=503, port=port)
+        wait_until(lambda: all(reports(node, passed=False, cause="status", number=503, port=port)
                                for node in range(3)), MAX_WAIT_S, "all tell of the status")
         open_instance(desk, name, port)
         expect(desk.main).to_contain_text("unexpected status 503")
         Ailing.status = 200
         expect(desk.main.get_by_text("Passing", exact=True)).to_be_visible()
-        assert tells(0, passed=True, cause="")
+        assert reports(0, passed=True, cause="")
     assert cluster.ask("GET", f"{ADMIN}/instance/probe", place(name, port))[0] == 404
 
 
@@ -335,6 +335,6 @@ def a_reader_is_offered_nothing_else(desk: Desk) -> None:
 
 TASKS = [find_an_unhealthy_instance_and_read_why, take_an_instance_offline_and_change_it]
 OPEN = [hostile_texts_stay_texts, a_service_is_created_changed_and_deleted,
-        subscribers_of_other_nodes_are_shown, each_node_tells_the_last_probe,
+        subscribers_of_other_nodes_are_shown, each_node_shows_the_last_probe,
         maintenance_is_left_to_consul, lists_are_filtered_and_keep_their_form]
 GUARDED = [the_command_lines_do_the_same, a_reader_is_offered_nothing_else]

@@ -46,12 +46,13 @@ class Broker:
 
     def _properties(self, folder: Path) -> str:
         controller = f"127.0.0.1:{self._ports[0].port + SDK_OFFSET}"
-        doors = f"PLAINTEXT://{self.plain},SASL_SSL://{self.guarded}"
+        listeners = f"PLAINTEXT://{self.plain},SASL_SSL://{self.guarded}"
         return "".join(f"{name}={value}\n" for name, value in {
             "process.roles": "broker,controller", "node.id": 1, "log.dirs": folder / "data",
             "controller.quorum.voters": f"1@{controller}",
             "controller.listener.names": "CONTROLLER",
-            "listeners": f"{doors},CONTROLLER://{controller}", "advertised.listeners": doors,
+            "listeners": f"{listeners},CONTROLLER://{controller}",
+            "advertised.listeners": listeners,
             "listener.security.protocol.map":
                 "PLAINTEXT:PLAINTEXT,SASL_SSL:SASL_SSL,CONTROLLER:PLAINTEXT",
             "ssl.keystore.type": "PEM", "ssl.keystore.location": folder / "both.pem",

@@ -9,7 +9,7 @@ from typing import Any
 from support.api_nodes import MAX_WAIT_S
 
 LIBRARY = ctypes.CDLL("librdkafka.so.1")
-PATIENCE_MS = MAX_WAIT_S * 1000
+TIMEOUT_MS = MAX_WAIT_S * 1000
 PRODUCER, CONSUMER = 0, 1
 COPY = 2
 # Kinds of requests, and errors, by their numbers in Kafka's protocol.
@@ -63,7 +63,7 @@ class Topic:
             for partition, key, value in records:
                 done("produce", topic, partition, COPY, value, c_size_t(len(value or b"")),
                      key, c_size_t(len(key or b"")), None)
-            done("flush", handle, PATIENCE_MS)
+            done("flush", handle, TIMEOUT_MS)
             call("topic_destroy", topic)
 
     def transact(self, *transactions: tuple[str, Iterable[Record]]) -> None:
@@ -75,14 +75,14 @@ class Topic:
                 assert not error, call("error_string", c_void_p(error), gives=c_char_p)
 
             topic = made("topic_new", handle, self.name, None)
-            step("init_transactions", PATIENCE_MS)
+            step("init_transactions", TIMEOUT_MS)
             for ending, records in transactions:
                 step("begin_transaction")
                 for partition, key, value in records:
                     done("produce", topic, partition, COPY, value, c_size_t(len(value or b"")),
                          key, c_size_t(len(key or b"")), None)
-                done("flush", handle, PATIENCE_MS)
-                step(f"{ending}_transaction", PATIENCE_MS)
+                done("flush", handle, TIMEOUT_MS)
+                step(f"{ending}_transaction", TIMEOUT_MS)
             call("topic_destroy", topic)
 
     def delete_records(self, partition: int, before: int) -> None:
@@ -95,7 +95,7 @@ class Topic:
         with client(PRODUCER, {"bootstrap.servers": self.servers}) as handle:
             queue = made("queue_new", handle)
             call(what, handle, ctypes.byref(order), c_size_t(1), None, queue)
-            event = made("queue_poll", queue, PATIENCE_MS)
+            event = made("queue_poll", queue, TIMEOUT_MS)
             try:
                 done("event_error", event)
             finally:
@@ -119,7 +119,7 @@ class Topic:
 
     def committed(self, group: str) -> list[int]:
         with self._group(group) as (handle, places, each):
-            done("committed", handle, places, PATIENCE_MS)
+            done("committed", handle, places, TIMEOUT_MS)
             return [max(place.offset, 0) for place in each]
 
     def commit(self, group: str, offset: int) -> None:

@@ -79,7 +79,7 @@ def expect(node: Node, key: str, text: str | None, users: Iterable[int]) -> None
 
 def bad_settings_are_refused() -> None:
     topic = Topic("127.0.0.1:1", "t", 1)
-    for properties, more, told in (
+    for properties, more, message in (
             ("\nsasl.jaas.config=Hidden-word\n", {}, "line 2: Java JAAS"),
             ("enable.auto.commit=true\n", {}, "line 1: enable.auto.commit is always false"),
             ("group.id=mine\n", {}, "memquorum.kafka.group"),
@@ -88,7 +88,7 @@ def bad_settings_are_refused() -> None:
         with contextlib.closing(Server(settings=settings_of(topic, properties) | more)) as server:
             server.start(wait=False)
             assert server.process.wait(MAX_WAIT_S) != 0
-            assert told in server.log_text(), server.log_tail()
+            assert message in server.log_text(), server.log_tail()
             assert "Hidden-word" not in server.log_text()
 
 
@@ -145,32 +145,33 @@ def failures_of_brokers_lose_and_repeat_nothing() -> None:
             same(value(node, "ann", "last"), "by REST")
 
 
-def _make_anew(topic: Topic, records: list[Record]) -> None:
+def _recreate(topic: Topic, records: list[Record]) -> None:
     topic.delete()
     topic.create()
     topic.produce(records)
 
 
-def a_topic_made_anew_is_read_from_its_beginning() -> None:
+def a_recreated_topic_is_read_from_its_beginning() -> None:
     """By TLS and a password, in a file as Windows saves it."""
-    topic = real_topic("anew", 1)
+    topic = real_topic("recreated", 1)
     properties = "\ufeff" + (
         f"{HASTY}security.protocol = SASL_SSL\nssl.ca.location={broker().certificate}\n"
         f"sasl.mechanism=PLAIN \nsasl.username={USER}\nsasl.password={PASSWORD}\n"
     ).replace("\n", "\r\n")
-    more = {"memquorum.kafka.bootstrap-servers": broker().guarded, "memquorum.kafka.group": "anew"}
+    more = {"memquorum.kafka.bootstrap-servers": broker().guarded,
+            "memquorum.kafka.group": "recreated"}
     with nodes(1, settings_of(topic, properties) | more, name="kafka") as (node,):
         topic.produce([(0, b"user:u0:large", b"x" * (4 << 20)), *sets("k", "first", range(4))])
         expect(node, "k", "first", range(4))
         becomes(lambda: metric(node, "refused_total"), 1)
         # The node's next fetch finds an offset that fits, and goes on as if nothing had happened.
         os.kill(node.server.pid, signal.SIGSTOP)
-        _make_anew(topic, sets("k", "longer", range(8)))
+        _recreate(topic, sets("k", "longer", range(8)))
         os.kill(node.server.pid, signal.SIGCONT)
         expect(node, "k", "longer", range(8))
         for beginning, count in (("same-length", 8), ("shorter", 3)):
             same(node.server.stop(MAX_WAIT_S), 0)
-            _make_anew(topic, sets("k", beginning, range(count)))
+            _recreate(topic, sets("k", beginning, range(count)))
             node.server.start()
             expect(node, "k", beginning, range(count))
             same(metric(node, "new_beginnings_total"), 1)
@@ -190,7 +191,7 @@ def transaction_markers_are_not_records() -> None:
 
         # The last record that was read had offset 2, where the new topic has a marker.
         same(node.server.stop(MAX_WAIT_S), 0)
-        _make_anew(topic, [])
+        _recreate(topic, [])
         topic.transact(("commit", sets("k", "new", range(2))), ("commit", sets("k", "new", [2])))
         node.server.start()
         expect(node, "k", "new", range(3))
@@ -311,7 +312,7 @@ def main() -> int:
             broker()  # takes its time beside the first checks
         return run_checks([bad_settings_are_refused, failures_of_brokers_lose_and_repeat_nothing,
                            scram_with_an_old_librdkafka_is_reported_at_startup,
-                           a_topic_made_anew_is_read_from_its_beginning,
+                           a_recreated_topic_is_read_from_its_beginning,
                            transaction_markers_are_not_records,
                            a_consumer_of_a_deleted_topic_is_replaced,
                            three_nodes_apply_each_record_once])

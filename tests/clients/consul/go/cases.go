@@ -67,8 +67,8 @@ func cas(c *api.Client) {
 	equal(first(c.KV().DeleteCAS(get(c, pair.Key), nil)), true)
 }
 
-// aside takes a lock or a slot in the background; nil comes if that fails.
-func aside(take func(<-chan struct{}) (<-chan struct{}, error)) <-chan (<-chan struct{}) {
+// takeLater takes a lock or a slot in the background; nil comes if that fails.
+func takeLater(take func(<-chan struct{}) (<-chan struct{}, error)) <-chan (<-chan struct{}) {
 	taken := make(chan (<-chan struct{}), 1)
 	go func() {
 		lost, _ := take(nil)
@@ -80,7 +80,7 @@ func aside(take func(<-chan struct{}) (<-chan struct{}, error)) <-chan (<-chan s
 func lock(c *api.Client) {
 	holder := must(c.LockKey("go/lock"))
 	must(holder.Lock(nil))
-	taken := aside(must(c.LockKey("go/lock")).Lock)
+	taken := takeLater(must(c.LockKey("go/lock")).Lock)
 	hasty := must(c.LockOpts(&api.LockOptions{Key: "go/lock", LockTryOnce: true,
 		LockWaitTime: 300 * time.Millisecond}))
 	equal(must(hasty.Lock(nil)), nil)
@@ -98,7 +98,7 @@ func semaphore(c *api.Client) {
 	one, two, three := slot(), slot(), slot()
 	must(one.Acquire(nil))
 	must(two.Acquire(nil))
-	taken := aside(three.Acquire)
+	taken := takeLater(three.Acquire)
 	hasty := must(c.SemaphoreOpts(&api.SemaphoreOptions{Prefix: "go/slots", Limit: 2,
 		SemaphoreTryOnce: true, SemaphoreWaitTime: 300 * time.Millisecond}))
 	equal(must(hasty.Acquire(nil)), nil)

@@ -9,7 +9,7 @@ import (
 )
 
 // Less than the harness waits for an answer, so that a failure has its line.
-const patience = 30 * time.Second
+const maxWait = 30 * time.Second
 
 // fail names the line that called its caller.
 func fail(what any) {
@@ -44,7 +44,7 @@ func equal[T any](got, expected T) {
 }
 
 func eventually(holds func() bool) {
-	for end := time.Now().Add(patience); !holds(); time.Sleep(50 * time.Millisecond) {
+	for end := time.Now().Add(maxWait); !holds(); time.Sleep(50 * time.Millisecond) {
 		if time.Now().After(end) {
 			fail("did not come true")
 		}
@@ -54,7 +54,7 @@ func eventually(holds func() bool) {
 func next[T any](from <-chan T) (value T) {
 	select {
 	case value = <-from:
-	case <-time.After(patience):
+	case <-time.After(maxWait):
 		fail("nothing came")
 	}
 	return value

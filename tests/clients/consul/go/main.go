@@ -82,15 +82,15 @@ func run(c command) (any, error) {
 	return nil, fmt.Errorf("unknown operation %q", c.Op)
 }
 
-func answer(c command) (told map[string]any) {
-	told = map[string]any{"id": c.ID}
+func answer(c command) (response map[string]any) {
+	response = map[string]any{"id": c.ID}
 	defer func() {
 		if problem := recover(); problem != nil {
-			told["error"] = fmt.Sprint(problem)
+			response["error"] = fmt.Sprint(problem)
 		}
 	}()
-	told["value"] = must(run(c))
-	return told
+	response["value"] = must(run(c))
+	return response
 }
 
 func main() {
