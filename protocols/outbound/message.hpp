@@ -52,7 +52,7 @@ struct call_options {
   const proxy_rules* proxies = &proxy_rules::from_environment();
   bool follow_redirects = false;
   std::stop_token stop = {};
-  /// Guards `fetch`, and is told whether the server was reached. Null: none.
+  /// Guards `fetch`, and records whether the server was reached. Null: none.
   std::shared_ptr<breakers::breaker> breaker = {};
 };
 

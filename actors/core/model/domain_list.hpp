@@ -19,7 +19,7 @@
 /// and has static functions for each of them:
 ///
 ///     struct note_domain {
-///       static constexpr std::array told_tables{table_id::note};
+///       static constexpr std::array watched_tables{table_id::note};
 ///       using commands = kinds<
 ///           command_kind<pb::Command::kNotePut, &pb::Command::note_put>>;
 ///       using queries = kinds<query_kind<pb::Query::kNotes, &pb::Query::notes,

@@ -228,7 +228,7 @@ void row_hub::publish_unknown(partition_id partition) {
 caf::actor row_hub::spawn(caf::actor_system& system, node_context& node,
                           std::uint64_t partitions) {
   auto started = system.spawn<row_watch_actor>(this, &node, partitions);
-  // In this order, so that whoever missed the new handle is told to register.
+  // In this order, so that a subscriber that missed the new handle registers.
   actor.store(started);
   broadcast(row_event_kind::restarted);
   return started;

@@ -12,7 +12,7 @@
 #include "actors/sealing/keys.hpp"
 #include "protocols/outbound/message.hpp"
 
-/// Who has the keys that wrap data keys.
+/// The providers of the keys that wrap data keys.
 namespace muster::conflux {
 
 inline constexpr std::size_t data_key_bytes = 32;
