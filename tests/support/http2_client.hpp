@@ -35,8 +35,8 @@ struct http2_answer {
   std::optional<std::uint32_t> reset;  ///< by the server
 };
 
-/// One connection. Moves only when it is told to: `step` sends what waits and
-/// takes what has come.
+/// One connection. It makes progress only on request: `step` sends pending
+/// data and reads what has arrived.
 class http2_client {
 public:
   using fields = std::vector<std::pair<std::string, std::string>>;

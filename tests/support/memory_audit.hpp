@@ -10,7 +10,7 @@
 
 namespace muster::test {
 
-/// An audit log in memory: what doors tell, at once and as they tell it.
+/// An audit log in memory: it keeps each record at once and unchanged.
 class memory_audit final : public audit::recorder, public audit::table {
 public:
   void add(pb::AuditRecord record) override {

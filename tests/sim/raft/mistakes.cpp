@@ -1,6 +1,6 @@
 // What operators do to members: start them without the others, on their data or
 // on an old copy of these, and bring them back. And members that learn
-// everything anew.
+// everything again.
 //
 // What a majority acknowledged stays, once the others know that it is
 // committed: a candidate that lacks it is refused by who knows. So they have
@@ -25,7 +25,7 @@ namespace {
 constexpr std::uint64_t terms_between = 1'000;
 constexpr std::uint64_t settle_ms_max = 60'000;
 constexpr std::uint64_t never = ~std::uint64_t{0};
-/// So long a member tries to begin anew.
+/// How long a member tries to start over.
 constexpr std::uint64_t aside_ms = 1'500;
 
 } // namespace
@@ -54,7 +54,7 @@ void world::make_mistakes() {
   }
 }
 
-/// Some stand alone for a while, no majority.
+/// A minority runs standalone for a while.
 void world::take_away() {
   auto& m = mistake_;
   m.now = mistake_state::phase::away;
@@ -184,7 +184,7 @@ void world::end_mistake() {
   }
 }
 
-// -- beginning anew -----------------------------------------------------------
+// -- starting over ------------------------------------------------------------
 
 /// Somebody found out that its tables are not those of the others.
 void world::ask_for_log_reset(node& n) {

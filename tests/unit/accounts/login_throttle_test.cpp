@@ -109,7 +109,7 @@ TEST_CASE("login throttle: it remembers only so many") {
   }
   // The oldest are out.
   CHECK(throttle.begin("victim", "10.0.0.1", start) == none);
-  // Who has all tries again is not remembered.
+  // A caller whose attempts are all restored is forgotten.
   for (int i = 0; i < 60; ++i)
     throttle.begin("y", "10.0.0.9", start + 1h);
   CHECK(throttle.keys() == 2);

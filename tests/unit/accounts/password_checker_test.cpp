@@ -139,7 +139,7 @@ TEST_CASE("password checker: so is what was wrong") {
     CHECK(verifying.asked() == 1);
   }
   CHECK_FALSE(checker.remembers(ask("wrong")));
-  // It may be right by now, once the user's password has been set anew.
+  // It may be right by now, once the user's password has been changed.
   CHECK(answer_of(check(checker, ask("wrong", 2))) == "no");
   CHECK(verifying.asked() == 2);
   time.passed = 60s;

@@ -29,7 +29,7 @@ const tokens& with_32_bytes() {
   return one;
 }
 
-/// Who has the token, or Nacos' word for why nobody has.
+/// The token's user, or Nacos' message for the failure.
 std::string user_of(const tokens& by, std::string_view token,
                     wall_time now = start) {
   const auto says = by.read(token, now);

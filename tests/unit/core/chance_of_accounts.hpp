@@ -13,7 +13,7 @@
 
 namespace muster::test {
 
-/// Commands of accounts by chance, on few names, so that they meet. Some begin
+/// Random account commands on few names, so that they collide. Some begin
 /// like others or hold a zero, so that keys could be mixed up.
 class account_commands {
 public:

@@ -57,7 +57,7 @@ pb::MembershipRecord record_of(const std::vector<host_port>& all,
 directory_knowledge empty() {
   return {};
 }
-/// Of a node that stood alone: its id is any number.
+/// Of a standalone node: its id is any number.
 directory_knowledge own() {
   return {node_id{77}, {}};
 }

@@ -1,4 +1,4 @@
-// What operators are told of partitions without a leader.
+// What is logged about partitions without a leader.
 #include <doctest/doctest.h>
 
 #include "actors/core/cluster/leaderless.hpp"

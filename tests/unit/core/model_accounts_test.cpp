@@ -232,7 +232,7 @@ TEST_CASE_FIXTURE(account_tables, "accounts: whose password is kept elsewhere "
   CHECK(apply(user_put("bob", update, "")).result.code == errc::ok);
   CHECK(user("bob").credentials() == 3);
 
-  // Who becomes the first administrator does so by a password.
+  // The first administrator is created with a password.
   CHECK(apply(user_put("bob", first_admin)).result.code == errc::ok);
   CHECK(user("bob").source().empty());
   CHECK(apply(user_adopt("bob", "ldap")).result.code == errc::already_exists);

@@ -1,4 +1,4 @@
-// What a node does about its replicas, told as scripts: an input, and the
+// What a node does about its replicas, given as scripts: an input, and the
 // orders that follow from it.
 #include <doctest/doctest.h>
 

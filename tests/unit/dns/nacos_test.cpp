@@ -193,7 +193,7 @@ TEST_CASE("an address leads back to its services") {
                     "PTR")
         == texts{"web.svc.muster.local."});
   CHECK(ask(s.dns, "1.1.1.1.in-addr.arpa", "PTR").code == "NXDOMAIN");
-  // It has moved: the old place is not told any more.
+  // It has moved: the old address is no longer returned.
   s.put("web", {at("10.0.0.77")});
   CHECK(s.addresses("7.0.0.10.in-addr.arpa", "PTR").empty());
 }

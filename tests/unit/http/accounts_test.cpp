@@ -1,4 +1,4 @@
-// Who asks: tokens, passwords, and requests that outlast their caller's rights.
+// Authentication: tokens, passwords, and requests that outlast a permission.
 #include <doctest/doctest.h>
 
 #include "tests/support/account_tables.hpp"

@@ -1,4 +1,4 @@
-// Limits at the HTTP door: who is refused, how, and when that is said.
+// Limits of the HTTP listener: which requests are refused, how and when.
 #include <doctest/doctest.h>
 
 #include <chrono>
@@ -133,7 +133,7 @@ TEST_CASE("HTTP limits: a refusal keeps its client, and no thread") {
   auto second = s.server.client();
   CHECK(second.get("/counted").status == 429);
   CHECK(second.get("/fixed").status == 200);
-  // Who leaves does not wait.
+  // A client that disconnects ends the delay.
   first.close();
   CHECK(s.delaying(0));
   {

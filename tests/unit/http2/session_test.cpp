@@ -22,7 +22,7 @@ namespace {
 
 constexpr http2::field ok[] = {{":status", "200"}};
 
-/// Records what it is told, and lets the test answer.
+/// Records its calls, and lets the test respond.
 struct recorder : http2::exchange {
   explicit recorder(http2::stream& s) : to(&s) {}
   void on_data(std::string_view bytes) override {

@@ -1,4 +1,4 @@
-// Who believes what it only remembers, when nodes of a cluster start.
+// Which nodes trust their journal when the nodes of a cluster start.
 #include <algorithm>
 #include <cstdint>
 #include <iterator>

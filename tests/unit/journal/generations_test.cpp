@@ -244,7 +244,7 @@ TEST_CASE("records: a client's text that looks like a record is none") {
   const test::temporary_directory place;
   write(*open(place.path()), {"secret"});
   const auto bytes = content(only_file(place.path()));
-  // The bytes of a record of another file, told by a client and then laid bare.
+  // The bytes of a record of another file, sent by a client and then exposed.
   const test::temporary_directory other;
   write(*open(other.path()), {"head", "text " + bytes + " text", "tail"});
   const auto file = only_file(other.path());

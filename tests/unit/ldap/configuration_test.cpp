@@ -70,7 +70,7 @@ TEST_CASE("a wrong setting is named, and its value is not") {
       {"url", [](auto& s) { s.urls = "ldap://ann:hush@host"; }},
       {"url", [](auto& s) { s.urls = "ldap://host/dc=hush"; }},
       {"url", [](auto& s) { s.urls = "ldap://host:0"; }},
-      // Whoever disturbs the first one would be told passwords.
+      // Whoever disturbs the first one would be sent passwords.
       {"url", [](auto& s) { s.urls = "ldaps://hush ldap://hush"; }},
       {"basedc", [](auto& s) { s.base = "hush"; }},
       {"userDn", [](auto& s) { s.account.clear(); }},

@@ -10,7 +10,7 @@
 namespace muster::ldap {
 
 TEST_CASE("after an error nothing is sent any more") {
-  // libldap can connect anew by itself: that would be without TLS.
+  // libldap can reconnect by itself: that would be without TLS.
   test::listener server;
   ldap_settings values;
   values.password.text = "of the service";

@@ -1,4 +1,4 @@
-// Log-ins without a directory. Those with one: tests/ldap.
+// Logins without a directory. Those with one: tests/ldap.
 #include <doctest/doctest.h>
 
 #include "actors/accounts/ldap/directory.hpp"

@@ -1,4 +1,4 @@
-// Log-ins at the side: bounds, and the end.
+// Logins on worker threads: limits and shutdown.
 #include <doctest/doctest.h>
 
 #include <future>

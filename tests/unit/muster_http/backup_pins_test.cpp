@@ -1,4 +1,4 @@
-// How long the pins of a back-up last.
+// How long the pins of a backup last.
 #include <doctest/doctest.h>
 
 #include <array>

@@ -1,4 +1,4 @@
-// Log-ins that musterctl keeps, and passwords that it reads.
+// Logins that musterctl keeps, and passwords that it reads.
 #include <doctest/doctest.h>
 
 #include <sys/stat.h>

@@ -15,7 +15,7 @@ TEST_CASE("musterctl: what a refusal says") {
   };
   for (
       const auto& [status, body, code, text] : {
-          // Muster's own API, Nacos' framework, its envelopes, its log-in
+          // Muster's own API, Nacos' framework, its envelopes, its login
           row{401, R"({"error":"refused","message":"token expired!"})",
               errc::unauthenticated, "the token has expired"},
           row{403,

@@ -1,5 +1,5 @@
-// SDKs with accounts on: who they are goes with each message, and what they are
-// told ends with their rights.
+// SDKs with accounts on: each message carries credentials, and pushes end when
+// the permission does.
 #include <doctest/doctest.h>
 
 #include <algorithm>

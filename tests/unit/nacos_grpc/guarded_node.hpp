@@ -26,7 +26,7 @@
 #include "tests/support/grpc_client.hpp"
 #include "tests/support/memory_audit.hpp"
 
-/// An SDK's door with accounts on.
+/// An SDK listener with accounts on.
 namespace muster::test {
 
 namespace json = boost::json;
@@ -58,7 +58,7 @@ inline std::string message_of(std::string_view type, const json::value& body,
   return field(2, metadata) + field(3, field(2, json::serialize(body)));
 }
 
-/// A node in memory with accounts, and a door for SDKs that asks for them.
+/// A node in memory with accounts, and an SDK listener that requires them.
 struct guarded_node {
   guarded_node() {
     runtime::node_options options;

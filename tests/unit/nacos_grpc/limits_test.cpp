@@ -1,4 +1,4 @@
-// Limits at the door for SDKs: typed refusals that come late, and streams that
+// Limits of the SDK listener: typed refusals that come late, and streams that
 // end.
 #include <doctest/doctest.h>
 

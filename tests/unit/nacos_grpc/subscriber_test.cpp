@@ -1,4 +1,4 @@
-// Accounts and clients of services: what a subscriber is told, and what becomes
+// Accounts and clients of services: what a subscriber is sent, and what becomes
 // of its own instances.
 #include "tests/unit/nacos_grpc/guarded_node.hpp"
 

@@ -1,4 +1,4 @@
-// Users, roles and permissions over v1 and v3, and what log-in answers.
+// Users, roles and permissions over v1 and v3, and the login response.
 #include <doctest/doctest.h>
 
 #include <boost/json.hpp>

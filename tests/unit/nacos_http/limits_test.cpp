@@ -1,4 +1,4 @@
-// Under which names requests are limited, and how a limit is told.
+// Under which names requests are limited, and how a limit is reported.
 #include <doctest/doctest.h>
 
 #include <set>

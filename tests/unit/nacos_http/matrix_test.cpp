@@ -179,7 +179,7 @@ TEST_CASE("matrix: no route lets in who may not") {
         CAPTURE(target);
         CAPTURE(answer.body);
         CHECK(answer.status != 0);
-        // Log-in is open to all, and refuses wrong tokens itself.
+        // Login is open to all, and refuses wrong tokens itself.
         if (row.needs.what != action::none)
           CHECK(is_admitted == may(who, row.needs));
         CHECK(is_recorded(s, row, answer.status));
@@ -251,7 +251,7 @@ TEST_CASE("matrix: the audit log tells who did what, and no secrets") {
                       R"("outcome":"denied","code":403)"));
   CHECK(told("POST", "/nacos/v1/cs/configs", as_ann, "dataId=a&group=g")
             .contains(R"("outcome":"failed","code":400)"));
-  // Old clients are told in the body that it was not done.
+  // For old clients, the body reports the failure.
   const auto as_admin = bearer(s.token_of("nacos"));
   CHECK(told("POST", "/nacos/v1/console/namespaces", as_admin,
              "customNamespaceId=public&namespaceName=x")
@@ -288,7 +288,7 @@ TEST_CASE("matrix: heartbeats and reads are not recorded, their refusals are") {
   CHECK(s.audit->take().empty());
   CHECK(ask(c, "PUT", beat).status == 403);
   CHECK(s.audit->take().size() == 1);
-  // Nothing is read from a request that is none.
+  // Nothing is read from an invalid request.
   const std::string many(2'000, '&');
   CHECK(ask(c, "POST", "/nacos/v1/cs/configs?" + many, as_ann).status == 400);
   CHECK(s.audit->take().empty());

@@ -1,4 +1,4 @@
-// Log-in by an OpenID Connect provider, as a browser goes through it.
+// Login by an OpenID Connect provider, as a browser goes through it.
 #include <doctest/doctest.h>
 
 #include <memory>
@@ -136,7 +136,7 @@ TEST_CASE("oauth: begun at one node, ended at another") {
   REQUIRE(*known);
   CHECK((*known)->who->name == "oauth_corp_ann");
 
-  // Roles are as the provider says at the last log-in.
+  // Roles are as the provider says at the last login.
   for (const bool is_admin : {true, false}) {
     f.provider.claims["groups"] =
         boost::json::array{is_admin ? "root" : "others"};

@@ -1,4 +1,4 @@
-// What the settings of log-in by an OpenID Connect provider come to.
+// What the settings of login by an OpenID Connect provider come to.
 #include <doctest/doctest.h>
 
 #include "actors/node/oidc.hpp"

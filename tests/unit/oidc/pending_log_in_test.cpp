@@ -1,4 +1,4 @@
-// What the browser keeps of a log-in.
+// What the browser keeps of a login.
 #include <doctest/doctest.h>
 
 #include <chrono>

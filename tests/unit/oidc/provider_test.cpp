@@ -1,4 +1,4 @@
-// A log-in from its beginning to its end, and how often the provider is asked.
+// A login from its beginning to its end, and how often the provider is asked.
 #include <doctest/doctest.h>
 
 #include <chrono>

@@ -19,7 +19,7 @@ std::string header_of(const oidc::http_request& in, std::string_view name) {
   return "(absent)";
 }
 
-/// A log-in with the example of RFC 7636, appendix B.
+/// A login with the example of RFC 7636, appendix B.
 oidc::pending_log_in example() {
   return {.begun = {},
           .state = "S",

@@ -24,7 +24,7 @@ using namespace muster::outbound;
 
 namespace {
 
-/// Takes one connection, reads a head, sends `answer`, closes when told to.
+/// Takes one connection, reads a head, sends `answer`, closes on request.
 class one_answer {
 public:
   explicit one_answer(std::string answer, bool stay_open = false)

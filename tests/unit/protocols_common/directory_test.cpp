@@ -1,4 +1,4 @@
-// Log-in by a company's directory, beside this server's own users.
+// Login by a company's directory, beside this server's own users.
 #include <atomic>
 #include <chrono>
 #include <functional>

@@ -74,7 +74,7 @@ TEST_CASE("limits: each address has its own") {
   CHECK(c.arrives("::ffff:10.0.0.1"));
   CHECK_FALSE(c.arrives("10.0.0.1"));
   CHECK(c.arrives("10.0.0.2"));
-  // Probes and log-ins are no part of it.
+  // Probes and logins are exempt.
   CHECK(c.arrives("10.0.0.1", nothing));
   CHECK(c.arrives("10.0.0.1", {scope::metrics, action::read}));
   c.time.pass(milliseconds{500});

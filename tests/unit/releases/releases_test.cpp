@@ -194,7 +194,7 @@ struct cluster {
     return apply(command, nacos);
   }
 
-  /// As the keeper does.
+  /// As the mirror job does.
   void mirror() {
     Change done;
     for (auto all = owed(); auto& one : *all.mutable_mirrors()) {

@@ -16,7 +16,7 @@ steady_time in(milliseconds time) {
   return system_clock().steady() + time;
 }
 
-/// Answers once it is told to.
+/// Responds when the test releases it.
 class slow_server {
 public:
   ~slow_server() { answer(); }
@@ -62,7 +62,7 @@ TEST_CASE("resolver: nobody waits for a name server longer than told") {
   REQUIRE_FALSE(late);
   CHECK(late.error().code == errc::deadline_exceeded);
   CHECK(late.error().message.find("slow.example") != std::string::npos);
-  // Who asks again waits for the same answer: no thread piles up.
+  // A second lookup waits for the same result: no thread piles up.
   const name_look_up again("slow.example", [](const std::string&) {
     return result<ip_addresses>{ip_addresses{"another"}};
   });

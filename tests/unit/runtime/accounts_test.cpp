@@ -39,7 +39,7 @@ struct kept_accounts : naming_node {
     return ask<model::outcome>(
         table_actor, api::change_accounts{{}, shared(std::move(command))});
   }
-  /// Nobody is told.
+  /// Notifies nobody.
   void change_silently(const pb::Command& command) {
     meta.applied = meta.applied.next();
     REQUIRE(model::apply(command, partition_id{0}, meta.applied, meta.tables)

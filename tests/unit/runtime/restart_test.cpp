@@ -23,7 +23,7 @@ namespace {
 const service_key key{"public", "g", "s"};
 using texts = std::vector<std::string>;
 
-/// A node that stands alone, whose records stay when it starts again.
+/// A standalone node whose records stay when it starts again.
 struct lasting_node {
   lasting_node() {
     node.options.journal.file = &file;
@@ -109,7 +109,7 @@ TEST_CASE("restart: a node serves with the instances it had") {
   n.ask<api::done>(client, api::client_publish{{}, key, {at("1.1.1.2")}});
   const texts both{"1.1.1.1", "1.1.1.2"};
   CHECK(n.list() == both);
-  // Streams end before the node does, as when it is told to stop.
+  // Streams end before the node does, as in a graceful shutdown.
   n.node.node->drain();
   caf::anon_send(client, api::stream_closed{});
   n.end();

@@ -1,4 +1,4 @@
-// Who keeps rows of a table in memory hears of each that changes, here or in a
+// A subscriber of a table is notified of each changed row, here or in a
 // partition that another node has.
 #include <doctest/doctest.h>
 

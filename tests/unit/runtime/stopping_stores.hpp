@@ -9,7 +9,7 @@
 
 namespace muster::test {
 
-/// Says that the stores stopped, and that they work again, when told.
+/// Reports on request that the stores have stopped, or work again.
 class stopping_stores final : public raft::store_health {
 public:
   std::optional<error> failure() const override {

@@ -6,7 +6,7 @@
 namespace muster::test {
 namespace {
 
-/// A node that stands alone over stores that stop when told.
+/// A standalone node whose stores stop on request.
 struct stopping_node {
   stopping_stores stores;
   std::atomic<int> lost = 0;
