@@ -82,7 +82,9 @@ def returning(stage):
             stage.play_until(since, 3, 60)
             begun = time.monotonic_ns()
             stage.cluster.start()
-            wait_until(population.is_complete, FULL_SERVICE_S_MAX, "every client is back", 0.1)
+            # The nodes list restored instances before their clients have returned.
+            wait_until(lambda: population.all_heard_since(begun / 1e9) and population.is_complete(),
+                       FULL_SERVICE_S_MAX, "every client is back", 0.1)
             stage.wait_for_progress(begun, "an outage of all nodes")
             seconds.append((time.monotonic_ns() - begun) / 1e9)
             assert seconds[-1] <= FULL_SERVICE_S_MAX, f"full service after {seconds[-1]:.1f} s"

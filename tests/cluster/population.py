@@ -288,6 +288,10 @@ class Population:
     def count_of_connections(self):
         return sum(each.connections for each in self._connected)
 
+    def all_heard_since(self, since_s):
+        """Whether a node has accepted a request that each client sent since then."""
+        return all(each.heard_s >= since_s for each in self.instances)
+
     def is_complete(self):
         """Whether every node shows all that live."""
         for each in self._watchers:
