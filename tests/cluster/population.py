@@ -132,10 +132,12 @@ class Connected(threading.Thread):
             for each in self.instances:
                 each.is_heard(said)
             self._ended.wait(PING_EVERY_S)
+        # Before the close, because the nodes may remove the instances before it returns.
+        died_s = time.monotonic()
         if connection:
             connection.close()
         for each in self.instances:
-            each.died_s = time.monotonic()
+            each.died_s = died_s
 
     def _replaced(self, old):
         try:
