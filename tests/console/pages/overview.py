@@ -21,7 +21,8 @@ def see_that_all_is_well(desk: Desk) -> None:
     exposure = desk.main.get_by_role("table", name=desk.t("Exposure of this node"))
     expect(exposure).to_contain_text(f"Nacos HTTP, {desk.cluster.nodes[0].address}")
     configs = desk.main.locator("dt", has_text=desk.t("Configs")).locator("+ dd")
-    before = int(configs.inner_text().replace(",", ""))
+    # The page shows a dash while the node's count times out.
+    before = int(configs.filter(has_text=re.compile(r"\d")).inner_text().replace(",", ""))
     for _ in range(5):
         desk.cluster.api("POST", "/nacos/v3/admin/cs/config",
                          {"dataId": desk.name("load"), "groupName": "OVERVIEW", "content": "x"})
