@@ -8,7 +8,7 @@
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/access.hpp"
 #include "actors/core/model/apollo/structure.hpp"
-#include "protocols/apollo/access/role_policies.hpp"
+#include "actors/core/permissions/apollo.hpp"
 #include "protocols/apollo/access/secrets.hpp"
 #include "protocols/apollo/answers.hpp"
 #include "protocols/common/access/audit_record.hpp"

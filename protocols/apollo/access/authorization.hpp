@@ -1,31 +1,16 @@
 #pragma once
 
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
 
-#include "actors/core/access/caller.hpp"
+#include "actors/core/permissions/apollo.hpp"
 #include "protocols/apollo/context.hpp"
 #include "protocols/common/requests/loggable_path.hpp"
 
 /// Authentication and authorization for the Open API.
 namespace muster::apollo {
-
-enum class right : std::uint8_t {
-  read,             ///< the place; restricted only for user tokens
-  modify,           ///< items and gray rules of the namespace
-  release,          ///< the namespace; read its releases and instances
-  create_namespace, ///< in the application; branches, too
-  delete_namespace,
-  create_cluster,
-  app_admin, ///< AssignRole on the application, or `super_admin`
-  create_app,
-  manage_users,
-  manage_masters,
-  super_admin, ///< never a consumer
-};
 
 /// The callers that a route accepts.
 enum class audience : std::uint8_t {
@@ -42,23 +27,6 @@ inline constexpr std::uint8_t changes_accounts = 1U << 1U;
 /// The route changes nothing, although its method is not GET.
 inline constexpr std::uint8_t only_reads = 1U << 2U;
 } // namespace row_flag
-
-struct api_caller {
-  enum class kind : std::uint8_t { consumer, user_token, user };
-  kind is = kind::consumer;
-  /// The user name, or a consumer's application ID.
-  std::string name;
-  access::caller caller;
-  /// The caller's roles and restrictions.
-  struct details;
-  std::shared_ptr<const details> more;
-
-  /// If `where` is a branch, the permissions in its parent cluster apply.
-  bool may(right wants, const ap::Place& where) const;
-  /// Returns the applications in which the caller has a role and read access,
-  /// sorted and in lower case.
-  std::vector<std::string> own_apps() const;
-};
 
 /// The Open API's authenticator; its principal is a `api_caller`. When it
 /// returns, this node has applied every write acknowledged before the request.

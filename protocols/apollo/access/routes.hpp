@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "actors/core/model/apollo/access.hpp"
-#include "protocols/apollo/access/role_policies.hpp"
+#include "actors/core/permissions/apollo.hpp"
 #include "protocols/apollo/open_api/operation.hpp"
 
 /// The Open API's routes for managing its callers.

@@ -6,7 +6,7 @@
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/apollo/access/role_policies.hpp"
+#include "actors/core/permissions/apollo.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/access/audit_record.hpp"
-#include "protocols/conflux/access/permissions.hpp"
 
 namespace muster::conflux {
 

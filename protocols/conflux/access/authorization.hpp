@@ -5,17 +5,12 @@
 #include <string>
 #include <string_view>
 
+#include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/conflux/context.hpp"
 
 /// Authorization and rate limiting for tenants.
 namespace muster::conflux {
-
-enum class act : std::uint8_t { read, write, remove, list, publish, admin };
-
-/// Empty trailing parts of `what` select a whole application or tenant, or all
-/// of Conflux if the tenant is empty too. This is a pure function.
-bool may(const access::caller& who, act wants, const pb::Name& what);
 
 /// Call it once per request; `tenant` may be null. Fails with
 /// `permission_denied` for a missing permission or a suspended tenant, and with

@@ -3,8 +3,8 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/core/permissions/conflux.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
 

@@ -4,10 +4,10 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/model/releases/numbers.hpp"
+#include "actors/core/permissions/conflux.hpp"
 #include "muster/command.pb.h"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/permissions.hpp"
 
 /// The users, roles and permissions of tenants, stored as Muster accounts.
 namespace muster::conflux {

@@ -5,10 +5,10 @@
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/calls/wait_for.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/operations/views.hpp"
 
 /// Tenants: their quotas, applications and part of the audit log.

@@ -13,9 +13,9 @@
 
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
-#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/guards/content.hpp"
 
 namespace muster::conflux::given {

@@ -2,7 +2,8 @@
 
 #include <regex>
 
-#include "protocols/conflux/access/permissions.hpp"
+#include "actors/core/permissions/conflux.hpp"
+#include "protocols/conflux/access/authorization.hpp"
 
 using namespace muster;
 using namespace muster::conflux;

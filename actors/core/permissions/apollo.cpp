@@ -1,11 +1,11 @@
-#include "protocols/apollo/access/role_policies.hpp"
+#include "actors/core/permissions/apollo.hpp"
 
 #include <algorithm>
 #include <initializer_list>
+#include <iterator>
 #include <utility>
 
 #include "actors/core/model/apollo/access.hpp"
-#include "protocols/common/text/words.hpp"
 
 namespace muster::apollo {
 
@@ -46,8 +46,8 @@ std::string resource_of(std::string_view word, const ap::Place& where,
   auto out = "/" + std::string(word);
   const auto add = [&](const char* tag, const std::string& part) {
     out.append(tag).append(part.empty() ? absent : "");
-    for (const char c : part)
-      out += c == '/' || c == ':' || c == '*' ? '?' : common::to_lower(c);
+    for (const char c : lower(part))
+      out += c == '/' || c == ':' || c == '*' ? '?' : c;
   };
   add("/a:", where.app());
   add("/e:", where.env());
@@ -185,12 +185,11 @@ access::caller caller_in(const api_caller& who, const std::string& app) {
 }
 
 ap::Place in_parent_cluster(const acc::Standing& standing, ap::Place where) {
-  using common::same_letters;
   for (const auto& one : standing.branches())
     if (const auto& branch = one.place();
-        same_letters(branch.cluster(), where.cluster())
-        && same_letters(branch.app(), where.app())
-        && same_letters(branch.name(), where.name())
+        lower(branch.cluster()) == lower(where.cluster())
+        && lower(branch.app()) == lower(where.app())
+        && lower(branch.name()) == lower(where.name())
         && branch.env() == where.env()) {
       where.set_cluster(one.parent_cluster());
       break;
@@ -210,7 +209,7 @@ std::string_view word_for_reading(const api_caller::details& known,
       !where.name().empty()
       && std::ranges::find(envs, where.env()) != envs.end()
       && std::ranges::none_of(standing.public_names(), [&](const auto& one) {
-           return common::same_letters(one, where.name());
+           return lower(one) == lower(where.name());
          });
   return is_hidden ? read_as_member : word_of(right::read);
 }

@@ -1,8 +1,10 @@
-#include "protocols/conflux/access/permissions.hpp"
+#include "actors/core/permissions/conflux.hpp"
 
 #include <algorithm>
 #include <ranges>
 #include <vector>
+
+#include "actors/core/model/releases/rules.hpp"
 
 namespace muster::conflux {
 
@@ -132,7 +134,7 @@ template <class Enum, std::size_t Size>
 std::optional<Enum> named(const std::array<std::string_view, Size>& words,
                           std::string_view word) {
   for (std::size_t n = 0; n < Size; ++n)
-    if (http::equal_ignoring_case(words[n], word))
+    if (model::releases::same_label_name(words[n], word))
       return static_cast<Enum>(n);
   return std::nullopt;
 }

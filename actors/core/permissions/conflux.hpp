@@ -1,12 +1,16 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
 
+#include "actors/core/access/caller.hpp"
 #include "actors/core/accounts/permissions.hpp"
-#include "protocols/conflux/access/authorization.hpp"
+#include "actors/core/base/result.hpp"
+#include "muster/conflux.pb.h"
 
 /// Pure functions that map Conflux roles, objects and actions to Muster's.
 ///
@@ -14,6 +18,10 @@
 /// `publish` `/tenants/acme/apps/shop/*` is `w` on
 /// `conflux/publish/tenants/acme/apps/shop/*`.
 namespace muster::conflux {
+
+namespace pb = muster::pb::conflux;
+
+enum class act : std::uint8_t { read, write, remove, list, publish, admin };
 
 inline constexpr std::array<std::string_view, 3> built_in_roles{
     "admin", "developer", "viewer"};
@@ -58,6 +66,9 @@ struct policy_line {
 };
 std::optional<policy_line> line_of(std::string_view resource);
 
+/// Empty trailing parts of `what` select a whole application or tenant, or all
+/// of Conflux if the tenant is empty too.
+bool may(const access::caller& who, act wants, const pb::Name& what);
 bool may(const access::caller& who, cluster_act wants);
 
 } // namespace muster::conflux

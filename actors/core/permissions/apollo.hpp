@@ -1,22 +1,56 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/core/access/caller.hpp"
 #include "actors/core/model/apollo/access/roles.hpp"
+#include "actors/core/permissions/guarded_apps.hpp"
 #include "muster/apollo_access.pb.h"
-#include "protocols/apollo/access/authorization.hpp"
-#include "protocols/apollo/access/guarded_apps.hpp"
 
 /// Maps Apollo's roles and token scopes to the shared engine's policies.
 namespace muster::apollo {
 
+namespace ap = pb::apollo;
 namespace acc = pb::apollo::access;
 namespace roles = model::apollo::roles;
+
+enum class right : std::uint8_t {
+  read,             ///< the place; restricted only for user tokens
+  modify,           ///< items and gray rules of the namespace
+  release,          ///< the namespace; read its releases and instances
+  create_namespace, ///< in the application; branches, too
+  delete_namespace,
+  create_cluster,
+  app_admin, ///< AssignRole on the application, or `super_admin`
+  create_app,
+  manage_users,
+  manage_masters,
+  super_admin, ///< never a consumer
+};
+
+struct api_caller {
+  enum class kind : std::uint8_t { consumer, user_token, user };
+  kind is = kind::consumer;
+  /// The user name, or a consumer's application ID.
+  std::string name;
+  access::caller caller;
+  /// The caller's roles and restrictions.
+  struct details;
+  std::shared_ptr<const details> more;
+
+  /// If `where` is a branch, the permissions in its parent cluster apply.
+  bool may(right wants, const ap::Place& where) const;
+  /// Returns the applications in which the caller has a role and read access,
+  /// sorted and in lower case.
+  std::vector<std::string> own_apps() const;
+};
 
 /// An operation that a user token can be restricted to.
 struct token_operation {

@@ -1,0 +1,1 @@
+muster_library(muster_core_permissions DEPS muster_core PCH model)
