@@ -8,13 +8,12 @@
 #include <cstdint>
 #include <utility>
 
-#include <spdlog/spdlog.h>
-
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/access/audit_record.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/frontend/pipeline/peer_address.hpp"
+#include "protocols/frontend/pipeline/unchecked.hpp"
 
 namespace muster::pipeline {
 
@@ -98,12 +97,8 @@ public:
     if (auto admitted = call.admit(from_->request()); !admitted)
       co_return respond(std::unexpected(std::move(admitted.error())));
     auto made = co_await call.method_.unary(call, *from_);
-    if (made && call.method_.needs.checked_in_handler && !call.is_checked) {
-      spdlog::error("the handler of {} did not check the caller's permission; "
-                    "please report this bug",
-                    call.method_.name);
-      made = fail(errc::internal, "the request failed");
-    }
+    if (made && call.method_.needs.checked_in_handler && !call.is_checked)
+      made = std::unexpected(report_unchecked(call.method_.name));
     respond(std::move(made));
   }
 
@@ -153,10 +148,12 @@ public:
 
 private:
   void open(std::string_view first_message) {
-    if (auto admitted = call_->admit_stream(first_message); admitted)
-      product_ = call_->method_.stream(call_);
-    else
-      call_->close(std::move(admitted.error()));
+    if (auto admitted = call_->admit_stream(first_message); !admitted)
+      return call_->close(std::move(admitted.error()));
+    const auto& method = call_->method_;
+    product_ = method.stream(call_);
+    if (method.needs.checked_in_handler && !call_->is_checked)
+      call_->close(report_unchecked(method.name));
   }
 
   const std::shared_ptr<grpc_call> call_;

@@ -6,6 +6,7 @@
 #include <spdlog/spdlog.h>
 
 #include "protocols/common/requests/response_writer.hpp"
+#include "protocols/frontend/pipeline/unchecked.hpp"
 
 namespace muster::pipeline {
 
@@ -121,11 +122,17 @@ request_access::refusal(const common::context& with,
   if (!row.needs.checked_in_handler || is_checked
       || http::status_of(made) >= first_error)
     return std::nullopt;
-  spdlog::error("the handler of {} {} did not check the caller's permission; "
-                "please report this bug",
-                to_string(row.verb), row.pattern);
+  auto why = report_unchecked(
+      std::string(to_string(row.verb)).append(" ").append(row.pattern));
   return common::refusal{
-      common::refusal_kind::failed, "the request failed", &view_.row(), {}};
+      common::refusal_kind::failed, std::move(why.message), &view_.row(), {}};
+}
+
+error report_unchecked(std::string_view handler) {
+  spdlog::error("the handler of {} did not check the caller's permission; "
+                "please report this bug",
+                handler);
+  return {errc::internal, "the request failed"};
 }
 
 } // namespace muster::pipeline
