@@ -72,7 +72,7 @@ class Endpoint:
         """In strict mode. The `strict` suite checks the other endpoints against a list."""
         if self.action != "none":
             return True
-        return self.scope == "product" and not self.has("checked-in-handler")
+        return self.scope == "product" and self.has("same-in-strict-mode")
 
     @property
     def grpc_request(self) -> tuple[str, bytes]:
@@ -148,14 +148,15 @@ class Node:
             bodies = [client.call(to.path, {})[1] for _ in range(times)]
         return [Response(body.get("errorCode", 0), body.get("message", "")) for body in bodies]
 
-    def call_grpc(self, to: Endpoint, headers: Mapping[str, str], times: int = 1) -> list[Response]:
+    def call_grpc(self, to: Endpoint, headers: Mapping[str, str], times: int = 1,
+                  message: bytes = b"") -> list[Response]:
         """By nghttp, because curl can miss a status that arrives before it has sent its request."""
         fields = {"content-type": "application/grpc", "te": "trailers", **headers}
         frames = subprocess.run(
             ["nghttp", "--null-out", "--verbose", f"--timeout={MAX_WAIT_S}", "--data=-",
              f"--multiply={times}", *(f"--header={name}: {text}" for name, text in fields.items()),
              f"http://{URL_HOST}:{self.ports[to.listener]}{to.path}"],
-            input=framed(b""), capture_output=True, check=False).stdout.decode()
+            input=framed(message), capture_output=True, check=False).stdout.decode()
         codes = re.findall(r"\) grpc-status: (\d+)", frames)
         assert codes, f"{to}: no gRPC status in:\n{frames}"
         return [Response(int(code), "") for code in codes]

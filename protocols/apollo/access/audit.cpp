@@ -105,12 +105,10 @@ step properties(call& in) {
 }
 
 step list_entries(call& in) {
-  in.need(right::super_admin);
   return page_of(in, [](const record&) { return true; });
 }
 
 step list_by_name(call& in) {
-  in.need(right::super_admin);
   const auto name = in.required("opName");
   in.require(name.contains(" " APOLLO_V1 "/"),
              "Muster's audit log names an operation by its method and route, "
@@ -120,7 +118,6 @@ step list_by_name(call& in) {
 }
 
 step search_entries(call& in) {
-  in.need(right::super_admin);
   return page_of(in, [word = lower(in.required("query"))](const record& one) {
     return lower(one.request()).contains(word)
            || lower(type_of(one)).contains(word)
@@ -129,7 +126,6 @@ step search_entries(call& in) {
 }
 
 step show_trace(call& in) {
-  in.need(right::super_admin);
   const auto id = parse_number<std::uint64_t>(in.required("traceId"));
   return in_the_log(in, [id](audit::table& log) -> result<json::array> {
     json::array out;
@@ -144,8 +140,7 @@ step show_trace(call& in) {
   });
 }
 
-step list_field_changes(call& in) {
-  in.need(right::super_admin);
+step list_field_changes(call& /*in*/) {
   return fail(errc::invalid_argument,
               "Muster's audit log does not record field values; for item "
               "values, see the commits of the namespace");
@@ -156,14 +151,15 @@ step list_field_changes(call& in) {
 constexpr auto people = audience::people;
 
 constexpr std::array rows{
-    row<properties, people>(method::get, AUDIT "/properties"),
-    row<list_entries, people>(method::get, AUDIT "/logs"),
-    row<list_by_name, people>(method::get, AUDIT "/logs/opName"),
-    row<search_entries, people>(method::get,
-                                AUDIT "/logs/by-name-or-type-or-operator"),
-    row<show_trace, people>(method::get, AUDIT "/trace"),
-    row<list_field_changes, people>(method::get,
-                                    AUDIT "/logs/dataInfluences/field"),
+    row<properties, any_caller, people>(method::get, AUDIT "/properties"),
+    row<list_entries, right::super_admin, people>(method::get, AUDIT "/logs"),
+    row<list_by_name, right::super_admin, people>(method::get,
+                                                  AUDIT "/logs/opName"),
+    row<search_entries, right::super_admin, people>(
+        method::get, AUDIT "/logs/by-name-or-type-or-operator"),
+    row<show_trace, right::super_admin, people>(method::get, AUDIT "/trace"),
+    row<list_field_changes, right::super_admin, people>(
+        method::get, AUDIT "/logs/dataInfluences/field"),
 };
 
 } // namespace audit_api

@@ -74,7 +74,6 @@ std::uint32_t rate_limit_of(call& in) {
 step create_consumer(call& in) {
   constexpr std::uint64_t year_2099_ms = 4'070'908'800'000;
   constexpr std::size_t token_letters = 64;
-  in.need(right::super_admin);
   access_domain::change what;
   *what.mutable_by() = in.author();
   auto& one = *what.mutable_make_consumer();
@@ -108,7 +107,6 @@ step create_consumer(call& in) {
 }
 
 step list_consumers(call& in) {
-  in.need(right::super_admin);
   const auto [page, size] = in.paging(10);
   access_domain::read what;
   set_window(in, *what.mutable_consumers(), std::int64_t{page} * size, size);
@@ -121,7 +119,6 @@ step list_consumers(call& in) {
 }
 
 step show_consumer_token(call& in) {
-  in.need(right::super_admin);
   access_domain::read what;
   what.set_consumer(name_in_query(in, "appId"));
   return ask<access_domain>(what, [](call&, const found& answer) {
@@ -176,7 +173,6 @@ std::vector<roles::role> roles_asked(call& in) {
 }
 
 step assign_consumer_roles(call& in) {
-  in.need(right::super_admin);
   access_domain::change what;
   *what.mutable_by() = in.author();
   what.mutable_consumer_roles()->set_token(in.path("token"));
@@ -198,7 +194,6 @@ step assign_consumer_roles(call& in) {
 }
 
 step delete_consumer(call& in) {
-  in.need(right::super_admin);
   access_domain::change what;
   *what.mutable_by() = in.author();
   what.set_delete_consumer(name_in_query(in, "appId"));
@@ -225,7 +220,6 @@ step current_user(call& in) {
 }
 
 step search_users(call& in) {
-  need_to_see_users(in);
   access_domain::read what;
   auto& users = *what.mutable_users();
   users.set_keyword(std::string(common::trim(in.query("keyword"))));
@@ -241,7 +235,6 @@ step search_users(call& in) {
 }
 
 step show_user(call& in) {
-  need_to_see_users(in);
   access_domain::read what;
   what.mutable_who()->set_user(in.path("userId"));
   return ask<access_domain>(what, [](call& at, const found& answer) {
@@ -312,7 +305,9 @@ access_domain::change user_change(call& in, bool may_be_oneself) {
     user.set_is_disabled(!in.flag(in.body(), "enabled"));
   const bool is_oneself = may_be_oneself && in.who.is == api_caller::kind::user
                           && user.name() == in.who.name && !user.is_disabled();
-  if (!is_oneself)
+  if (is_oneself)
+    in.need_nothing();
+  else
     in.need(right::manage_users);
   user.set_may_change_anybody(is_oneself || in.who.may(right::super_admin, {}));
   *what.mutable_by() = in.author();
@@ -375,18 +370,21 @@ step enable_user(call& in) {
 constexpr auto people = audience::people;
 
 constexpr std::array rows{
-    row<create_consumer, people>(method::post, APOLLO_V1 "/consumers"),
-    row<list_consumers, people>(method::get, APOLLO_V1 "/consumers"),
-    row<delete_consumer, people>(method::del, APOLLO_V1 "/consumers/by-appId"),
-    row<show_consumer_token, people>(method::get,
-                                     APOLLO_V1 "/consumer-tokens/by-appId"),
-    row<assign_consumer_roles, people>(method::post, APOLLO_V1
-                                       "/consumers/{token}/assign-role"),
-    row<current_user, people>(method::get, APOLLO_V1 "/user"),
-    row<search_users>(method::get, APOLLO_V1 "/users"),
-    row<save_user>(method::post, APOLLO_V1 "/users"),
-    row<enable_user>(method::put, APOLLO_V1 "/users/enabled"),
-    row<show_user>(method::get, APOLLO_V1 "/users/{userId}"),
+    row<create_consumer, right::super_admin, people>(method::post,
+                                                     APOLLO_V1 "/consumers"),
+    row<list_consumers, right::super_admin, people>(method::get,
+                                                    APOLLO_V1 "/consumers"),
+    row<delete_consumer, right::super_admin, people>(method::del, APOLLO_V1
+                                                     "/consumers/by-appId"),
+    row<show_consumer_token, right::super_admin, people>(
+        method::get, APOLLO_V1 "/consumer-tokens/by-appId"),
+    row<assign_consumer_roles, right::super_admin, people>(
+        method::post, APOLLO_V1 "/consumers/{token}/assign-role"),
+    row<current_user, any_caller, people>(method::get, APOLLO_V1 "/user"),
+    row<search_users, need_to_see_users>(method::get, APOLLO_V1 "/users"),
+    row<save_user, in_operation>(method::post, APOLLO_V1 "/users"),
+    row<enable_user, in_operation>(method::put, APOLLO_V1 "/users/enabled"),
+    row<show_user, need_to_see_users>(method::get, APOLLO_V1 "/users/{userId}"),
 };
 
 /// Normalizes a time to RFC 3339.

@@ -15,9 +15,10 @@ using http::method;
 using roles::kind;
 
 /// Any consumer and any user can view roles.
-void need_to_look(call& in, right of_a_token) {
+template <right Wanted>
+void tokens_need(call& in) {
   if (in.who.is == api_caller::kind::user_token)
-    in.need(of_a_token);
+    in.need(Wanted);
 }
 
 bool is_of_cluster(const call& in) {
@@ -53,7 +54,6 @@ void check_names(call& in) {
 }
 
 step list_masters(call& in) {
-  need_to_look(in, right::app_admin);
   check_names(in);
   return ask<access_domain>(
       holders_of({kind::master}, in.place), [](call& at, const found& answer) {
@@ -63,7 +63,6 @@ step list_masters(call& in) {
 }
 
 step list_editors(call& in) {
-  need_to_look(in, right::app_admin);
   check_names(in);
   const auto what =
       is_of_cluster(in)
@@ -83,8 +82,7 @@ step list_editors(call& in) {
   });
 }
 
-step list_creators(call& in) {
-  in.need(right::super_admin);
+step list_creators(call& /*in*/) {
   return ask<access_domain>(holders_of({kind::create_app}, {}),
                             [](call&, const found& answer) {
                               json::array names;
@@ -122,7 +120,6 @@ kind role_type(call& in, kind first, kind second) {
 }
 
 step change_editor(call& in) {
-  in.need(right::app_admin);
   const auto is =
       is_of_cluster(in)
           ? role_type(in, kind::modify_cluster, kind::release_cluster)
@@ -131,19 +128,16 @@ step change_editor(call& in) {
 }
 
 step change_master(call& in) {
-  in.need(right::manage_masters);
   const auto is = role_type(in, kind::master, kind::master);
   return change_role(in, is, {name_in_query(in, "userId")}, twice::is_refused);
 }
 
 step change_master_manager(call& in) {
-  in.need(right::super_admin);
   return change_role(in, kind::manage_masters, {name_in_query(in, "userId")},
                      twice::is_fine);
 }
 
 step add_creators(call& in) {
-  in.need(right::super_admin);
   std::vector<std::string> users;
   for (const auto& one : in.body().items()) {
     in.require(one.is(common::json_kind::text), "userIds must be strings");
@@ -156,7 +150,6 @@ step add_creators(call& in) {
 }
 
 step remove_creator(call& in) {
-  in.need(right::super_admin);
   return change_role(in, kind::create_app, {name_in_query(in, "userId")},
                      twice::is_fine);
 }
@@ -172,7 +165,6 @@ access_domain::read standing_of(const call& in, const std::string& user) {
 
 /// Roles are implicit: they exist as soon as their resource does.
 step init_roles(call& in) {
-  in.need(right::app_admin);
   in.author();
   return ask<access_domain>(standing_of(in, {}), [](call& at,
                                                     const found& answer) {
@@ -223,7 +215,6 @@ step has_permission(call& in) {
       {"ModifyNamespacesInCluster", level::cluster, right::modify},
       {"ReleaseNamespacesInCluster", level::cluster, right::release},
   });
-  need_to_look(in, right::app_admin);
   const auto here = is_of_cluster(in)         ? level::cluster
                     : in.place.name().empty() ? level::app
                                               : level::name;
@@ -236,18 +227,15 @@ step has_permission(call& in) {
 }
 
 step has_root(call& in) {
-  need_to_look(in, right::super_admin);
   return answer_for_user(in, right::super_admin, "hasPermission");
 }
 
 step may_create_apps(call& in) {
-  need_to_look(in, right::super_admin);
   return answer_for_user(in, right::create_app,
                          "hasCreateApplicationPermission");
 }
 
 step masters_need_role(call& in) {
-  need_to_look(in, right::super_admin);
   return ask<access_domain>(
       standing_of(in, {}), [](call&, const found& answer) {
         return ok(json::object{{"isManageAppMasterPermissionEnabled",
@@ -265,44 +253,58 @@ constexpr auto anybody = audience::anybody;
 constexpr auto unread = body_is::anything;
 
 constexpr std::array rows{
-    row<init_roles>(method::post, IN_ALL_ENVS "/permission-init"),
-    row<init_roles>(method::post,
-                    APOLLO_APP_CLUSTER "/namespaces/permission-init"),
-    row<has_permission>(method::get,
-                        APOLLO_APP "/permissions/{permissionType}"),
-    row<has_permission>(method::get,
-                        IN_ALL_ENVS "/permissions/{permissionType}"),
-    row<has_permission>(method::get,
-                        IN_ONE_ENV "/permissions/{permissionType}"),
-    row<has_permission>(method::get, APOLLO_APP_CLUSTER
-                        "/namespaces/permissions/{permissionType}"),
-    row<has_root>(method::get, APOLLO_V1 "/permissions/root"),
-    row<list_masters>(method::get, APOLLO_APP "/role-users"),
-    row<list_editors>(method::get, IN_ALL_ENVS "/role-users"),
-    row<list_editors>(method::get, IN_ONE_ENV "/role-users"),
-    row<list_editors>(method::get, APOLLO_APP_CLUSTER "/namespaces/role-users"),
-    row<change_editor, anybody, unread>(method::post,
-                                        IN_ALL_ENVS "/roles/{roleType}"),
-    row<change_editor>(method::del, IN_ALL_ENVS "/roles/{roleType}"),
-    row<change_editor, anybody, unread>(method::post,
-                                        IN_ONE_ENV "/roles/{roleType}"),
-    row<change_editor>(method::del, IN_ONE_ENV "/roles/{roleType}"),
-    row<change_editor, anybody, unread>(method::post,
-                                        APOLLO_APP_CLUSTER "/roles/{roleType}"),
-    row<change_editor>(method::del, APOLLO_APP_CLUSTER "/roles/{roleType}"),
+    row<init_roles, right::app_admin>(method::post,
+                                      IN_ALL_ENVS "/permission-init"),
+    row<init_roles, right::app_admin>(method::post, APOLLO_APP_CLUSTER
+                                      "/namespaces/permission-init"),
+    row<has_permission, tokens_need<right::app_admin>>(
+        method::get, APOLLO_APP "/permissions/{permissionType}"),
+    row<has_permission, tokens_need<right::app_admin>>(
+        method::get, IN_ALL_ENVS "/permissions/{permissionType}"),
+    row<has_permission, tokens_need<right::app_admin>>(
+        method::get, IN_ONE_ENV "/permissions/{permissionType}"),
+    row<has_permission, tokens_need<right::app_admin>>(
+        method::get,
+        APOLLO_APP_CLUSTER "/namespaces/permissions/{permissionType}"),
+    row<has_root, tokens_need<right::super_admin>>(method::get, APOLLO_V1
+                                                   "/permissions/root"),
+    row<list_masters, tokens_need<right::app_admin>>(method::get,
+                                                     APOLLO_APP "/role-users"),
+    row<list_editors, tokens_need<right::app_admin>>(method::get,
+                                                     IN_ALL_ENVS "/role-users"),
+    row<list_editors, tokens_need<right::app_admin>>(method::get,
+                                                     IN_ONE_ENV "/role-users"),
+    row<list_editors, tokens_need<right::app_admin>>(
+        method::get, APOLLO_APP_CLUSTER "/namespaces/role-users"),
+    row<change_editor, right::app_admin, anybody, unread>(
+        method::post, IN_ALL_ENVS "/roles/{roleType}"),
+    row<change_editor, right::app_admin>(method::del,
+                                         IN_ALL_ENVS "/roles/{roleType}"),
+    row<change_editor, right::app_admin, anybody, unread>(
+        method::post, IN_ONE_ENV "/roles/{roleType}"),
+    row<change_editor, right::app_admin>(method::del,
+                                         IN_ONE_ENV "/roles/{roleType}"),
+    row<change_editor, right::app_admin, anybody, unread>(
+        method::post, APOLLO_APP_CLUSTER "/roles/{roleType}"),
+    row<change_editor, right::app_admin>(method::del, APOLLO_APP_CLUSTER
+                                         "/roles/{roleType}"),
     // The lower-case `master` is a different role from `Master`.
-    row<change_master_manager, people>(method::post,
-                                       APOLLO_APP "/roles/master"),
-    row<change_master_manager, people>(method::del, APOLLO_APP "/roles/master"),
-    row<change_master, people, unread>(method::post,
-                                       APOLLO_APP "/roles/{roleType}"),
-    row<change_master, people>(method::del, APOLLO_APP "/roles/{roleType}"),
-    row<add_creators, people>(method::post, CREATORS),
-    row<remove_creator, people>(method::del, CREATORS),
-    row<may_create_apps>(method::get, CREATORS),
-    row<list_creators, people>(method::get, CREATORS "/role-users"),
-    row<masters_need_role>(method::get,
-                           APOLLO_V1 "/system/role/manage-app-master"),
+    row<change_master_manager, right::super_admin, people>(
+        method::post, APOLLO_APP "/roles/master"),
+    row<change_master_manager, right::super_admin, people>(
+        method::del, APOLLO_APP "/roles/master"),
+    row<change_master, right::manage_masters, people, unread>(
+        method::post, APOLLO_APP "/roles/{roleType}"),
+    row<change_master, right::manage_masters, people>(method::del, APOLLO_APP
+                                                      "/roles/{roleType}"),
+    row<add_creators, right::super_admin, people>(method::post, CREATORS),
+    row<remove_creator, right::super_admin, people>(method::del, CREATORS),
+    row<may_create_apps, tokens_need<right::super_admin>>(method::get,
+                                                          CREATORS),
+    row<list_creators, right::super_admin, people>(method::get,
+                                                   CREATORS "/role-users"),
+    row<masters_need_role, tokens_need<right::super_admin>>(
+        method::get, APOLLO_V1 "/system/role/manage-app-master"),
 };
 
 } // namespace permission_api

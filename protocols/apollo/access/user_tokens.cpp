@@ -103,6 +103,16 @@ void need_user(call& in) {
     in.refuse({errc::permission_denied, "Portal user session is required"});
 }
 
+void need_admin_user(call& in) {
+  need_user(in);
+  in.need(right::super_admin);
+}
+
+void need_user_token(call& in) {
+  if (in.who.is != api_caller::kind::user_token)
+    in.refuse({errc::permission_denied, "User token is required"});
+}
+
 /// Returns an empty name for the built-in user.
 const std::string& owner_of(const call& in) {
   return in.who.more->standing.user().name();
@@ -202,7 +212,6 @@ step propose_with_secret(access_domain::change& what, acc::UserToken& token) {
 }
 
 step create_token(call& in) {
-  need_user(in);
   access_domain::change what;
   *what.mutable_by() = in.author();
   auto& one = *what.mutable_make_token();
@@ -222,13 +231,10 @@ step create_token(call& in) {
 enum class whose : std::uint8_t { own, anybodys };
 
 access_domain::change ending(call& in, whose token) {
-  need_user(in);
   access_domain::change what;
   auto& end = *what.mutable_end_token();
   if (token == whose::own)
     end.set_owner(owner_of(in));
-  else
-    in.need(right::super_admin);
   *what.mutable_by() = in.author();
   end.set_id(in.id("id"));
   end.set_erases(in.request.verb == method::del);
@@ -263,15 +269,12 @@ step list_tokens(const access_domain::read& what, const std::string& status) {
 }
 
 step list_own_tokens(call& in) {
-  need_user(in);
   access_domain::read what;
   what.mutable_tokens()->set_owner(owner_of(in));
   return list_tokens(what, "all");
 }
 
 step list_all_tokens(call& in) {
-  need_user(in);
-  in.need(right::super_admin);
   auto status = model::apollo::lower(common::trim(in.query("status")));
   if (status.empty())
     status = "all";
@@ -285,7 +288,6 @@ step list_all_tokens(call& in) {
 }
 
 step capabilities(call& in) {
-  need_user(in);
   json::array operations;
   for (const auto& [name, gives] : token_operations)
     if (is_available(in, gives))
@@ -297,8 +299,6 @@ step capabilities(call& in) {
 }
 
 step current_token(call& in) {
-  if (in.who.is != api_caller::kind::user_token)
-    return fail(errc::permission_denied, "User token is required");
   const auto& one = in.who.more->standing.token();
   auto out = scope_view_of(one);
   out["authType"] = "USER_TOKEN";
@@ -318,19 +318,22 @@ step current_token(call& in) {
 constexpr auto people = audience::people;
 
 constexpr std::array rows{
-    row<list_own_tokens, people>(method::get, TOKENS),
-    row<create_token, people>(method::post, TOKENS),
-    row<capabilities, people>(method::get, TOKENS "/capabilities"),
-    row<current_token>(method::get, TOKENS "/current"),
-    row<current_token>(method::get, TOKENS "/current/capabilities"),
-    row<current_token>(method::get, TOKENS "/whoami"),
-    row<list_all_tokens, people>(method::get, TOKENS "/admin"),
-    row<end_token<whose::anybodys>, people>(method::post,
-                                            TOKENS "/admin/{id}/revoke"),
-    row<end_token<whose::anybodys>, people>(method::del, TOKENS "/admin/{id}"),
-    row<end_token<whose::own>, people>(method::post, TOKENS "/{id}/revoke"),
-    row<end_token<whose::own>, people>(method::del, TOKENS "/{id}"),
-    row<rotate_token, people>(method::post, TOKENS "/{id}/rotate"),
+    row<list_own_tokens, need_user, people>(method::get, TOKENS),
+    row<create_token, need_user, people>(method::post, TOKENS),
+    row<capabilities, need_user, people>(method::get, TOKENS "/capabilities"),
+    row<current_token, need_user_token>(method::get, TOKENS "/current"),
+    row<current_token, need_user_token>(method::get,
+                                        TOKENS "/current/capabilities"),
+    row<current_token, need_user_token>(method::get, TOKENS "/whoami"),
+    row<list_all_tokens, need_admin_user, people>(method::get, TOKENS "/admin"),
+    row<end_token<whose::anybodys>, need_admin_user, people>(
+        method::post, TOKENS "/admin/{id}/revoke"),
+    row<end_token<whose::anybodys>, need_admin_user, people>(method::del, TOKENS
+                                                             "/admin/{id}"),
+    row<end_token<whose::own>, need_user, people>(method::post,
+                                                  TOKENS "/{id}/revoke"),
+    row<end_token<whose::own>, need_user, people>(method::del, TOKENS "/{id}"),
+    row<rotate_token, need_user, people>(method::post, TOKENS "/{id}/rotate"),
 };
 
 } // namespace user_token_api

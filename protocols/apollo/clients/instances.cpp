@@ -88,8 +88,11 @@ std::unexpected<error> no_release(const std::string& ids) {
   return fail(errc::not_found, "release not found for releaseId:" + ids);
 }
 
-step count(call& in) {
+void need_to_look(call& in) {
   in.need(right_to_look(in));
+}
+
+step count(call& in) {
   cl::Read what;
   *what.mutable_instances()->mutable_place() = in.place;
   return ask<clients_domain>(
@@ -203,13 +206,11 @@ step count_next_page(const std::shared_ptr<client_counts>& counts) {
       });
 }
 
-step client_metrics(call& in) {
-  in.need(right::super_admin);
+step client_metrics(call& /*in*/) {
   return count_next_page(std::make_shared<client_counts>());
 }
 
-step remove_expired_clients(call& in) {
-  in.need(right::super_admin);
+step remove_expired_clients(call& /*in*/) {
   cl::Change what;
   what.mutable_visits();
   return propose<clients_domain>(what, [](call&, const cl::Changed&) {
@@ -251,7 +252,6 @@ json::array clients_view(const call& in, const cl::Found& found) {
 }
 
 step app_clients(call& in) {
-  in.need(right::read);
   cl::Read what;
   *what.mutable_instances()->mutable_place() = in.place;
   what.mutable_instances()->set_limit(clients_domain::page_max);
@@ -264,16 +264,18 @@ step app_clients(call& in) {
 
 constexpr auto get = http::method::get;
 constexpr common::route rows[] = {
-    row<count>(get, APOLLO_NAMESPACE "/instances"),
-    row<by_release>(get, APOLLO_V1 "/envs/{env}/instances/by-release"),
-    row<by_namespace>(get, APOLLO_V1 "/envs/{env}/instances/by-namespace"),
-    row<not_in_releases>(
+    row<count, need_to_look>(get, APOLLO_NAMESPACE "/instances"),
+    row<by_release, in_operation>(get,
+                                  APOLLO_V1 "/envs/{env}/instances/by-release"),
+    row<by_namespace, in_operation>(get, APOLLO_V1
+                                    "/envs/{env}/instances/by-namespace"),
+    row<not_in_releases, in_operation>(
         get,
         APOLLO_V1 "/envs/{env}/instances/by-namespace-and-releases-not-in"),
-    row<app_clients>(get, APOLLO_APP "/clients"),
-    row<client_metrics>(get, APOLLO_V1 "/metrics/clients"),
-    row<remove_expired_clients>(http::method::post,
-                                APOLLO_V1 "/metrics/clients/cleanup")};
+    row<app_clients, right::read>(get, APOLLO_APP "/clients"),
+    row<client_metrics, right::super_admin>(get, APOLLO_V1 "/metrics/clients"),
+    row<remove_expired_clients, right::super_admin>(
+        http::method::post, APOLLO_V1 "/metrics/clients/cleanup")};
 
 } // namespace instance_api
 } // namespace

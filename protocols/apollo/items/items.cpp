@@ -45,15 +45,13 @@ std::string key_in_path(call& in) {
   return to_utf8(key.value_or(""));
 }
 
-Read read_of(call& in) {
-  in.need(right::read);
+Read read_of(const call& in) {
   Read what;
   *what.mutable_place() = in.place;
   return what;
 }
 
-Change change_of(call& in) {
-  in.need(right::modify);
+Change change_of(const call& in) {
   Change what;
   *what.mutable_place() = in.place;
   return what;
@@ -230,6 +228,7 @@ step check_text(call& in) {
 }
 
 step revert_items(call& in) {
+  in.need(right::modify);
   auto what = change_of(in);
   what.mutable_revert();
   *what.mutable_by() = in.author();
@@ -294,6 +293,7 @@ json::object view_of_difference(const Found::Difference& difference) {
 }
 
 step compare_items(call& in) {
+  in.need(right::read);
   auto what = read_of(in);
   *what.mutable_compare() = sync_in_body(in, right::read);
   return look(what, [](call&, const Found& found) {
@@ -305,6 +305,7 @@ step compare_items(call& in) {
 }
 
 step sync_items(call& in) {
+  in.need(right::modify);
   auto what = change_of(in);
   *what.mutable_sync() = sync_in_body(in, right::modify);
   for (const auto& target : what.sync().targets())
@@ -389,25 +390,32 @@ step list_commits(call& in) {
 using http::method;
 
 constexpr std::array rows{
-    row<list_items>(method::get, APOLLO_NAMESPACE "/items"),
-    row<create_item>(method::post, APOLLO_NAMESPACE "/items"),
-    row<set_text>(method::put, APOLLO_NAMESPACE "/items"),
-    row<get_item>(method::get, APOLLO_NAMESPACE "/items/{key}"),
-    row<update_item>(method::put, APOLLO_NAMESPACE "/items/{key}"),
-    row<delete_item>(method::del, APOLLO_NAMESPACE "/items/{key}"),
-    row<act_on_items>(method::post, APOLLO_NAMESPACE "/items/{action}"),
-    row<get_item>(method::get, APOLLO_NAMESPACE "/encodedItems/{encodedKey}"),
-    row<update_item>(method::put,
-                     APOLLO_NAMESPACE "/encodedItems/{encodedKey}"),
-    row<delete_item>(method::del,
-                     APOLLO_NAMESPACE "/encodedItems/{encodedKey}"),
-    row<list_branch_items>(method::get,
-                           APOLLO_NAMESPACE "/branches/{branchName}/items"),
-    row<namespace_locks::show>(method::get, APOLLO_NAMESPACE "/lock"),
-    row<namespace_locks::acquire>(method::post, APOLLO_NAMESPACE "/lock"),
-    row<namespace_locks::release>(method::del, APOLLO_NAMESPACE "/lock"),
-    row<list_commits, audience::people>(method::get,
-                                        APOLLO_APP_NAMESPACE "/commits"),
+    row<list_items, right::read>(method::get, APOLLO_NAMESPACE "/items"),
+    row<create_item, right::modify>(method::post, APOLLO_NAMESPACE "/items"),
+    row<set_text, right::modify>(method::put, APOLLO_NAMESPACE "/items"),
+    row<get_item, right::read>(method::get, APOLLO_NAMESPACE "/items/{key}"),
+    row<update_item, right::modify>(method::put,
+                                    APOLLO_NAMESPACE "/items/{key}"),
+    row<delete_item, right::modify>(method::del,
+                                    APOLLO_NAMESPACE "/items/{key}"),
+    row<act_on_items, in_operation>(method::post,
+                                    APOLLO_NAMESPACE "/items/{action}"),
+    row<get_item, right::read>(method::get,
+                               APOLLO_NAMESPACE "/encodedItems/{encodedKey}"),
+    row<update_item, right::modify>(method::put, APOLLO_NAMESPACE
+                                    "/encodedItems/{encodedKey}"),
+    row<delete_item, right::modify>(method::del, APOLLO_NAMESPACE
+                                    "/encodedItems/{encodedKey}"),
+    row<list_branch_items, right::read>(method::get, APOLLO_NAMESPACE
+                                        "/branches/{branchName}/items"),
+    row<namespace_locks::show, right::read>(method::get,
+                                            APOLLO_NAMESPACE "/lock"),
+    row<namespace_locks::acquire, right::modify>(method::post,
+                                                 APOLLO_NAMESPACE "/lock"),
+    row<namespace_locks::release, right::modify>(method::del,
+                                                 APOLLO_NAMESPACE "/lock"),
+    row<list_commits, right::read, audience::people>(
+        method::get, APOLLO_APP_NAMESPACE "/commits"),
 };
 
 } // namespace item_api

@@ -48,7 +48,6 @@ std::string holder_name(call& in, std::string_view written) {
 
 pb::LockChange lock_change(call& in, pb::LockChange::Kind kind,
                            std::string_view holder) {
-  in.need(right::modify);
   pb::LockChange out;
   out.set_kind(kind);
   out.set_space(lock_space);
@@ -124,7 +123,6 @@ awaitable<step> release_advisory(call& in, pb::LockChange what) {
 } // namespace
 
 step show(call& in) {
-  in.need(right::read);
   return itemwork::look(lock_query(in), [](call&, const Found& found) -> step {
     if (!found.locked_by().empty())
       return ok(lock_view(found, nullptr));

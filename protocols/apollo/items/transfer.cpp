@@ -52,7 +52,6 @@ step download(std::string name, const char* type,
 }
 
 step export_items(call& in) {
-  in.need(right::read);
   Read what;
   *what.mutable_place() = in.place;
   what.mutable_items()->set_size(~0U);
@@ -105,7 +104,6 @@ step export_on(const std::shared_ptr<exporting>& job) {
 }
 
 step export_all(call& in) {
-  in.need(right::super_admin);
   const auto job = std::make_shared<exporting>();
   job->name = "apollo_config_export_";
   for (auto& env : envs_asked(in))
@@ -114,7 +112,6 @@ step export_all(call& in) {
 }
 
 step export_cluster(call& in) {
-  in.need(right::app_admin);
   const auto job = std::make_shared<exporting>();
   job->name =
       in.place.app() + "+" + in.place.env() + "+" + in.place.cluster() + "+";
@@ -232,7 +229,6 @@ Import rules_asked(call& in) {
 }
 
 step import_all(call& in) {
-  in.need(right::super_admin);
   auto rules = rules_asked(in);
   auto asked = envs_asked(in);
   rules.mutable_envs()->Add(asked.begin(), asked.end());
@@ -243,7 +239,6 @@ step import_all(call& in) {
 }
 
 step import_cluster(call& in) {
-  in.need(right::app_admin);
   return import_upload(in, rules_asked(in),
                        [cluster = in.place](std::string_view zip) {
                          return read_archive(zip, cluster);
@@ -251,7 +246,6 @@ step import_cluster(call& in) {
 }
 
 step import_items(call& in) {
-  in.need(right::modify);
   Import rules;
   rules.set_covers(true);
   auto next = import_upload(
@@ -323,7 +317,6 @@ step search_on(const std::shared_ptr<searching>& job) {
 }
 
 step search_items(call& in) {
-  in.need(right::super_admin);
   const auto job = std::make_shared<searching>();
   auto& walk = *job->next.mutable_walk();
   walk.set_table(Walk::NAMESPACES);
@@ -339,26 +332,27 @@ step search_items(call& in) {
   return search_on(job);
 }
 
-template <operation& What>
+template <operation& What, right Wanted>
 constexpr common::route get(std::string_view pattern) {
-  return row<What, audience::people>(http::method::get, pattern);
+  return row<What, Wanted, audience::people>(http::method::get, pattern);
 }
 
-template <operation& What>
+template <operation& What, right Wanted>
 constexpr common::route upload(std::string_view pattern) {
-  return row<What, audience::people, body_is::anything>(
+  return row<What, Wanted, audience::people, body_is::anything>(
       http::method::post, pattern, std::size_t{32} << 20U);
 }
 
 constexpr std::array rows{
-    get<export_items>(APOLLO_APP_NAMESPACE "/items/export"),
-    upload<import_items>(APOLLO_APP_NAMESPACE "/items/import"),
-    get<export_cluster>(APOLLO_APP_CLUSTER "/export"),
-    upload<import_cluster>(APOLLO_APP_CLUSTER "/import"),
-    get<export_all>(APOLLO_V1 "/configs/export"),
-    upload<import_all>(APOLLO_V1 "/configs/import"),
-    upload<import_all>(APOLLO_V1 "/import"),
-    get<search_items>(APOLLO_V1 "/global-search/item-info/by-key-or-value"),
+    get<export_items, right::read>(APOLLO_APP_NAMESPACE "/items/export"),
+    upload<import_items, right::modify>(APOLLO_APP_NAMESPACE "/items/import"),
+    get<export_cluster, right::app_admin>(APOLLO_APP_CLUSTER "/export"),
+    upload<import_cluster, right::app_admin>(APOLLO_APP_CLUSTER "/import"),
+    get<export_all, right::super_admin>(APOLLO_V1 "/configs/export"),
+    upload<import_all, right::super_admin>(APOLLO_V1 "/configs/import"),
+    upload<import_all, right::super_admin>(APOLLO_V1 "/import"),
+    get<search_items, right::super_admin>(
+        APOLLO_V1 "/global-search/item-info/by-key-or-value"),
 };
 
 } // namespace transfer_api

@@ -153,7 +153,6 @@ step delete_link(call& in) {
 }
 
 step list_links(call& in) {
-  in.need(right::read);
   nx::Read what;
   *what.mutable_links() = in.place;
   return ask<domain>(what, [](call&, const nx::Found& found) {
@@ -167,9 +166,11 @@ step list_links(call& in) {
 #define APOLLO_LINKS APOLLO_V1 "/envs/{env}/apps/{appId}/nacos-links"
 
 constexpr std::array rows{
-    row<list_links>(http::method::get, APOLLO_LINKS),
-    row<put_link>(http::method::put, APOLLO_LINKS "/{namespaceName}"),
-    row<delete_link>(http::method::del, APOLLO_LINKS "/{namespaceName}"),
+    row<list_links, right::read>(http::method::get, APOLLO_LINKS),
+    row<put_link, in_operation>(http::method::put,
+                                APOLLO_LINKS "/{namespaceName}"),
+    row<delete_link, in_operation>(http::method::del,
+                                   APOLLO_LINKS "/{namespaceName}"),
 };
 
 } // namespace link_api

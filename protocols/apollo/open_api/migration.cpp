@@ -14,7 +14,6 @@ using domain = model::apollo_migration_domain;
 
 template <class Message>
 Message message_in(call& in) {
-  in.need(right::super_admin);
   Message what;
   in.require(what.ParseFromString(std::string(in.request.body)),
              "the body is not a migration request");
@@ -45,11 +44,11 @@ step compare(call& in) {
 }
 
 constexpr std::array rows{
-    row<take, audience::people, body_is::anything>(http::method::post, APOLLO_V1
-                                                   "/envs/{env}/migration"),
+    row<take, right::super_admin, audience::people, body_is::anything>(
+        http::method::post, APOLLO_V1 "/envs/{env}/migration"),
     flagged(
         row_flag::only_reads,
-        row<compare, audience::people, body_is::anything>(
+        row<compare, right::super_admin, audience::people, body_is::anything>(
             http::method::post, APOLLO_V1 "/envs/{env}/migration/comparison"))};
 
 } // namespace migration_api

@@ -10,6 +10,7 @@
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
+#include "protocols/frontend/pipeline/unchecked.hpp"
 
 namespace muster::apollo {
 
@@ -52,7 +53,8 @@ call::call(common::context& from, api_caller by)
     : node(from.node), shared(api_context_of(from)), request(from.request),
       who(std::move(by)),
       place(model::apollo::place_of({}, path("appId"), path("clusterName"),
-                                    path("namespaceName"))) {
+                                    path("namespaceName"))),
+      is_checked_(from.admission->is_checked) {
   if (auto taken = query_.parse(request.query); !taken)
     refuse(std::move(taken.error()));
   if (const auto written = path("env"); !written.empty())
@@ -165,6 +167,7 @@ std::string call::env(std::string_view written) {
 }
 
 void call::need(right wants, const ap::Place& where) {
+  is_checked_ = true;
   if (place.app().empty() && !where.app().empty())
     who.more->subject = "appId=" + where.app();
   if (!who.may(wants, where))
@@ -193,15 +196,17 @@ ap::Author call::author(std::string_view named) {
 }
 
 step read_step(std::uint32_t domain, std::string what, sequel then) {
-  return trip(&run_read, domain, std::move(what), std::move(then));
+  auto out = trip(&run_read, domain, std::move(what), std::move(then));
+  out.is_read = true;
+  return out;
 }
 
 step change_step(std::uint32_t domain, std::string what, sequel then) {
   return trip(&run_write, domain, std::move(what), std::move(then));
 }
 
-awaitable<http::response> run(operation& what, common::context& request,
-                              body_is body) {
+awaitable<http::response> run(caller_check* check, operation& what,
+                              common::context& request, body_is body) {
   const auto* who =
       static_cast<const api_caller*>(request.admission->principal());
   if (who == nullptr)
@@ -214,8 +219,14 @@ awaitable<http::response> run(operation& what, common::context& request,
     if (!ran)
       co_return respond(ran.error());
   }
+  if (check != nullptr)
+    check(in);
   auto now = what(in);
   while (!in.fault() && std::holds_alternative<step::later>(now.next)) {
+    if (check == nullptr && !now.is_read && !request.admission->is_checked) {
+      in.refuse(pipeline::report_unchecked(request.row->pattern));
+      break;
+    }
     const auto then = std::get<step::later>(std::move(now.next));
     now = co_await then(in);
   }

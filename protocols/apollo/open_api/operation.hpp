@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -68,6 +69,8 @@ public:
   /// Fails with 403 unless the caller has the permission at `place` or `where`.
   void need(right wants) { need(wants, place); }
   void need(right wants, const ap::Place& where);
+  /// Takes the place of `need` for a request that every caller may make.
+  void need_nothing() noexcept { is_checked_ = true; }
   /// Fails with 400 and `message` unless `holds` is true.
   void require(bool holds, std::string_view message);
   void refuse(error why);
@@ -89,6 +92,7 @@ private:
   Value converted(std::string_view name, std::optional<Value> value,
                   const char* kind);
 
+  bool& is_checked_;
   common::params query_;
   common::json_document body_;
   std::string author_;
@@ -104,6 +108,8 @@ struct step {
   step(later then) : next(std::move(then)) {}
 
   std::variant<http::response, later> next;
+  /// Such a step may run before the permission check, to find the resource.
+  bool is_read = false;
 };
 
 using operation = step(call&);
@@ -145,32 +151,52 @@ step propose(const typename Domain::change& what) {
 
 enum class body_is : std::uint8_t { json, anything };
 
-awaitable<http::response> run(operation& what, common::context& request,
-                              body_is body);
+/// A permission check that depends on the kind of caller.
+using caller_check = void(call&);
+template <right Wanted>
+void need_at_path(call& in) {
+  in.need(Wanted);
+}
+/// For data that every caller may see, and for lists that are filtered.
+inline void any_caller(call& /*in*/) {}
+/// Only the operation knows the resource. Until it has called `need`, it can
+/// read, but can neither change anything nor respond with a success.
+inline constexpr std::nullptr_t in_operation = nullptr;
 
-template <operation& What, body_is Body>
+/// `check` is null for `in_operation`.
+awaitable<http::response> run(caller_check* check, operation& what,
+                              common::context& request, body_is body);
+
+template <operation& What, auto Needs, body_is Body>
 awaitable<http::response> serve(common::context& request) {
-  return run(What, request, Body);
+  if constexpr (std::is_same_v<decltype(Needs), right>)
+    return run(&need_at_path<Needs>, What, request, Body);
+  else
+    return run(Needs, What, request, Body);
 }
 
 inline constexpr std::size_t body_bytes_max = std::size_t{8} << 20U;
 
-/// Declares a route: `row<get_item>(http::method::get, "/openapi/v1/…")`.
-template <operation& What, audience Wanted = audience::anybody,
+/// Declares a route: `row<get_item, right::read>(get, "/openapi/v1/…")`.
+/// `Needs` is a `right` at the place that the path names, a `caller_check` or
+/// `in_operation`.
+template <operation& What, auto Needs, audience Wanted = audience::anybody,
           body_is Body = body_is::json>
 constexpr common::route row(http::method verb, std::string_view pattern,
                             std::size_t bytes_max = body_bytes_max) {
-  return {.verb = verb,
-          .pattern = pattern,
-          .needs = {.where = common::scope::product,
-                    .what = common::action::none,
-                    .recorded = common::audited::nothing,
-                    .strict = common::strict_rule::unchanged,
-                    .product_flags = Wanted == audience::people
-                                         ? row_flag::for_people
-                                         : std::uint8_t{0}},
-          .call = &serve<What, Body>,
-          .body_bytes_max = bytes_max};
+  return {
+      .verb = verb,
+      .pattern = pattern,
+      .needs = {.where = common::scope::product,
+                .what = common::action::none,
+                .recorded = common::audited::nothing,
+                .strict = common::strict_rule::unchanged,
+                .checked_in_handler = std::is_null_pointer_v<decltype(Needs)>,
+                .product_flags = Wanted == audience::people
+                                     ? row_flag::for_people
+                                     : std::uint8_t{0}},
+      .call = &serve<What, Needs, Body>,
+      .body_bytes_max = bytes_max};
 }
 
 /// Returns `one` with a `row_flag` added.

@@ -26,8 +26,12 @@ bool is_consumer(const call& in) {
   return in.who.is == api_caller::kind::consumer;
 }
 
-void need_to_read_releases(call& in, const ap::Place& where) {
-  in.need(is_consumer(in) ? right::release : right::read, where);
+right right_to_read_releases(const call& in) {
+  return is_consumer(in) ? right::release : right::read;
+}
+
+void need_to_read_releases(call& in) {
+  in.need(right_to_read_releases(in));
 }
 
 template <class Then>
@@ -57,7 +61,6 @@ rp::Change change_of(call& in, std::string_view named_author = {}) {
 
 /// Parses the body of a release request.
 std::pair<rp::Change, rp::Note> release_of(call& in) {
-  in.need(right::release);
   const auto& body = in.body();
   in.require(body.is(json_kind::object), "release payload can not be empty");
   rp::Note note;
@@ -104,7 +107,6 @@ step merge(call& in) {
 }
 
 step show_latest(call& in) {
-  need_to_read_releases(in, in.place);
   rp::Read what;
   what.mutable_active()->set_size(1);
   return find(in, what, [](call&, const rp::Found& found) {
@@ -113,7 +115,6 @@ step show_latest(call& in) {
 }
 
 step list_active(call& in) {
-  need_to_read_releases(in, in.place);
   rp::Read what;
   set_page(*what.mutable_active(), in.paging(5));
   return find(in, what, [](call&, const rp::Found& found) {
@@ -132,7 +133,7 @@ step with_releases(const call& in, const std::vector<std::uint64_t>& ids,
       [ids, go_on = std::move(then)](call& same,
                                      const rp::Found& found) -> step {
         for (const auto& owner : found.owners())
-          need_to_read_releases(same, owner);
+          same.need(right_to_read_releases(same), owner);
         if (const auto count = static_cast<std::size_t>(found.releases_size());
             count < ids.size())
           return fail(errc::not_found, "release not found for releaseId:"
@@ -187,6 +188,8 @@ step compare(call& in) {
   };
   const bool has_base = take("baseReleaseId");
   const bool has_other = take("toCompareReleaseId");
+  if (ids.empty())
+    in.need_nothing();
   return with_releases(in, ids, [has_base, has_other](const rp::Found& found) {
     const auto& none = ap::Release::default_instance();
     const auto& all = found.releases();
@@ -251,7 +254,6 @@ json::object history_view(const ap::History& line, const rp::Found& found) {
 }
 
 step list_history(call& in) {
-  need_to_read_releases(in, in.place);
   rp::Read what;
   set_page(*what.mutable_history(), in.paging(10));
   return find(in, what, [](call&, const rp::Found& found) {
@@ -262,8 +264,7 @@ step list_history(call& in) {
   });
 }
 
-rp::Read branch_in(call& in) {
-  in.need(right::read);
+rp::Read branch_in(const call& in) {
   rp::Read what;
   what.set_branch(in.path("branchName"));
   return what;
@@ -283,7 +284,6 @@ void need_to_make_branch(call& in) {
 }
 
 step make_branch(call& in) {
-  need_to_make_branch(in);
   auto what = change_of(in);
   what.mutable_make_branch();
   return propose<domain>(what, [](call&, const rp::Changed& done) {
@@ -294,10 +294,13 @@ step make_branch(call& in) {
   });
 }
 
+void need_to_drop_branch(call& in) {
+  if (!in.who.may(right::release, in.place))
+    in.need(right::modify);
+}
+
 rp::Change branch_removal(call& in) {
   const bool may_release = in.who.may(right::release, in.place);
-  if (!may_release)
-    in.need(right::modify);
   auto what = change_of(in);
   what.mutable_drop_branch()->set_only_unreleased(!may_release);
   return what;
@@ -335,10 +338,13 @@ void add_trimmed(google::protobuf::RepeatedPtrField<std::string>& to,
       to.Add(std::string(common::trim(text)));
 }
 
-step set_rules(call& in) {
+void need_to_set_rules(call& in) {
   if (in.who.is != api_caller::kind::user
       || !in.who.may(right::release, in.place))
     in.need(right::modify);
+}
+
+step set_rules(call& in) {
   in.require(in.body().is(json_kind::object),
              "gray release rule payload can not be empty");
   auto what = change_of(in);
@@ -426,9 +432,12 @@ step set_first_rules(rp::Change rules, ap::Namespace branch) {
   });
 }
 
-step create_gray(call& in) {
+void need_to_create_gray(call& in) {
   need_to_make_branch(in);
   in.need(right::modify);
+}
+
+step create_gray(call& in) {
   const auto author = in.text(in.body(), "createdBy");
   auto make = change_of(in, author);
   make.mutable_make_branch();
@@ -455,7 +464,6 @@ step create_gray(call& in) {
 }
 
 step show_gray(call& in) {
-  in.need(right::read);
   return with_branch(in, [](const ap::Namespace& branch) {
     return ok(gray_view(branch, "active"));
   });
@@ -473,7 +481,6 @@ step end_gray(const call& in, const rp::Change& what) {
 }
 
 step merge_gray(call& in) {
-  in.need(right::release);
   auto what = change_of(in);
   auto& note = *what.mutable_merge()->mutable_note();
   note.set_title("Merge gray release");
@@ -490,26 +497,30 @@ step abandon_gray(call& in) {
 using enum http::method;
 
 constexpr common::route rows[] = {
-    row<publish>(post, APOLLO_NAMESPACE "/releases"),
-    row<show_latest>(get, APOLLO_NAMESPACE "/releases/latest"),
-    row<list_active>(get, APOLLO_NAMESPACE "/releases/active"),
-    row<list_history>(get, APOLLO_APP_NAMESPACE "/releases/histories"),
-    row<compare>(get, RELEASES "/comparison"),
-    row<show_release>(get, RELEASES "/{releaseId}"),
-    row<roll_back>(put, RELEASES "/{releaseId}/rollback"),
-    row<show_branch>(get, APOLLO_NAMESPACE "/branches"),
-    row<make_branch>(post, APOLLO_NAMESPACE "/branches"),
-    row<drop_branch>(del, BRANCH),
-    row<merge>(post, BRANCH),
-    row<merge>(post, BRANCH "/merge"),
-    row<publish>(post, BRANCH "/releases"),
-    row<publish_without_keys>(post, BRANCH "/gray-del-releases"),
-    row<show_rules>(get, BRANCH "/rules"),
-    row<set_rules>(put, BRANCH "/rules"),
-    row<show_gray>(get, APOLLO_NAMESPACE "/gray"),
-    row<create_gray>(post, APOLLO_NAMESPACE "/gray"),
-    row<abandon_gray>(del, APOLLO_NAMESPACE "/gray"),
-    row<merge_gray>(put, APOLLO_NAMESPACE "/gray/merge"),
+    row<publish, right::release>(post, APOLLO_NAMESPACE "/releases"),
+    row<show_latest, need_to_read_releases>(get, APOLLO_NAMESPACE
+                                            "/releases/latest"),
+    row<list_active, need_to_read_releases>(get, APOLLO_NAMESPACE
+                                            "/releases/active"),
+    row<list_history, need_to_read_releases>(get, APOLLO_APP_NAMESPACE
+                                             "/releases/histories"),
+    row<compare, in_operation>(get, RELEASES "/comparison"),
+    row<show_release, in_operation>(get, RELEASES "/{releaseId}"),
+    row<roll_back, in_operation>(put, RELEASES "/{releaseId}/rollback"),
+    row<show_branch, right::read>(get, APOLLO_NAMESPACE "/branches"),
+    row<make_branch, need_to_make_branch>(post, APOLLO_NAMESPACE "/branches"),
+    row<drop_branch, need_to_drop_branch>(del, BRANCH),
+    row<merge, right::release>(post, BRANCH),
+    row<merge, right::release>(post, BRANCH "/merge"),
+    row<publish, right::release>(post, BRANCH "/releases"),
+    row<publish_without_keys, right::release>(post,
+                                              BRANCH "/gray-del-releases"),
+    row<show_rules, right::read>(get, BRANCH "/rules"),
+    row<set_rules, need_to_set_rules>(put, BRANCH "/rules"),
+    row<show_gray, right::read>(get, APOLLO_NAMESPACE "/gray"),
+    row<create_gray, need_to_create_gray>(post, APOLLO_NAMESPACE "/gray"),
+    row<abandon_gray, need_to_drop_branch>(del, APOLLO_NAMESPACE "/gray"),
+    row<merge_gray, right::release>(put, APOLLO_NAMESPACE "/gray/merge"),
 };
 
 } // namespace release_api

@@ -96,7 +96,6 @@ st::Change new_app(call& in, const json_value& from,
 }
 
 step create_app(call& in) {
-  in.need(right::create_app);
   const json_value none{};
   const auto* from = in.body().find("app");
   auto asked = new_app(in, from != nullptr ? *from : none, in.shared.envs);
@@ -113,14 +112,12 @@ step create_app(call& in) {
 }
 
 step create_app_in_env(call& in) {
-  in.need(right::create_app);
   auto asked = new_app(in, in.body(), {&in.place.env(), 1});
   asked.mutable_create_app()->set_may_exist(true);
   return propose<domain>(asked);
 }
 
 step update_app(call& in) {
-  in.need(right::app_admin);
   const auto app = app_in(in, in.body());
   in.require(common::same_letters(app.app(), in.place.app()),
              "The App Id of path variable and request body is different");
@@ -132,7 +129,6 @@ step update_app(call& in) {
 }
 
 step delete_app(call& in) {
-  in.need(right::super_admin);
   auto asked = change_by(in);
   *asked.mutable_delete_app() = in.place;
   return propose<domain>(asked);
@@ -165,7 +161,6 @@ step find_apps(call& in) {
 }
 
 step get_app(call& in) {
-  in.need(right::read);
   auto what = question(in, st::Read::APPS);
   what.add_names(in.place.app());
   return look(what, [](call& by, const st::Found& found) -> step {
@@ -222,7 +217,6 @@ using env_writer = void (*)(json::array& to, const std::string& env,
                             const std::vector<ap::Cluster>& clusters);
 
 step list_by_env(call& in, env_writer write) {
-  in.need(right::read);
   return look(question(in, st::Read::CLUSTERS),
               [write](call& by, const st::Found& found) {
                 json::array out;
@@ -273,7 +267,6 @@ step miss_envs(call& in) {
 }
 
 step get_cluster(call& in) {
-  in.need(right::read);
   return look(question(in, st::Read::CLUSTERS),
               [](call&, const st::Found& found) {
                 return ok(cluster_view(found.clusters(0)));
@@ -296,16 +289,18 @@ step create_cluster(call& in) {
   });
 }
 
-step delete_cluster(call& in) {
+void need_to_delete_cluster(call& in) {
   in.need(in.who.is == api_caller::kind::consumer ? right::app_admin
                                                   : right::super_admin);
+}
+
+step delete_cluster(call& in) {
   auto asked = change_by(in);
   *asked.mutable_delete_cluster() = in.place;
   return propose<domain>(asked);
 }
 
 step create_key(call& in) {
-  in.need(right::app_admin);
   auto asked = change_by(in);
   *asked.mutable_create_key()->mutable_place() = in.place;
   asked.mutable_create_key()->set_secret(new_secret());
@@ -315,7 +310,6 @@ step create_key(call& in) {
 }
 
 step find_keys(call& in) {
-  in.need(right::app_admin);
   return look(question(in, st::Read::KEYS), [](call&, const st::Found& found) {
     json::array out;
     for (const auto& row : found.keys())
@@ -325,7 +319,6 @@ step find_keys(call& in) {
 }
 
 ap::AccessKey key_in_path(call& in) {
-  in.need(right::app_admin);
   ap::AccessKey out;
   *out.mutable_place() = in.place;
   out.set_id(in.id("accessKeyId"));
@@ -385,7 +378,6 @@ step set_key_enabled(call& in, ap::AccessKey key, bool is_enabled, Then then) {
 /// Continues with `then(call&, key)`, or responds with 404.
 template <class Then>
 step with_app_key(call& in, Then then) {
-  in.need(right::app_admin);
   const auto id = in.id("accessKeyId");
   return look(
       question(in, st::Read::KEYS),
@@ -408,7 +400,6 @@ http::response new_key_response(call& /*in*/, const ap::AccessKey& key) {
 }
 
 step create_app_key(call& in) {
-  in.need(right::app_admin);
   const auto env = in.query("env");
   auto asked = change_by(in);
   auto& key = *asked.mutable_create_key();
@@ -422,7 +413,6 @@ step create_app_key(call& in) {
 }
 
 step list_app_keys(call& in) {
-  in.need(right::app_admin);
   return look(question(in, st::Read::KEYS), [](call&, const st::Found& found) {
     json::array out;
     for (const auto& row : found.keys())
@@ -469,32 +459,39 @@ using enum http::method;
 #define APOLLO_KEYS APOLLO_APP "/envs/{env}/accesskeys"
 
 constexpr std::array app_rows{
-    row<create_app>(post, APOLLO_V1 "/apps"),
-    row<find_apps>(get, APOLLO_V1 "/apps"),
-    row<find_authorized>(get, APOLLO_V1 "/apps/authorized"),
-    row<find_by_self>(get, APOLLO_V1 "/apps/by-self"),
-    row<search_apps, audience::people>(get, APOLLO_V1
-                                       "/apps/search/by-appid-or-name"),
-    row<get_app>(get, APOLLO_APP),
-    row<update_app>(put, APOLLO_APP),
-    row<delete_app>(del, APOLLO_APP),
-    row<env_clusters>(get, APOLLO_APP "/envclusters"),
-    row<env_cluster_info>(get, APOLLO_APP "/env-cluster-info"),
-    row<miss_envs>(get, APOLLO_APP "/miss-envs"),
-    row<create_app_in_env>(post, APOLLO_V1 "/apps/envs/{env}"),
-    row<create_cluster>(post, APOLLO_V1 "/envs/{env}/apps/{appId}/clusters"),
-    row<get_cluster>(get, APOLLO_CLUSTER),
-    row<delete_cluster>(del, APOLLO_CLUSTER),
-    row<create_key>(post, APOLLO_KEYS),
-    row<find_keys>(get, APOLLO_KEYS),
-    row<delete_key>(del, APOLLO_KEYS "/{accessKeyId}"),
-    row<enable_key>(put, APOLLO_KEYS "/{accessKeyId}/activation"),
-    row<disable_key>(put, APOLLO_KEYS "/{accessKeyId}/deactivation"),
-    row<create_app_key>(post, APOLLO_APP "/accesskeys"),
-    row<list_app_keys>(get, APOLLO_APP "/accesskeys"),
-    row<get_app_key>(get, APOLLO_APP "/accesskeys/{accessKeyId}"),
-    row<delete_app_key>(del, APOLLO_APP "/accesskeys/{accessKeyId}"),
-    row<enable_app_key>(put, APOLLO_APP "/accesskeys/{accessKeyId}/enable")};
+    row<create_app, right::create_app>(post, APOLLO_V1 "/apps"),
+    row<find_apps, any_caller>(get, APOLLO_V1 "/apps"),
+    row<find_authorized, any_caller>(get, APOLLO_V1 "/apps/authorized"),
+    row<find_by_self, any_caller>(get, APOLLO_V1 "/apps/by-self"),
+    row<search_apps, any_caller, audience::people>(
+        get, APOLLO_V1 "/apps/search/by-appid-or-name"),
+    row<get_app, right::read>(get, APOLLO_APP),
+    row<update_app, right::app_admin>(put, APOLLO_APP),
+    row<delete_app, right::super_admin>(del, APOLLO_APP),
+    row<env_clusters, right::read>(get, APOLLO_APP "/envclusters"),
+    row<env_cluster_info, right::read>(get, APOLLO_APP "/env-cluster-info"),
+    row<miss_envs, right::read>(get, APOLLO_APP "/miss-envs"),
+    row<create_app_in_env, right::create_app>(post,
+                                              APOLLO_V1 "/apps/envs/{env}"),
+    row<create_cluster, in_operation>(post, APOLLO_V1
+                                      "/envs/{env}/apps/{appId}/clusters"),
+    row<get_cluster, right::read>(get, APOLLO_CLUSTER),
+    row<delete_cluster, need_to_delete_cluster>(del, APOLLO_CLUSTER),
+    row<create_key, right::app_admin>(post, APOLLO_KEYS),
+    row<find_keys, right::app_admin>(get, APOLLO_KEYS),
+    row<delete_key, right::app_admin>(del, APOLLO_KEYS "/{accessKeyId}"),
+    row<enable_key, right::app_admin>(put,
+                                      APOLLO_KEYS "/{accessKeyId}/activation"),
+    row<disable_key, right::app_admin>(put, APOLLO_KEYS
+                                       "/{accessKeyId}/deactivation"),
+    row<create_app_key, right::app_admin>(post, APOLLO_APP "/accesskeys"),
+    row<list_app_keys, right::app_admin>(get, APOLLO_APP "/accesskeys"),
+    row<get_app_key, right::app_admin>(get,
+                                       APOLLO_APP "/accesskeys/{accessKeyId}"),
+    row<delete_app_key, right::app_admin>(del, APOLLO_APP
+                                          "/accesskeys/{accessKeyId}"),
+    row<enable_app_key, right::app_admin>(put, APOLLO_APP
+                                          "/accesskeys/{accessKeyId}/enable")};
 
 } // namespace
 

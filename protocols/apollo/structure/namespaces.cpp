@@ -96,7 +96,6 @@ step list_namespaces(const st::Read& what) {
 }
 
 step show_one(call& in, st::Read::Kind kind) {
-  in.need(right::read);
   const auto what = question_with_details(in, kind);
   return look(
       what, [is_extended = what.with_changes()](call&, const st::Found& found) {
@@ -163,14 +162,12 @@ step create_namespaces(call& in) {
 }
 
 step delete_namespace(call& in) {
-  in.need(right::delete_namespace);
   auto asked = change_by(in);
   *asked.mutable_delete_namespace() = in.place;
   return propose<domain>(asked);
 }
 
 step find_missing(call& in) {
-  in.need(right::read);
   return look(question(in, st::Read::MISSING),
               [](call&, const st::Found& found) {
                 json::array out;
@@ -181,7 +178,6 @@ step find_missing(call& in) {
 }
 
 step create_missing(call& in) {
-  in.need(right::create_namespace);
   auto asked = change_by(in);
   *asked.mutable_create_missing() = in.place;
   return propose<domain>(asked);
@@ -199,7 +195,6 @@ step tell_statuses(call& /*in*/, const st::Found& found) {
 }
 
 step release_status(call& in) {
-  in.need(right::read);
   return look(question(in, st::Read::SETTINGS), [](call& by,
                                                    const st::Found& portal) {
     auto what = question(by, st::Read::UNRELEASED);
@@ -215,7 +210,6 @@ step release_status(call& in) {
 }
 
 step find_usage(call& in) {
-  in.need(right::read);
   return look(question(in, st::Read::USAGE), [](call&, const st::Found& found) {
     json::array out;
     for (const auto& one : found.usages())
@@ -244,7 +238,6 @@ bool has_suffix(std::string_view name) {
 }
 
 step create_definition(call& in) {
-  in.need(right::create_namespace);
   const auto& body = in.body();
   in.require(body.is(common::json_kind::object),
              "app namespace payload can not be empty");
@@ -281,8 +274,6 @@ step create_definition(call& in) {
 /// Lists the application's definitions, or all public ones if the path names no
 /// application.
 step find_definitions(call& in) {
-  if (!in.place.app().empty())
-    in.need(right::read);
   return look(question(in, st::Read::DEFINITIONS),
               [](call& by, const st::Found& found) {
                 json::array out;
@@ -294,7 +285,6 @@ step find_definitions(call& in) {
 }
 
 step find_definition(call& in) {
-  in.need(right::read);
   return look(question(in, st::Read::DEFINITIONS),
               [](call&, const st::Found& found) {
                 return ok(definition_view(found.definitions(0)));
@@ -302,7 +292,6 @@ step find_definition(call& in) {
 }
 
 step delete_definition(call& in) {
-  in.need(right::delete_namespace);
   auto asked = change_by(in);
   *asked.mutable_delete_definition() = in.place;
   return propose<domain>(asked);
@@ -313,23 +302,28 @@ using enum http::method;
 #define APOLLO_DEFINITION APOLLO_APP "/appnamespaces/{namespaceName}"
 
 constexpr std::array namespace_rows{
-    row<create_namespaces>(post, APOLLO_V1 "/namespaces"),
-    row<find_namespaces>(get, APOLLO_CLUSTER "/namespaces"),
-    row<find_namespace>(get, APOLLO_NAMESPACE),
-    row<find_public_one>(get, APOLLO_NAMESPACE "/associated-public-namespace"),
-    row<delete_namespace>(del, APOLLO_APP_NAMESPACE),
-    row<find_usage>(get, APOLLO_APP_NAMESPACE "/usage"),
-    row<release_status>(get, APOLLO_APP "/namespaces/releases/status"),
-    row<find_missing>(get, APOLLO_APP_CLUSTER "/missing-namespaces"),
-    row<create_missing>(post, APOLLO_APP_CLUSTER "/missing-namespaces"),
-    row<find_definitions>(get, APOLLO_V1 "/appnamespaces"),
-    row<find_definitions>(get, APOLLO_APP "/appnamespaces"),
-    row<create_definition>(post, APOLLO_APP "/appnamespaces"),
-    row<find_definition>(get, APOLLO_DEFINITION),
-    row<delete_definition>(del, APOLLO_DEFINITION),
-    row<find_usage>(get, APOLLO_DEFINITION "/usage"),
-    row<find_namesakes>(get, APOLLO_V1
-                        "/envs/{env}/appnamespaces/{namespaceName}/instances")};
+    row<create_namespaces, in_operation>(post, APOLLO_V1 "/namespaces"),
+    row<find_namespaces, any_caller>(get, APOLLO_CLUSTER "/namespaces"),
+    row<find_namespace, right::read>(get, APOLLO_NAMESPACE),
+    row<find_public_one, right::read>(get, APOLLO_NAMESPACE
+                                      "/associated-public-namespace"),
+    row<delete_namespace, right::delete_namespace>(del, APOLLO_APP_NAMESPACE),
+    row<find_usage, right::read>(get, APOLLO_APP_NAMESPACE "/usage"),
+    row<release_status, right::read>(get,
+                                     APOLLO_APP "/namespaces/releases/status"),
+    row<find_missing, right::read>(get,
+                                   APOLLO_APP_CLUSTER "/missing-namespaces"),
+    row<create_missing, right::create_namespace>(post, APOLLO_APP_CLUSTER
+                                                 "/missing-namespaces"),
+    row<find_definitions, any_caller>(get, APOLLO_V1 "/appnamespaces"),
+    row<find_definitions, right::read>(get, APOLLO_APP "/appnamespaces"),
+    row<create_definition, right::create_namespace>(post, APOLLO_APP
+                                                    "/appnamespaces"),
+    row<find_definition, right::read>(get, APOLLO_DEFINITION),
+    row<delete_definition, right::delete_namespace>(del, APOLLO_DEFINITION),
+    row<find_usage, right::read>(get, APOLLO_DEFINITION "/usage"),
+    row<find_namesakes, any_caller>(
+        get, APOLLO_V1 "/envs/{env}/appnamespaces/{namespaceName}/instances")};
 
 } // namespace
 

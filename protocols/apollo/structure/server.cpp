@@ -58,7 +58,6 @@ void require_default(call& in, std::string_view cluster) {
 }
 
 step put_setting(call& in) {
-  in.need(right::super_admin);
   const auto name = word(in, in.body(), "key");
   const auto written = in.text(in.body(), "value");
   in.require(!name.empty(), "ServerConfig.Key cannot be blank");
@@ -79,7 +78,6 @@ step put_setting(call& in) {
 }
 
 step delete_setting(call& in) {
-  in.need(right::super_admin);
   require_default(in, in.query("cluster"));
   auto asked = change_by(in);
   asked.mutable_delete_setting()->set_env(in.place.env());
@@ -88,7 +86,6 @@ step delete_setting(call& in) {
 }
 
 step find_settings(call& in) {
-  in.need(right::super_admin);
   return look(question(in, st::Read::SETTINGS),
               [](call& by, const st::Found& found) {
                 const auto& all = found.settings().by_name();
@@ -140,8 +137,7 @@ step tell_system(call& in, const clients::found& found) {
                          {"environments", std::move(envs)}});
 }
 
-step system_info(call& in) {
-  in.need(right::super_admin);
+step system_info(call& /*in*/) {
   clients::read what;
   what.set_doors(true);
   return ask<clients>(what, &tell_system);
@@ -162,7 +158,6 @@ const char* health_of(api::member_state state) {
 
 /// Uses the known member states and calls no other node.
 step health(call& in) {
-  in.need(right::super_admin);
   const auto id = in.required("instanceId");
   const auto members = in.node.members();
   const auto at = std::ranges::find(members->all, id, &api::member::address);
@@ -179,18 +174,21 @@ constexpr auto people = audience::people;
 #define APOLLO_CONFIG_DB APOLLO_V1 "/server/envs/{env}/config-db/config"
 
 constexpr std::array server_rows{
-    row<list_envs>(get, APOLLO_V1 "/envs"),
-    row<list_organizations>(get, APOLLO_V1 "/organizations"),
+    row<list_envs, any_caller>(get, APOLLO_V1 "/envs"),
+    row<list_organizations, any_caller>(get, APOLLO_V1 "/organizations"),
     // Apollo's Java library builds the path with a double slash.
-    row<list_organizations>(get, APOLLO_V1 "//organizations"),
-    row<put_setting, people>(post, APOLLO_PORTAL_DB),
-    row<put_setting, people>(post, APOLLO_CONFIG_DB),
-    row<delete_setting, people>(del, APOLLO_PORTAL_DB),
-    row<delete_setting, people>(del, APOLLO_CONFIG_DB),
-    row<find_settings, people>(get, APOLLO_PORTAL_DB "/find-all-config"),
-    row<find_settings, people>(get, APOLLO_CONFIG_DB "/find-all-config"),
-    row<system_info, people>(get, APOLLO_V1 "/system-info"),
-    row<health, people>(get, APOLLO_V1 "/system-info/health")
+    row<list_organizations, any_caller>(get, APOLLO_V1 "//organizations"),
+    row<put_setting, right::super_admin, people>(post, APOLLO_PORTAL_DB),
+    row<put_setting, right::super_admin, people>(post, APOLLO_CONFIG_DB),
+    row<delete_setting, right::super_admin, people>(del, APOLLO_PORTAL_DB),
+    row<delete_setting, right::super_admin, people>(del, APOLLO_CONFIG_DB),
+    row<find_settings, right::super_admin, people>(get, APOLLO_PORTAL_DB
+                                                   "/find-all-config"),
+    row<find_settings, right::super_admin, people>(get, APOLLO_CONFIG_DB
+                                                   "/find-all-config"),
+    row<system_info, right::super_admin, people>(get, APOLLO_V1 "/system-info"),
+    row<health, right::super_admin, people>(get,
+                                            APOLLO_V1 "/system-info/health")
         .with(common::route_trait::check_target)};
 
 } // namespace
