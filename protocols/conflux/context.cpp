@@ -1,11 +1,19 @@
 #include "protocols/conflux/context.hpp"
 
 #include "actors/core/model/releases/domain.hpp"
+#include "protocols/frontend/pipeline/unchecked.hpp"
 
 namespace muster::conflux {
 
 using model::releases_domain;
 using model::releases::home;
+
+result<void> call::require_checked(std::string_view action) const {
+  if (is_checked != nullptr && *is_checked)
+    return {};
+  return std::unexpected(
+      pipeline::report_unchecked("Conflux " + std::string(action)));
+}
 
 awaitable<result<pb::Found>> read(api::node& node,
                                   const api::request_meta& meta, pb::Read what,

@@ -65,6 +65,8 @@ struct call {
     if (is_checked != nullptr)
       *is_checked = true;
   }
+  /// Fails unless `mark_checked` was called. Call it before any effect.
+  result<void> require_checked(std::string_view action) const;
 };
 
 using frontend::consistency;

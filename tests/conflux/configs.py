@@ -177,6 +177,9 @@ def a_key_does_a_thing_once() -> None:
     create(node, tenant=tenant)
     ok(node.ask("DELETE", f"/api/v1/configs/{config.path}", headers=last))
     assert config.fetch().status == 200, "the retry has deleted its successor"
+    by_id, last = create(node), {"X-Idempotency-Key": shared.fresh("key")}
+    for _ in range(2):
+        ok(node.ask("DELETE", f"/api/v1/mgt/configs/{by_id.id}", headers=last))
 
 
 def lists_come_in_pages() -> None:

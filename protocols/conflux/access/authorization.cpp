@@ -70,15 +70,18 @@ result<void> authorize(const call& by, act wants, const pb::Name& what,
 
 result<void> admit(const call& by, act wants, const pb::Name& what,
                    const pb::Tenant* tenant) {
-  by.mark_checked();
   auto verdict = authorize(by, wants, what, tenant);
-  if (!verdict)
+  if (verdict)
+    by.mark_checked();
+  else
     tell_audit(by, wants, what, &verdict.error());
   return verdict;
 }
 
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
                                       pb::Change what) {
+  if (const auto checked = by.require_checked(name_of(does)); !checked)
+    co_return std::unexpected(checked.error());
   auto detail = by.shared.audit ? detail_of(what) : std::string();
   auto done = co_await change(by.node, by.meta, std::move(what));
   if (done && done->version() != 0)

@@ -21,7 +21,8 @@ result<void> admit(const call& by, act wants, const pb::Name& what,
 inline constexpr std::string_view too_often = "too many requests";
 
 /// Runs `change` for an admitted caller and records the outcome in the audit
-/// log. Use it for every change that a request makes.
+/// log. Use it for every change that a request makes. It changes nothing unless
+/// the caller was admitted.
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
                                       pb::Change what);
 

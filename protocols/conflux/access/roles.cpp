@@ -35,6 +35,8 @@ result<accounts::table_snapshot_ptr> snapshot_for(const call& by) {
 
 /// Returns whether the command's target already existed.
 awaitable<result<bool>> propose(const call& by, Command command) {
+  if (const auto checked = by.require_checked("account change"); !checked)
+    co_return std::unexpected(checked.error());
   command.set_time_ms(to_unix_ms(by.node.time().wall()));
   api::change_accounts message{
       by.meta, std::make_shared<const Command>(std::move(command))};
@@ -228,8 +230,10 @@ Command hold(const std::string& role) {
 /// All users can query their own permissions.
 awaitable<result<void>> may_ask_about(const call& by, std::string user,
                                       std::string tenant) {
-  if (!user.empty() && user == by.caller.who->name)
+  if (!user.empty() && user == by.caller.who->name) {
+    by.mark_checked();
     co_return result<void>{};
+  }
   const auto found = co_await enter(by, act::admin, std::move(tenant));
   if (!found)
     co_return std::unexpected(found.error());

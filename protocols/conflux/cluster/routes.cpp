@@ -26,11 +26,11 @@ using kind = api::change_member::what;
 constexpr milliseconds hand_over_max{5'000};
 
 result<void> admit(const call& by, cluster_act wants) {
+  if (!may(by.caller, wants))
+    return fail(errc::permission_denied,
+                "no permission for this cluster operation");
   by.mark_checked();
-  if (may(by.caller, wants))
-    return {};
-  return fail(errc::permission_denied,
-              "no permission for this cluster operation");
+  return {};
 }
 
 node_id leader_of(const api::node& node) {

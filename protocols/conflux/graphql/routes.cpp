@@ -136,16 +136,20 @@ awaitable<json::object> carry_out(common::context& c, graphql::plan wanted) {
       add_failure(out, root, named.error());
     } else {
       meta.deadline = c.node.time().steady() + field_timeout;
-      call by{c.node, api_context_of(c), meta, c.request.caller,
-              std::string(key)};
+      bool is_checked = false;
+      call by{c.node,           api_context_of(c), meta,
+              c.request.caller, std::string(key),  &is_checked};
       // Each mutation needs its own idempotency key.
       if (!key.empty() && count++ != 0)
         by.idempotency_key += "#" + std::to_string(count);
       const auto done = co_await does(by, std::move(root.given));
-      if (done)
-        out.add(root, done->body);
-      else
+      if (!done)
         add_failure(out, root, done.error());
+      else if (const auto checked = by.require_checked(root.declared->name);
+               !checked)
+        add_failure(out, root, checked.error());
+      else
+        out.add(root, done->body);
     }
   }
   co_return out.finish();
@@ -232,18 +236,21 @@ awaitable<http::response> serve_schema(common::context& /*request*/) {
                         std::string(graphql::schema_text()));
 }
 
-/// POST also counts as `reads`, because each mutation is audited separately.
+/// Each field of a request is authorized and audited separately.
 constexpr std::array rows{
     common::route{
-        http::method::get, "/api/v1/graphql", reads, {}, &serve_graphql},
+        http::method::get, "/api/v1/graphql", any_account, {}, &serve_graphql},
     common::route{http::method::post,
                   "/api/v1/graphql",
-                  reads,
+                  any_account,
                   {},
                   &serve_graphql,
                   body_bytes_max},
-    common::route{
-        http::method::get, "/api/v1/graphql/schema", reads, {}, &serve_schema},
+    common::route{http::method::get,
+                  "/api/v1/graphql/schema",
+                  any_account,
+                  {},
+                  &serve_schema},
 };
 
 } // namespace graphql_api

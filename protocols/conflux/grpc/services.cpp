@@ -194,7 +194,8 @@ public:
   explicit grpc_watch(std::shared_ptr<pipeline::grpc_call> admitted)
       : call_(std::move(admitted)), to_(call_->stream()),
         watches_(std::make_unique<subscription>(
-            call_->node(), shared_by(*call_), call_->monitor())) {}
+            call_->node(), shared_by(*call_), call_->monitor(),
+            call_->is_checked)) {}
 
   awaitable<void> run() {
     auto why = co_await serve();
@@ -309,7 +310,7 @@ open_watch(const std::shared_ptr<pipeline::grpc_call>& admitted) {
 }
 
 constexpr pipeline::grpc_method grpc_methods[] = {
-    {"conflux.v1.ConfigService", "FetchConfig", checked_reads,
+    {"conflux.v1.ConfigService", "FetchConfig", reads,
      &serve_unary<fetch_config>},
     {"conflux.v1.ManagementService", "PublishConfig", writes,
      &serve_unary<release<v1::PublishConfigRequest, publish>>},

@@ -9,11 +9,12 @@
 /// Request parsing and responses shared by all Conflux routes.
 namespace muster::conflux {
 
-/// Routes require an authenticated caller, whose permissions `admit` then
-/// checks. The audit log records requests to routes with `writes`.
-inline constexpr common::permission reads{
+/// For routes that show no tenant's data, or that guard each of their
+/// operations themselves.
+inline constexpr common::permission any_account{
     common::scope::accounts, common::action::read, common::resource::identity};
-/// With these, the chain rejects a success that `admit` has not allowed.
+/// The chain requires an authenticated caller, and rejects a success that
+/// `admit` has not allowed. The audit log records requests with `writes`.
 constexpr common::permission in_tenant(common::action what,
                                        common::audited recorded) {
   return {.where = common::scope::accounts,
@@ -22,7 +23,7 @@ constexpr common::permission in_tenant(common::action what,
           .recorded = recorded,
           .checked_in_handler = true};
 }
-inline constexpr auto checked_reads =
+inline constexpr auto reads =
     in_tenant(common::action::read, common::audited::by_action);
 inline constexpr auto writes =
     in_tenant(common::action::write, common::audited::by_action);

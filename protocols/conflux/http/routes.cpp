@@ -296,7 +296,6 @@ public:
   }
   void add_fetch(std::string pattern) {
     add(method::get, std::move(pattern), fetch_config);
-    rows_.back().needs = checked_reads;
     rows_.back().traits = common::route_trait::io_thread;
   }
   void add_signed(std::string pattern, common::handler call) {

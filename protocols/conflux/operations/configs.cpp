@@ -379,6 +379,8 @@ awaitable<result<answer>> delete_config(const call& by, json::object asked) {
     const auto again = co_await change(by.node, by.meta, std::move(what));
     if (!again)
       co_return again.error().code == errc::not_found ? why(found) : why(again);
+    // The same user was authorized for the original request.
+    by.mark_checked();
   }
   co_return done_with(200, "deleted");
 }

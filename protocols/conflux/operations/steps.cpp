@@ -115,6 +115,7 @@ awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
 
 awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
                                          std::function<bool(pb::Found&)> sift) {
+  by.mark_checked();
   for (std::size_t pages = 0;; ++pages) {
     const auto how =
         pages == 0 ? consistency::linearizable : consistency::local;

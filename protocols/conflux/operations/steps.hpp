@@ -28,7 +28,8 @@ awaitable<result<pb::Found>> locate(const call& by, const json::object& asked,
                                     act wants, pb::Read what = {});
 
 /// Returns the first page, starting at `what.from`, that is not empty after
-/// `sift`. `sift` returns whether it kept anything.
+/// `sift`, which must remove what the caller cannot list. It returns whether it
+/// kept anything.
 awaitable<result<pb::Found>> sifted_page(const call& by, pb::Read what,
                                          std::function<bool(pb::Found&)> sift);
 /// Returns the suspended tenants among those of a list's entries. Listing one

@@ -66,11 +66,13 @@ result<pb::Name> name_of_key(std::string_view key) {
 }
 
 subscription::subscription(api::node& node, const api_context& shared,
-                           std::shared_ptr<pipeline::access_monitor> access)
+                           std::shared_ptr<pipeline::access_monitor> access,
+                           bool& is_checked)
     : watcher(shared.watchers), node_(node), shared_(shared),
       access_(std::move(access)), place_(shared.watches) {
   access_->require(
       [this](const access::caller& who) { return may_read_keys(who); });
+  is_checked = true;
 }
 
 awaitable<result<void>> subscription::add(std::vector<std::string> keys) {

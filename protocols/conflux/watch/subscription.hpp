@@ -21,8 +21,10 @@ result<pb::Name> name_of_key(std::string_view key);
 /// on the connection's thread. `node` and `shared` must outlive it.
 class subscription final : public frontend::watcher {
 public:
+  /// Sets `is_checked`, because it authorizes every key that it watches.
   subscription(api::node& node, const api_context& shared,
-               std::shared_ptr<pipeline::access_monitor> access);
+               std::shared_ptr<pipeline::access_monitor> access,
+               bool& is_checked);
   subscription(const subscription&) = delete;
   subscription& operator=(const subscription&) = delete;
   ~subscription() override { access_->require({}); }

@@ -157,6 +157,7 @@ awaitable<result<answer>> add_webhook(const call& by, json::object all) {
 
 answer visible(const call& by, const pb::Found& found,
                const std::string& tenant) {
+  by.mark_checked();
   json::array shown;
   for (const auto& hook : found.webhooks())
     if ((tenant.empty() || tenant == hook.tenant())
@@ -305,6 +306,7 @@ awaitable<result<answer>> decide_signed(const call& by,
   const auto signer = co_await signer_of(by, request, about);
   if (!signer)
     co_return std::unexpected(signer.error());
+  by.mark_checked();
   auto asked = signed_decision(request.body, *signer, about, approves);
   if (!asked)
     co_return std::unexpected(asked.error());
@@ -315,7 +317,7 @@ awaitable<result<answer>> decide_signed(const call& by,
   named->name = asked->actor();
   auto caller = by.caller;
   caller.who = std::move(named);
-  const call as{by.node, by.shared, by.meta, caller};
+  const call as{by.node, by.shared, by.meta, caller, {}, by.is_checked};
   const auto done =
       co_await change(as, act::publish, about.name(), std::move(*asked));
   if (!done)

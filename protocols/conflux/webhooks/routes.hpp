@@ -13,7 +13,8 @@ common::product webhook_product(std::shared_ptr<const api_context> shared);
 inline constexpr common::permission account_or_signature{
     .where = common::scope::accounts,
     .what = common::action::none,
-    .strict = common::strict_rule::unchanged};
+    .strict = common::strict_rule::unchanged,
+    .checked_in_handler = true};
 awaitable<http::response> serve_approve(common::context& request);
 awaitable<http::response> serve_reject(common::context& request);
 
