@@ -22,6 +22,7 @@
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/console/parts.hpp"
 #include "protocols/console/session.hpp"
+#include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/watch/adapters.hpp"
 
 namespace muster::console {
@@ -69,7 +70,10 @@ class event_stream final : private frontend::watcher {
 public:
   event_stream(common::context& page, std::vector<call> calls)
       : watcher(parts_of(page).watchers), page_(page),
-        place_(parts_of(page).streams) {
+        place_(parts_of(page).streams), login_(page.request) {
+    const auto chain = parts_of(page).to_apis->chain();
+    if (auto found = chain.admit_caller(login_); !found.denied)
+      access_.emplace(chain, login_, std::move(found.who), pause_min);
     for (auto& one : calls) {
       watched_.push_back({std::move(one)});
       watch_rows(watched_.size() - 1);
@@ -101,6 +105,10 @@ private:
 
   common::context& page_;
   const common::held_permit place_;
+  const login_view login_;
+  /// Empty if the caller was not admitted. Each step checks it, instead of its
+  /// timer, so that the page receives the ended session before the stream ends.
+  std::optional<pipeline::access_monitor> access_;
   common::actor_bridge& bridge_ = common::actor_bridge::here();
   std::vector<watched> watched_;
   /// At most one response per call, because none starts while the client lags.
@@ -204,9 +212,8 @@ steady_time event_stream::begin_due_calls() {
 awaitable<frontend::next_call> event_stream::step(frontend::stream_sink& to) {
   if (page_.client_gone() || failure_)
     co_return std::nullopt;
-  const auto& to_apis = *parts_of(page_).to_apis;
   // Anonymous callers must not occupy the slots of logged-in users.
-  const bool may_stay = !to_apis.asks_who() || to_apis.user_of(page_.request);
+  const bool may_stay = access_ && !access_->check();
   if (auto json = session_json(page_); json != session_) {
     session_ = std::move(json);
     tell("session", session_);

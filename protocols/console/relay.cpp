@@ -25,6 +25,9 @@ constexpr std::string_view token_header = "X-Console-Session";
 constexpr std::string_view headers_passed_on[] = {"X-Forwarded-For",
                                                   "X-Real-IP", "User-Agent"};
 
+constexpr common::permission logged_in{
+    common::scope::console, common::action::read, common::resource::identity};
+
 common::shown_credentials read_session(const http::request& request) {
   return {.token = request.header(token_header)};
 }
@@ -160,9 +163,9 @@ relay::make(common::context& page, const call& wanted, purpose why) const {
     request.meta.deadline =
         page.node.time().steady() + limits_.request_deadline;
     // The relay's route checks the session; the original route checks the rest.
-    pipeline::request_access admitted(unlimited_.chain(), *one.to->row,
-                                      *one.to->owner, request, admission.who,
-                                      page.client, limits_.rights_every);
+    pipeline::request_access admitted(chain(), *one.to->row, *one.to->owner,
+                                      request, admission.who, page.client,
+                                      limits_.rights_every);
     common::context inner{page.node,
                           request,
                           page.client,
@@ -200,19 +203,21 @@ bool relay::would_admit(const http::request& page, const call& wanted) const {
   if (one.refused)
     return false;
   // A node that is merely busy has not revoked any permissions.
-  const auto known =
-      auth_.recognise(one.to->row->needs.where, access::transport_kind::http,
-                      page.peer_ip, read_session(one.request));
   const pipeline::http_view view(*one.to->row, *one.to->owner, one.request);
-  return known && *known
-         && !unlimited_.chain().authorize(view, (*known)->caller);
+  return !chain().admit_caller(view).denied;
 }
 
 access::principal_ptr relay::user_of(const http::request& page) const {
-  const auto known = auth_.recognise(
-      common::scope::console, access::transport_kind::http, page.peer_ip,
-      {.token = http::cookie_of(page, session_cookie)});
-  return known && *known ? (*known)->by.who : nullptr;
+  const login_view view(page);
+  return chain().admit_caller(view).who.by.who;
+}
+
+login_view::login_view(const http::request& page) noexcept
+    : request_view(logged_in, {}, access::transport_kind::http, page.peer_ip),
+      page_(page) {}
+
+common::shown_credentials login_view::credentials() const {
+  return {.token = http::cookie_of(page_, session_cookie)};
 }
 
 } // namespace muster::console

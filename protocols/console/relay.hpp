@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "protocols/console/call.hpp"
+#include "protocols/frontend/pipeline/chain.hpp"
 #include "protocols/transport/http/request_dispatcher.hpp"
 #include "protocols/transport/http/server.hpp"
 
@@ -27,6 +28,19 @@ using reach = std::function<std::optional<common::permission>(
 struct answer {
   unsigned status = 200;
   std::string body;
+};
+
+/// A page's request for `relay::chain`, which admits it if a user is logged in
+/// or none has to be. The request outlives it.
+class login_view final : public pipeline::request_view {
+public:
+  explicit login_view(const http::request& page) noexcept;
+
+  common::shown_credentials credentials() const override;
+  std::vector<std::string> resources() const override { return {}; }
+
+private:
+  const http::request& page_;
 };
 
 /// Sends the page's requests to other products, with the same checks as a
@@ -54,6 +68,8 @@ public:
   /// Whether the call would be authorized. Nothing is executed or recorded.
   bool would_admit(const http::request& page, const call& wanted) const;
 
+  /// Applies no rate limits.
+  pipeline::chain chain() const { return unlimited_.chain(); }
   bool asks_who() const noexcept { return asks_who_; }
   /// Returns the logged-in user, or null.
   access::principal_ptr user_of(const http::request& page) const;
