@@ -128,12 +128,6 @@ ClientMetric metric(const described& what, const figure& value) {
   return one;
 }
 
-milliseconds leaderless_for(const runtime::partition_figures& of,
-                            steady_time now) {
-  const auto since = of.leaderless_since.get();
-  return since == 0 ? milliseconds{0} : now - steady_time{milliseconds{since}};
-}
-
 std::vector<MetricFamily> job_metrics(const api::job_host& host) {
   common::metric_list out;
   for (const auto& job : host.status()) {
@@ -205,14 +199,13 @@ private:
         "How long this node's replica has had no leader; 0 if it has one",
         MetricType::Gauge,
         {}};
-    const auto now = node_.time().steady();
     const auto& partitions = node_.figures().partitions;
     for (std::size_t p = 0; p < partitions.size(); ++p) {
       if (partitions[p].held.get() == 0)
         continue;
       ClientMetric one;
       const std::chrono::duration<double> so_long =
-          leaderless_for(partitions[p], now);
+          node_.leaderless_for(partition_id{p});
       one.gauge.value = so_long.count();
       one.label = {{"partition", std::to_string(p)}};
       family.metric.push_back(std::move(one));
@@ -246,15 +239,6 @@ private:
 std::shared_ptr<prometheus::Collectable>
 node_metrics(const runtime::node& node) {
   return std::make_shared<collector>(node);
-}
-
-std::size_t count_leaderless(const runtime::node& node, milliseconds at_least) {
-  const auto now = node.time().steady();
-  std::size_t count = 0;
-  for (const auto& each : node.figures().partitions)
-    if (each.held.get() != 0 && leaderless_for(each, now) >= at_least)
-      ++count;
-  return count;
 }
 
 } // namespace muster

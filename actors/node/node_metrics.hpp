@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <memory>
 
 #include <prometheus/collectable.h>
@@ -13,8 +12,5 @@ namespace muster {
 /// to other nodes. Any thread; `node` outlives it.
 std::shared_ptr<prometheus::Collectable>
 node_metrics(const runtime::node& node);
-
-/// How many of the partitions held here have known of no leader for so long.
-std::size_t count_leaderless(const runtime::node& node, milliseconds at_least);
 
 } // namespace muster

@@ -1,11 +1,13 @@
 #include "protocols/muster/health.hpp"
 
 #include <atomic>
+#include <cstdint>
 #include <map>
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <boost/asio/post.hpp>
 
@@ -26,7 +28,7 @@ using common::json_out;
 constexpr milliseconds loop_silence_max{5'000};
 
 struct health_parts final : common::product_parts {
-  health_sources from;
+  common::io_pool* pool = nullptr;
   /// For each event loop, when its unanswered ping was posted, or zero.
   std::vector<std::shared_ptr<std::atomic<steady_time>>> asked_at;
 };
@@ -46,7 +48,7 @@ std::string loop_trouble(const context& c) {
   for (std::size_t i = 0; i < parts.asked_at.size(); ++i) {
     steady_time since{};
     if (parts.asked_at[i]->compare_exchange_strong(since, now))
-      boost::asio::post(parts.from.pool->io(i),
+      boost::asio::post(parts.pool->io(i),
                         [cell = parts.asked_at[i]] { *cell = steady_time{}; });
     else if (now - since > loop_silence_max)
       hangs = true;
@@ -67,7 +69,12 @@ std::string storage_trouble(const context& c) {
 }
 
 std::string cluster_trouble(const context& c) {
-  return parts_of(c).from.leaderless_for(pipeline::usual_election_time) != 0
+  std::vector<partition_id> all;
+  for (std::uint64_t n = 0; n <= c.node.facts().partitions; ++n)
+    all.push_back(partition_id{n});
+  const pipeline::readiness_needs needs{
+      .leaders = all, .election_time = pipeline::usual_election_time};
+  return !pipeline::leaders_of(c.node, needs).is_ready()
              ? "a partition has no leader; check that a majority of the "
                "members is running and connected"
              : "";
@@ -175,12 +182,12 @@ constexpr common::route foreign_rows[] = {
 
 } // namespace
 
-void add_health(std::vector<common::product>& to, health_sources from,
+void add_health(std::vector<common::product>& to, common::io_pool* pool,
                 std::string console_path) {
   auto parts = std::make_shared<health_parts>();
-  while (from.pool != nullptr && parts->asked_at.size() < from.pool->size())
+  while (pool != nullptr && parts->asked_at.size() < pool->size())
     parts->asked_at.push_back(std::make_shared<std::atomic<steady_time>>());
-  parts->from = std::move(from);
+  parts->pool = pool;
   to.push_back({.name = "muster",
                 .context_path = {},
                 .routes = own_rows,

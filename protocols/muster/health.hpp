@@ -1,7 +1,5 @@
 #pragma once
 
-#include <cstddef>
-#include <functional>
 #include <string>
 #include <vector>
 
@@ -12,16 +10,10 @@
 /// actor.
 namespace muster::admin {
 
-struct health_sources {
-  common::io_pool* pool = nullptr; ///< must outlive the listener
-  /// Counts the local partitions that have had no leader for that long. It is
-  /// called on any thread.
-  std::function<std::size_t(milliseconds)> leaderless_for = {};
-};
-
 /// Adds `/health` and its subpaths, and Batata's `/v3/console/health`, which is
-/// also served below `console_path`.
-void add_health(std::vector<common::product>& to, health_sources from,
+/// also served below `console_path`. `pool` must outlive the listener; it is
+/// null if the routes are only listed.
+void add_health(std::vector<common::product>& to, common::io_pool* pool,
                 std::string console_path);
 
 } // namespace muster::admin

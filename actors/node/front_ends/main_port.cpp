@@ -14,7 +14,6 @@
 #include "actors/node/front_ends/shared_ports.hpp"
 #include "actors/node/front_ends/side_port.hpp"
 #include "actors/node/interfaces.hpp"
-#include "actors/node/node_metrics.hpp"
 #include "actors/node/security/strict_routes.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "protocols/common/calls/questions.hpp"
@@ -142,11 +141,7 @@ main_port_products(const settings& s, const main_port_dependencies& with) {
   nacos::add_core(all, with.api, path);
   all.push_back(nacos::probes_product(with.api, with.probes, path));
   const auto* from = with.process;
-  const auto leaderless = [from](milliseconds at_least) {
-    return count_leaderless(from->node, at_least);
-  };
-  admin::add_health(all, {from != nullptr ? &from->pool : nullptr, leaderless},
-                    path);
+  admin::add_health(all, from != nullptr ? &from->pool : nullptr, path);
   all.push_back(
       admin::status_product([from] { return from->node.balancer(); }));
   all.push_back(admin::exposure_product(

@@ -443,6 +443,15 @@ std::string node::not_ready_reason() const {
   return {};
 }
 
+milliseconds node::leaderless_for(partition_id partition) const {
+  const auto& all = figures().partitions;
+  if (partition.value >= all.size() || all[partition.value].held.get() == 0)
+    return milliseconds{0};
+  const auto since = all[partition.value].leaderless_since.get();
+  return since == 0 ? milliseconds{0}
+                    : time().steady() - steady_time{milliseconds{since}};
+}
+
 api::member_list_ptr node::members() const {
   return impl_->context.members.load();
 }

@@ -59,9 +59,9 @@ enum class import_source : std::uint8_t {
   administrator = 4,
 };
 
-/// Life: construct, `start`, serve, `drain`, `stop`, destruct; in that order, on
-/// one thread. The stores must outlive it. `api::node`'s members may be called
-/// by any thread between `start` and the destructor.
+/// Life: construct, `start`, serve, `drain`, `stop`, destruct; in that order,
+/// on one thread. The stores must outlive it. `api::node`'s members may be
+/// called by any thread between `start` and the destructor.
 class node final : public api::node, public api::readiness {
 public:
   node(node_options options, raft::log_store& logs, raft::state_store& tables,
@@ -143,6 +143,7 @@ public:
   const node_figures& figures() const;
 
   std::string not_ready_reason() const override;
+  milliseconds leaderless_for(partition_id partition) const override;
 
   /// The actors by name, for tests that kill them.
   std::vector<std::pair<std::string, caf::actor>> actors() const;

@@ -32,6 +32,19 @@ struct readiness {
   bool is_ready() const noexcept { return reason.empty(); }
 };
 
+/// The part of `readiness_of` that is about leaders.
+inline readiness leaders_of(const api::node& node,
+                            const readiness_needs& needs) {
+  if (node.facts().standalone)
+    return {};
+  for (const auto& partition : needs.leaders)
+    if (needs.election_time == milliseconds{0}
+            ? node.group(partition).leader.value == 0
+            : api::leaderless_for(node, partition) >= needs.election_time)
+      return {"no contact with a leader", &partition};
+  return {};
+}
+
 inline readiness readiness_of(const api::node& node,
                               const readiness_needs& needs = {}) {
   const bool tolerates_state = !needs.writable_storage
@@ -40,16 +53,7 @@ inline readiness readiness_of(const api::node& node,
   if (!tolerates_state)
     if (auto reason = api::not_ready_reason(node); !reason.empty())
       return {std::move(reason)};
-  if (node.facts().standalone)
-    return {};
-  for (const auto& partition : needs.leaders) {
-    const auto group = node.group(partition);
-    if (needs.election_time == milliseconds{0}
-            ? group.leader.value == 0
-            : group.last_contact > needs.election_time)
-      return {"no contact with a leader", &partition};
-  }
-  return {};
+  return leaders_of(node, needs);
 }
 
 } // namespace muster::pipeline
