@@ -5,17 +5,12 @@
 #include <string>
 #include <string_view>
 
+#include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/conflux/context.hpp"
 
 /// Authorization and rate limiting for tenants.
 namespace muster::conflux {
-
-enum class act : std::uint8_t { read, write, remove, list, publish, admin };
-
-/// Empty trailing parts of `what` select a whole application or tenant, or all
-/// of Conflux if the tenant is empty too. This is a pure function.
-bool may(const access::caller& who, act wants, const pb::Name& what);
 
 /// Call it once per request; `tenant` may be null. Fails with
 /// `permission_denied` for a missing permission or a suspended tenant, and with
@@ -26,7 +21,8 @@ result<void> admit(const call& by, act wants, const pb::Name& what,
 inline constexpr std::string_view too_often = "too many requests";
 
 /// Runs `change` for an admitted caller and records the outcome in the audit
-/// log. Use it for every change that a request makes.
+/// log. Use it for every change that a request makes. It changes nothing unless
+/// the caller was admitted.
 awaitable<result<pb::Changed>> change(const call& by, act does, pb::Name of,
                                       pb::Change what);
 

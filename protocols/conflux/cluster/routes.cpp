@@ -6,10 +6,10 @@
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/cluster/member_address.hpp"
 #include "actors/core/model/releases/numbers.hpp"
+#include "actors/core/permissions/conflux.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/leadership.hpp"
 #include "protocols/conflux/access/administration.hpp"
-#include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/views.hpp"
 #include "protocols/frontend/pipeline/readiness.hpp"
@@ -26,11 +26,11 @@ using kind = api::change_member::what;
 constexpr milliseconds hand_over_max{5'000};
 
 result<void> admit(const call& by, cluster_act wants) {
+  if (!may(by.caller, wants))
+    return fail(errc::permission_denied,
+                "no permission for this cluster operation");
   by.mark_checked();
-  if (may(by.caller, wants))
-    return {};
-  return fail(errc::permission_denied,
-              "no permission for this cluster operation");
+  return {};
 }
 
 node_id leader_of(const api::node& node) {
