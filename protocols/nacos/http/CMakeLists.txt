@@ -1,5 +1,6 @@
 muster_library(muster_protocols_nacos ROOMS
   DEPS muster_protocols_nacos_udp muster_protocols_nacos_codec
   muster_protocols_common PCH net)
-target_link_libraries(muster_protocols_nacos PRIVATE muster_protocols_nacos_configs)
+target_link_libraries(muster_protocols_nacos PRIVATE muster_protocols_nacos_configs
+  muster_frontend_store)
 target_link_libraries(muster_protocols_nacos PRIVATE ${MUSTER_YAML})

@@ -6,6 +6,7 @@
 #include "protocols/common/calls/census.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/json_out.hpp"
+#include "protocols/frontend/store/store.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/http/calls.hpp"
@@ -17,7 +18,6 @@ namespace muster::nacos {
 
 namespace {
 
-using common::ask;
 using common::json_out;
 
 constexpr std::size_t quota = 200;
@@ -52,10 +52,10 @@ space_row public_row(std::uint64_t config_count) {
 
 /// All namespaces, `public` first.
 awaitable<result<std::vector<space_row>>> load_spaces(context& c) {
-  api::query query{c.request.meta, partition_id{0}, {}};
-  query.what.mutable_namespaces();
-  const auto stored =
-      co_await ask(c.node.tables(partition_id{0}), std::move(query));
+  const frontend::store spaces(c.node, c.request.meta, partition_id{0});
+  pb::Query query;
+  query.mutable_namespaces();
+  const auto stored = co_await spaces.read_local(std::move(query));
   if (!stored)
     co_return std::unexpected(stored.error());
   const auto counted = co_await common::count_configs(asker_of(c));

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "protocols/frontend/store/store.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
@@ -123,9 +124,8 @@ handled get_health(context& c) {
 /// Memory is updated together with the tables, so only the replicas can lag.
 handled catch_up(context& c) {
   for (std::uint64_t p = 1; p <= c.node.facts().partitions; ++p) {
-    const auto replica = c.node.replica(partition_id{p});
-    const api::read_barrier barrier{c.request.meta};
-    const auto done = co_await common::ask(replica, barrier);
+    const frontend::store partition(c.node, c.request.meta, partition_id{p});
+    const auto done = co_await partition.barrier();
     if (!done)
       co_return refused(done.error());
   }

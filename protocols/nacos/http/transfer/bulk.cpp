@@ -6,6 +6,7 @@
 
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/calls/run_all.hpp"
+#include "protocols/frontend/store/store.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/configs/content_check.hpp"
@@ -181,10 +182,10 @@ awaitable<receipt> deliver(context& c, std::span<const parcel> all,
 awaitable<result<bool>> space_exists(context& c, std::string_view id) {
   if (id == public_namespace)
     co_return true;
-  const partition_id first{0};
-  api::query query{c.request.meta, first, {}};
-  query.what.mutable_namespaces();
-  const auto all = co_await common::ask(c.node.tables(first), std::move(query));
+  const frontend::store spaces(c.node, c.request.meta, partition_id{0});
+  pb::Query query;
+  query.mutable_namespaces();
+  const auto all = co_await spaces.read_local(std::move(query));
   if (!all)
     co_return std::unexpected(all.error());
   for (const auto& row : all->what->namespaces().rows())
