@@ -6,7 +6,7 @@
 #include "actors/core/base/properties.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/model/apollo/editing.hpp"
-#include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/formats/syntax.hpp"
 
 namespace muster::apollo {

@@ -2,6 +2,8 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
+#include <utility>
 
 #include <boost/asio/awaitable.hpp>
 
@@ -22,5 +24,22 @@ boost::asio::awaitable<result<void>> offload(std::function<void()> job);
 /// Offloads `job` if its input is large, and otherwise runs it at once.
 boost::asio::awaitable<result<void>>
 offload_if_large(std::size_t input_bytes, std::function<void()> job);
+
+/// Like `offload`, for a job that holds a large document or archive. Only a few
+/// of these may wait, but they wait for as long as it takes.
+boost::asio::awaitable<result<void>>
+offload_document(std::function<void()> job);
+
+/// `offload_document` for a job that returns a result.
+template <class T>
+boost::asio::awaitable<result<T>>
+run_on_worker(std::function<result<T>()> job) {
+  std::optional<result<T>> made;
+  std::function<void()> keep = [&made, &job] { made.emplace(job()); };
+  auto ran = co_await offload_document(std::move(keep));
+  if (!ran)
+    co_return std::unexpected(std::move(ran.error()));
+  co_return std::move(*made);
+}
 
 } // namespace muster::common

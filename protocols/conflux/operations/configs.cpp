@@ -3,7 +3,7 @@
 
 #include "actors/core/model/releases/rules.hpp"
 #include "actors/core/model/table.hpp"
-#include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/conflux/guards/content.hpp"
 #include "protocols/conflux/guards/sealer.hpp"
 #include "protocols/conflux/operations/steps.hpp"

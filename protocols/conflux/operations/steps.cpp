@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "actors/core/base/base64.hpp"
-#include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/conflux/guards/content.hpp"
 #include "protocols/conflux/guards/sealer.hpp"
 

@@ -1,6 +1,6 @@
 #include "protocols/nacos/configs/content_check.hpp"
 
-#include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/nacos/codec/config_type.hpp"
 
 namespace muster::nacos::configs {

@@ -1,6 +1,6 @@
 #include <boost/json/serialize.hpp>
 
-#include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/requests/multipart.hpp"
 #include "protocols/nacos/ai/http/call.hpp"
 #include "protocols/nacos/codec/names.hpp"

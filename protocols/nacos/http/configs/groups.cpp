@@ -5,7 +5,7 @@
 #include <mutex>
 
 #include "actors/core/model/config/admin.hpp"
-#include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"

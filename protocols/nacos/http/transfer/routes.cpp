@@ -4,7 +4,7 @@
 #include <map>
 
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/calls/offload.hpp"
 #include "protocols/common/requests/multipart.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
