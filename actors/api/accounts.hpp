@@ -2,8 +2,7 @@
 
 #include <memory>
 
-#include <caf/typed_actor.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/messages.hpp"
 
 namespace muster::accounts {
@@ -26,8 +25,8 @@ struct change_accounts {
 
 /// Maintains the node's `account_snapshot`. There is one per node.
 using account_cache_actor =
-    caf::typed_actor<caf::replies_to<change_accounts>::with<model::outcome>>;
+    actor_handle<replies_to<change_accounts, model::outcome>>;
 
 } // namespace muster::api
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::change_accounts)
+MUSTER_LOCAL_MESSAGE(api::change_accounts)

@@ -1,8 +1,6 @@
 #pragma once
 
-#include <caf/typed_actor.hpp>
-
-#include "actors/api/message_code.hpp"
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/messages.hpp"
 
 /// Typed interfaces of the actors that other folders may use. One line per
@@ -13,26 +11,26 @@
 namespace muster::api {
 
 /// A Raft group member (one per partition held here).
-using replica_actor
-  = caf::typed_actor<caf::replies_to<propose>::with<model::outcome>,
-                     caf::replies_to<read_barrier>::with<log_index>>;
+using replica_actor =
+    actor_handle<replies_to<propose, model::outcome>,
+                 replies_to<read_barrier, log_index>>;
 
 /// Applies and reads a partition's tables; detached, a small fixed pool.
 using state_actor =
-    caf::typed_actor<caf::replies_to<load_config>::with<config_loaded>,
-                     caf::replies_to<load_service>::with<service_state>,
-                     caf::replies_to<query>::with<answer>>;
+    actor_handle<replies_to<load_config, config_loaded>,
+                 replies_to<load_service, service_state>,
+                 replies_to<query, answer>>;
 
 /// Fans out changes of the configs of one (namespace, group).
-using config_group_actor
-  = caf::typed_actor<caf::replies_to<watch_configs>::with<done>,
-                     caf::replies_to<unwatch_configs>::with<done>,
-                     caf::reacts_to<model::event>>;
+using config_group_actor =
+    actor_handle<replies_to<watch_configs, done>,
+                 replies_to<unwatch_configs, done>,
+                 reacts_to<model::event>>;
 
 /// Who is in the cluster, and where the groups are.
-using placement_actor
-  = caf::typed_actor<caf::replies_to<survey_members>::with<member_survey>,
-                     caf::replies_to<change_member>::with<model::outcome>>;
+using placement_actor =
+    actor_handle<replies_to<survey_members, member_survey>,
+                 replies_to<change_member, model::outcome>>;
 
 // -- service ------------------------------------------------------------------
 
@@ -45,7 +43,7 @@ struct publish_instances {
   /// `<ip>:<port>#true` or a connection id.
   std::string client_id;
   /// The connection whose end retracts this; null for heart-beat clients.
-  caf::actor owner;
+  any_actor owner;
   std::vector<std::shared_ptr<const naming::instance>> instances;
   /// Done on this node even if another one is responsible for the client: here
   /// and below. Set by nodes that ask each other.
@@ -88,15 +86,15 @@ struct change_service {
 /// -> how many watches this service has.
 struct count_watchers {};
 
-using service_actor
-  = caf::typed_actor<caf::replies_to<publish_instances>::with<done>,
-                     caf::replies_to<retract_instances>::with<done>,
-                     caf::replies_to<beat_instance>::with<beat_answer>,
-                     caf::replies_to<change_service>::with<model::outcome>,
-                     caf::replies_to<watch_service>::with<naming::service_view_ptr>,
-                     caf::replies_to<unwatch_service>::with<done>,
-                     caf::replies_to<count_watchers>::with<std::size_t>,
-                     caf::reacts_to<model::event>>;
+using service_actor =
+    actor_handle<replies_to<publish_instances, done>,
+                 replies_to<retract_instances, done>,
+                 replies_to<beat_instance, beat_answer>,
+                 replies_to<change_service, model::outcome>,
+                 replies_to<watch_service, naming::service_view_ptr>,
+                 replies_to<unwatch_service, done>,
+                 replies_to<count_watchers, std::size_t>,
+                 reacts_to<model::event>>;
 
 // -- namespaces ---------------------------------------------------------------
 
@@ -128,54 +126,50 @@ struct service_page {
 
 /// Supervises the services and config groups of all namespaces; delegates to
 /// the namespace's own actor.
-using namespaces_actor
-  = caf::typed_actor<caf::replies_to<open_service>::with<service_opened>,
-                     caf::replies_to<open_config_group>::with<config_group_actor>,
-                     caf::replies_to<list_services>::with<service_page>,
-                     caf::replies_to<watch_names>::with<done>,
-                     caf::replies_to<unwatch_names>::with<done>>;
+using namespaces_actor =
+    actor_handle<replies_to<open_service, service_opened>,
+                 replies_to<open_config_group, config_group_actor>,
+                 replies_to<list_services, service_page>,
+                 replies_to<watch_names, done>,
+                 replies_to<unwatch_names, done>>;
 
 } // namespace muster::api
 
-#define MUSTER_LOCAL(type) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::type)
-MUSTER_LOCAL(api::done)
-MUSTER_LOCAL(api::propose)
-MUSTER_LOCAL(api::read_barrier)
-MUSTER_LOCAL(api::load_config)
-MUSTER_LOCAL(api::config_loaded)
-MUSTER_LOCAL(api::load_service)
-MUSTER_LOCAL(api::service_state)
-MUSTER_LOCAL(api::query)
-MUSTER_LOCAL(api::answer)
-MUSTER_LOCAL(api::survey_members)
-MUSTER_LOCAL(api::member_survey)
-MUSTER_LOCAL(api::change_member)
-MUSTER_LOCAL(api::watch_configs)
-MUSTER_LOCAL(api::unwatch_configs)
-MUSTER_LOCAL(api::config_fired)
-MUSTER_LOCAL(api::watch_service)
-MUSTER_LOCAL(api::unwatch_service)
-MUSTER_LOCAL(api::service_fired)
-MUSTER_LOCAL(api::watch_names)
-MUSTER_LOCAL(api::unwatch_names)
-MUSTER_LOCAL(api::name_fired)
-MUSTER_LOCAL(api::publish_instances)
-MUSTER_LOCAL(api::publish_refused)
-MUSTER_LOCAL(api::retract_instances)
-MUSTER_LOCAL(api::beat_instance)
-MUSTER_LOCAL(api::beat_answer)
-MUSTER_LOCAL(api::change_service)
-MUSTER_LOCAL(api::count_watchers)
-MUSTER_LOCAL(api::open_service)
-MUSTER_LOCAL(api::service_opened)
-MUSTER_LOCAL(api::open_config_group)
-MUSTER_LOCAL(api::list_services)
-MUSTER_LOCAL(api::service_page)
-MUSTER_LOCAL(api::config_group_actor)
-MUSTER_LOCAL(naming::service_view_ptr)
-MUSTER_LOCAL(model::outcome)
-MUSTER_LOCAL(model::event)
-MUSTER_LOCAL(log_index)
-#undef MUSTER_LOCAL
-
-MUSTER_COMMON_MESSAGES(extern template);
+MUSTER_LOCAL_MESSAGE(api::done)
+MUSTER_LOCAL_MESSAGE(api::propose)
+MUSTER_LOCAL_MESSAGE(api::read_barrier)
+MUSTER_LOCAL_MESSAGE(api::load_config)
+MUSTER_LOCAL_MESSAGE(api::config_loaded)
+MUSTER_LOCAL_MESSAGE(api::load_service)
+MUSTER_LOCAL_MESSAGE(api::service_state)
+MUSTER_LOCAL_MESSAGE(api::query)
+MUSTER_LOCAL_MESSAGE(api::answer)
+MUSTER_LOCAL_MESSAGE(api::survey_members)
+MUSTER_LOCAL_MESSAGE(api::member_survey)
+MUSTER_LOCAL_MESSAGE(api::change_member)
+MUSTER_LOCAL_MESSAGE(api::watch_configs)
+MUSTER_LOCAL_MESSAGE(api::unwatch_configs)
+MUSTER_LOCAL_MESSAGE(api::config_fired)
+MUSTER_LOCAL_MESSAGE(api::watch_service)
+MUSTER_LOCAL_MESSAGE(api::unwatch_service)
+MUSTER_LOCAL_MESSAGE(api::service_fired)
+MUSTER_LOCAL_MESSAGE(api::watch_names)
+MUSTER_LOCAL_MESSAGE(api::unwatch_names)
+MUSTER_LOCAL_MESSAGE(api::name_fired)
+MUSTER_LOCAL_MESSAGE(api::publish_instances)
+MUSTER_LOCAL_MESSAGE(api::publish_refused)
+MUSTER_LOCAL_MESSAGE(api::retract_instances)
+MUSTER_LOCAL_MESSAGE(api::beat_instance)
+MUSTER_LOCAL_MESSAGE(api::beat_answer)
+MUSTER_LOCAL_MESSAGE(api::change_service)
+MUSTER_LOCAL_MESSAGE(api::count_watchers)
+MUSTER_LOCAL_MESSAGE(api::open_service)
+MUSTER_LOCAL_MESSAGE(api::service_opened)
+MUSTER_LOCAL_MESSAGE(api::open_config_group)
+MUSTER_LOCAL_MESSAGE(api::list_services)
+MUSTER_LOCAL_MESSAGE(api::service_page)
+MUSTER_LOCAL_MESSAGE(api::config_group_actor)
+MUSTER_LOCAL_MESSAGE(naming::service_view_ptr)
+MUSTER_LOCAL_MESSAGE(model::outcome)
+MUSTER_LOCAL_MESSAGE(model::event)
+MUSTER_LOCAL_MESSAGE(log_index)

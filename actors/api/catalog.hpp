@@ -5,8 +5,7 @@
 #include <string>
 #include <vector>
 
-#include <caf/typed_actor.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/messages.hpp"
 
 namespace muster::catalog {
@@ -50,15 +49,15 @@ struct catalog_fired {
 
 /// Maintains the node's catalog. There is one per node.
 using catalog_manager_actor =
-    caf::typed_actor<caf::replies_to<change_catalog>::with<model::outcome>,
-                     caf::replies_to<catch_up_catalog>::with<done>,
-                     caf::replies_to<watch_catalog>::with<done>,
-                     caf::replies_to<unwatch_catalog>::with<done>>;
+    actor_handle<replies_to<change_catalog, model::outcome>,
+                 replies_to<catch_up_catalog, done>,
+                 replies_to<watch_catalog, done>,
+                 replies_to<unwatch_catalog, done>>;
 
 } // namespace muster::api
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::change_catalog)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::catch_up_catalog)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::watch_catalog)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::unwatch_catalog)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::catalog_fired)
+MUSTER_LOCAL_MESSAGE(api::change_catalog)
+MUSTER_LOCAL_MESSAGE(api::catch_up_catalog)
+MUSTER_LOCAL_MESSAGE(api::watch_catalog)
+MUSTER_LOCAL_MESSAGE(api::unwatch_catalog)
+MUSTER_LOCAL_MESSAGE(api::catalog_fired)

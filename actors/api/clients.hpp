@@ -9,8 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include <caf/typed_actor.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/connection.hpp"
 #include "actors/core/cluster/client_balance.hpp"
 
@@ -92,15 +91,15 @@ using question_handler = std::function<void(
 
 /// Spreads clients over the nodes. One per node.
 using balancer_actor =
-    caf::typed_actor<caf::replies_to<survey_loads>::with<load_survey>,
-                     caf::replies_to<ask_front_ends>::with<front_end_answers>,
-                     caf::replies_to<balance_clients>::with<clients_balanced>>;
+    actor_handle<replies_to<survey_loads, load_survey>,
+                 replies_to<ask_front_ends, front_end_answers>,
+                 replies_to<balance_clients, clients_balanced>>;
 
 } // namespace muster::api
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::survey_loads)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::load_survey)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::ask_front_ends)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::front_end_answers)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::balance_clients)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::clients_balanced)
+MUSTER_LOCAL_MESSAGE(api::survey_loads)
+MUSTER_LOCAL_MESSAGE(api::load_survey)
+MUSTER_LOCAL_MESSAGE(api::ask_front_ends)
+MUSTER_LOCAL_MESSAGE(api::front_end_answers)
+MUSTER_LOCAL_MESSAGE(api::balance_clients)
+MUSTER_LOCAL_MESSAGE(api::clients_balanced)

@@ -10,8 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include <caf/typed_actor.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/actors.hpp"
 
 /// One long-lived client stream (gRPC now, WebSocket later) as an actor.
@@ -173,36 +172,34 @@ struct client_active {};
 /// The transport or stream ended.
 struct stream_closed {};
 
-using connection_actor
-  = caf::typed_actor<caf::replies_to<client_publish>::with<done>,
-                     caf::replies_to<client_retract>::with<done>,
-                     caf::replies_to<client_subscribe>::with<naming::service_view_ptr>,
-                     caf::replies_to<client_unsubscribe>::with<done>,
-                     caf::replies_to<client_listen>::with<done>,
-                     caf::replies_to<list_watches>::with<client_watches>,
-                     caf::replies_to<client_watch_names>::with<done>,
-                     caf::replies_to<client_unwatch_names>::with<done>,
-                     caf::reacts_to<client_sync_names>,
-                     caf::reacts_to<client_reset>,
-                     caf::reacts_to<push_answered>,
-                     caf::reacts_to<client_active>,
-                     caf::reacts_to<stream_closed>>;
+using connection_actor =
+    actor_handle<replies_to<client_publish, done>,
+                 replies_to<client_retract, done>,
+                 replies_to<client_subscribe, naming::service_view_ptr>,
+                 replies_to<client_unsubscribe, done>,
+                 replies_to<client_listen, done>,
+                 replies_to<list_watches, client_watches>,
+                 replies_to<client_watch_names, done>,
+                 replies_to<client_unwatch_names, done>,
+                 reacts_to<client_sync_names>,
+                 reacts_to<client_reset>,
+                 reacts_to<push_answered>,
+                 reacts_to<client_active>,
+                 reacts_to<stream_closed>>;
 
 } // namespace muster::api
 
-#define MUSTER_LOCAL(type) CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::type)
-MUSTER_LOCAL(api::client_publish)
-MUSTER_LOCAL(api::client_retract)
-MUSTER_LOCAL(api::client_subscribe)
-MUSTER_LOCAL(api::client_unsubscribe)
-MUSTER_LOCAL(api::client_listen)
-MUSTER_LOCAL(api::list_watches)
-MUSTER_LOCAL(api::client_watches)
-MUSTER_LOCAL(api::client_watch_names)
-MUSTER_LOCAL(api::client_unwatch_names)
-MUSTER_LOCAL(api::client_sync_names)
-MUSTER_LOCAL(api::client_reset)
-MUSTER_LOCAL(api::push_answered)
-MUSTER_LOCAL(api::client_active)
-MUSTER_LOCAL(api::stream_closed)
-#undef MUSTER_LOCAL
+MUSTER_LOCAL_MESSAGE(api::client_publish)
+MUSTER_LOCAL_MESSAGE(api::client_retract)
+MUSTER_LOCAL_MESSAGE(api::client_subscribe)
+MUSTER_LOCAL_MESSAGE(api::client_unsubscribe)
+MUSTER_LOCAL_MESSAGE(api::client_listen)
+MUSTER_LOCAL_MESSAGE(api::list_watches)
+MUSTER_LOCAL_MESSAGE(api::client_watches)
+MUSTER_LOCAL_MESSAGE(api::client_watch_names)
+MUSTER_LOCAL_MESSAGE(api::client_unwatch_names)
+MUSTER_LOCAL_MESSAGE(api::client_sync_names)
+MUSTER_LOCAL_MESSAGE(api::client_reset)
+MUSTER_LOCAL_MESSAGE(api::push_answered)
+MUSTER_LOCAL_MESSAGE(api::client_active)
+MUSTER_LOCAL_MESSAGE(api::stream_closed)

@@ -3,9 +3,7 @@
 #include <cstdint>
 #include <memory>
 
-#include <caf/allowed_unsafe_message_type.hpp>
-#include <caf/typed_actor.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/actors.hpp"
 
 namespace muster::api {
@@ -22,7 +20,7 @@ struct propose_in_term {
 };
 
 using fenced_replica_actor =
-    caf::typed_actor<caf::replies_to<propose_in_term>::with<model::outcome>>;
+    actor_handle<replies_to<propose_in_term, model::outcome>>;
 
 /// A struct, so that headers without CAF can declare it.
 struct fenced_replica {
@@ -31,4 +29,4 @@ struct fenced_replica {
 
 } // namespace muster::api
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::propose_in_term)
+MUSTER_LOCAL_MESSAGE(api::propose_in_term)

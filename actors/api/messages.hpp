@@ -9,9 +9,7 @@
 #include <string>
 #include <vector>
 
-#include <caf/actor.hpp>
-#include <caf/allowed_unsafe_message_type.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/members.hpp"
 #include "actors/api/request_meta.hpp"
 #include "actors/core/base/clock.hpp"
@@ -134,7 +132,7 @@ struct change_member {
 /// can hold many watches. The watched actor monitors `target`: a watch dies with
 /// it. The target monitors the watched actor and watches anew if that dies.
 struct watcher {
-  caf::actor target;
+  any_actor target;
   std::uint64_t token = 0;
 };
 

@@ -7,10 +7,9 @@
 #include <string>
 #include <vector>
 
-#include <caf/fwd.hpp>
-
 #include "actors/api/accounts.hpp"
 #include "actors/api/actors.hpp"
+#include "actors/api/caf_declarations.hpp"
 #include "actors/api/catalog.hpp"
 #include "actors/api/config_index.hpp"
 #include "actors/api/connection.hpp"

@@ -5,9 +5,7 @@
 #include <cstdint>
 #include <utility>
 
-#include <caf/actor.hpp>
-#include <caf/allowed_unsafe_message_type.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/row_watches.hpp"
 
 /// What the watch actor sends to an event loop.
@@ -38,11 +36,11 @@ struct row_subscriber {
   /// Beyond this many undelivered changes, one `overflowed` replaces the rest.
   static constexpr std::size_t backlog_max = 16'384;
 
-  row_subscriber(caf::actor loop, void (*handler)(const row_event&))
+  row_subscriber(any_actor loop, void (*handler)(const row_event&))
       : bridge(std::move(loop)), receive(handler) {}
 
   /// The loop's actor bridge, which calls `receive` on the loop's thread.
-  const caf::actor bridge;
+  const any_actor bridge;
   void (*const receive)(const row_event&);
   /// The actor counts each `changed` in, and the loop counts it out.
   std::atomic<std::size_t> backlog{0};
@@ -52,4 +50,4 @@ struct row_subscriber {
 
 } // namespace muster::api
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(::muster::api::row_event)
+MUSTER_LOCAL_MESSAGE(api::row_event)

@@ -16,7 +16,7 @@ add_subdirectory(security)
 
 # Everything but main() is a library, so that a test can run a whole server on
 # a faulty file system.
-muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_server.cpp
+muster_library(muster_application PCH node BATCH 10 SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
   certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
   front_ends/console_parts.cpp front_ends/side_port.cpp

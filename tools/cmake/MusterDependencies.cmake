@@ -63,6 +63,9 @@ muster_add_pch(json DEPS Boost::headers Boost::json protobuf::libprotobuf
 muster_add_pch(actors DEPS CAF::core protobuf::libprotobuf spdlog::spdlog
   HEADERS ${standard} ${protobuf} ${caf} <caf/event_based_actor.hpp>
   <caf/stateful_actor.hpp> <caf/typed_event_based_actor.hpp> <spdlog/spdlog.h>)
-muster_add_pch(net DEPS CAF::core Boost::headers Boost::json protobuf::libprotobuf
+# Front ends do not see CAF. The node and the tests that start actors see both sides.
+muster_add_pch(net DEPS Boost::headers Boost::json protobuf::libprotobuf spdlog::spdlog
+  HEADERS ${standard} ${protobuf} ${asio} <boost/json.hpp> <spdlog/spdlog.h>)
+muster_add_pch(node DEPS CAF::core Boost::headers Boost::json protobuf::libprotobuf
   spdlog::spdlog
   HEADERS ${standard} ${protobuf} ${caf} ${asio} <boost/json.hpp> <spdlog/spdlog.h>)

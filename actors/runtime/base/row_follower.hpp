@@ -14,6 +14,7 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/core/base/backoff.hpp"
 #include "actors/runtime/base/accept.hpp"
 #include "actors/runtime/node/context.hpp"

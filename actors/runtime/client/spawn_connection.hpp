@@ -6,6 +6,7 @@
 
 #include "actors/api/actors.hpp"
 #include "actors/api/connection.hpp"
+#include "actors/api/message_code.hpp"
 
 namespace muster::runtime {
 

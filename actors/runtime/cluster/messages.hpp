@@ -7,6 +7,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/core/cluster/membership_core.hpp"
 
 namespace muster::pb {

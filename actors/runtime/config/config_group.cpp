@@ -111,7 +111,8 @@ public:
     }
     self_
       ->request(parts_.parent, rules_.request_timeout,
-                retire_group{parts_.group, self_})
+                retire_group{parts_.group,
+                             caf::actor_cast<api::config_group_actor>(self_)})
       .then([this](const api::done&) { retire(); },
             [this](const caf::error&) {
               self_->delayed_send(self_, rules_.idle_group_kept, check_idle{});

@@ -2,6 +2,7 @@
 
 #include <caf/actor.hpp>
 
+#include "actors/api/message_code.hpp"
 #include "actors/api/node.hpp"
 #include "actors/api/row_watches.hpp"
 #include "actors/runtime/jobs/job_registry.hpp"

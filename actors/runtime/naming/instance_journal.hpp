@@ -11,6 +11,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "actors/api/handle_cell.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/api/service_directory.hpp"
 #include "actors/core/distro/journal.hpp"
 #include "actors/runtime/base/figures.hpp"

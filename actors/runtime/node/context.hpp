@@ -11,6 +11,7 @@
 #include "actors/api/catalog.hpp"
 #include "actors/api/config_index.hpp"
 #include "actors/api/members.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/api/service_directory.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/raft/types.hpp"

@@ -11,6 +11,7 @@
 #include <caf/actor.hpp>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/message_code.hpp"
 
 namespace muster::runtime {
 

@@ -11,6 +11,7 @@
 #include "actors/api/accounts.hpp"
 #include "actors/api/clients.hpp"
 #include "actors/api/handle_cell.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/api/node.hpp"
 #include "actors/runtime/base/figures.hpp"
 #include "actors/runtime/cluster/messages.hpp"

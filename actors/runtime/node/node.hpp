@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "actors/api/message_code.hpp"
 #include "actors/api/node.hpp"
 #include "actors/api/readiness.hpp"
 #include "actors/api/row_watches.hpp"

@@ -6,6 +6,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/runtime/raft/member.hpp"
 
 /// Messages for partition proxies and for the partition server.

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ids.hpp"
 #include "actors/core/model/apply.hpp"

@@ -9,6 +9,7 @@
 #include <caf/typed_actor.hpp>
 
 #include "actors/api/actors.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/core/raft/message.hpp"
 #include "actors/runtime/raft/comparer.hpp"
 #include "actors/runtime/raft/snapshots.hpp"

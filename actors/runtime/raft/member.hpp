@@ -14,6 +14,7 @@
 
 #include "actors/api/actors.hpp"
 #include "actors/api/fenced_proposal.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/cluster/members.hpp"
 #include "actors/core/cluster/rebalance.hpp"

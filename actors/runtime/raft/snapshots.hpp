@@ -10,6 +10,7 @@
 #include <caf/allowed_unsafe_message_type.hpp>
 #include <caf/typed_actor.hpp>
 
+#include "actors/api/message_code.hpp"
 #include "actors/api/messages.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/raft/ports.hpp"

@@ -13,6 +13,7 @@
 
 #include "actors/api/actors.hpp"
 #include "actors/api/config_index.hpp"
+#include "actors/api/message_code.hpp"
 #include "actors/core/cluster/partition_view.hpp"
 #include "actors/core/raft/ports.hpp"
 #include "actors/runtime/base/reply.hpp"

@@ -10,9 +10,11 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include <caf/actor_cast.hpp>
 #include <caf/actor_companion.hpp>
+#include <caf/actor_system.hpp>
 #include <caf/exit_reason.hpp>
-#include <caf/send.hpp>
+#include <caf/mailbox_element.hpp>
 #include <caf/system_messages.hpp>
 
 #include "actors/api/burst.hpp"
@@ -96,8 +98,7 @@ struct actor_bridge::impl : api::sleeper,
   impl(asio::io_context& context, caf::actor_system& system, const clock& t,
        settings s)
       : io(context), time(t), conf(s), sweeper(context),
-        handle(system.spawn<caf::actor_companion, caf::hidden>()),
-        self(caf::actor_cast<caf::strong_actor_ptr>(handle)) {
+        handle(system.spawn<caf::actor_companion, caf::hidden>()) {
     companion().on_enqueue([this](caf::mailbox_element_ptr element) {
       if (arrived.push(std::move(element)) && !api::burst::hold(shared_from_this()))
         wake();
@@ -128,8 +129,8 @@ struct actor_bridge::impl : api::sleeper,
   bool deliver(caf::mailbox_element& element);
   void lost(const caf::actor_addr& who);
 
-  std::optional<caf::message_id> enter(std::unique_ptr<pending_ask> ask,
-                                       steady_time deadline);
+  std::optional<std::uint64_t> enter(std::unique_ptr<pending_ask> ask,
+                                     steady_time deadline);
   void fail_later(std::unique_ptr<pending_ask> ask, error why) {
     post([ask = std::move(ask), why = std::move(why)]() mutable {
       ask->fail(std::move(why));
@@ -158,8 +159,7 @@ struct actor_bridge::impl : api::sleeper,
   asio::steady_timer sweeper;
   bool sweeper_armed = false;
   bool closed = false;
-  caf::actor handle;
-  caf::strong_actor_ptr self;
+  api::any_actor handle;
   burst arrived;
 
   std::vector<slot> slots;
@@ -308,7 +308,7 @@ void actor_bridge::impl::lost(const caf::actor_addr& who) {
 // -- asks
 // ----------------------------------------------------------------------
 
-std::optional<caf::message_id>
+std::optional<std::uint64_t>
 actor_bridge::impl::enter(std::unique_ptr<pending_ask> ask,
                           steady_time deadline) {
   if (closed || open >= conf.asks_max) {
@@ -330,7 +330,7 @@ actor_bridge::impl::enter(std::unique_ptr<pending_ask> ask,
   ++open;
   earliest = std::min(earliest, deadline);
   arm_sweeper();
-  return caf::make_message_id((s.generation << slot_bits) | index);
+  return (s.generation << slot_bits) | index;
 }
 
 std::unique_ptr<pending_ask> actor_bridge::impl::release(std::size_t index) {
@@ -519,7 +519,7 @@ steady_time actor_bridge::default_deadline() const {
   return impl_->time.steady() + impl_->conf.default_timeout;
 }
 
-caf::actor actor_bridge::handle() const {
+const api::any_actor& actor_bridge::handle() const noexcept {
   return impl_->handle;
 }
 
@@ -542,17 +542,13 @@ void actor_bridge::close() {
     box->wake();
 }
 
-std::optional<caf::message_id>
+std::optional<std::uint64_t>
 actor_bridge::enter(std::unique_ptr<pending_ask> ask, steady_time deadline) {
   return impl_->enter(std::move(ask), deadline);
 }
 
 void actor_bridge::fail_later(std::unique_ptr<pending_ask> ask, error why) {
   impl_->fail_later(std::move(ask), std::move(why));
-}
-
-const caf::strong_actor_ptr& actor_bridge::self() const noexcept {
-  return impl_->self;
 }
 
 } // namespace muster::common

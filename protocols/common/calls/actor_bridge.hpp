@@ -10,11 +10,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include <caf/actor.hpp>
-#include <caf/actor_system.hpp>
-#include <caf/mailbox_element.hpp>
-#include <caf/message_id.hpp>
-
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/actors.hpp"
 #include "actors/api/catalog.hpp"
 #include "actors/api/messages.hpp"
@@ -67,8 +63,8 @@ public:
   /// `now` + the default timeout.
   steady_time default_deadline() const;
 
-  /// The handle that watched actors notify (`api::watcher::target`).
-  caf::actor handle() const;
+  /// The sender of all asks, and the target of watches (`api::watcher`).
+  const api::any_actor& handle() const noexcept;
 
   /// Asks that wait for their answer, and inboxes that are open.
   std::size_t open_asks() const noexcept;
@@ -87,12 +83,11 @@ public:
 
   /// Enters an ask into the table. The request id to send, or nothing if the
   /// table is full or closed; then the ask fails soon with the reason.
-  std::optional<caf::message_id> enter(std::unique_ptr<pending_ask> ask,
-                                       steady_time deadline);
+  std::optional<std::uint64_t> enter(std::unique_ptr<pending_ask> ask,
+                                     steady_time deadline);
   /// Fails an ask from the io_context, not from within the caller: a loop over
   /// failing asks must not nest.
   void fail_later(std::unique_ptr<pending_ask> ask, error why);
-  const caf::strong_actor_ptr& self() const noexcept;
 
 private:
   struct impl;

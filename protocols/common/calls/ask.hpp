@@ -2,17 +2,13 @@
 
 #include <concepts>
 #include <memory>
+#include <typeinfo>
 #include <utility>
 
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include <caf/actor_cast.hpp>
-#include <caf/response_type.hpp>
-#include <caf/send.hpp>
-#include <caf/typed_actor.hpp>
-
-#include "actors/api/errors.hpp"
+#include "actors/api/actor_handle.hpp"
 #include "actors/api/messages.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
 
@@ -21,35 +17,11 @@ namespace muster::common {
 
 namespace detail {
 
-/// The one answer type of `Message` in `Handle`'s interface.
-template <class Handle, class Message>
-struct answer_of {
-  using list = caf::response_type_t<typename Handle::signatures, Message>;
-  static_assert(caf::detail::tl_size<list>::value == 1,
-                "ask() wants exactly one answer value");
-  using type = typename caf::detail::tl_head<list>::type;
-};
-
 /// Messages that carry `request_meta` state their own deadline.
 template <class Message>
 concept has_meta = requires(const Message& m) {
   { m.meta.deadline } -> std::convertible_to<steady_time>;
 };
-
-template <class Answer>
-result<Answer> take_answer(caf::mailbox_element& element) {
-  auto& content = element.content();
-  if (content.template match_elements<Answer>()) {
-    // Only an unshared message may be moved from.
-    if (content.shared())
-      return content.template get_as<Answer>(0);
-    return std::move(content.template get_mutable_as<Answer>(0));
-  }
-  if (content.template match_elements<caf::error>())
-    return std::unexpected(
-        api::from_caf(content.template get_as<caf::error>(0)));
-  return fail(errc::internal, "internal error: unexpected response type");
-}
 
 template <class Answer, class Handler>
 class typed_ask final : public pending_ask {
@@ -57,7 +29,7 @@ public:
   typed_ask(Handler handler, trace::span traced)
       : handler_(std::move(handler)), traced_(std::move(traced)) {}
   void complete(caf::mailbox_element& answer) override {
-    finish(take_answer<Answer>(answer));
+    finish(api::take_response<Answer>(answer));
   }
   void fail(error why) override { finish(std::unexpected(std::move(why))); }
 
@@ -96,9 +68,7 @@ void start_ask(const Handle& target, Message&& message, Handler handler) {
   const auto id = here.enter(std::move(ask), deadline);
   if (!id)
     return;
-  caf::actor_cast<caf::abstract_actor*>(target)->enqueue(
-      caf::make_mailbox_element(here.self(), *id, {}, std::move(message)),
-      nullptr);
+  api::enqueue_message(*target, here.handle(), *id, message);
 }
 
 } // namespace detail
@@ -120,9 +90,9 @@ void start_ask(const Handle& target, Message&& message, Handler handler) {
 /// `deadline_exceeded` when the deadline passed, `resource_exhausted` when this
 /// thread's bound of open asks is hit.
 template <class Handle, class Message>
-auto ask(Handle target, Message message) -> boost::asio::awaitable<
-    result<typename detail::answer_of<Handle, Message>::type>> {
-  using answer = typename detail::answer_of<Handle, Message>::type;
+auto ask(Handle target, Message message)
+    -> boost::asio::awaitable<result<api::response_to<Handle, Message>>> {
+  using answer = api::response_to<Handle, Message>;
   return boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
                                      void(result<answer>)>(
       [](auto done, Handle to, Message what) {
@@ -133,9 +103,10 @@ auto ask(Handle target, Message message) -> boost::asio::awaitable<
 
 /// Sends without waiting for an answer (fire and forget). Any thread.
 template <class Handle, class Message>
+  requires requires { typename api::response_to<Handle, Message>; }
 void tell(const Handle& target, Message message) {
   if (target)
-    caf::anon_send(target, std::move(message));
+    api::enqueue_message(*target, {}, 0, message);
 }
 
 } // namespace muster::common

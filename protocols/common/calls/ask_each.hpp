@@ -14,10 +14,9 @@ namespace muster::common {
 /// otherwise behaves like `ask`.
 template <class Handle, class Make>
 auto ask_each(std::vector<Handle> targets, Make make)
-    -> boost::asio::awaitable<std::vector<result<typename detail::answer_of<
-        Handle, decltype(make(std::size_t{}))>::type>>> {
-  using answer =
-      typename detail::answer_of<Handle, decltype(make(std::size_t{}))>::type;
+    -> boost::asio::awaitable<std::vector<
+        result<api::response_to<Handle, decltype(make(std::size_t{}))>>>> {
+  using answer = api::response_to<Handle, decltype(make(std::size_t{}))>;
   using answers = std::vector<result<answer>>;
   if (targets.empty())
     co_return answers{};

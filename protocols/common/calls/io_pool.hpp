@@ -10,6 +10,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
 
+#include "actors/api/caf_declarations.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
 
 /// The threads that front-ends run on.

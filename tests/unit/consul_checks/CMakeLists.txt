@@ -1,2 +1,2 @@
-muster_test(consul_checks_test PCH net
+muster_test(consul_checks_test PCH node
   DEPS muster_protocols_consul_checks muster_tls muster_runtime muster_storage_memory)

@@ -1,1 +1,1 @@
-muster_test(grpc_test PCH net DEPS muster_protocols_grpc muster_tls gRPC::grpc++)
+muster_test(grpc_test PCH node DEPS muster_protocols_grpc muster_tls gRPC::grpc++)

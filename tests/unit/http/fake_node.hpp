@@ -7,6 +7,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
+#include "actors/api/message_code.hpp"
 #include "actors/api/node.hpp"
 #include "actors/core/accounts/table_snapshot.hpp"
 

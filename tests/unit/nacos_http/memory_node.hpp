@@ -9,6 +9,7 @@
 #include <caf/actor_system.hpp>
 #include <caf/actor_system_config.hpp>
 
+#include "actors/api/message_code.hpp"
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/requests/route.hpp"

@@ -19,6 +19,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/api/burst.hpp"
+#include "actors/api/message_code.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/offload.hpp"
