@@ -13,6 +13,7 @@ import sys
 from pathlib import Path
 
 from cpp_text import functions, strip
+from include_graph import IncludeGraph
 
 FILE_LINES_MAX = 800
 FUNCTION_LINES_MAX = 70
@@ -180,10 +181,12 @@ DIRECT_STORE_ACCESS_ALLOWED = (
     "protocols/nacos/configs/store.cpp",
     # These are not ported yet.
     "protocols/nacos/ai/store.cpp",
-    "protocols/nacos/http/configs/operations.cpp",
-    "protocols/nacos/http/namespace.cpp",
-    "protocols/nacos/http/transfer/bulk.cpp",
 )
+# The only files in protocols that reach a CAF header. Others use protocols/common/calls/ask.hpp.
+CAF_ADAPTERS = ("protocols/common/calls/actor_bridge.cpp",)
+# Envelopes, and the data that products share. Any other generated header belongs to one product.
+SHARED_PROTOBUFS = {f"muster/{name}.pb.h" for name in
+                    ("audit", "catalog", "command", "import", "lock", "query", "record")}
 CORE_BANNED = (r"\b(?:steady_clock|system_clock)::now\b|\bgetenv\b|\bstd::(?:o|i)?fstream\b")
 CORE_ALLOWED = ("actors/core/base/clock",)
 
@@ -265,6 +268,35 @@ def include_directions(tree):
                 yield f"{name}:{line}: {folder} may not include {target}"
             if quote == "<" and target.startswith(forbidden):
                 yield f"{name}:{line}: {folder} may not include <{target}>"
+
+
+def indirect_includes_in(sources):
+    graph = IncludeGraph(sources)
+    users = {}  # generated header -> folder of protocols -> chains of includes
+
+    def is_private(header):
+        return (header.startswith(("muster/", "doors/")) and header.endswith(".pb.h")
+                and header not in SHARED_PROTOBUFS)
+
+    for name in sources:
+        if not name.startswith("protocols/"):
+            continue
+        chain = next(graph.chains(name, lambda header: header.startswith(CAF)), None)
+        if chain and name not in CAF_ADAPTERS:
+            yield f"{name}:1: reaches CAF: {' -> '.join(chain[1:])}"
+        for chain in graph.chains(name, is_private):
+            users.setdefault(chain[-1], {}).setdefault(name.split("/")[1], []).append(chain)
+    for folders in users.values():
+        # The folder that uses a header most is taken for its owner.
+        owner, *others = sorted(folders, key=lambda each, of=folders: -len(of[each]))
+        for other in others:
+            name, *chain = min(folders[other], key=len)
+            yield f"{name}:1: reaches a protobuf of protocols/{owner}: {' -> '.join(chain)}"
+
+
+def indirect_includes(tree):
+    names = tree.of(".cpp", ".hpp", ".proto", under=(*PRODUCT, "proto/"))
+    return indirect_includes_in({name: tree.text(name) for name in names})
 
 
 def file_sizes(tree):
@@ -525,7 +557,28 @@ def self_check(_):
     for text, bad in RETURNS:
         if bool(RETURNED_AWAIT.search(text)) != bad:
             yield f"tests/lint/lint.py: {text!r}: {'not ' if bad else ''}found"
+    for added, expected in INCLUDES:
+        found = [each.split(":")[0] for each in indirect_includes_in(INCLUDED | added)]
+        if found != expected:
+            yield f"tests/lint/lint.py: {added!r}: {found} instead of {expected}"
 
+
+INCLUDED = {
+    "actors/a.hpp": '#include "actors/b.hpp"',
+    "actors/b.hpp": '#include "actors/a.hpp"\n#include <caf/fwd.hpp>',
+    "actors/domain.hpp": '#include "muster/one.pb.h"\n#include "muster/command.pb.h"',
+    "proto/muster/two.proto": 'import "muster/one.proto";',
+    "protocols/one/a.cpp": '#include "actors/domain.hpp"',
+    "protocols/one/b.cpp": '#include "muster/one.pb.h"',
+}
+INCLUDES = [
+    ({"protocols/two/a.cpp": '#include "actors/a.hpp"'}, ["protocols/two/a.cpp"]),
+    ({"protocols/two/a.cpp": '// #include "actors/a.hpp"'}, []),
+    ({CAF_ADAPTERS[0]: '#include "actors/a.hpp"'}, []),
+    ({"protocols/two/a.cpp": '#include "actors/domain.hpp"'}, ["protocols/two/a.cpp"]),
+    ({"protocols/two/a.cpp": '#include "muster/command.pb.h"'}, []),
+    ({"protocols/two/a.cpp": '#include "muster/two.pb.h"'}, ["protocols/two/a.cpp"]),
+]
 
 CASES = [
     ('void f() { CHECK(x); }\nTEST_CASE("a") { f(); }\nTEST_CASE("b") { g(); }\n', [3]),
@@ -579,7 +632,7 @@ def missing_readmes(tree):
 
 
 RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_asks, pure_core,
-         awaits_in_returned_conditions, direct_store_access,
+         awaits_in_returned_conditions, direct_store_access, indirect_includes,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
          settings_are_obeyed, module_settings_are_obeyed, modules_stay_in_their_folders,
          one_cluster_harness, shell_syntax, self_check]
