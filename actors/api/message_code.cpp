@@ -17,9 +17,9 @@ namespace muster::api {
 
 // The messages that front ends send.
 #define MUSTER_SENT(type)                                                      \
-  template void enqueue_message<type>(                                         \
-      caf::abstract_actor&, const any_actor&, std::uint64_t,                   \
-      std::add_lvalue_reference_t<type>)
+  template void enqueue_message<type>(caf::abstract_actor&, const any_actor&,  \
+                                      std::uint64_t,                           \
+                                      std::add_lvalue_reference_t<type>)
 MUSTER_SENT(ask_front_ends);
 MUSTER_SENT(balance_clients);
 MUSTER_SENT(beat_instance);
