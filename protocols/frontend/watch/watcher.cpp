@@ -171,16 +171,6 @@ private:
 void watch_group::stop() {
   is_stopped_ = true;
   source_.interrupt();
-  report_if_empty();
-}
-
-bool watch_group::wait_empty(milliseconds at_most) {
-  return empty_.wait_for(at_most) == std::future_status::ready;
-}
-
-void watch_group::report_if_empty() {
-  if (is_stopped_ && size_ == 0 && !was_emptied_.exchange(true))
-    emptied_.set_value();
 }
 
 watcher::watcher(std::shared_ptr<watch_group> group)
@@ -188,15 +178,14 @@ watcher::watcher(std::shared_ptr<watch_group> group)
       time_(common::actor_bridge::here().time()),
       timer_(common::actor_bridge::here().io()) {
   loop_->watchers.push_back(*this);
-  ++group_->size_;
+  group_->watchers_.enter();
 }
 
 watcher::~watcher() {
   for (const auto& one : watches_)
     loop_->remove(*this, one);
   loop_->watchers.erase(loop_->watchers.iterator_to(*this));
-  --group_->size_;
-  group_->report_if_empty();
+  group_->watchers_.leave();
 }
 
 void watcher::watch(const row_selector& rows, std::size_t tag) {

@@ -2,7 +2,6 @@
 
 #include <atomic>
 #include <cstddef>
-#include <future>
 #include <memory>
 #include <string>
 #include <vector>
@@ -13,6 +12,7 @@
 
 #include "actors/api/row_watches.hpp"
 #include "actors/core/base/clock.hpp"
+#include "protocols/common/limits/drain_count.hpp"
 #include "protocols/common/requests/http_types.hpp"
 
 /// Waiting for changes of table rows.
@@ -27,23 +27,21 @@ public:
   explicit watch_group(api::row_watches& source) : source_(source) {}
 
   /// Watchers that exist, with or without watches.
-  std::size_t size() const noexcept { return size_; }
+  std::size_t size() const noexcept { return watchers_.size(); }
   bool is_stopped() const noexcept { return is_stopped_; }
   /// Wakes every watcher, so that it sees `is_stopped`.
   void stop();
   /// After `stop`, blocks until no watcher is left. Not on an event loop.
-  bool wait_empty(milliseconds at_most);
+  bool wait_empty(milliseconds at_most) {
+    return watchers_.wait_empty(at_most);
+  }
 
 private:
   friend class watcher;
-  void report_if_empty();
 
   api::row_watches& source_;
-  std::atomic<std::size_t> size_{0};
+  common::drain_count watchers_;
   std::atomic<bool> is_stopped_{false};
-  std::atomic<bool> was_emptied_{false};
-  std::promise<void> emptied_;
-  const std::future<void> empty_ = emptied_.get_future();
 };
 
 /// One change, shown to all watchers of one event loop in turn.

@@ -21,22 +21,14 @@ std::optional<admission::place> admission::take(std::string address) {
     }
     addresses_.take_beyond(network);
   }
+  open_.enter();
   return place(shared_from_this(), std::move(address));
 }
 
 void admission::left(const std::string& address) {
   addresses_.give(network_of(address));
   all_.give();
-  if (all_.in_use() != 0)
-    return;
-  // Taking the lock prevents a lost wake-up between the check and the wait.
-  { const std::lock_guard lock(mutex_); }
-  empty_.notify_all();
-}
-
-bool admission::wait_empty(milliseconds at_most) {
-  std::unique_lock lock(mutex_);
-  return empty_.wait_for(lock, at_most, [this] { return in_use() == 0; });
+  open_.leave();
 }
 
 } // namespace muster::net

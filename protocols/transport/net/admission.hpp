@@ -1,14 +1,13 @@
 #pragma once
 
-#include <condition_variable>
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 
+#include "protocols/common/limits/drain_count.hpp"
 #include "protocols/common/limits/limits.hpp"
 
 namespace muster::net {
@@ -43,8 +42,8 @@ public:
   /// Returns nullopt if there are too many, from this address or in total.
   std::optional<place> take(std::string address);
   std::size_t in_use() const noexcept { return all_.in_use(); }
-  /// Waits until no connection is left. Returns false on timeout.
-  bool wait_empty(milliseconds at_most);
+  /// At shutdown, waits until no connection is left. Returns false on timeout.
+  bool wait_empty(milliseconds at_most) { return open_.wait_empty(at_most); }
 
 private:
   void left(const std::string& address);
@@ -52,8 +51,7 @@ private:
   common::permits all_;
   common::keyed_permits addresses_; ///< by network
   const std::function<bool(const std::string&)> may_exceed_;
-  std::mutex mutex_;
-  std::condition_variable empty_;
+  common::drain_count open_;
 };
 
 } // namespace muster::net
