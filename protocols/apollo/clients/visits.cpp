@@ -1,5 +1,6 @@
 #include "protocols/apollo/clients/visits.hpp"
 
+#include <optional>
 #include <utility>
 
 #include "actors/core/base/hash.hpp"
@@ -26,47 +27,48 @@ std::uint64_t visit_key(const visit_log::visit& one) {
 
 void visit_log::add(visit one, bool had_another) {
   const auto key = visit_key(one);
-  const std::lock_guard held(lock_);
-  if (const auto last = recent_.find(key);
-      !had_another && last != recent_.end()
-      && last->second.release == one.release()
-      && one.seen_ms() < last->second.time_ms + visits_domain::quiet_ms)
-    return;
-  if (!visits_domain::fits(one)
-      || (waiting_.size() >= waiting_max && !waiting_.contains(key))) {
-    ++dropped;
-    return;
-  }
-  // Clearing costs only one redundant write for each client that still runs.
-  if (recent_.size() >= recent_max)
-    recent_.clear();
-  recent_[key] = {one.release(), one.seen_ms()};
-  waiting_[key] = std::move(one);
+  const sighting now{one.release(), one.seen_ms()};
+  recent_.update(key, [&](std::optional<sighting>& last) {
+    if (!had_another && last && last->release == now.release
+        && now.time_ms < last->time_ms + visits_domain::quiet_ms)
+      return;
+    if (visits_domain::fits(one) && enqueue(key, std::move(one), false))
+      last = now;
+    else
+      ++dropped;
+  });
+}
+
+bool visit_log::enqueue(std::uint64_t key, visit one, bool is_retry) {
+  return waiting_.update(key, [&](std::optional<visit>& queued) {
+    if (!queued && !places_.take())
+      return false;
+    if (!queued || !is_retry)
+      queued = std::move(one);
+    return true;
+  });
 }
 
 visit_log::batch visit_log::take() {
   batch out;
-  const std::lock_guard held(lock_);
-  while (!waiting_.empty() && out.all_size() < visits_domain::batch_max)
-    *out.add_all() = std::move(waiting_.extract(waiting_.begin()).mapped());
+  waiting_.erase_oldest_while([&](visit& one) {
+    if (out.all_size() >= visits_domain::batch_max)
+      return false;
+    *out.add_all() = std::move(one);
+    places_.give();
+    return true;
+  });
   return out;
 }
 
 void visit_log::give_back(const batch& taken) {
-  const std::lock_guard held(lock_);
   for (const auto& one : taken.all()) {
-    if (waiting_.size() < waiting_max) {
-      waiting_.try_emplace(visit_key(one), one);
-    } else {
-      recent_.erase(visit_key(one));
-      ++dropped;
-    }
+    const auto key = visit_key(one);
+    if (enqueue(key, one, true))
+      continue;
+    recent_.update(key, [](std::optional<sighting>& last) { last.reset(); });
+    ++dropped;
   }
-}
-
-std::size_t visit_log::waiting() const {
-  const std::lock_guard held(lock_);
-  return waiting_.size();
 }
 
 } // namespace muster::apollo

@@ -3,10 +3,10 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
-#include <mutex>
-#include <unordered_map>
 
 #include "muster/apollo_clients.pb.h"
+#include "protocols/common/limits/keyed_table.hpp"
+#include "protocols/common/limits/limits.hpp"
 
 namespace muster::apollo {
 
@@ -27,7 +27,7 @@ public:
   /// Requeues visits that may not have been written.
   void give_back(const batch& taken);
 
-  std::size_t waiting() const;
+  std::size_t waiting() const { return places_.in_use(); }
   std::atomic<std::uint64_t> dropped{0};
 
 private:
@@ -35,10 +35,16 @@ private:
     std::uint64_t release = 0, time_ms = 0;
   };
 
-  mutable std::mutex lock_;
-  /// The keys are hashes of client and namespace.
-  std::unordered_map<std::uint64_t, visit> waiting_;
-  std::unordered_map<std::uint64_t, sighting> recent_;
+  /// Keeps the later of two visits with the same key. Returns false if the
+  /// buffer is full.
+  bool enqueue(std::uint64_t key, visit one, bool is_retry);
+
+  common::permits places_{waiting_max};
+  /// The keys are hashes of client and namespace. One shard, so that the oldest
+  /// visits are written first.
+  common::keyed_table<std::uint64_t, visit> waiting_{common::no_eviction, 1};
+  /// An eviction costs only one redundant write.
+  common::keyed_table<std::uint64_t, sighting> recent_{recent_max};
 };
 
 } // namespace muster::apollo

@@ -2,11 +2,9 @@
 
 #include <cstddef>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "actors/accounts/password_checker.hpp"
@@ -14,6 +12,8 @@
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/ids.hpp"
 #include "protocols/common/access/company_directory.hpp"
+#include "protocols/common/limits/keyed_table.hpp"
+#include "protocols/common/limits/limits.hpp"
 
 namespace muster::common {
 
@@ -50,6 +50,13 @@ public:
 
 private:
   using answers = std::vector<company_directory::answer>;
+  struct cached_user {
+    known_user who;
+    steady_time until;
+  };
+  template <class Value>
+  using by_digest = keyed_table<accounts::password_digest, Value,
+                                accounts::password_digest_hash>;
 
   /// Returns true if the caller must send the query, false if one is pending.
   result<bool> enter(const accounts::password_digest& id,
@@ -57,17 +64,15 @@ private:
   answers leave(const accounts::password_digest& id);
 
   const std::shared_ptr<company_directory> whom_;
-  const std::size_t callers_max_;
+  const milliseconds cached_for_;
   const clock& time_;
   const accounts::password_digester digester_;
 
-  std::mutex mutex_;
-  std::size_t callers_ = 0;
+  permits callers_;
   /// The callbacks that are waiting for the directory.
-  std::unordered_map<accounts::password_digest, answers,
-                     accounts::password_digest_hash>
-      open_;
-  accounts::password_memory<known_user> right_;
+  by_digest<answers> open_{no_eviction};
+  /// One shard, so that entries expire and are evicted strictly by age.
+  by_digest<cached_user> right_;
 };
 
 } // namespace muster::common

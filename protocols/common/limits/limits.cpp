@@ -1,9 +1,10 @@
 #include "protocols/common/limits/limits.hpp"
 
-#include <mutex>
-#include <unordered_map>
+#include <limits>
+#include <optional>
 
 #include "actors/core/base/invariant.hpp"
+#include "protocols/common/limits/keyed_table.hpp"
 
 namespace muster::common {
 
@@ -25,9 +26,7 @@ void permits::give(std::size_t n) noexcept {
 struct keyed_permits::impl {
   explicit impl(std::size_t m) : max(m) {}
   const std::size_t max;
-  /// Every I/O thread accepts connections, and must decide without waiting.
-  mutable std::mutex mutex;
-  std::unordered_map<std::string, std::size_t> used;
+  keyed_table<std::string, std::size_t> used{no_eviction};
 };
 
 keyed_permits::keyed_permits(std::size_t max_per_key)
@@ -43,33 +42,28 @@ bool keyed_permits::take(std::string_view key) {
 
 bool keyed_permits::take_up_to(std::string_view key, std::size_t n,
                                std::size_t limit) {
-  const std::lock_guard lock(impl_->mutex);
-  const auto it = impl_->used.try_emplace(std::string(key)).first;
-  const bool fits = it->second + n <= limit;
-  if (fits)
-    it->second += n;
-  if (it->second == 0)
-    impl_->used.erase(it);
-  return fits;
+  return impl_->used.update(key, [&](std::optional<std::size_t>& held) {
+    const auto wanted = held.value_or(0) + n;
+    if (wanted != 0 && wanted <= limit)
+      held = wanted;
+    return wanted <= limit;
+  });
 }
 
 void keyed_permits::take_beyond(std::string_view key) {
-  const std::lock_guard lock(impl_->mutex);
-  ++impl_->used[std::string(key)];
+  take_up_to(key, 1, std::numeric_limits<std::size_t>::max());
 }
 
 void keyed_permits::give(std::string_view key, std::size_t n) {
-  const std::lock_guard lock(impl_->mutex);
-  const auto it = impl_->used.find(std::string(key));
-  MUSTER_INVARIANT(it != impl_->used.end() && it->second >= n,
-                   "a permit nobody took");
-  it->second -= n;
-  if (it->second == 0)
-    impl_->used.erase(it);
+  impl_->used.update(key, [n](std::optional<std::size_t>& held) {
+    MUSTER_INVARIANT(held && *held >= n, "a permit nobody took");
+    *held -= n;
+    if (*held == 0)
+      held.reset();
+  });
 }
 
 std::size_t keyed_permits::keys() const {
-  const std::lock_guard lock(impl_->mutex);
   return impl_->used.size();
 }
 

@@ -1,12 +1,12 @@
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
-#include <memory>
+#include <string>
 #include <string_view>
 
 #include "actors/core/base/clock.hpp"
+#include "protocols/common/limits/keyed_table.hpp"
 
 /// Rate limiting.
 namespace muster::common {
@@ -39,18 +39,13 @@ private:
 using rule_number = std::uint8_t;
 
 /// Token buckets by rule and key (such as an address or a user). The class is
-/// thread-safe, with the keys sharded over several locks.
-///
-/// Beyond `keys_max`, the least recently used key is evicted and starts over.
-/// The limit applies per shard, so eviction may begin slightly earlier.
+/// thread-safe. A key that `keyed_table` evicts starts over.
 class rate_limiter {
 public:
   static constexpr std::size_t keys_max_usual = 100'000;
-  static constexpr std::size_t locks_usual = 64;
 
-  /// Each lock gets a capacity of at least one key.
   explicit rate_limiter(std::size_t keys_max = keys_max_usual,
-                        std::size_t locks = locks_usual);
+                        std::size_t shards = 64);
   ~rate_limiter();
   rate_limiter(const rate_limiter&) = delete;
   rate_limiter& operator=(const rate_limiter&) = delete;
@@ -70,12 +65,8 @@ public:
   std::size_t keys() const;
 
 private:
-  struct part;
-  part& part_of(std::string_view full_key) const;
-
-  const std::size_t part_keys_max_;
-  const std::size_t part_count_;
-  const std::unique_ptr<part[]> parts_;
+  struct usage;
+  keyed_table<std::string, usage> by_key_;
 };
 
 } // namespace muster::common

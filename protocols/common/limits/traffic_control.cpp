@@ -37,38 +37,14 @@ void add(MetricFamily& to, std::string_view point, const char* of,
 } // namespace
 
 struct traffic_control::counted_point {
-  std::atomic<bool> has_rule{false};
-  std::mutex mutex;
-  std::optional<point_rule> rule;
-  token_bucket bucket;
+  std::atomic<bool> has_rule{false}; ///< spares most requests the lookup
   std::array<std::atomic<std::uint64_t>, kinds> refused{};
   std::atomic<std::uint64_t> only_counted{0};
+};
 
-  void apply(std::optional<point_rule> fresh) {
-    const std::lock_guard lock(mutex);
-    if (rule == fresh)
-      return;
-    rule = fresh;
-    bucket = {};
-    has_rule = rule.has_value();
-  }
-
-  std::optional<overload> take(steady_time now) {
-    if (!has_rule.load(std::memory_order_relaxed))
-      return std::nullopt;
-    const std::lock_guard lock(mutex);
-    if (!rule)
-      return std::nullopt;
-    const auto wait = bucket.take(rule->limit, now);
-    if (wait == milliseconds{0})
-      return std::nullopt;
-    if (rule->only_counts) {
-      ++only_counted;
-      return std::nullopt;
-    }
-    ++refused[static_cast<std::size_t>(kind::point)];
-    return overload{text_of("", rule->limit.count), wait};
-  }
+struct traffic_control::active_rule {
+  point_rule rule;
+  token_bucket bucket = {};
 };
 
 traffic_control::place::~place() {
@@ -80,6 +56,7 @@ traffic_control::traffic_control(const traffic_limits& limits,
                                  std::span<const std::string_view> points,
                                  const clock& time)
     : limits_(limits), time_(time), delayed_(limits.delayed_max),
+      rules_(no_eviction),
       on_(limits.address_requests != 0 || limits.user_requests != 0),
       connections_(limits.address_connections), clients_max_(any_number) {
   points_.emplace(std::string{}, std::make_unique<counted_point>());
@@ -92,19 +69,47 @@ traffic_control::~traffic_control() = default;
 void traffic_control::apply(traffic_rules rules) {
   for (const auto& [name, point] : points_) {
     const auto rule = rules.points.find(name);
-    point->apply(rule == rules.points.end() ? std::nullopt
-                                            : std::optional(rule->second));
+    set_rule(*point, rule == rules.points.end() ? nullptr : &rule->second);
   }
-  std::set<std::string, std::less<>> networks;
+  auto networks = std::make_shared<network_set>();
   for (const auto& address : rules.watched)
-    networks.insert(network_of(address));
-  {
-    const std::lock_guard lock(watched_lock_);
-    watched_.swap(networks);
-  }
+    networks->insert(network_of(address));
+  watched_.store(std::move(networks));
   clients_max_ = rules.clients_max.value_or(any_number);
   on_ = limits_.address_requests != 0 || limits_.user_requests != 0
         || !rules.points.empty();
+}
+
+void traffic_control::set_rule(counted_point& point, const point_rule* rule) {
+  rules_.update(&point, [&](std::optional<active_rule>& active) {
+    if (rule == nullptr)
+      active.reset();
+    else if (!active || active->rule != *rule)
+      active = active_rule{.rule = *rule};
+    point.has_rule = active.has_value();
+  });
+}
+
+std::optional<overload> traffic_control::take_by_rule(counted_point& point) {
+  if (!point.has_rule.load(std::memory_order_relaxed))
+    return std::nullopt;
+  const auto now = time_.steady();
+  point_rule rule;
+  const auto wait =
+      rules_.update(&point, [&](std::optional<active_rule>& active) {
+        if (!active)
+          return milliseconds{0};
+        rule = active->rule;
+        return active->bucket.take(rule.limit, now);
+      });
+  if (wait == milliseconds{0})
+    return std::nullopt;
+  if (rule.only_counts) {
+    ++point.only_counted;
+    return std::nullopt;
+  }
+  ++point.refused[static_cast<std::size_t>(kind::point)];
+  return overload{text_of("", rule.limit.count), wait};
 }
 
 bool traffic_control::has_point(std::string_view name) const {
@@ -148,7 +153,7 @@ std::optional<overload> traffic_control::go_on(std::string_view point,
     if (auto over =
             take(kind::user, point, who.who->name, limits_.user_requests))
       return over;
-  return find(point).take(time_.steady());
+  return take_by_rule(find(point));
 }
 
 // -- long-lived clients ------------------------------------------------------
@@ -194,9 +199,8 @@ void traffic_control::leave(const std::string& key) {
 }
 
 bool traffic_control::lets_exceed(std::string_view address) {
-  const auto network = network_of(address);
-  const std::lock_guard lock(watched_lock_);
-  if (!watched_.contains(network))
+  const auto watched = watched_.load();
+  if (!watched || !watched->contains(network_of(address)))
     return false;
   ++connections_over_[2];
   return true;

@@ -7,7 +7,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <set>
 #include <span>
@@ -17,10 +16,12 @@
 
 #include <prometheus/collectable.h>
 
+#include "actors/api/handle_cell.hpp"
 #include "actors/core/access/caller.hpp"
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/text.hpp"
+#include "protocols/common/limits/keyed_table.hpp"
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/common/limits/rate_limiter.hpp"
 #include "protocols/common/requests/route.hpp"
@@ -114,8 +115,12 @@ private:
   enum class kind : std::uint8_t { point, address, user };
   static constexpr std::size_t kinds = 3;
   struct counted_point;
+  struct active_rule;
+  using network_set = std::set<std::string, std::less<>>;
 
   counted_point& find(std::string_view point) const;
+  void set_rule(counted_point& point, const point_rule* rule);
+  std::optional<overload> take_by_rule(counted_point& point);
   std::optional<overload> take(kind of, std::string_view point,
                                std::string_view key, std::uint32_t a_second);
   result<place> enter(std::string key);
@@ -127,6 +132,7 @@ private:
   permits delayed_;
   /// Keyed by name. The empty name collects the requests without a point.
   text_map<std::unique_ptr<counted_point>> points_;
+  keyed_table<const counted_point*, active_rule> rules_;
   std::atomic<bool> on_;
 
   keyed_permits connections_;
@@ -134,8 +140,8 @@ private:
   std::atomic<std::size_t> clients_max_;
   /// Connections over the total limit, over an address's, and only counted.
   std::array<std::atomic<std::uint64_t>, 3> connections_over_{};
-  mutable std::mutex watched_lock_;
-  std::set<std::string, std::less<>> watched_; ///< networks
+  /// Null until `apply`, which replaces it as a whole.
+  api::handle_cell<std::shared_ptr<const network_set>> watched_;
 };
 
 class traffic_control::place {

@@ -97,16 +97,16 @@ bool is_of_module(const api::client_row& row, std::string_view name) {
 }
 
 void add_polls(const watchers& from, findings& found) {
-  from.visit_polls([&found](const watchers::poll& poll) {
-    if (found.is_full() || !found.wants(poll.ip, {}))
-      return;
-    for (const auto& item : poll.items) {
+  for (const auto& poll : from.polls()) {
+    if (found.is_full() || !found.wants(poll->ip, {}))
+      continue;
+    for (const auto& item : poll->items) {
       const key_view key{space_or_public(item.tenant), item.group,
                          item.data_id};
       if (fits(found.question().config(), key))
-        found.add_watch(found.add(poll.ip), key, item.md5);
+        found.add_watch(found.add(poll->ip), key, item.md5);
     }
-  });
+  }
 }
 
 awaitable<void> add_pushed(udp::pusher& pushes, findings& found) {

@@ -1,14 +1,14 @@
 #pragma once
 
 #include <cstddef>
-#include <iterator>
-#include <map>
-#include <mutex>
+#include <optional>
 #include <set>
 #include <string>
-#include <utility>
+#include <string_view>
 
 #include "actors/api/messages.hpp"
+#include "protocols/common/limits/keyed_table.hpp"
+#include "protocols/common/limits/limits.hpp"
 
 namespace muster::nacos::remote {
 
@@ -29,44 +29,59 @@ public:
   }
 
   const fuzzy_bounds& of(api::name_kind kind) const noexcept {
-    return kind == api::name_kind::config ? configs_ : services_;
+    return (kind == api::name_kind::config ? configs_ : services_).bounds;
   }
 
   /// `client` holds the pattern from now on. False above the limit: it does not.
-  bool hold(const void* client, api::name_kind kind, std::string pattern) {
-    const std::lock_guard lock(mutex_);
-    auto& patterns = patterns_[kind];
-    const auto it = patterns.find(pattern);
-    if (it == patterns.end() && patterns.size() >= of(kind).patterns_max)
-      return false;
-    patterns[std::move(pattern)].insert(client);
-    return true;
+  bool hold(const void* client, api::name_kind kind, std::string_view pattern) {
+    auto& in = patterns_of(kind);
+    return in.holders.update(pattern, [&](std::optional<clients>& all) {
+      if (!all && !in.places.take())
+        return false;
+      (all ? *all : all.emplace()).insert(client);
+      return true;
+    });
   }
   void release(const void* client, api::name_kind kind,
-               const std::string& pattern) {
-    const std::lock_guard lock(mutex_);
-    auto& patterns = patterns_[kind];
-    const auto it = patterns.find(pattern);
-    if (it != patterns.end() && it->second.erase(client) > 0
-        && it->second.empty())
-      patterns.erase(it);
+               std::string_view pattern) {
+    auto& in = patterns_of(kind);
+    in.holders.update(pattern, [&](std::optional<clients>& all) {
+      if (all && in.leave(*all, client))
+        all.reset();
+    });
   }
   /// The client has gone.
   void release_all(const void* client) {
-    const std::lock_guard lock(mutex_);
-    for (auto& [kind, patterns] : patterns_)
-      for (auto it = patterns.begin(); it != patterns.end();) {
-        it->second.erase(client);
-        it = it->second.empty() ? patterns.erase(it) : std::next(it);
-      }
+    for (auto* in : {&configs_, &services_})
+      in->holders.erase_if([&](clients& all) { return in->leave(all, client); });
   }
 
 private:
-  const fuzzy_bounds configs_;
-  const fuzzy_bounds services_;
-  std::mutex mutex_;
-  std::map<api::name_kind, std::map<std::string, std::set<const void*>>>
-    patterns_;
+  using clients = std::set<const void*>;
+  struct patterns {
+    explicit patterns(fuzzy_bounds given)
+      : bounds(given), places(given.patterns_max) {}
+
+    /// Returns true, and frees the pattern's place, if no client is left.
+    bool leave(clients& all, const void* client) {
+      all.erase(client);
+      if (all.empty())
+        places.give();
+      return all.empty();
+    }
+
+    const fuzzy_bounds bounds;
+    common::permits places;
+    /// One shard, because every client that disconnects goes through all.
+    common::keyed_table<std::string, clients> holders{common::no_eviction, 1};
+  };
+
+  patterns& patterns_of(api::name_kind kind) {
+    return kind == api::name_kind::config ? configs_ : services_;
+  }
+
+  patterns configs_;
+  patterns services_;
 };
 
 } // namespace muster::nacos::remote

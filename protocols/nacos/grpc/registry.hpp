@@ -1,15 +1,14 @@
 #pragma once
 
-#include <array>
-#include <condition_variable>
 #include <cstddef>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/core/base/clock.hpp"
+#include "protocols/common/limits/drain_count.hpp"
+#include "protocols/common/limits/keyed_table.hpp"
 #include "protocols/frontend/pipeline/peer_address.hpp"
 #include "protocols/nacos/grpc/client.hpp"
 
@@ -26,8 +25,7 @@ public:
   /// Ids promised to transports that have not set up a client yet.
   static constexpr std::size_t promised_max = 65'536;
 
-  registry();
-  ~registry();
+  registry() = default;
   registry(const registry&) = delete;
 
   /// `<ms>_<ip>_<port>`: stays the same until the transport's client ends, and
@@ -42,19 +40,19 @@ public:
   std::shared_ptr<client> find(std::string_view peer) const;
   std::shared_ptr<client> find_id(std::string_view connection_id) const;
   std::vector<std::shared_ptr<client>> all() const;
-  std::size_t size() const;
+  std::size_t size() const { return count_.size(); }
 
   /// Blocks until there is no client; false if there still are after `at_most`.
-  bool wait_empty(milliseconds at_most) const;
+  /// Only at shutdown: see `drain_count`.
+  bool wait_empty(milliseconds at_most) { return count_.wait_empty(at_most); }
 
 private:
-  struct shard;
-  static constexpr std::size_t shard_count = 64;
-  shard& shard_of(std::string_view peer) const;
-  std::unique_ptr<std::array<shard, shard_count>> shards_;
-  /// Taken before a shard's, never with one held.
-  mutable std::mutex waiting_;
-  mutable std::condition_variable one_less_;
+  using client_ptr = std::shared_ptr<client>;
+
+  /// Both are keyed by peer. `promised_` is used within callbacks of `clients_`.
+  common::keyed_table<std::string, client_ptr> clients_{common::no_eviction};
+  common::keyed_table<std::string, std::string> promised_{promised_max};
+  common::drain_count count_;
 };
 
 using pipeline::parse_peer;

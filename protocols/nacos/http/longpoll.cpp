@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <functional>
+#include <memory>
 #include <span>
 #include <vector>
 
@@ -106,57 +107,61 @@ awaitable<response> reply_for(const http::request& request,
 
 awaitable<response> config_listen_v1(context& c) {
   const auto& request = c.request;
-  std::string text;
-  result<std::vector<listened>> items;
+  const auto held = std::make_shared<watchers::poll>();
+  const auto& items = held->items;
+  result<void> parsed;
   std::optional<std::string> fault;
   std::function<void()> read_items = [&] {
     // Clients encode each word or the whole value once more.
-    text = common::url_decode(request.params().get("Listening-Configs"));
-    items = parse_listening(text);
-    if (items)
-      fault = check_items(*items, parts_of(c).rules);
+    held->text = common::url_decode(request.params().get("Listening-Configs"));
+    auto all = parse_listening(held->text);
+    if (all)
+      held->items = std::move(*all);
+    else
+      parsed = std::unexpected(std::move(all.error()));
+    fault = check_items(items, parts_of(c).rules);
   };
   const auto ran = co_await common::offload_if_large(request.body.size(),
                                                      std::move(read_items));
   if (!ran)
     co_return poll_error(request, ran.error());
-  if (!items)
-    co_return poll_error(request, items.error());
+  if (!parsed)
+    co_return poll_error(request, parsed.error());
   if (fault)
     co_return error_reply(family::config_v1, request,
                           illegal_name(std::move(*fault)));
   const auto labels = labels_of(request);
-  common::config_wait wait(asker_of(c), c.client, keys_of(*items),
+  common::config_wait wait(asker_of(c), c.client, keys_of(items),
                            [&](std::size_t i, const config_snapshot* now) {
-                             return md5_for(now, labels) != (*items)[i].md5;
+                             return md5_for(now, labels) != items[i].md5;
                            });
   auto changed = co_await wait.compare();
   if (!changed)
     co_return poll_error(request, changed.error());
   const auto timeout = trim(request.header("Long-Pulling-Timeout"));
   if (timeout.empty())
-    co_return co_await reply_for(request, chosen(*items, *changed),
+    co_return co_await reply_for(request, chosen(items, *changed),
                                  &short_reply);
   if (!changed->empty()
       || truth(request.header("Long-Pulling-Timeout-No-Hangup")))
-    co_return co_await reply_for(request, chosen(*items, *changed),
+    co_return co_await reply_for(request, chosen(items, *changed),
                                  &changed_reply);
   const auto wanted = parse_number<std::int64_t>(timeout);
   if (!wanted)
     co_return error_reply(family::config_v1, request, not_a_number(timeout));
   const auto asked = milliseconds{std::clamp<std::int64_t>(
       *wanted - hold_margin.count(), hold_min.count(), hold_max.count())};
-  for (const auto& item : *items)
+  for (const auto& item : items)
     spdlog::debug("HTTP client {} listens to {}/{}/{}", request.source_ip(),
                   space_or_public(item.tenant), item.group, item.data_id);
   const api::tally_share poll(api::tallies().long_polls);
-  const api::tally_share configs(api::tallies().polled_configs, items->size());
-  const watchers::entry shown(parts_of(c).watching.get(),
-                              {request.source_ip(), *items});
+  const api::tally_share configs(api::tallies().polled_configs, items.size());
+  held->ip = request.source_ip();
+  const watchers::entry shown(parts_of(c).watching.get(), held);
   changed = co_await wait.hold(c.node.time().steady() + asked);
   if (!changed)
     co_return poll_error(request, changed.error());
-  const auto told = chosen(*items, *changed);
+  const auto told = chosen(items, *changed);
   log_reported(request, told);
   co_return co_await reply_for(request, told, &changed_reply);
 }

@@ -1,13 +1,11 @@
 #pragma once
 
-#include <list>
 #include <memory>
-#include <mutex>
-#include <span>
-#include <string_view>
+#include <string>
 #include <utility>
 #include <vector>
 
+#include "protocols/common/limits/keyed_table.hpp"
 #include "protocols/nacos/codec/listening.hpp"
 
 namespace muster::nacos {
@@ -18,44 +16,33 @@ struct topology_parts;
 /// here, and streams track their own watches. The handlers share it, and it is
 /// thread-safe.
 class watchers {
-  struct locked_poll;
-  using poll_list = std::list<std::shared_ptr<locked_poll>>;
-
 public:
+  /// It is immutable once registered, so a survey can read it on any thread.
   struct poll {
-    std::string_view ip;
-    std::span<const listened> items;
+    std::string ip;
+    std::string text; ///< the request's list, which `items` refers to
+    std::vector<listened> items;
   };
+  using poll_ptr = std::shared_ptr<const poll>;
 
-  /// Registers a poll for its lifetime. The data that the poll views must
-  /// outlive the entry.
+  /// Registers a poll for its lifetime.
   class entry {
   public:
     /// `in` may be null.
-    entry(watchers* in, poll held) : in_(in) {
-      if (!in_)
-        return;
-      auto own = std::make_shared<locked_poll>();
-      own->shown = held;
-      const std::lock_guard lock(in_->mutex_);
-      place_ = in_->polls_.insert(in_->polls_.end(), std::move(own));
+    entry(watchers* in, const poll_ptr& held) : in_(in), held_(held.get()) {
+      if (in_)
+        in_->polls_.update(held_, [&held](auto& slot) { slot = held; });
     }
     ~entry() {
-      if (!in_)
-        return;
-      {
-        const std::lock_guard own_lock((*place_)->mutex);
-        (*place_)->shown = {};
-      }
-      const std::lock_guard lock(in_->mutex_);
-      in_->polls_.erase(place_);
+      if (in_)
+        in_->polls_.update(held_, [](auto& slot) { slot.reset(); });
     }
     entry(const entry&) = delete;
     entry& operator=(const entry&) = delete;
 
   private:
     watchers* const in_;
-    poll_list::iterator place_;
+    const poll* const held_;
   };
 
   explicit watchers(std::shared_ptr<const topology_parts> of_streams)
@@ -63,29 +50,16 @@ public:
 
   const topology_parts& topology() const noexcept { return *topology_; }
 
-  /// Locks one poll at a time, because I/O threads wait for these locks. A poll
-  /// that has just ended has no items.
-  template <class Visit>
-  void visit_polls(const Visit& visit) const {
-    std::unique_lock list_lock(mutex_);
-    const std::vector<std::shared_ptr<locked_poll>> all(polls_.begin(),
-                                                        polls_.end());
-    list_lock.unlock();
-    for (const auto& each : all) {
-      const std::lock_guard lock(each->mutex);
-      visit(each->shown);
-    }
+  std::vector<poll_ptr> polls() const {
+    std::vector<poll_ptr> all;
+    polls_.for_each([&all](const poll_ptr& each) { all.push_back(each); });
+    return all;
   }
 
 private:
-  struct locked_poll {
-    std::mutex mutex;
-    poll shown;
-  };
-
   const std::shared_ptr<const topology_parts> topology_;
-  mutable std::mutex mutex_;
-  poll_list polls_;
+  /// The listeners limit the number of held requests.
+  common::keyed_table<const poll*, poll_ptr> polls_{common::no_eviction};
 };
 
 } // namespace muster::nacos

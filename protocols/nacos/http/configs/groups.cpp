@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <limits>
-#include <list>
 #include <map>
-#include <mutex>
+#include <optional>
 
 #include "actors/core/model/config/admin.hpp"
 #include "protocols/common/calls/run_on_worker.hpp"
+#include "protocols/common/limits/keyed_table.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
@@ -36,28 +36,24 @@ using census_ptr = std::shared_ptr<const census>;
 class recent_censuses {
 public:
   census_ptr find(const std::string& space) {
-    const std::lock_guard lock(mutex_);
-    const auto known = std::ranges::find(all_, space, &census::space);
-    if (known == all_.end())
-      return std::make_shared<const census>(space);
-    all_.splice(all_.begin(), all_, known);
-    return all_.front();
+    return all_.update(space, [&](const std::optional<census_ptr>& known) {
+      return known ? *known : std::make_shared<const census>(space);
+    });
   }
 
-  void keep(census_ptr one) {
-    const std::lock_guard lock(mutex_);
-    all_.remove_if([&](const auto& each) { return each->space == one->space; });
-    // Empty namespaces are not cached, because callers can invent any number.
-    if (!one->groups.empty())
-      all_.push_front(std::move(one));
-    if (all_.size() > spaces_max)
-      all_.pop_back();
+  void keep(const census_ptr& one) {
+    all_.update(one->space, [&](std::optional<census_ptr>& known) {
+      // Empty namespaces are not cached, because callers can invent any number.
+      if (one->groups.empty())
+        known.reset();
+      else
+        known = one;
+    });
   }
 
 private:
   static constexpr std::size_t spaces_max = 32;
-  std::mutex mutex_;
-  std::list<census_ptr> all_;
+  common::keyed_table<std::string, census_ptr> all_{spaces_max, 1};
 };
 
 awaitable<result<std::vector<mark>>> marks_in(common::asker by,
