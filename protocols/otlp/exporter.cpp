@@ -1,7 +1,6 @@
 #include "protocols/otlp/exporter.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <random>
 #include <utility>
 
@@ -32,27 +31,20 @@ milliseconds jittered(milliseconds pause) {
 
 exporter::exporter(std::unique_ptr<transport> by, const batching& rules,
                    texts resource)
-    : by_(std::move(by)), rules_(rules), resource_(std::move(resource)) {
-  queue_.reserve(rules_.queue_max); // so that `take` allocates nothing
+    : by_(std::move(by)), rules_(rules), resource_(std::move(resource)),
+      queue_(rules.queue_max, rules.batch_max) {
+  queue_.reserve(); // so that `take` allocates nothing
   thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
 }
 
 exporter::~exporter() {
-  std::unique_lock lock(mutex_);
-  is_closing_ = true;
-  changed_.notify_all();
-  changed_.wait_for(lock, rules_.stop_timeout, [this] { return has_ended_; });
+  queue_.interrupt();
+  end_.wait_for(rules_.stop_timeout);
 }
 
 void exporter::take(std::unique_ptr<trace::span_record> finished) noexcept {
-  const std::lock_guard lock(mutex_);
-  if (queue_.size() >= rules_.queue_max) {
+  if (queue_.push(std::move(finished)) == common::push_result::full)
     ++counts_.queue_full;
-    return;
-  }
-  queue_.push_back(std::move(finished));
-  if (queue_.size() == rules_.batch_max)
-    changed_.notify_all();
 }
 
 void exporter::run(const std::stop_token& stop) {
@@ -64,25 +56,16 @@ void exporter::run(const std::stop_token& stop) {
       account({delivery::verdict::try_again, e.what()}, spans.size());
     }
   }
-  const std::lock_guard lock(mutex_);
-  has_ended_ = true;
-  changed_.notify_all();
+  ended_.set_value();
 }
 
 batch exporter::next() {
-  std::unique_lock lock(mutex_);
-  do {
-    changed_.wait_for(lock, rules_.delay, [this] {
-      return is_closing_ || queue_.size() >= rules_.batch_max;
-    });
-  } while (queue_.empty() && !is_closing_);
-  const auto end = std::ranges::next(
-      queue_.begin(), static_cast<std::ptrdiff_t>(rules_.batch_max),
-      queue_.end());
-  batch out(std::make_move_iterator(queue_.begin()),
-            std::make_move_iterator(end));
-  queue_.erase(queue_.begin(), end);
-  return out;
+  for (;;) {
+    const bool is_running = queue_.wait_for_batch(rules_.delay);
+    auto out = queue_.take(rules_.batch_max);
+    if (!out.empty() || !is_running)
+      return out;
+  }
 }
 
 delivery exporter::deliver(const std::string& request,
@@ -98,9 +81,7 @@ delivery exporter::deliver(const std::string& request,
     // Wait even if this batch is then dropped, because the next one must too.
     const auto wait =
         std::min(std::max(done.wait, jittered(pause)), rules_.batch_timeout);
-    std::unique_lock lock(mutex_);
-    if (changed_.wait_for(lock, wait, [this] { return is_closing_; })
-        || now() >= until)
+    if (!queue_.pause(wait) || now() >= until)
       return done;
   }
 }

@@ -1,12 +1,12 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
 #include <cstdint>
+#include <future>
 #include <memory>
-#include <mutex>
 #include <thread>
 
+#include "protocols/common/calls/batch_queue.hpp"
 #include "protocols/otlp/encoding.hpp"
 #include "protocols/otlp/transport.hpp"
 
@@ -45,11 +45,9 @@ private:
 
   /// Spans end on every thread, also in the actor system and after it has
   /// stopped, so an actor cannot own the queue.
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  batch queue_;
-  bool is_closing_ = false;
-  bool has_ended_ = false;
+  common::batch_queue<std::unique_ptr<trace::span_record>> queue_;
+  std::promise<void> ended_;
+  const std::future<void> end_ = ended_.get_future();
   std::jthread thread_;
 };
 

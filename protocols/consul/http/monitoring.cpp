@@ -1,8 +1,8 @@
 #include "protocols/consul/http/monitoring.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <cmath>
-#include <mutex>
 #include <thread>
 
 #include <sys/sysinfo.h>
@@ -10,6 +10,7 @@
 
 #include "actors/api/node.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
+#include "protocols/common/calls/batch_queue.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/consul/v1/base/json.hpp"
 
@@ -67,24 +68,20 @@ json::object metrics_of(const common::context& from) {
 class backlog {
 public:
   void add(const std::string& line) {
-    const std::lock_guard lock(mutex_);
-    if (text_.size() > backlog_bytes_max)
+    if (text_.push_all(line + '\n') == common::push_result::full)
       ++dropped_;
-    else
-      text_.append(line).append("\n");
   }
   std::string take() {
-    const std::lock_guard lock(mutex_);
-    if (dropped_ > 0)
-      text_ +=
-          std::to_string(std::exchange(dropped_, 0U)) + " lines were dropped\n";
-    return std::exchange(text_, {});
+    const auto text = text_.take_all();
+    std::string out(text.begin(), text.end());
+    if (const auto dropped = dropped_.exchange(0); dropped > 0)
+      out += std::to_string(dropped) + " lines were dropped\n";
+    return out;
   }
 
 private:
-  std::mutex mutex_;
-  std::string text_;
-  std::size_t dropped_ = 0;
+  common::batch_queue<char> text_{backlog_bytes_max};
+  std::atomic<std::size_t> dropped_{0};
 };
 
 std::string log_line(wall_time at, std::string_view level,

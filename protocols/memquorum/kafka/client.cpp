@@ -83,7 +83,7 @@ void log_line(const rd_kafka_t* handle, int level, const char* facility,
   // Failed connections are also reported as events.
   if (told != nullptr && level <= warning
       && std::string_view(facility) != "FAIL")
-    told->add(text);
+    told->post(text);
 }
 
 /// Later layers override earlier ones.
@@ -216,7 +216,6 @@ void warn_about_limitations(const properties& given) {
 
 void complaints::add(std::string_view what) {
   ++count_;
-  const std::lock_guard lock(mutex_);
   if (const auto now = steady_clock::now();
       now - since_ > milliseconds{60'000}) {
     since_ = now;
@@ -232,9 +231,14 @@ void complaints::add(std::string_view what) {
                    : "");
 }
 
-void complaints::silence() {
-  const std::lock_guard lock(mutex_);
-  is_silent_ = true;
+void complaints::post(std::string what) {
+  if (posted_.push(std::move(what)) == common::push_result::full)
+    ++count_;
+}
+
+void complaints::flush() {
+  for (const auto& each : posted_.take_all())
+    add(each);
 }
 
 result<std::unique_ptr<consumer>>
@@ -276,6 +280,7 @@ consumer::~consumer() {
 }
 
 consumer::news consumer::poll(milliseconds wait) {
+  told_->flush();
   news out;
   std::size_t bytes = 0;
   for (std::size_t taken = 0;

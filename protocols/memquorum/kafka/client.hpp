@@ -5,7 +5,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -14,6 +13,7 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "protocols/common/calls/batch_queue.hpp"
 #include "protocols/memquorum/kafka/record.hpp"
 
 struct rd_kafka_s;
@@ -35,21 +35,25 @@ result<properties> checked_properties(std::string_view text);
 /// Logs a warning for each property that this librdkafka cannot honor.
 void warn_about_limitations(const properties& given);
 
-/// A thread-safe warning log that is limited to a few lines per minute.
+/// A warning log that is limited to a few lines per minute. The Kafka thread
+/// writes it; `post`, `silence` and `count` may be called on any thread.
 class complaints {
 public:
   void add(std::string_view what);
+  /// Queues a warning from one of librdkafka's threads until the next `flush`.
+  void post(std::string what);
+  void flush();
   /// Stops logging permanently, because the log is about to be destroyed.
-  void silence();
+  void silence() noexcept { is_silent_ = true; }
   std::uint64_t count() const noexcept { return count_; }
 
 private:
   std::atomic<std::uint64_t> count_{0};
-  std::mutex mutex_;
+  std::atomic<bool> is_silent_{false};
+  common::batch_queue<std::string> posted_{256};
   std::chrono::steady_clock::time_point since_{};
   int lines_ = 0;
   std::string last_;
-  bool is_silent_ = false;
 };
 
 /// A member of the consumer group, which leaves it on destruction. The Kafka

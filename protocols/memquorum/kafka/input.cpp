@@ -2,11 +2,9 @@
 
 #include <algorithm>
 #include <atomic>
-#include <condition_variable>
 #include <fstream>
 #include <functional>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <sstream>
 #include <stop_token>
@@ -14,6 +12,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "protocols/common/calls/batch_queue.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/memquorum/kafka/client.hpp"
@@ -42,25 +41,20 @@ struct shared_state {
 
 /// Results that I/O threads deliver and the input thread waits for.
 template <class Answer>
-struct gathering {
-  std::mutex mutex;
-  std::condition_variable_any changed;
-  std::map<std::size_t, result<Answer>> answers;
-};
+using result_queue =
+    common::batch_queue<std::pair<std::size_t, result<Answer>>>;
 
 template <class Answer>
 using shard_call = std::function<awaitable<result<Answer>>(common::asker)>;
 
 template <class Answer>
 awaitable<void> gather(api::node& node, shard_call<Answer> call,
-                       std::shared_ptr<gathering<Answer>> into,
+                       std::shared_ptr<result_queue<Answer>> into,
                        std::size_t index) {
   const auto meta = frontend::with_timeout(node);
   const common::asker by{node, meta};
   auto answer = co_await call(by);
-  const std::lock_guard lock(into->mutex);
-  into->answers.emplace(index, std::move(answer));
-  into->changed.notify_all();
+  into->push({index, std::move(answer)});
 }
 
 /// Blocking access to the shards. Once a stop is requested, the node and the
@@ -76,46 +70,42 @@ struct shard_access {
         std::chrono::steady_clock::now());
   }
 
-  /// Returns false if a stop was requested.
-  bool pause(milliseconds time) const {
-    std::mutex mutex;
-    std::unique_lock lock(mutex);
-    std::condition_variable_any().wait_for(lock, stop, time,
-                                           [] { return false; });
-    return !stop.stop_requested();
-  }
-
   /// Runs the calls, which are idempotent, concurrently and retries failures.
   template <class Answer>
   result<std::vector<Answer>>
   call_all(const std::vector<shard_call<Answer>>& calls) const {
-    const auto all = std::make_shared<gathering<Answer>>();
+    const auto queue = std::make_shared<result_queue<Answer>>(calls.size());
+    const std::stop_callback on_stop(stop, [&queue] { queue->interrupt(); });
     const auto end = now() + patience;
-    std::unique_lock lock(all->mutex);
+    std::map<std::size_t, result<Answer>> answers;
     do {
       for (std::size_t i = 0; i < calls.size(); ++i)
-        if (!all->answers.contains(i) && !stop.stop_requested())
-          pool.spawn([&asked = node, call = calls[i], all, i] {
-            return gather(asked, call, all, i);
+        if (!answers.contains(i) && !stop.stop_requested())
+          pool.spawn([&asked = node, call = calls[i], queue, i] {
+            return gather(asked, call, queue, i);
           });
-      if (!all->changed.wait_for(lock, stop, 2 * frontend::store_timeout, [&] {
-            return all->answers.size() == calls.size();
-          }))
+      const auto due = now() + 2 * frontend::store_timeout;
+      for (bool waits = true; waits && answers.size() < calls.size();) {
+        waits = queue->wait_for_batch(due - now()) && now() < due;
+        for (auto& each : queue->take_all())
+          answers.insert(std::move(each));
+      }
+      if (answers.size() < calls.size())
         break;
       std::optional<error> why;
-      for (const auto& [i, answer] : all->answers)
+      for (const auto& [i, answer] : answers)
         if (!answer && (!why || answer.error().code == errc::aborted))
           why = answer.error();
       if (!why) {
         std::vector<Answer> out;
-        for (auto& [i, answer] : all->answers)
+        for (auto& [i, answer] : answers)
           out.push_back(std::move(*answer));
         return out;
       }
       if (why->code == errc::aborted || now() >= end)
         return std::unexpected(*why);
-      std::erase_if(all->answers, [](const auto& one) { return !one.second; });
-    } while (pause(try_again_after));
+      std::erase_if(answers, [](const auto& one) { return !one.second; });
+    } while (queue->pause(try_again_after));
     return fail(errc::unavailable, "the shards did not respond");
   }
 
@@ -346,6 +336,7 @@ bool read_topic(const shard_access& shards, shared_state& shared,
   const auto ended =
       joined ? membership(shards, shared, topic, **joined, looks).run()
              : std::unexpected(joined.error());
+  shared.told->flush();
   if (!ended && !shards.stop.stop_requested())
     shared.told->add("leaving and rejoining the consumer group: "
                      + ended.error().message);
@@ -365,9 +356,9 @@ struct running_input {
   running_input& operator=(const running_input&) = delete;
 
   ~running_input() {
-    job.stop_within(stop_within);
-    // An abandoned consumer may outlive the log, even if the thread has ended.
+    // An abandoned thread may outlive the log.
     shared->told->silence();
+    job.stop_within(stop_within);
   }
 
   std::shared_ptr<shared_state> shared;

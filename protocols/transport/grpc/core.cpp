@@ -70,22 +70,12 @@ void refuse(http2::stream& to, const error& status,
 }
 
 void outbox::add(std::shared_ptr<stream_exchange> one) {
-  {
-    const std::lock_guard lock(mutex_);
-    waiting_.push_back(std::move(one));
-    if (waiting_.size() > 1)
-      return;
-  }
-  boost::asio::post(thread_, [me = shared_from_this()] { me->send_all(); });
+  if (waiting_.push(std::move(one)) == common::push_result::completed_batch)
+    boost::asio::post(thread_, [me = shared_from_this()] { me->send_all(); });
 }
 
 void outbox::send_all() {
-  std::vector<std::shared_ptr<stream_exchange>> due;
-  {
-    const std::lock_guard lock(mutex_);
-    due.swap(waiting_);
-  }
-  for (const auto& each : due)
+  for (const auto& each : waiting_.take_all())
     each->go_on();
 }
 

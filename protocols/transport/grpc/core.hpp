@@ -1,12 +1,13 @@
 #pragma once
 
 #include <array>
+#include <cstddef>
+#include <limits>
 #include <memory>
-#include <mutex>
 #include <string_view>
 #include <utility>
-#include <vector>
 
+#include "protocols/common/calls/batch_queue.hpp"
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/common/limits/receive_shares.hpp"
 #include "protocols/transport/grpc/server.hpp"
@@ -65,8 +66,9 @@ private:
   void send_all();
 
   const net::executor thread_;
-  std::mutex mutex_;
-  std::vector<std::shared_ptr<stream_exchange>> waiting_;
+  /// It needs no limit: a stream enters it once to send, and once to close.
+  common::batch_queue<std::shared_ptr<stream_exchange>> waiting_{
+      std::numeric_limits<std::size_t>::max()};
 };
 
 } // namespace muster::rpc

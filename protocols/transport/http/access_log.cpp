@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string>
 #include <utility>
 
 #include <spdlog/spdlog.h>
@@ -19,18 +20,14 @@ constexpr milliseconds gather_time{50};
 } // namespace
 
 access_log::access_log(access_pattern pattern, writer to)
-    : pattern_(std::move(pattern)), to_(std::move(to)),
+    : pattern_(std::move(pattern)), to_(std::move(to)), queue_(queue_bytes_max),
       thread_([this] { run(); }) {
   current_ = this;
 }
 
 access_log::~access_log() {
   current_ = nullptr;
-  {
-    const std::lock_guard lock(mutex_);
-    ends_ = true;
-  }
-  changed_.notify_one();
+  queue_.interrupt();
   thread_.join();
 }
 
@@ -38,26 +35,19 @@ void access_log::add(const access_entry& entry) {
   thread_local std::string line;
   line.clear();
   pattern_.append_line(line, entry);
-  const std::lock_guard lock(mutex_);
-  if (queue_.size() + line.size() > queue_bytes_max)
-    return lost_by_queue_.add();
-  if (queue_.empty())
-    changed_.notify_one();
-  queue_ += line;
+  if (queue_.push_all(line) == common::push_result::full)
+    lost_by_queue_.add();
 }
 
 void access_log::run() {
-  std::string lines;
-  for (bool is_last = false; !is_last;) {
-    write(lines);
-    lines.clear();
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, std::chrono::hours(1),
-                      [this] { return ends_ || !queue_.empty(); });
-    is_last = changed_.wait_for(lock, gather_time, [this] { return ends_; });
-    lines.swap(queue_);
+  write("");
+  std::vector<char> lines;
+  for (bool is_running = true; is_running;) {
+    is_running = queue_.wait_for_batch(std::chrono::hours(1))
+                 && queue_.pause(gather_time);
+    lines = queue_.take_all(std::move(lines));
+    write({lines.data(), lines.size()});
   }
-  write(lines);
 }
 
 void access_log::write(std::string_view lines) {

@@ -1,10 +1,7 @@
 #pragma once
 
 #include <atomic>
-#include <condition_variable>
 #include <functional>
-#include <mutex>
-#include <string>
 #include <string_view>
 #include <thread>
 #include <vector>
@@ -13,6 +10,7 @@
 
 #include "actors/api/tallies.hpp"
 #include "actors/core/base/result.hpp"
+#include "protocols/common/calls/batch_queue.hpp"
 #include "protocols/transport/http/access_pattern.hpp"
 
 namespace muster::http {
@@ -49,10 +47,7 @@ private:
   api::tally written_, lost_by_queue_, lost_by_file_;
   const access_pattern pattern_;
   const writer to_;
-  std::mutex mutex_;
-  std::condition_variable changed_;
-  std::string queue_;
-  bool ends_ = false;
+  common::batch_queue<char> queue_;
   bool has_warned_ = false; ///< used only by the writing thread
   std::thread thread_;
 };
