@@ -80,8 +80,10 @@ constexpr std::chrono::seconds max_window{60};
 } // namespace
 
 void metrics_registry::add(std::weak_ptr<prometheus::Collectable> source) {
-  const std::lock_guard lock(mutex_);
-  sources_.push_back(std::move(source));
+  const auto before = sources_.load();
+  auto all = std::make_shared<source_list>(before ? *before : source_list{});
+  all->push_back(std::move(source));
+  sources_.store(std::move(all));
 }
 
 void metrics_registry::add_value(std::string name, std::string help,
@@ -91,19 +93,16 @@ void metrics_registry::add_value(std::string name, std::string help,
       std::move(name), std::move(help),
       type == "counter" ? MetricType::Counter : MetricType::Gauge,
       std::move(read));
-  const std::lock_guard lock(mutex_);
   own_.push_back(source);
-  sources_.push_back(source);
+  add(source);
 }
 
 std::vector<MetricFamily> metrics_registry::collect() const {
   std::vector<MetricFamily> all;
-  {
-    const std::lock_guard lock(mutex_);
-    for (const auto& weak : sources_)
+  if (const auto sources = sources_.load())
+    for (const auto& weak : *sources)
       if (const auto source = weak.lock())
         std::ranges::move(source->Collect(), std::back_inserter(all));
-  }
   return joined(std::move(all));
 }
 
@@ -276,12 +275,11 @@ void request_metrics::collect_row(std::size_t index, MetricFamily& times,
 }
 
 void request_metrics::turn_window() const {
-  const std::lock_guard lock(mutex_);
   const auto now = std::chrono::steady_clock::now();
-  if (now - window_start_ < max_window)
-    return;
-  window_start_ = now;
-  window_.fetch_add(1, std::memory_order_relaxed);
+  auto start = window_start_.load();
+  if (now - start >= max_window
+      && window_start_.compare_exchange_strong(start, now))
+    window_.fetch_add(1, std::memory_order_relaxed);
 }
 
 } // namespace muster::common

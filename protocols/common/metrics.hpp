@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,10 +14,13 @@
 #include <prometheus/collectable.h>
 #include <prometheus/metric_family.h>
 
+#include "actors/api/handle_cell.hpp"
+
 /// What is counted, and how it gets out.
 namespace muster::common {
 
-/// Where all parts of the process enter what they can be asked for. Any thread.
+/// The sources of the process's metrics. One thread adds them. Any thread may
+/// scrape, so a source must allow concurrent calls.
 class metrics_registry {
 public:
   /// Asked at each scrape while the other owners keep it alive.
@@ -32,8 +34,10 @@ public:
   std::vector<prometheus::MetricFamily> collect() const;
 
 private:
-  mutable std::mutex mutex_;
-  std::vector<std::weak_ptr<prometheus::Collectable>> sources_;
+  using source_list = std::vector<std::weak_ptr<prometheus::Collectable>>;
+
+  /// Replaced as a whole, so that scrapes do not wait for each other.
+  api::handle_cell<std::shared_ptr<const source_list>> sources_;
   std::vector<std::shared_ptr<prometheus::Collectable>> own_;
 };
 
@@ -85,8 +89,7 @@ private:
   std::vector<std::unique_ptr<cells>> shards_;
   /// Counts the windows that `…_max` is taken over.
   mutable std::atomic<std::uint32_t> window_{0};
-  mutable std::mutex mutex_;
-  mutable std::chrono::steady_clock::time_point window_start_;
+  mutable std::atomic<std::chrono::steady_clock::time_point> window_start_;
 };
 
 } // namespace muster::common

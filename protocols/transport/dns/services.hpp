@@ -4,7 +4,6 @@
 #include <atomic>
 #include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -34,9 +33,10 @@ public:
   /// another thread is rebuilding.
   template <class Make>
   std::shared_ptr<const Table> renew(const clock& time, Make make) {
-    const std::unique_lock lock(making_, std::try_to_lock);
     const auto begin = time.steady();
-    if (!lock || begin < next_)
+    auto due = next_.load();
+    // One thread claims the rebuild. If `make` throws, the claim expires.
+    if (begin < due || !next_.compare_exchange_strong(due, begin + claim_time))
       return nullptr;
     auto made = std::make_shared<const Table>(make());
     table_.store(made);
@@ -46,9 +46,10 @@ public:
   }
 
 private:
+  static constexpr milliseconds claim_time{60'000};
+
   std::atomic<std::shared_ptr<const Table>> table_;
-  std::mutex making_;
-  steady_time next_{};
+  std::atomic<steady_time> next_{};
 };
 
 /// Looks up services by case-insensitive DNS name and by address. It can be
