@@ -10,6 +10,7 @@ import re
 import shutil
 import subprocess
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 from cpp_text import functions, strip
@@ -75,6 +76,7 @@ DIRECTIONS = {
     "protocols/outbound/": (("actors/core/base/", "actors/resolver/", "protocols/outbound/"),
                             CAF + GRPC + DISK + UI),
     "protocols/otlp/": (("actors/core/base/", "actors/tls/", "protocols/common/text/",
+                         "protocols/common/calls/batch_queue.hpp",
                          "protocols/outbound/", "protocols/otlp/", "muster/"), CAF + DISK),
     "protocols/transport/grpc/": (("actors/core/base/", "protocols/common/", "protocols/transport/net/",
                          "protocols/transport/http2/", "protocols/transport/grpc/"),
@@ -183,6 +185,21 @@ DIRECT_STORE_ACCESS_ALLOWED = (
     "protocols/nacos/http/configs/operations.cpp",
     "protocols/nacos/http/namespace.cpp",
     "protocols/nacos/http/transfer/bulk.cpp",
+)
+LOCK = re.compile(r"\b(?:std|boost|caf)::(?:\w+::)*(?:\w*mutex|\w*spinlock|condition_variable\w*"
+                  r"|\w+_semaphore|atomic_flag|once_flag)\b"
+                  r"|\bpthread_(?:mutex|rwlock|spinlock|cond)_t\b")
+LOCK_FILES_MAX = 8
+# The files of `protocols` that declare a lock. Each gives its reason beside it. For alternatives,
+# see "State that threads share" in deploy/docs/internals/architecture.md.
+LOCK_FILES = (
+    "protocols/common/access/authenticator.hpp",
+    "protocols/common/calls/batch_queue.hpp",
+    "protocols/common/calls/io_pool.cpp",
+    "protocols/common/limits/keyed_table.hpp",
+    "protocols/common/limits/send_budget.hpp",
+    "protocols/nacos/grpc/client.hpp",
+    "protocols/transport/grpc/stream_exchange.hpp",
 )
 CORE_BANNED = (r"\b(?:steady_clock|system_clock)::now\b|\bgetenv\b|\bstd::(?:o|i)?fstream\b")
 CORE_ALLOWED = ("actors/core/base/clock",)
@@ -327,6 +344,28 @@ def direct_store_access(tree):
             continue
         for line, what in lines_with(strip(tree.text(name)), DIRECT_STORE_ACCESS):
             yield f"{name}:{line}: {what}: use protocols/frontend/store"
+
+
+def lock_findings(sources: dict[str, str], allowed: tuple[str, ...]) -> Iterator[str]:
+    """`sources` maps file names to their text."""
+    if len(allowed) > LOCK_FILES_MAX:
+        yield f"tests/lint/lint.py: more than {LOCK_FILES_MAX} files in LOCK_FILES"
+    unused = set(allowed)
+    for name, text in sources.items():
+        for line, what in lines_with(strip(text), LOCK):
+            unused.discard(name)
+            above = text.splitlines()[:line - 1][-1:]
+            if name not in allowed:
+                yield f"{name}:{line}: {what}: use an actor, keyed_table or batch_queue"
+            elif "mutex" in what and "//" not in "".join(above):
+                yield f"{name}:{line}: {what}: give the reason in a comment above it"
+    for name in sorted(unused):
+        yield f"{name}: has no lock; remove it from LOCK_FILES"
+
+
+def locks_are_listed(tree: Tree) -> Iterator[str]:
+    names = tree.of(".cpp", ".hpp", under="protocols/")
+    return lock_findings({name: tree.text(name) for name in names}, LOCK_FILES)
 
 
 def pure_core(tree):
@@ -525,7 +564,21 @@ def self_check(_):
     for text, bad in RETURNS:
         if bool(RETURNED_AWAIT.search(text)) != bad:
             yield f"tests/lint/lint.py: {text!r}: {'not ' if bad else ''}found"
+    for source, allowed, expected in LOCKS:
+        found = list(lock_findings({"a": source}, allowed))
+        if len(found) != expected:
+            yield f"tests/lint/lint.py: {source!r}: {found} instead of {expected} findings"
 
+
+LOCKS = [
+    ("mutable std::shared_mutex m;\nstd::condition_variable_any c;\n", (), 2),
+    ("std::atomic_flag f;\nboost::detail::spinlock s;\npthread_mutex_t m;\n", (), 3),
+    ("// no std::mutex\nconst std::lock_guard lock(mutex_);\n", (), 0),
+    ("/// The reason.\nstd::mutex m;\nstd::condition_variable c;\n", ("a",), 0),
+    ("int x;\nstd::mutex m;\n", ("a",), 1),
+    ("int x;\n", ("a",), 1),
+    ("/// The reason.\nstd::mutex m;\n", ("a",) * (LOCK_FILES_MAX + 1), 1),
+]
 
 CASES = [
     ('void f() { CHECK(x); }\nTEST_CASE("a") { f(); }\nTEST_CASE("b") { g(); }\n', [3]),
@@ -579,7 +632,7 @@ def missing_readmes(tree):
 
 
 RULES = [include_directions, file_sizes, function_sizes, banned_calls, braced_asks, pure_core,
-         awaits_in_returned_conditions, direct_store_access,
+         awaits_in_returned_conditions, direct_store_access, locks_are_listed,
          loops_over_what_is_gone, sleeping_tests, tests_assert, markers, machine_paths, pragma_once, clean_lines,
          settings_are_obeyed, module_settings_are_obeyed, modules_stay_in_their_folders,
          one_cluster_harness, shell_syntax, self_check]

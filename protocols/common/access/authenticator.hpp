@@ -155,6 +155,8 @@ private:
   mutable std::atomic<std::shared_ptr<const drawn_tokens>> drawn_;
   accounts::password_checker checker_;
   std::unique_ptr<directory_log_ins> directory_; ///< null: there is none
+  /// An attempt is checked and counted for its user and its address in one
+  /// step, on any event loop. Otherwise parallel guesses could exceed a limit.
   std::mutex throttle_lock_;
   accounts::login_throttle throttle_;
 };

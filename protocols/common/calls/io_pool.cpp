@@ -84,6 +84,8 @@ private:
   caf::actor_system& system_;
   const clock& time_;
   std::deque<load> loads_;
+  /// Any event loop may be the first to need the threads. The others must wait
+  /// for that start, and `stop` must see whether it has happened.
   std::mutex mutex_;
   bool is_stopped_ = false;
   std::unique_ptr<io_pool> pool_;

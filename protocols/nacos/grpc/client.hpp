@@ -97,6 +97,9 @@ private:
   std::atomic<bool> closed_{false};
   std::atomic<bool> ended_{false};
 
+  /// Requests write the members below on the connection's thread, while the
+  /// actor renders pushes and surveys ask for caches on theirs. It is private to
+  /// one client, so it is rarely contended.
   mutable std::mutex mutex_;
   bool usual_known_ = false;
   bool usually_blank_ = true;

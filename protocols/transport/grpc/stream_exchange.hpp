@@ -80,7 +80,9 @@ private:
   std::function<void()> on_writable_;
   bool finished_ = false;
 
-  std::mutex mutex_;         ///< guards all following members
+  /// Guards all following members. An actor that pushes must learn at once
+  /// whether the queue had room, while the connection's thread empties it.
+  std::mutex mutex_;
   answer_metadata metadata_; ///< its head: until the stream is open
   std::list<message> queue_;
   std::size_t queued_bytes_ = 0;
