@@ -13,8 +13,8 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/core/kafka/record.hpp"
 #include "protocols/common/calls/batch_queue.hpp"
-#include "protocols/memquorum/kafka/record.hpp"
 
 struct rd_kafka_s;
 struct rd_kafka_queue_s;
@@ -23,6 +23,8 @@ struct rd_kafka_op_s;
 
 /// All code that uses librdkafka. It blocks, so it needs its own thread.
 namespace muster::memquorum::kafka {
+
+using muster::kafka::record;
 
 using properties = std::map<std::string, std::string>;
 /// An offset for each partition.

@@ -12,16 +12,19 @@
 
 #include <spdlog/spdlog.h>
 
+#include "actors/core/kafka/progress.hpp"
 #include "protocols/common/calls/batch_queue.hpp"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/memquorum/kafka/client.hpp"
-#include "protocols/memquorum/kafka/progress.hpp"
 #include "protocols/memquorum/shards.hpp"
 
 namespace muster::memquorum::kafka {
 
 namespace {
+
+using muster::kafka::progress;
+using muster::kafka::shard_change;
 
 constexpr milliseconds poll_for{100};
 constexpr milliseconds try_again_after{200};

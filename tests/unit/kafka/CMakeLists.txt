@@ -1,1 +1,1 @@
-muster_test(kafka_test PCH model DEPS muster_protocols_memquorum LABELS fast)
+muster_test(kafka_test PCH model DEPS muster_core LABELS fast)

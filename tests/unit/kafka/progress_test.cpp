@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <random>
 
+#include "actors/core/kafka/progress.hpp"
 #include "actors/core/model/memory/domain.hpp"
-#include "protocols/memquorum/kafka/progress.hpp"
 #include "tests/support/map_state.hpp"
 
 using namespace muster;
-using namespace muster::memquorum::kafka;
+using namespace muster::kafka;
 using model::memory_domain;
 
 namespace {

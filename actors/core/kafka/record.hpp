@@ -6,7 +6,7 @@
 
 #include "actors/core/base/crc32c.hpp"
 
-namespace muster::memquorum::kafka {
+namespace muster::kafka {
 
 struct record {
   std::int32_t partition = 0;
@@ -22,4 +22,4 @@ struct record {
   }
 };
 
-} // namespace muster::memquorum::kafka
+} // namespace muster::kafka

@@ -1,4 +1,4 @@
-#include "protocols/memquorum/kafka/progress.hpp"
+#include "actors/core/kafka/progress.hpp"
 
 #include <algorithm>
 #include <map>
@@ -6,7 +6,7 @@
 
 #include "actors/core/model/memory/rules.hpp"
 
-namespace muster::memquorum::kafka {
+namespace muster::kafka {
 
 namespace {
 
@@ -127,4 +127,4 @@ void progress::applied(const plan& what) {
   newest_ = std::ranges::max(newest_, what.through, {}, order_of);
 }
 
-} // namespace muster::memquorum::kafka
+} // namespace muster::kafka

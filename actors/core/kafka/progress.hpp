@@ -7,10 +7,10 @@
 
 #include "actors/core/base/clock.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/core/kafka/record.hpp"
 #include "muster/memory.pb.h"
-#include "protocols/memquorum/kafka/record.hpp"
 
-namespace muster::memquorum::kafka {
+namespace muster::kafka {
 
 struct shard_change {
   std::uint32_t shard = 0;
@@ -72,4 +72,4 @@ private:
   steady_time sure_until_{}, check_at_{};
 };
 
-} // namespace muster::memquorum::kafka
+} // namespace muster::kafka
