@@ -31,16 +31,16 @@ void put(Member& member, std::uint64_t value) {
     member = Member{static_cast<typename Member::rep>(value)};
 }
 
-/// A whole number, also of a duration's own unit.
-template <auto... Path>
-constexpr row number(std::string_view names, std::uint64_t low,
-                     std::uint64_t high) {
+/// A value from `low` to `high` as `Parse` reads it, stored times `Unit`.
+template <auto Parse, std::uint64_t Unit, auto... Path>
+constexpr row ranged(std::string_view names, std::uint64_t low,
+                     std::uint64_t high, std::string_view shape) {
   constexpr auto set = [](setting_groups& into, std::string_view text,
                           const row& key) {
-    const auto value = values::number(text);
+    const auto value = Parse(text);
     if (!value || *value < key.low || *value > key.high)
       return false;
-    put(member_at<Path...>(into), *value);
+    put(member_at<Path...>(into), *value * Unit);
     return true;
   };
   return {.names = names,
@@ -48,46 +48,29 @@ constexpr row number(std::string_view names, std::uint64_t low,
           .set = set,
           .low = low,
           .high = high,
-          .shape = "a number"};
+          .shape = shape};
+}
+
+/// A whole number, also of a duration's own unit.
+template <auto... Path>
+constexpr row number(std::string_view names, std::uint64_t low,
+                     std::uint64_t high) {
+  return ranged<&values::number, 1, Path...>(names, low, high, "a number");
 }
 
 template <auto... Path>
 constexpr row size(std::string_view names, std::uint64_t low,
                    std::uint64_t high) {
-  constexpr auto set = [](setting_groups& into, std::string_view text,
-                          const row& key) {
-    const auto value = values::size(text);
-    if (!value || *value < key.low || *value > key.high)
-      return false;
-    put(member_at<Path...>(into), *value);
-    return true;
-  };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .low = low,
-          .high = high,
-          .shape = "a size (in bytes, or with a unit: 512KB, 10MB)"};
+  return ranged<&values::size, 1, Path...>(
+      names, low, high, "a size (in bytes, or with a unit: 512KB, 10MB)");
 }
 
 /// A number of MiB for a member in bytes.
 template <auto... Path>
 constexpr row mebibytes(std::string_view names, std::uint64_t low,
                         std::uint64_t high) {
-  constexpr auto set = [](setting_groups& into, std::string_view text,
-                          const row& key) {
-    const auto value = values::number(text);
-    if (!value || *value < key.low || *value > key.high)
-      return false;
-    put(member_at<Path...>(into), *value * mib);
-    return true;
-  };
-  return {.names = names,
-          .does = effect::effective,
-          .set = set,
-          .low = low,
-          .high = high,
-          .shape = "a number of MiB"};
+  return ranged<&values::number, mib, Path...>(names, low, high,
+                                               "a number of MiB");
 }
 
 template <auto... Path>
