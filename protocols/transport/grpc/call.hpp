@@ -33,7 +33,7 @@ public:
   /// of one TCP connection and unique while that lives.
   virtual std::string_view peer() const noexcept = 0;
   /// First metadata value of that (lower-case) name; empty if absent. Of a name
-  /// that ends with "-bin" as it was sent: `decode_binary` reads it.
+  /// that ends with "-bin" as it was sent, in base64.
   virtual std::string_view header(std::string_view name) const = 0;
   /// Calls `each` with the name and the value of all its metadata.
   virtual void each_header(

@@ -7,8 +7,6 @@
 
 #include <zlib.h>
 
-#include "actors/core/base/base64.hpp"
-
 namespace muster::rpc {
 
 namespace {
@@ -257,15 +255,6 @@ std::string encode_status_text(std::string_view text) {
   if (out.size() > status_text_max)
     out.resize(whole);
   return out;
-}
-
-std::optional<std::string> decode_binary(std::string_view text) {
-  while (text.ends_with('='))
-    text.remove_suffix(1);
-  if (text.size() % 4 == 1)
-    return std::nullopt; // a lone character encodes no byte
-  const bool is_plain = text.find_first_of("-_") == text.npos;
-  return decode(is_plain ? base64::plain : base64::url, text);
 }
 
 } // namespace muster::rpc

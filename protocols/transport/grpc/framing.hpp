@@ -94,7 +94,4 @@ std::optional<milliseconds> parse_timeout(std::string_view text) noexcept;
 /// clients accept the trailers.
 std::string encode_status_text(std::string_view text);
 
-/// Decodes a "-bin" header. Returns nullopt if it is not base64.
-std::optional<std::string> decode_binary(std::string_view text);
-
 } // namespace muster::rpc

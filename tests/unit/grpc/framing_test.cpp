@@ -170,12 +170,3 @@ TEST_CASE("texts of a status are encoded, and cut between characters") {
   CHECK(cut.size() % 6 == 0);
   CHECK(encode_status_text(std::string(60'000, 'x')).size() <= 4097);
 }
-
-TEST_CASE("binary headers come with padding or without") {
-  CHECK(decode_binary("AAH/") == "\0\1\xFF"s);
-  CHECK(decode_binary("AAE=") == "\0\1"s);
-  CHECK(decode_binary("AAE") == "\0\1"s);
-  CHECK(decode_binary("") == "");
-  CHECK_FALSE(decode_binary("A"));
-  CHECK_FALSE(decode_binary("A A="));
-}
