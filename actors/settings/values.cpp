@@ -6,6 +6,7 @@
 
 #include <arpa/inet.h>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
 
 namespace muster::values {
@@ -13,24 +14,16 @@ namespace {
 
 bool is_blank(char c) { return c == ' ' || (c >= '\t' && c <= '\r'); }
 
-char lower_ascii(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
+using ascii::is_digit;
 
 bool is_path_char(char c) {
-  const char l = lower_ascii(c);
-  return (l >= 'a' && l <= 'z') || is_digit(c) || c == '/' || c == '_'
-         || c == '-' || c == '.';
+  return ascii::is_alnum(c) || c == '/' || c == '_' || c == '-' || c == '.';
 }
 
 } // namespace
 
 std::string lower(std::string_view text) {
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), lower_ascii);
-  return out;
+  return ascii::lower(text);
 }
 
 std::string_view trim(std::string_view text) {

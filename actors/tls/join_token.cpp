@@ -7,6 +7,7 @@
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "actors/core/base/text.hpp"
 
@@ -37,15 +38,8 @@ std::string secret_of_token(std::string_view token) {
 
 std::string signed_token(std::string_view authority,
                          std::string_view identity) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string out = std::string(identity) + '.';
-  for (const char each :
-       hmac_sha256(authority, identity).substr(0, signature_bytes)) {
-    const auto byte = static_cast<unsigned char>(each);
-    out += digits[byte / digits.size()];
-    out += digits[byte % digits.size()];
-  }
-  return out;
+  return std::string(identity) + '.'
+         + to_hex(hmac_sha256(authority, identity).substr(0, signature_bytes));
 }
 
 std::optional<wall_time> expiry_of(std::string_view identity) {

@@ -7,6 +7,8 @@
 #include <boost/url/parse.hpp>
 #include <boost/url/pct_string_view.hpp>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/text/words.hpp"
@@ -20,12 +22,8 @@ constexpr std::uint16_t http_port = 4318;
 constexpr std::size_t spans_max = 1'000'000;
 constexpr std::size_t time_ms_max = 3'600'000;
 
+using ascii::lower;
 using common::trim;
-
-std::string lower(std::string text) {
-  std::ranges::transform(text, text.begin(), common::to_lower);
-  return text;
-}
 
 /// Reads settings by their names without the `otel.` prefix.
 class reader {
@@ -81,8 +79,7 @@ public:
     texts out;
     const auto all = text(name);
     for (std::string_view rest = all; !rest.empty();) {
-      const auto one = rest.substr(0, rest.find(','));
-      rest.remove_prefix(std::min(one.size() + 1, rest.size()));
+      const auto one = take_until(rest, ',');
       const auto key = trim(one.substr(0, one.find('=')));
       const auto value = trim(one.substr(one.find('=') + 1));
       const auto encoded = boost::urls::make_pct_string_view(value);

@@ -7,6 +7,7 @@
 #include <arpa/inet.h>
 
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/outbound/syntax.hpp"
 #include "protocols/outbound/urls.hpp"
@@ -29,7 +30,7 @@ std::optional<ip_bytes> parse_ip(std::string_view text) {
 }
 
 bool is_in_range(const ip_bytes& ip, std::string_view range) {
-  const auto base = syntax::take_until(range, '/');
+  const auto base = take_until(range, '/');
   const auto first = parse_ip(base);
   const auto length = parse_number<std::uint8_t>(range);
   const unsigned bits = length.value_or(0) + (base.contains(':') ? 0U : 96U);
@@ -90,8 +91,7 @@ proxy_rules::proxy_for(const http_url& target) const {
   if (chosen.empty() || is_this_machine(target.host))
     return std::nullopt;
   for (std::string_view list = no_proxy; !list.empty();)
-    if (matches_exception(target,
-                          syntax::trimmed(syntax::take_until(list, ','))))
+    if (matches_exception(target, syntax::trimmed(take_until(list, ','))))
       return std::nullopt;
   auto proxy =
       parse_lenient_url(chosen.contains("://") ? chosen : "http://" + chosen);

@@ -4,6 +4,7 @@
 #include <initializer_list>
 #include <string_view>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/host_port.hpp"
 #include "actors/core/base/outbound_header.hpp"
@@ -21,7 +22,7 @@ using header_names = std::initializer_list<std::string_view>;
 
 bool is_one_of(std::string_view name, header_names names) {
   return std::ranges::any_of(names, [name](std::string_view each) {
-    return syntax::equal_ignoring_case(name, each);
+    return ascii::equal_ignoring_case(name, each);
   });
 }
 
@@ -47,7 +48,7 @@ void append_credentials(std::string& out, std::string_view name,
 const std::string* find_header(const header_list& headers,
                                std::string_view name) {
   for (const auto& [key, value] : headers)
-    if (syntax::equal_ignoring_case(key, name))
+    if (ascii::equal_ignoring_case(key, name))
       return &value;
   return nullptr;
 }

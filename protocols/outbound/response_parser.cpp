@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/outbound/syntax.hpp"
 
@@ -36,7 +38,7 @@ outcome<void> response_parser::parse(std::string& input, std::string& body) {
     if (end == rest.npos)
       break;
     line_bytes_ += end + 1;
-    auto line = syntax::take_until(rest, '\n');
+    auto line = take_until(rest, '\n');
     if (line.ends_with('\r'))
       line.remove_suffix(1);
     if (auto accepted = on_line(line); !accepted)
@@ -90,13 +92,12 @@ outcome<void> response_parser::on_line(std::string_view line) {
 }
 
 outcome<void> response_parser::on_status_line(std::string_view line) {
-  const auto version = syntax::take_until(line, ' ');
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-  if (version.size() != 8 || !is_digit(version[5]) || version[6] != '.'
-      || !is_digit(version[7]))
+  const auto version = take_until(line, ' ');
+  if (version.size() != 8 || !ascii::is_digit(version[5]) || version[6] != '.'
+      || !ascii::is_digit(version[7]))
     return malformed("bad version");
   line = syntax::trimmed(line);
-  const auto code = syntax::take_until(line, ' ');
+  const auto code = take_until(line, ' ');
   const auto status = parse_number<unsigned>(code);
   if (code.size() != 3 || !status)
     return malformed("bad status");
@@ -121,7 +122,7 @@ outcome<void> response_parser::on_header(std::string_view line) {
   if (!line.contains(':'))
     return malformed("bad field");
   // As in Go, a name with a space is kept, and so never matches a known name.
-  const auto name = syntax::take_until(line, ':');
+  const auto name = take_until(line, ':');
   head_.headers.emplace_back(name, syntax::trimmed(line));
   return {};
 }
@@ -140,14 +141,14 @@ outcome<void> response_parser::on_head_end() {
   bool is_chunked = false;
   std::optional<std::uint64_t> length;
   for (const auto& [name, value] : head_.headers) {
-    if (syntax::equal_ignoring_case(name, "Content-Length")) {
+    if (ascii::equal_ignoring_case(name, "Content-Length")) {
       const auto stated = parse_number<std::uint64_t>(value);
       if (!stated || (length && length != stated))
         return malformed("bad Content-Length");
       length = stated;
     } else if (!is_http_1_0_
-               && syntax::equal_ignoring_case(name, "Transfer-Encoding")) {
-      if (is_chunked || !syntax::equal_ignoring_case(value, "chunked"))
+               && ascii::equal_ignoring_case(name, "Transfer-Encoding")) {
+      if (is_chunked || !ascii::equal_ignoring_case(value, "chunked"))
         return malformed("bad Transfer-Encoding");
       is_chunked = true;
     }

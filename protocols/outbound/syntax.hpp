@@ -6,13 +6,6 @@
 /// Character rules of HTTP, private to this library.
 namespace muster::outbound::syntax {
 
-inline bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) {
-    return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-  };
-  return std::ranges::equal(a, b, {}, lower, lower);
-}
-
 inline std::string_view trimmed(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
   return text.substr(0, text.find_last_not_of(" \t") + 1);
@@ -29,13 +22,6 @@ inline bool is_token(std::string_view text) {
   return !text.empty() && text.find_first_of("\"(),/:;<=>?@[\\]{}") == text.npos
          && std::ranges::all_of(
              text, [](unsigned char c) { return c > ' ' && c < 0x7F; });
-}
-
-/// Removes the text up to the first `separator` from `list`, and returns it.
-inline std::string_view take_until(std::string_view& list, char separator) {
-  const auto item = list.substr(0, list.find(separator));
-  list.remove_prefix(std::min(item.size() + 1, list.size()));
-  return item;
 }
 
 } // namespace muster::outbound::syntax

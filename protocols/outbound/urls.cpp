@@ -1,28 +1,16 @@
 #include "protocols/outbound/urls.hpp"
 
-#include <charconv>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
+#include "actors/core/base/percent.hpp"
+#include "actors/core/base/split.hpp"
 #include "protocols/outbound/syntax.hpp"
 
 namespace muster::outbound {
 
 namespace {
-
-std::string percent_decoded(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    unsigned char byte = 0;
-    const bool is_encoded =
-        text.size() >= 3 && text[0] == '%'
-        && std::from_chars(&text[1], text.data() + 3, byte, 16).ptr
-               == text.data() + 3;
-    out += is_encoded ? static_cast<char>(byte) : text[0];
-    text.remove_prefix(is_encoded ? 3 : 1);
-  }
-  return out;
-}
 
 /// RFC 3986, 5.2.4, for a path that begins with a slash.
 std::string without_dot_segments(std::string_view path) {
@@ -45,16 +33,16 @@ std::string without_dot_segments(std::string_view path) {
 std::optional<http_url> parse_lenient_url(std::string_view text) {
   const auto scheme = text.substr(0, text.find("://"));
   http_url out;
-  out.is_secure = syntax::equal_ignoring_case(scheme, "https");
+  out.is_secure = ascii::equal_ignoring_case(scheme, "https");
   if (scheme == text || syntax::has_control(text)
-      || !(out.is_secure || syntax::equal_ignoring_case(scheme, "http")))
+      || !(out.is_secure || ascii::equal_ignoring_case(scheme, "http")))
     return std::nullopt;
   text.remove_prefix(scheme.size() + 3);
   text = text.substr(0, text.find('#'));
   auto server = text.substr(0, text.find_first_of("/?"));
   text.remove_prefix(server.size());
   if (const auto at = server.rfind('@'); at != server.npos) {
-    out.credentials = percent_decoded(server.substr(0, at));
+    out.credentials = percent_decode(server.substr(0, at));
     if (!server.substr(0, at).contains(':'))
       out.credentials += ':';
     server.remove_prefix(at + 1);
@@ -71,7 +59,7 @@ std::optional<http_url> parse_lenient_url(std::string_view text) {
     return std::nullopt;
   out.host = std::move(where->host);
   out.port = where->port;
-  if (const auto path = syntax::take_until(text, '?'); !path.empty())
+  if (const auto path = take_until(text, '?'); !path.empty())
     out.path = path;
   out.query = text;
   return out;
@@ -91,7 +79,7 @@ std::optional<http_url> resolve_reference(const http_url& base,
     out = base;
     if (reference.empty())
       return out;
-    const auto path = syntax::take_until(reference, '?');
+    const auto path = take_until(reference, '?');
     out->query = reference;
     if (!path.empty())
       out->path.erase(path.starts_with('/') ? 0 : base.path.rfind('/') + 1)

@@ -6,6 +6,7 @@
 
 #include <arpa/inet.h>
 
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
 
@@ -44,9 +45,7 @@ bool same_front(const address& a, const address& b, unsigned bits) {
 result<networks> networks::parse(std::string_view list) {
   networks out;
   while (!list.empty()) {
-    const auto comma = list.find(',');
-    const auto one = common::trim(list.substr(0, comma));
-    list.remove_prefix(comma == list.npos ? list.size() : comma + 1);
+    const auto one = common::trim(take_until(list, ','));
     if (one.empty())
       continue;
     const auto slash = one.find('/');

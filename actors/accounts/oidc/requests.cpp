@@ -1,11 +1,10 @@
 #include "actors/accounts/oidc/requests.hpp"
 
 #include <algorithm>
-#include <array>
 
 #include <boost/json/parse.hpp>
-#include <openssl/sha.h>
 
+#include "actors/accounts/sha256.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/percent.hpp"
 
@@ -31,11 +30,7 @@ std::string form_of(const fields& all) {
 
 /// RFC 7636, section 4.2.
 std::string challenge_of(std::string_view verifier) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(verifier.data()),
-         verifier.size(), digest.data());
-  return encode(base64::url,
-                {reinterpret_cast<const char*>(digest.data()), digest.size()});
+  return encode(base64::url, accounts::sha256(verifier));
 }
 
 /// RFC 6749, section 2.3.1: the ID and the secret are encoded before joining.

@@ -1,35 +1,16 @@
 #include "actors/core/base/database_url.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <utility>
+
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/percent.hpp"
+#include "actors/core/base/split.hpp"
 
 namespace muster {
 
 namespace {
-
-/// Returns the text before `separator`, and consumes it and the separator.
-std::string_view take_until(std::string_view& text,
-                            std::string_view separator) {
-  const auto head = text.substr(0, text.find(separator));
-  text.remove_prefix(std::min(text.size(), head.size() + separator.size()));
-  return head;
-}
-
-std::string decoded(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    unsigned char byte = 0;
-    const bool is_escape =
-        text.size() >= 3 && text[0] == '%'
-        && std::from_chars(text.data() + 1, text.data() + 3, byte, 16).ptr
-               == text.data() + 3;
-    out += is_escape ? static_cast<char>(byte) : text[0];
-    text.remove_prefix(is_escape ? 3 : 1);
-  }
-  return out;
-}
 
 std::string tls_mode_of(const std::string& word) {
   static constexpr std::pair<std::string_view, const char*> of_mysql[] = {
@@ -39,11 +20,8 @@ std::string tls_mode_of(const std::string& word) {
       {"VERIFY_CA", "verify-ca"},
       {"VERIFY_IDENTITY", "verify-full"},
       {"TRUST", "require"}};
-  const auto upper = [](char c) {
-    return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-  };
   for (const auto& [theirs, ours] : of_mysql)
-    if (std::ranges::equal(word, theirs, {}, upper))
+    if (ascii::equal_ignoring_case(word, theirs))
       return ours;
   return word;
 }
@@ -88,8 +66,9 @@ void take_parameter(std::string_view name, const std::string& value,
 result<database_url> parse_database_url(std::string_view text) {
   database_url url;
   if (text.starts_with("jdbc:"))
-    take_until(text, ":");
-  const auto scheme = take_until(text, "://");
+    take_until(text, ':');
+  const auto scheme = text.substr(0, text.find("://"));
+  text.remove_prefix(std::min(scheme.size() + 3, text.size()));
   std::uint16_t usual_port = 5432;
   if (scheme == "mysql" || scheme == "mariadb") {
     url.kind = database_url::product::mysql;
@@ -98,28 +77,28 @@ result<database_url> parse_database_url(std::string_view text) {
     return fail(errc::invalid_argument,
                 "the URL must start with postgresql:// or mysql://");
   }
-  auto path = take_until(text, "?");
+  auto path = take_until(text, '?');
   if (const auto at = path.rfind('@'); at != path.npos) {
     auto who = path.substr(0, at);
-    url.user = decoded(take_until(who, ":"));
-    url.password.text = decoded(who);
+    url.user = percent_decode(take_until(who, ':'));
+    url.password.text = percent_decode(who);
     path.remove_prefix(at + 1);
   }
-  auto hosts = take_until(path, "/");
+  auto hosts = take_until(path, '/');
   do {
-    auto host = parse_host_port(take_until(hosts, ","), usual_port);
+    auto host = parse_host_port(take_until(hosts, ','), usual_port);
     if (!host)
       return fail(errc::invalid_argument, "the URL has no host or host:port");
     url.hosts.push_back(std::move(*host));
   } while (!hosts.empty());
-  url.name = decoded(path);
+  url.name = percent_decode(path);
   if (url.name.empty())
     return fail(errc::invalid_argument, "the URL has no database name");
   url_parameters given;
   while (!text.empty()) {
-    auto value = take_until(text, "&");
-    const auto name = take_until(value, "=");
-    given[name] = decoded(value);
+    auto value = take_until(text, '&');
+    const auto name = take_until(value, '=');
+    given[name] = percent_decode(value);
     take_parameter(name, given[name], url);
   }
   if (url.tls_mode.empty())

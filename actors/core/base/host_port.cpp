@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/text.hpp"
 
 namespace muster {
@@ -18,11 +19,7 @@ std::optional<std::string> parse_host(std::string_view text) {
   if (text.empty() || text.size() > chars_max
       || !std::ranges::all_of(text, allowed))
     return std::nullopt;
-  std::string out(text);
-  std::ranges::transform(out, out.begin(), [](unsigned char c) {
-    return static_cast<char>(std::tolower(c));
-  });
-  return out;
+  return ascii::lower(text);
 }
 
 std::optional<host_port>

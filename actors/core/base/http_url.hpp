@@ -9,6 +9,7 @@
 
 #include <arpa/inet.h>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/host_port.hpp"
 
 namespace muster {
@@ -41,21 +42,14 @@ struct http_url {
 /// that need percent-encoding (RFC 3986, appendix A).
 inline std::optional<http_url> parse_http_url(std::string_view text) {
   constexpr std::size_t bytes_max = 4096;
-  const auto is_allowed = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-           || (c >= '0' && c <= '9')
-           || std::string_view("-._~:/?[]@!$&'()*+,;=%").contains(c);
-  };
   const auto take_scheme = [&text](std::string_view scheme) {
-    const auto lower = [](char c) {
-      return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-    };
-    if (!std::ranges::equal(text.substr(0, scheme.size()), scheme, {}, lower))
+    if (!ascii::equal_ignoring_case(text.substr(0, scheme.size()), scheme))
       return false;
     text.remove_prefix(scheme.size());
     return true;
   };
-  if (text.size() > bytes_max || !std::ranges::all_of(text, is_allowed))
+  if (text.size() > bytes_max
+      || !ascii::is_made_of(text, "-._~:/?[]@!$&'()*+,;=%"))
     return std::nullopt;
   const bool is_secure = take_scheme("https://");
   if (!is_secure && !take_scheme("http://"))

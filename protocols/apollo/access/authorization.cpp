@@ -3,6 +3,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/accounts/sha256.hpp"
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -97,7 +98,7 @@ std::optional<result<who_asks>> shown_by(const common::context& request,
     return user_named({});
   who_asks out;
   if (token.starts_with(user_token_front))
-    out.set_token_hash(sha256_of(token));
+    out.set_token_hash(accounts::sha256(token));
   else if (!bearer.empty()
            || common::same_letters(field.substr(0, 6), "Basic "))
     return std::nullopt;

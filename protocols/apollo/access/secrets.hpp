@@ -9,20 +9,14 @@
 #include <openssl/sha.h>
 
 #include "actors/accounts/random.hpp"
+#include "actors/accounts/sha256.hpp"
 
 /// Helpers for generating and comparing tokens.
 namespace muster::apollo {
 
-inline std::string sha256_of(std::string_view text) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> sum{};
-  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-         sum.data());
-  return {sum.begin(), sum.end()};
-}
-
 /// The timing reveals neither the position of a difference nor the lengths.
 inline bool is_same_secret(std::string_view a, std::string_view b) {
-  return CRYPTO_memcmp(sha256_of(a).data(), sha256_of(b).data(),
+  return CRYPTO_memcmp(accounts::sha256(a).data(), accounts::sha256(b).data(),
                        SHA256_DIGEST_LENGTH)
          == 0;
 }

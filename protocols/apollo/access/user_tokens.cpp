@@ -3,6 +3,7 @@
 #include <limits>
 #include <utility>
 
+#include "actors/accounts/sha256.hpp"
 #include "actors/core/base/utc_text.hpp"
 #include "protocols/apollo/access/actions.hpp"
 #include "protocols/apollo/access/routes.hpp"
@@ -192,7 +193,7 @@ step propose_with_secret(access_domain::change& what, acc::UserToken& token) {
   token.set_prefix(draw_letters(letters, 8));
   const auto value = std::string(model::apollo::user_token_front)
                      + token.prefix() + "_" + draw_letters(letters, 43);
-  token.set_hash(sha256_of(value));
+  token.set_hash(accounts::sha256(value));
   return propose<access_domain>(what, [value](call& in, const changed& done) {
     in.who.more->subject = "tokenPrefix=" + done.token().prefix();
     auto out = summary_of(done.token(), now_of(in));

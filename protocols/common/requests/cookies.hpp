@@ -1,8 +1,8 @@
 #pragma once
 
-#include <algorithm>
 #include <string_view>
 
+#include "actors/core/base/split.hpp"
 #include "protocols/common/requests/http_types.hpp"
 #include "protocols/common/text/words.hpp"
 
@@ -15,11 +15,9 @@ inline std::string_view cookie_of(const request& asked, std::string_view name) {
     if (!equal_ignoring_case(header, "Cookie"))
       continue;
     for (auto rest = value; !rest.empty();) {
-      const auto end = std::min(rest.find(';'), rest.size());
-      const auto one = common::trim(rest.substr(0, end));
+      const auto one = common::trim(take_until(rest, ';'));
       if (one.starts_with(name) && one.substr(name.size()).starts_with('='))
         return one.substr(name.size() + 1);
-      rest.remove_prefix(std::min(end + 1, rest.size()));
     }
   }
   return {};

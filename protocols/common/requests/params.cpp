@@ -2,31 +2,23 @@
 
 #include <algorithm>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/utf8.hpp"
 
 namespace muster::common {
 
 namespace {
 
-int hex_value(char c) noexcept {
-  if (c >= '0' && c <= '9')
-    return c - '0';
-  if (c >= 'a' && c <= 'f')
-    return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F')
-    return c - 'A' + 10;
-  return -1;
-}
-
 /// Decodes into `out`, which has room for `text.size()` bytes; gives the end.
 char* decode_to(char* out, std::string_view text, bool plus_is_space) noexcept {
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
     if (c == '%' && i + 2 < text.size()) {
-      const int high = hex_value(text[i + 1]);
-      const int low = hex_value(text[i + 2]);
-      if (high >= 0 && low >= 0) {
-        *out++ = static_cast<char>(high * 16 + low);
+      const auto high = hex_digit_value(text[i + 1]);
+      const auto low = hex_digit_value(text[i + 2]);
+      if (high && low) {
+        *out++ = static_cast<char>(*high * 16 + *low);
         i += 2;
         continue;
       }
@@ -46,9 +38,7 @@ std::string decode(std::string_view text, bool plus_is_space) {
 }
 
 bool stays_in_url(char c) noexcept {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-         || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.'
-         || c == '*';
+  return ascii::is_alnum(c) || c == '-' || c == '_' || c == '.' || c == '*';
 }
 
 } // namespace

@@ -4,6 +4,7 @@
 
 #include <openssl/evp.h>
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/invariant.hpp"
 
 namespace muster::common {
@@ -37,16 +38,6 @@ std::string md5_hex(std::string_view bytes) {
   out.reserve(2 * size);
   append_hex(out, digest.data(), size);
   return out;
-}
-
-void append_hex(std::string& out, const std::uint8_t* bytes, std::size_t size) {
-  static constexpr char digits[] = "0123456789abcdef";
-  out.resize(out.size() + 2 * size);
-  char* next = out.data() + out.size() - 2 * size;
-  for (std::size_t i = 0; i < size; ++i) {
-    *next++ = digits[bytes[i] >> 4];
-    *next++ = digits[bytes[i] & 15];
-  }
 }
 
 } // namespace muster::common

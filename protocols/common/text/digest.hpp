@@ -1,9 +1,10 @@
 #pragma once
 
 #include <array>
-#include <cstdint>
 #include <string>
 #include <string_view>
+
+#include "actors/core/base/hex.hpp"
 
 /// Checksums that protocols show to clients.
 namespace muster::common {
@@ -12,7 +13,6 @@ namespace muster::common {
 /// no security rests on it). Any thread.
 std::string md5_hex(std::string_view bytes);
 
-/// Lower-case hex of raw bytes, appended.
-void append_hex(std::string& out, const std::uint8_t* bytes, std::size_t size);
+using muster::append_hex;
 
 } // namespace muster::common

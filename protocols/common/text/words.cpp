@@ -1,6 +1,6 @@
 #include "protocols/common/text/words.hpp"
 
-#include <algorithm>
+#include "actors/core/base/ascii.hpp"
 
 namespace muster::common {
 
@@ -20,7 +20,7 @@ bool blank(std::string_view text) noexcept {
 }
 
 bool same_letters(std::string_view a, std::string_view b) noexcept {
-  return std::ranges::equal(a, b, {}, to_lower, to_lower);
+  return ascii::equal_ignoring_case(a, b);
 }
 
 } // namespace muster::common

@@ -2,6 +2,8 @@
 
 #include <string_view>
 
+#include "actors/core/base/ascii.hpp"
+
 /// Helpers for text in requests. These pure functions can run on any thread.
 namespace muster::common {
 
@@ -9,10 +11,7 @@ namespace muster::common {
 std::string_view trim(std::string_view text) noexcept;
 /// Whether the text is empty or only whitespace.
 bool blank(std::string_view text) noexcept;
-/// Converts ASCII letters only.
-constexpr char to_lower(char c) noexcept {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
+using ascii::to_lower;
 /// Compares without regard to ASCII letter case.
 bool same_letters(std::string_view a, std::string_view b) noexcept;
 

@@ -4,6 +4,8 @@
 #include <ranges>
 #include <vector>
 
+#include "actors/core/base/ascii.hpp"
+
 namespace muster::conflux {
 
 namespace {
@@ -153,11 +155,7 @@ std::optional<cluster_act> cluster_act_named(std::string_view word) {
 
 bool is_plain_name(std::string_view text, std::size_t bytes_max) {
   return !text.empty() && text.size() <= bytes_max && text != "."
-         && text != ".." && std::ranges::all_of(text, [](char c) {
-              return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z')
-                     || (c >= '0' && c <= '9') || c == '_' || c == '-'
-                     || c == '.';
-            });
+         && text != ".." && ascii::is_made_of(text, "_-.");
 }
 
 std::string roles_front(std::string_view tenant) {

@@ -1,14 +1,13 @@
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
 #include "actors/core/base/base64.hpp"
 #include "protocols/common/calls/wait_for.hpp"
-#include "protocols/common/text/words.hpp"
 #include "protocols/conflux/access/administration.hpp"
 #include "protocols/conflux/access/permissions.hpp"
+#include "protocols/conflux/operations/given.hpp"
 #include "protocols/conflux/operations/views.hpp"
 
 /// Tenants: their quotas, applications and part of the audit log.
@@ -241,17 +240,7 @@ std::string text_in(const json::object& given, std::string_view name) {
 }
 
 std::optional<std::uint64_t> count_in(const json::value& given) {
-  if (given.is_string()) {
-    const auto text = common::trim(given.get_string());
-    std::uint64_t count = 0;
-    const auto [end, problem] =
-        std::from_chars(text.begin(), text.end(), count);
-    return problem == std::errc{} && end == text.end() ? std::optional(count)
-                                                       : std::nullopt;
-  }
-  json::error_code problem;
-  const auto count = given.to_number<std::uint64_t>(problem);
-  return problem ? std::nullopt : std::optional(count);
+  return given::whole_number<std::uint64_t>(given);
 }
 
 pb::Name whole(std::string_view tenant) {

@@ -8,6 +8,7 @@
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
@@ -98,9 +99,8 @@ void add_failure(graphql::answer_maker& to, const graphql::field& root,
                  const error& why) {
   const bool is_open =
       why.code == errc::unknown || why.code == errc::deadline_exceeded;
-  std::string code(is_open ? "outcome_unknown" : to_string(why.code));
-  for (char& c : code)
-    c = c == '_' ? c : static_cast<char>(c - 'a' + 'A');
+  const auto code =
+      ascii::upper(is_open ? "outcome_unknown" : to_string(why.code));
   to.add_failure(root, code, to_utf8(why.message));
 }
 

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/text/json_out.hpp"
 
@@ -15,12 +16,10 @@ constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
 constexpr std::string_view block_quote = R"(""")";
 constexpr auto none = std::string_view::npos;
 
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
+using ascii::is_digit;
 
 bool begins_name(char c) {
-  return c == '_' || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  return c == '_' || ascii::is_alpha(c);
 }
 
 /// Removes the common indentation, and blank lines at both ends.

@@ -8,11 +8,11 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "doors/conflux_v1.pb.h"
 #include "protocols/common/calls/io_pool.hpp"
 #include "protocols/common/calls/offload.hpp"
-#include "protocols/common/text/words.hpp"
 #include "protocols/conflux/http/answers.hpp"
 #include "protocols/conflux/operations/given.hpp"
 #include "protocols/conflux/watch/subscription.hpp"
@@ -53,9 +53,7 @@ result<std::vector<pb::Label>> labels_of(const v1::FetchConfigRequest& wanted,
   json::object all;
   auto& by_name = all["labels"].emplace_object();
   const auto add = [&](std::string_view name, std::string_view value) {
-    std::string lower(name);
-    std::ranges::transform(lower, lower.begin(), common::to_lower);
-    by_name.emplace(lower, value);
+    by_name.emplace(ascii::lower(name), value);
   };
   for (const auto& [name, value] : wanted.labels())
     add(name, value);

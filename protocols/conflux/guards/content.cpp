@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "actors/core/audit/text.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/common/text/words.hpp"
@@ -98,8 +99,7 @@ result<void> check_form(std::string_view format, std::string_view content) {
 
 result<std::string> format_named(std::string_view word) {
   word = common::trim(word.substr(0, word.find(';')));
-  std::string last(word.substr(word.find_last_of("./+") + 1));
-  std::ranges::transform(last, last.begin(), common::to_lower);
+  auto last = ascii::lower(word.substr(word.find_last_of("./+") + 1));
   if (last.starts_with("x-"))
     last.erase(0, 2);
   for (const auto& each : formats)

@@ -13,12 +13,11 @@
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/thread_pool.hpp>
-#include <openssl/sha.h>
 
+#include "actors/accounts/sha256.hpp"
 #include "actors/breakers/breaker.hpp"
 #include "actors/core/base/base64.hpp"
 #include "protocols/common/calls/wait_for.hpp"
-#include "protocols/common/text/digest.hpp"
 #include "protocols/conflux/guards/key_holders.hpp"
 
 namespace muster::conflux {
@@ -55,15 +54,6 @@ sealing::sealing_key cipher_of(std::string data_key) {
 /// No part can contain a slash.
 std::string place_of(const pb::Name& of) {
   return of.tenant() + '/' + of.app() + '/' + of.env() + '/' + of.name();
-}
-
-std::string hash_of(std::string_view text) {
-  std::array<std::uint8_t, SHA256_DIGEST_LENGTH> sum{};
-  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(),
-         sum.data());
-  std::string out;
-  common::append_hex(out, sum.data(), sum.size());
-  return out;
 }
 
 /// Vault's ciphertexts start with the key's version, as in `vault:v2:`.
@@ -363,7 +353,8 @@ awaitable<result<pb::Envelope>> wrap(sealer& with, const std::string& kek,
 
 awaitable<result<std::string>> unwrap(sealer& with,
                                       const pb::Envelope& stored) {
-  const auto id = hash_of(stored.kek() + ' ' + stored.wrapped_dek());
+  const auto id =
+      accounts::sha256_hex(stored.kek() + ' ' + stored.wrapped_dek());
   const auto& recent = recent_slot(id);
   if (recent.sealer == with.serial() && recent.id == id
       && system_clock().steady() < recent.entry.until)
@@ -414,7 +405,7 @@ awaitable<result<pb::Version>> unseal(sealer& with, pb::Name of,
   if (!cipher_of(std::move(*data_key))
            .open(clear, place_of(of), stored.content()))
     co_return fail(errc::data_loss, "cannot decrypt the version with its key");
-  stored.set_hash(hash_of(clear));
+  stored.set_hash(accounts::sha256_hex(clear));
   stored.set_content(std::move(clear));
   co_return stored;
 }

@@ -2,18 +2,17 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <initializer_list>
 #include <limits>
 #include <map>
 #include <utility>
 
 #include <boost/json/serialize.hpp>
-#include <openssl/sha.h>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/access/permissions.hpp"
 #include "protocols/conflux/guards/content.hpp"
@@ -44,40 +43,20 @@ std::string quoted(std::string_view word) {
 
 /// `list` is space-delimited.
 bool is_among(std::string_view word, std::string_view list) {
-  while (!list.empty()) {
-    const auto one = list.substr(0, list.find(' '));
-    if (!one.empty() && one == word)
+  while (!list.empty())
+    if (take_until(list, ' ') == word && !word.empty())
       return true;
-    list.remove_prefix(std::min(one.size() + 1, list.size()));
-  }
   return false;
 }
 
 std::string lower(std::string_view word) {
-  std::string out(common::trim(word));
-  std::ranges::transform(out, out.begin(), common::to_lower);
-  return out;
+  return ascii::lower(common::trim(word));
 }
 
 /// Also returns null for a JSON null.
 const json::value* member(const json::object& of, std::string_view name) {
   const auto* found = of.if_contains(name);
   return found != nullptr && !found->is_null() ? found : nullptr;
-}
-
-std::optional<std::int64_t> whole_number(const json::value& from) {
-  if (const auto* spelt = from.if_string()) {
-    const auto digits = common::trim(*spelt);
-    std::int64_t out = 0;
-    const auto [end, problem] =
-        std::from_chars(digits.data(), digits.data() + digits.size(), out);
-    if (problem == std::errc() && end == digits.data() + digits.size())
-      return out;
-    return std::nullopt;
-  }
-  json::error_code problem;
-  const auto out = from.to_number<std::int64_t>(problem);
-  return problem ? std::nullopt : std::optional(out);
 }
 
 /// Keeps the first error and continues with empty values.
@@ -115,7 +94,7 @@ public:
     const auto* found = member(of, name);
     if (found == nullptr)
       return std::nullopt;
-    const auto out = whole_number(*found);
+    const auto out = whole_number<std::int64_t>(*found);
     if (out && *out >= least && *out <= most)
       return out;
     refuse(quoted(name) + " must be a whole number from "
@@ -325,15 +304,6 @@ void read_strategy(reader& in, const json::object& all,
 
 } // namespace
 
-std::string sha256_hex(std::string_view bytes) {
-  std::array<std::uint8_t, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-         digest.data());
-  std::string out;
-  common::append_hex(out, digest.data(), digest.size());
-  return out;
-}
-
 std::string fingerprint(const json::object& all) {
   std::map<std::string_view, const json::value*> sorted;
   for (const auto& one : all)
@@ -435,7 +405,7 @@ result<std::uint64_t> proposal_id(const json::object& all) {
   auto word = in.text(all, "id");
   if (word.starts_with("prop-"))
     word.erase(0, 5);
-  const auto id = whole_number(json::value(word)).value_or(0);
+  const auto id = whole_number<std::int64_t>(json::value(word)).value_or(0);
   if (id <= 0)
     in.refuse("invalid proposal ID " + quoted(in.text(all, "id"))
               + ": expected an ID such as prop-7");

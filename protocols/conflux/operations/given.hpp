@@ -7,15 +7,18 @@
 #include <string_view>
 #include <vector>
 
+#include "actors/accounts/sha256.hpp"
 #include "actors/core/base/result.hpp"
+#include "actors/core/base/text.hpp"
+#include "protocols/common/text/words.hpp"
 #include "protocols/conflux/operations/views.hpp"
 
 /// Converts request fields to record fields, without I/O. Numbers and booleans
 /// may be given as strings. Errors are `invalid_argument` and name the field.
 namespace muster::conflux::given {
 
-/// Lower-case hex.
-std::string sha256_hex(std::string_view bytes);
+using accounts::sha256_hex;
+
 /// Equal for objects with the same fields in any order.
 std::string fingerprint(const json::object& all);
 
@@ -28,6 +31,16 @@ inline constexpr std::string_view content_words =
     " validate_only if_format ";
 inline constexpr std::string_view settings_words =
     " schema retention_policy approval_settings ";
+
+/// Returns nullopt unless the number or string is an integer that fits.
+template <class Whole>
+std::optional<Whole> whole_number(const json::value& from) {
+  if (const auto* digits = from.if_string())
+    return parse_number<Whole>(common::trim(*digits));
+  json::error_code problem;
+  const auto out = from.to_number<Whole>(problem);
+  return problem ? std::nullopt : std::optional(out);
+}
 
 /// Returns "" if the field is absent.
 result<std::string> text(const json::object& all, std::string_view name);

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "actors/core/audit/text.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/model/releases/numbers.hpp"
 #include "actors/core/model/releases/rules.hpp"
 #include "actors/core/model/table.hpp"
@@ -56,10 +57,8 @@ result<pb::Name> name_of_key(std::string_view key) {
                     + audit::clip(key) + "'");
   pb::Name out;
   for (auto* part : {out.mutable_tenant(), out.mutable_app(), out.mutable_env(),
-                     out.mutable_name()}) {
-    *part = key.substr(0, key.find('/'));
-    key.remove_prefix(std::min(part->size() + 1, key.size()));
-  }
+                     out.mutable_name()})
+    *part = take_until(key, '/');
   if (auto checked = model::releases::check_name(out); !checked)
     return std::unexpected(std::move(checked.error()));
   return out;

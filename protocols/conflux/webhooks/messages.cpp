@@ -8,6 +8,7 @@
 #include <openssl/hmac.h>
 #include <openssl/sha.h>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/invariant.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
@@ -35,8 +36,7 @@ std::string signature_of(std::string_view secret, std::string_view body) {
 
 bool is_signed(std::string_view secret, std::string_view body,
                std::string_view shown) {
-  std::string said(common::trim(shown));
-  std::ranges::transform(said, said.begin(), common::to_lower);
+  auto said = ascii::lower(common::trim(shown));
   if (!said.starts_with(signature_front))
     said.insert(0, signature_front);
   const auto right = signature_of(secret, body);

@@ -1,9 +1,9 @@
 #include "protocols/conflux/webhooks/routes.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/sealing/keys.hpp"
 #include "protocols/conflux/access/authorization.hpp"
@@ -58,9 +58,8 @@ result<void> take_events(const json::value* all, pb::Webhook& into) {
   if (!all->is_array())
     return refused;
   for (const auto& each : all->get_array()) {
-    std::string word(each.is_string() ? each.get_string().subview() : "");
-    for (auto& c : word)
-      c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    auto word =
+        ascii::upper(each.is_string() ? each.get_string().subview() : "");
     constexpr std::string_view front = "PROPOSAL_";
     auto status = pb::Proposal::PENDING;
     if (word.starts_with(front))

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/hash.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "actors/core/catalog/check_notes.hpp"
@@ -54,10 +55,8 @@ bool shows_alike(const pb::CheckRecord& a, const pb::CheckRecord& b) {
 }
 
 std::string mirrored_host(const pb::CheckRecord& alias) {
-  auto name = alias.probe().alias_host().empty() ? alias.host()
-                                                 : alias.probe().alias_host();
-  std::ranges::transform(name, name.begin(), common::to_lower);
-  return name;
+  const auto& named = alias.probe().alias_host();
+  return ascii::lower(named.empty() ? alias.host() : named);
 }
 
 finding mirror(const muster::catalog::table_snapshot& table_snapshot,

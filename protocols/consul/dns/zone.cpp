@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/dns/names.hpp"
@@ -427,8 +428,7 @@ reply consul_zone::alias(const question& what, std::uint32_t ttl,
 std::optional<service_times> service_times::parse(std::string_view text) {
   service_times out;
   while (!common::blank(text)) {
-    const auto comma = text.find(',');
-    const auto rule = common::trim(text.substr(0, comma));
+    const auto rule = common::trim(take_until(text, ','));
     const auto equal = rule.rfind('=');
     if (equal == std::string_view::npos || equal == 0)
       return std::nullopt;
@@ -437,8 +437,6 @@ std::optional<service_times> service_times::parse(std::string_view text) {
     if (!seconds)
       return std::nullopt;
     out.rules_.emplace_back(common::trim(rule.substr(0, equal)), *seconds);
-    text.remove_prefix(comma == std::string_view::npos ? text.size()
-                                                       : comma + 1);
   }
   // Most specific first: exact names, then the longest prefixes.
   std::ranges::stable_sort(out.rules_, [](const auto& a, const auto& b) {

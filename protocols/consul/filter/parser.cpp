@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/consul/filter/literals.hpp"
 
@@ -34,17 +35,11 @@ constexpr std::size_t faults_max = 16;
 bool is_blank(char c) {
   return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
-bool is_digit(char c) {
-  return c >= '0' && c <= '9';
-}
 bool is_first_digit(char c) {
   return c >= '1' && c <= '9';
 }
-bool is_letter(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-}
 bool is_name_rest(char c) {
-  return is_letter(c) || is_digit(c) || c == '_';
+  return ascii::is_alnum(c) || c == '_';
 }
 
 /// Formats `line:column (offset)`, counting characters and bytes as Consul
@@ -169,7 +164,7 @@ private:
 
   std::optional<std::string> name() {
     const auto begin = at_;
-    if (!take(letter, is_letter))
+    if (!take(letter, ascii::is_alpha))
       return std::nullopt;
     some(name_rest, is_name_rest);
     return std::string(text_.substr(begin, at_ - begin));
@@ -241,9 +236,9 @@ private:
       return std::nullopt;
     }
     if (text_[at_ - 1] != '0')
-      some(digit, is_digit);
+      some(digit, ascii::is_digit);
     const auto whole = at_;
-    if (take(".") && !some(digit, is_digit))
+    if (take(".") && !some(digit, ascii::is_digit))
       at_ = whole;
     const auto end = at_;
     const bool ends = blanks() || at_end() || take(")");

@@ -9,6 +9,7 @@
 #include <sys/utsname.h>
 
 #include "actors/api/node.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "protocols/common/calls/actor_bridge.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/consul/v1/base/json.hpp"
@@ -90,13 +91,11 @@ private:
 std::string log_line(wall_time at, std::string_view level,
                      std::string_view text, bool as_json) {
   const auto when = v1::time_text(to_unix_ms(at));
-  std::string name(level == "warning" ? "warn" : level);
+  const std::string name(level == "warning" ? "warn" : level);
   if (as_json)
     return json::serialize(json::object{
         {"@level", name}, {"@message", text}, {"@timestamp", when}});
-  for (auto& letter : name)
-    letter = static_cast<char>(letter - 'a' + 'A');
-  auto line = when + " [" + name + "] " + std::string(text);
+  auto line = when + " [" + ascii::upper(name) + "] " + std::string(text);
   std::ranges::replace_if(
       line, [](unsigned char c) { return c < ' '; }, ' ');
   return line;

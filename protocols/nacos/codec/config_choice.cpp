@@ -1,8 +1,7 @@
 #include "protocols/nacos/codec/config_choice.hpp"
 
-#include <algorithm>
-
 #include "actors/api/connection.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/config/choose.hpp"
 #include "actors/core/config/lists.hpp"
 #include "protocols/common/requests/http_types.hpp"
@@ -17,11 +16,6 @@ constexpr std::string_view own_prefix = "app_";
 
 bool same_exactly(std::string_view a, std::string_view b) {
   return a == b;
-}
-
-bool same_in_any_case(std::string_view a, std::string_view b) {
-  const auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c | 0x20 : c; };
-  return std::ranges::equal(a, b, {}, lower, lower);
 }
 
 using comparison = bool (*)(std::string_view, std::string_view);
@@ -73,7 +67,7 @@ client_labels labels_of(const http::request& request,
             return label_of(request, name, same_exactly);
           },
           [&request](std::string_view name) {
-            return label_of(request, name, same_in_any_case);
+            return label_of(request, name, ascii::equal_ignoring_case);
           }};
 }
 
@@ -84,7 +78,7 @@ client_labels labels_of(const api::client_info& client,
             return label_of(client, name, same_exactly);
           },
           [&client](std::string_view name) {
-            return label_of(client, name, same_in_any_case);
+            return label_of(client, name, ascii::equal_ignoring_case);
           }};
 }
 

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "actors/core/base/field_lengths.hpp"
+#include "actors/core/base/split.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/nacos/codec/config_choice.hpp"
 #include "protocols/nacos/codec/names.hpp"
@@ -45,14 +46,10 @@ bool longer(std::string_view text, std::size_t length_max) noexcept {
 std::expected<void, form_fault> check_tags(std::string_view list) {
   std::size_t count = 0;
   while (!list.empty()) {
-    const auto comma = list.find(',');
     if (++count > tags_max)
       return late("too much config_tags, over " + std::to_string(tags_max));
-    if (longer(list.substr(0, comma), 64))
+    if (longer(take_until(list, ','), 64))
       return late(over("tag", 64));
-    if (comma == std::string_view::npos)
-      break;
-    list.remove_prefix(comma + 1);
   }
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "actors/core/base/split.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
@@ -34,8 +35,7 @@ result<void> read_http(json_fields& in, naming::health_checker& out) {
     return invalid_checker("expectedResponseCode must be between 200 and 599");
   out.expected_status = static_cast<unsigned>(status);
   for (auto rest = in.text_or("headers"); !common::blank(rest);) {
-    const auto one = rest.substr(0, rest.find('|'));
-    rest.remove_prefix(std::min(rest.size(), one.size() + 1));
+    const auto one = take_until(rest, '|');
     const auto colon = one.find(':');
     const auto name = common::trim(one.substr(0, colon));
     if (colon == std::string_view::npos || name.empty()

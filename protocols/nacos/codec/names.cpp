@@ -1,8 +1,8 @@
 #include "protocols/nacos/codec/names.hpp"
 
-#include <algorithm>
-
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/field_lengths.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/nacos/codec/heartbeat.hpp"
@@ -11,16 +11,7 @@ namespace muster::nacos {
 
 namespace {
 
-bool is_alnum(char c) noexcept {
-  return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z')
-         || (c >= 'A' && c <= 'Z');
-}
-
-bool all_of(std::string_view text, std::string_view extra) noexcept {
-  return std::ranges::all_of(text, [extra](char c) {
-    return is_alnum(c) || extra.find(c) != std::string_view::npos;
-  });
-}
+using ascii::is_made_of;
 
 /// Takes one code point off the front of `in`; 0 for a byte that starts none.
 char32_t take_code_point(std::string_view& in) noexcept {
@@ -70,13 +61,9 @@ bool legal_service(std::string_view name) noexcept {
 
 std::optional<std::string> check_cluster_list(std::string_view list) {
   while (!list.empty()) {
-    const auto comma = list.find(',');
-    const auto one = list.substr(0, comma);
-    if (auto fault = check("cluster", one, 64, all_of(one, "-_")))
+    const auto one = take_until(list, ',');
+    if (auto fault = check("cluster", one, 64, is_made_of(one, "-_")))
       return fault;
-    if (comma == std::string_view::npos)
-      break;
-    list.remove_prefix(comma + 1);
   }
   return std::nullopt;
 }
@@ -125,18 +112,19 @@ std::optional<std::string> check_names(const checked_names& n,
   if (auto fault = check("namespaceShowName", n.space_name, 256, no_signs))
     return fault;
   if (auto fault =
-          check("namespaceId/tenant", n.space, 64, all_of(n.space, "_-")))
+          check("namespaceId/tenant", n.space, 64, is_made_of(n.space, "_-")))
     return fault;
-  if (auto fault = check("dataId", n.data_id, 256, all_of(n.data_id, "-_:.")))
+  if (auto fault =
+          check("dataId", n.data_id, 256, is_made_of(n.data_id, "-_:.")))
     return fault;
   if (auto fault =
           check("serviceName", n.service, 512, legal_service(n.service)))
     return fault;
-  if (auto fault = check("group", n.group, 128, all_of(n.group, "-_:.")))
+  if (auto fault = check("group", n.group, 128, is_made_of(n.group, "-_:.")))
     return fault;
   if (auto fault = check_cluster_list(n.clusters))
     return fault;
-  if (auto fault = check("cluster", n.cluster, 64, all_of(n.cluster, "-_")))
+  if (auto fault = check("cluster", n.cluster, 64, is_made_of(n.cluster, "-_")))
     return fault;
   if (auto fault = check("ip", n.ip, 128, !has_blank_or_cjk(n.ip)))
     return fault;
@@ -170,7 +158,7 @@ std::optional<std::string> check_instance(const naming::instance& instance) {
   if (times.timeout < times.interval || times.remove_after < times.interval)
     return "Instance 'heart beat interval' must less than 'heart beat timeout' "
            "and 'ip delete timeout'.";
-  if (!all_of(instance.cluster, "-"))
+  if (!is_made_of(instance.cluster, "-"))
     return "Instance 'clusterName' should be characters with only 0-9a-zA-Z-. "
            "(current: "
            + instance.cluster + ')';
@@ -184,8 +172,8 @@ bool valid_config_name(std::string_view name) noexcept {
     // Beyond ASCII the parameter check has refused before; what reaches this
     // place are letters of other scripts, which Java lets pass.
     const auto c = take_code_point(name);
-    const auto ascii = static_cast<char>(c & 0x7F);
-    if (c < 0x80 && !all_of({&ascii, 1}, "_-.:"))
+    const auto narrow = static_cast<char>(c & 0x7F);
+    if (c < 0x80 && !is_made_of({&narrow, 1}, "_-.:"))
       return false;
   }
   return true;

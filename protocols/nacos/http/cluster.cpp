@@ -2,6 +2,7 @@
 #include <array>
 #include <functional>
 
+#include "actors/core/base/ascii.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/nacos/http/handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
@@ -84,14 +85,6 @@ std::string_view own_state(const context& c) {
   return name_of(c.node.members()->own().state);
 }
 
-std::string upper(std::string_view text) {
-  std::string out{text};
-  std::ranges::transform(out, out.begin(), [](unsigned char each) {
-    return static_cast<char>(std::toupper(each));
-  });
-  return out;
-}
-
 bool is_state(std::string_view text) {
   using enum api::member_state;
   return std::ranges::any_of(
@@ -136,7 +129,7 @@ awaitable<response> member_health(context& c) {
 awaitable<response> member_list(context& c) {
   const auto address = c.request.params().get("address");
   const auto state = c.request.params().get("state");
-  const auto wanted = upper(state);
+  const auto wanted = ascii::upper(state);
   if (!state.empty() && !is_state(wanted))
     co_return error_reply(family::envelope, c.request,
                           {400, wire_code::illegal_state,

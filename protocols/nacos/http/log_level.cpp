@@ -1,7 +1,7 @@
 #include <algorithm>
 #include <array>
-#include <cctype>
 
+#include "actors/core/base/ascii.hpp"
 #include "protocols/nacos/codec/json_fields.hpp"
 #include "protocols/nacos/http/core_handlers.hpp"
 #include "protocols/nacos/http/read.hpp"
@@ -74,9 +74,7 @@ awaitable<response> log_level_admin(context& c) {
     co_return answer(
         invalid("logName '" + wanted->log
                 + "': the only log of this server is muster"));
-  std::ranges::transform(wanted->level, wanted->level.begin(), [](char each) {
-    return static_cast<char>(std::tolower(static_cast<unsigned char>(each)));
-  });
+  wanted->level = ascii::lower(wanted->level);
   if (const auto done = c.node.set_log_level(wanted->level); !done)
     co_return answer(invalid(done.error().message));
   co_return envelope("null");

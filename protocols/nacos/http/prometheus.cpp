@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/calls/census.hpp"
@@ -101,12 +102,10 @@ awaitable<response> batata_metrics(context& c) {
 
 /// One invalid label name makes Prometheus reject all targets.
 std::string label_name(std::string key) {
-  const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
   for (auto& c : key)
-    if (const auto low = common::to_lower(c);
-        !is_digit(c) && (low < 'a' || low > 'z'))
+    if (!ascii::is_alnum(c))
       c = '_';
-  return key.empty() || is_digit(key.front()) ? '_' + key : key;
+  return key.empty() || ascii::is_digit(key.front()) ? '_' + key : key;
 }
 
 void write_target(common::json_out& out, const service_key& key,

@@ -4,21 +4,13 @@
 
 #include <arpa/inet.h>
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
 
 namespace muster::dns {
 
 namespace {
-
-std::optional<std::uint8_t> digit(char c) {
-  c = common::to_lower(c);
-  if (c >= '0' && c <= '9')
-    return static_cast<std::uint8_t>(c - '0');
-  if (c >= 'a' && c <= 'f')
-    return static_cast<std::uint8_t>(c - 'a' + 10);
-  return std::nullopt;
-}
 
 constexpr std::size_t reverse_v4_labels = 4 + 2;
 constexpr std::size_t reverse_v6_labels = 32 + 2;
@@ -44,7 +36,8 @@ std::optional<ip_address> ip_address::parse_hex(std::string_view text) {
   if (text.size() != out.size() * 2)
     return std::nullopt;
   for (std::size_t i = 0; i < out.size(); ++i) {
-    const auto high = digit(text[2 * i]), low = digit(text[2 * i + 1]);
+    const auto high = hex_digit_value(text[2 * i]);
+    const auto low = hex_digit_value(text[2 * i + 1]);
     if (!high || !low)
       return std::nullopt;
     out.bytes[i] = static_cast<std::uint8_t>(*high << 4 | *low);
@@ -86,12 +79,8 @@ std::string ip_address::text() const {
 }
 
 std::string ip_address::hex() const {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::string out;
-  for (std::size_t i = 0; i < size(); ++i) {
-    out += digits[bytes[i] >> 4];
-    out += digits[bytes[i] & 15];
-  }
+  append_hex(out, bytes.data(), size());
   return out;
 }
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "actors/api/service_directory.hpp"
-#include "protocols/common/text/words.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "protocols/transport/dns/live_hosts.hpp"
 #include "protocols/transport/dns/name.hpp"
 
@@ -11,12 +11,7 @@ namespace muster::dns {
 
 namespace {
 
-std::string lower(std::string_view text) {
-  std::string out(text);
-  for (auto& c : out)
-    c = common::to_lower(c);
-  return out;
-}
+using ascii::lower;
 
 /// No name contains a NUL byte.
 std::string folded(const key_view& key) {

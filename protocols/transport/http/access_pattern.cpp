@@ -6,6 +6,8 @@
 
 #include <unistd.h>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/trace/propagation.hpp"
 #include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/response_writer.hpp"
@@ -29,11 +31,11 @@ std::string_view spelled_out(std::string_view pattern) {
   return pattern;
 }
 
-bool sounds_secret(std::string name) {
+bool sounds_secret(std::string_view spelled) {
   static constexpr std::array<std::string_view, 8> words{
       "auth",     "cookie", "identity",  "key",
       "password", "secret", "signature", "token"};
-  std::ranges::transform(name, name.begin(), common::to_lower);
+  const auto name = ascii::lower(spelled);
   return std::ranges::any_of(
       words, [&name](std::string_view word) { return name.contains(word); });
 }
@@ -178,7 +180,7 @@ access_pattern::part access_pattern::field_of(char letter,
     return {0, "%"};
   const bool is_header = !name.empty() && (letter == 'i' || letter == 'o');
   if (is_header
-      && (sounds_secret(std::string(name))
+      && (sounds_secret(name)
           || equal_ignoring_case(name, secrets_.hidden_header)))
     return {0, std::string(hidden)};
   if (is_header || (name.empty() && plain_letters.contains(letter))
@@ -195,8 +197,7 @@ void access_pattern::append_query(std::string& out,
                                   std::string_view query) const {
   query = query.substr(0, text_bytes_max);
   for (char mark = '?'; !query.empty(); mark = '&') {
-    const auto one = query.substr(0, query.find('&'));
-    query.remove_prefix(std::min(one.size() + 1, query.size()));
+    const auto one = take_until(query, '&');
     out += mark;
     // Hide the name too, because it may be part of an unencoded content.
     const auto name = one.substr(0, one.find('='));

@@ -7,6 +7,7 @@
 #include <utility>
 #include <variant>
 
+#include "actors/core/base/ascii.hpp"
 #include "protocols/common/requests/response_writer.hpp"
 #include "protocols/common/text/words.hpp"
 
@@ -28,8 +29,7 @@ void add_field(http2::field_list& head, std::string_view name,
   const auto is_control = [](char c) {
     return (static_cast<unsigned char>(c) < ' ' && c != '\t') || c == '\x7f';
   };
-  std::string lower(name);
-  std::ranges::transform(lower, lower.begin(), common::to_lower);
+  auto lower = ascii::lower(name);
   if (std::ranges::find(of_connections, lower) != of_connections.end())
     return;
   if (std::ranges::none_of(value, is_control))

@@ -1,5 +1,8 @@
 #include <doctest/doctest.h>
 
+#include "actors/accounts/sha256.hpp"
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/percent.hpp"
 #include "protocols/common/requests/http_types.hpp"
 #include "protocols/common/requests/params.hpp"
 #include "protocols/common/requests/response_writer.hpp"
@@ -235,4 +238,24 @@ TEST_CASE("a header value cannot end a line at any position") {
         value[at] = ' ';
         CHECK(out.find("X-Name: " + value + "\r\n") != std::string::npos);
       }
+}
+
+TEST_CASE("ASCII helpers leave other bytes alone") {
+  CHECK(ascii::lower("@AZ[\xC4") == "@az[\xC4");
+  CHECK(ascii::upper("`az{\xE4") == "`AZ{\xE4");
+  CHECK(ascii::equal_ignoring_case("Gzip", "gZIP"));
+  CHECK_FALSE(ascii::equal_ignoring_case("[", "{"));
+  CHECK_FALSE(ascii::equal_ignoring_case("a", "ab"));
+  CHECK(ascii::is_made_of("aZ09-", "-"));
+  CHECK_FALSE(ascii::is_made_of("a\xE4", "-"));
+}
+
+TEST_CASE("percent_decode keeps what is not an escape") {
+  CHECK(percent_decode("a%2fb%2F+%FF") == "a/b/+\xFF");
+  CHECK(percent_decode("%zz%-1%4") == "%zz%-1%4");
+}
+
+TEST_CASE("SHA-256 matches the example in FIPS 180") {
+  CHECK(accounts::sha256_hex("abc")
+        == "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad");
 }

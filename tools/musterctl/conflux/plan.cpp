@@ -1,13 +1,11 @@
 #include "tools/musterctl/conflux/plan.hpp"
 
 #include <algorithm>
-#include <array>
 #include <cctype>
 #include <map>
 #include <utility>
 
-#include <openssl/sha.h>
-
+#include "actors/accounts/sha256.hpp"
 #include "actors/core/base/percent.hpp"
 #include "tools/musterctl/io/text_diff.hpp"
 
@@ -18,17 +16,6 @@ namespace {
 /// Encrypted versions have no hash. At most this many are read to find a
 /// content.
 constexpr int opened_max = 20;
-
-std::string sha256_hex(const std::string& bytes) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-         digest.data());
-  std::string out;
-  for (const auto byte : digest)
-    for (const auto half : {byte / 16, byte % 16})
-      out += "0123456789abcdef"[half];
-  return out;
-}
 
 wishes name_of(const wanted_config& config) {
   wishes out;
@@ -131,7 +118,7 @@ public:
   std::int64_t find(const plan& what, const std::string& content,
                     std::int64_t released) {
     const auto& wanted = *what.wanted;
-    const auto hash = sha256_hex(content);
+    const auto hash = accounts::sha256_hex(content);
     int opened = 0;
     const auto fits = [&](const json::value& one, std::optional<bool> sealed) {
       const bool is_sealed = member(one, "is_encrypted") == true;

@@ -2,36 +2,22 @@
 
 #include <algorithm>
 
+#include "actors/core/base/ascii.hpp"
+
 namespace muster::model::apollo {
 
-namespace {
-
-std::string shifted(std::string_view text, char from, char to) {
-  std::string out(text);
-  for (auto& c : out)
-    if (c >= from && c <= from + ('z' - 'a'))
-      c = static_cast<char>(c - from + to);
-  return out;
-}
-
-} // namespace
-
 std::string lower(std::string_view text) {
-  return shifted(text, 'A', 'a');
+  return ascii::lower(text);
 }
 
 std::string upper(std::string_view text) {
-  return shifted(text, 'a', 'A');
+  return ascii::upper(text);
 }
 
 bool is_name(std::string_view text) noexcept {
   constexpr std::size_t bytes_max = 128;
   return !text.empty() && text.size() <= bytes_max && text.front() != '.'
-         && std::ranges::all_of(text, [](char c) {
-              return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z')
-                     || (c >= 'A' && c <= 'Z') || c == '-' || c == '_'
-                     || c == '.';
-            });
+         && ascii::is_made_of(text, "-_.");
 }
 
 std::string_view format_of(std::string_view name) {

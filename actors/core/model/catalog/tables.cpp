@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "actors/core/base/ascii.hpp"
+
 namespace muster::model::catalog {
 
 namespace {
@@ -13,11 +15,7 @@ std::string moment(std::uint64_t time_ms, std::string_view key) {
 } // namespace
 
 std::string lower(std::string_view name) {
-  std::string out(name);
-  for (char& c : out)
-    if (c >= 'A' && c <= 'Z')
-      c = static_cast<char>(c - 'A' + 'a');
-  return out;
+  return ascii::lower(name);
 }
 
 std::string on_host(std::string_view host, std::string_view id) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 
 namespace muster::model::releases {
@@ -12,19 +13,11 @@ using pb::conflux::Rule;
 
 namespace {
 
-char lower(char c) {
-  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
-}
-
 result<void> check_word(std::string_view what, std::string_view text,
                         std::size_t bytes_max, std::string_view signs) {
-  const auto is_allowed = [signs](char c) {
-    return (lower(c) >= 'a' && lower(c) <= 'z') || (c >= '0' && c <= '9')
-           || signs.contains(c);
-  };
   if (text.empty())
     return fail(errc::invalid_argument, std::string(what) + " is missing");
-  if (text.size() > bytes_max || !std::ranges::all_of(text, is_allowed))
+  if (text.size() > bytes_max || !ascii::is_made_of(text, signs))
     return fail(errc::invalid_argument,
                 std::string(what) + " must have at most "
                     + std::to_string(bytes_max)
@@ -101,7 +94,7 @@ result<void> check_rules(const rule_list& rules) {
 }
 
 bool same_label_name(std::string_view a, std::string_view b) {
-  return std::ranges::equal(a, b, {}, lower, lower);
+  return ascii::equal_ignoring_case(a, b);
 }
 
 bool has_labels(const label_list& given, const label_list& wanted) {

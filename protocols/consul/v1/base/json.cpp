@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/text/words.hpp"
 
@@ -16,12 +17,9 @@ std::string_view first_name(const field& of) {
 
 const field* find_field(shape in, std::string_view name) {
   for (const auto& each : in.fields())
-    for (auto rest = each.names; !rest.empty();) {
-      const auto one = rest.substr(0, rest.find('|'));
-      if (common::same_letters(one, name))
+    for (auto rest = each.names; !rest.empty();)
+      if (common::same_letters(take_until(rest, '|'), name))
         return &each;
-      rest.remove_prefix(std::min(one.size() + 1, rest.size()));
-    }
   return nullptr;
 }
 

@@ -6,12 +6,11 @@
 #include <cmath>
 
 #include <google/protobuf/util/time_util.h>
-#include <openssl/sha.h>
 
 #include "actors/accounts/random.hpp"
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utc_text.hpp"
-#include "protocols/common/text/digest.hpp"
 #include "protocols/common/text/words.hpp"
 
 namespace muster::consul::v1 {
@@ -137,26 +136,8 @@ std::string_view uuid_fault(std::string_view text) {
   return {};
 }
 
-std::string sha256(std::string_view bytes) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> sum{};
-  SHA256(reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-         sum.data());
-  return {sum.begin(), sum.end()};
-}
-
 std::string hex(std::string_view bytes) {
-  std::string out;
-  common::append_hex(out, reinterpret_cast<const std::uint8_t*>(bytes.data()),
-                     bytes.size());
-  return out;
-}
-
-bool is_made_of(std::string_view text, std::string_view others) {
-  return std::ranges::all_of(text, [others](char c) {
-    const auto small = common::to_lower(c);
-    return (small >= 'a' && small <= 'z') || (c >= '0' && c <= '9')
-           || others.contains(c);
-  });
+  return to_hex(bytes);
 }
 
 result<std::string>

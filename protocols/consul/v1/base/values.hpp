@@ -7,12 +7,16 @@
 #include <string>
 #include <string_view>
 
+#include "actors/accounts/sha256.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/result.hpp"
 #include "protocols/consul/filter/literals.hpp"
 
 /// Durations, times and IDs in Go's formats. These can run on any thread.
 namespace muster::consul::v1 {
 
+using accounts::sha256;
+using ascii::is_made_of;
 using filter::quote;
 using std::chrono::nanoseconds;
 
@@ -32,12 +36,7 @@ std::string uuid_of(std::string_view text);
 /// Returns why the text is not a UUID, or "" if it is one.
 std::string_view uuid_fault(std::string_view text);
 
-/// Returns the digest as 32 raw bytes.
-std::string sha256(std::string_view bytes);
 std::string hex(std::string_view bytes);
-
-/// Whether the text has only ASCII letters, digits and characters of `others`.
-bool is_made_of(std::string_view text, std::string_view others);
 
 /// Replaces each `${name}`. Fails with `invalid_argument` if one is not closed
 /// or `value_of` does not know the name.

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "protocols/common/text/words.hpp"
+#include "actors/core/base/ascii.hpp"
 
 namespace muster::consul::v1 {
 
@@ -82,10 +82,6 @@ void add_missing(json::value& to, const json::object& values) {
   }
 }
 
-char to_upper(char c) {
-  return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
-}
-
 } // namespace entry_defaults
 } // namespace
 
@@ -104,8 +100,7 @@ void add_entry_defaults(json::object& entry) {
       entry_defaults::for_each_at(whole, each.path, [&each](json::value& one) {
         if (auto* text = one.if_string())
           for (auto& c : *text)
-            c = each.value == "upper" ? entry_defaults::to_upper(c)
-                                      : common::to_lower(c);
+            c = each.value == "upper" ? ascii::to_upper(c) : ascii::to_lower(c);
       });
   entry = std::move(whole.get_object());
 }

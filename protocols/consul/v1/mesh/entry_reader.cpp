@@ -1,11 +1,11 @@
 #include "protocols/consul/v1/mesh/entry_reader.hpp"
 
-#include <algorithm>
 #include <cmath>
 #include <limits>
 #include <optional>
 
 #include "actors/core/base/base64.hpp"
+#include "actors/core/base/split.hpp"
 #include "actors/core/base/text.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/mesh/entry_fields.hpp"
@@ -21,20 +21,14 @@ struct known_field {
   std::string_view name, type;
 };
 
-std::string_view take(std::string_view& from, char until) {
-  const auto out = from.substr(0, from.find(until));
-  from.remove_prefix(std::min(out.size() + 1, from.size()));
-  return out;
-}
-
 /// Finds a field, so that `mesh_gateway` matches `MeshGateway`.
 std::optional<known_field> field_named(std::string_view fields,
                                        std::string key) {
   std::erase(key, '_');
   while (!fields.empty() && !key.empty()) {
-    auto type = take(fields, ' ');
-    auto other = take(type, ':');
-    const auto name = take(other, '|');
+    auto type = take_until(fields, ' ');
+    auto other = take_until(type, ':');
+    const auto name = take_until(other, '|');
     if (common::same_letters(name, key) || common::same_letters(other, key))
       return known_field{name, type.empty() ? "text" : type};
   }

@@ -1,5 +1,5 @@
-#include <algorithm>
 
+#include "actors/core/base/ascii.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/http/configs/handlers.hpp"
@@ -139,9 +139,7 @@ handled put_log_level(context& c) {
   if (name.empty() || level.empty())
     co_return refuse(
         missing_typed(c, name.empty() ? "logName" : "logLevel", "String"));
-  auto lower = level;
-  std::ranges::transform(lower, lower.begin(), common::to_lower);
-  if (const auto done = c.node.set_log_level(lower); !done)
+  if (const auto done = c.node.set_log_level(ascii::lower(level)); !done)
     co_return refused(done.error());
   co_return done_answer(c, "Log level updated successfully! Module: " + name
                                + ", Log Level: " + level);

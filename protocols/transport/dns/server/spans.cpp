@@ -1,10 +1,9 @@
 #include "protocols/transport/dns/server/spans.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 
-#include "protocols/common/text/words.hpp"
+#include "actors/core/base/ascii.hpp"
 #include "protocols/transport/dns/server/counts.hpp"
 
 namespace muster::dns {
@@ -21,9 +20,7 @@ constexpr std::pair<record_type, std::string_view> span_names[] = {
 
 /// The ID of a prepared query grants the permissions of the query's token.
 std::string without_query_id(std::string name) {
-  auto lower = name;
-  std::ranges::transform(lower, lower.begin(), common::to_lower);
-  if (const auto at = lower.rfind(".query."); at != std::string::npos)
+  if (const auto at = ascii::lower(name).rfind(".query."); at != name.npos)
     name.replace(0, at, "***");
   return name;
 }

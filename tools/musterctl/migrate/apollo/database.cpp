@@ -1,5 +1,6 @@
 #include "tools/musterctl/migrate/apollo/database.hpp"
 
+#include "actors/core/base/hex.hpp"
 #include "actors/core/model/apollo/names.hpp"
 
 namespace muster::ctl::apollo {
@@ -46,13 +47,7 @@ std::vector<row> database::all(const std::string& table,
 }
 
 std::string literal(const std::string& text) {
-  std::string out = "_utf8mb4 X'";
-  for (const char letter : text) {
-    const auto c = static_cast<unsigned char>(letter);
-    out += "0123456789abcdef"[c >> 4U];
-    out += "0123456789abcdef"[c & 15U];
-  }
-  return out + "'";
+  return "_utf8mb4 X'" + to_hex(text) + "'";
 }
 
 } // namespace muster::ctl::apollo
