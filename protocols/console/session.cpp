@@ -46,11 +46,6 @@ http::response with_session(http::response answer, const http::request& asked,
   return answer;
 }
 
-std::string_view text_in(const json_value& object, std::string_view name) {
-  const auto* value = object.find(name);
-  return value != nullptr ? value->text() : std::string_view{};
-}
-
 http::response passed_on(answer said) {
   if (said.body.starts_with('{'))
     return http::reply(said.status, "application/json", std::move(said.body));
@@ -124,16 +119,16 @@ awaitable<http::response> log_in(context& c, const json_value& body) {
     co_return refuse(
         400, "authentication is disabled on this node, so there is no login");
   call wanted{http::method::post, "/nacos/v3/auth/user/login"};
-  wanted.set_form({{"username", text_in(body, "username")},
-                   {"password", text_in(body, "password")}});
+  wanted.set_form({{"username", body["username"].text()},
+                   {"password", body["password"].text()}});
   auto said = co_await to_apis.make(c, wanted);
   const auto given = common::parse_json(said.body);
   if (said.status != 200 || !given)
     co_return passed_on(std::move(said));
   const seconds lasts{
-      parse_number<int>(text_in(**given, "tokenTtl")).value_or(0)};
+      parse_number<int>((**given)["tokenTtl"].text()).value_or(0)};
   co_return with_session(json_reply("{}"), c.request,
-                         text_in(**given, "accessToken"), lasts);
+                         (**given)["accessToken"].text(), lasts);
 }
 
 awaitable<http::response> log_out(context& c, const json_value& /*body*/) {
@@ -142,7 +137,7 @@ awaitable<http::response> log_out(context& c, const json_value& /*body*/) {
 
 awaitable<http::response> keep_consul_token(context& c,
                                             const json_value& body) {
-  const auto token = common::url_encode(text_in(body, "token"));
+  const auto token = common::url_encode(body["token"].text());
   if (token.empty() || token.size() > consul_token_bytes_max)
     co_return refuse(400, "token must be a string of 1 to 1,024 bytes");
   // This route needs no permission but rejects an unknown token.

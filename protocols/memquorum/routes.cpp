@@ -8,12 +8,14 @@
 
 #include <boost/asio/ip/address.hpp>
 
+#include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
 #include "protocols/common/requests/error_status.hpp"
 #include "protocols/common/requests/origin.hpp"
 #include "protocols/common/text/json.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/frontend/fields/field_reader.hpp"
 #include "protocols/memquorum/context.hpp"
 #include "protocols/memquorum/engines.hpp"
 #include "protocols/memquorum/values.hpp"
@@ -91,17 +93,7 @@ result<common::json_document> body_of(const http::request& asked) {
 }
 
 /// A number is used exactly as it is written.
-result<void> take_name(const common::json_value& body, std::string_view member,
-                       std::string_view& into) {
-  const auto* found = body.find(member);
-  if (found == nullptr || found->is(json_kind::null))
-    return {};
-  if (!found->is(json_kind::text) && !found->is(json_kind::number))
-    return fail(errc::invalid_argument,
-                std::string(member) + " must be a string");
-  into = found->text();
-  return {};
-}
+constexpr frontend::field_dialect body_dialect{.flags_are_text = false};
 
 /// The operands in either style. The views point into the request and `body`.
 struct operands {
@@ -121,8 +113,7 @@ result<operands> operands_of(const http::request& asked) {
     out.pattern = asked.params().get("pattern");
     return out;
   }
-  auto fine = check_site(asked);
-  if (!fine)
+  if (auto fine = check_site(asked); !fine)
     return std::unexpected(std::move(fine.error()));
   auto body = body_of(asked);
   if (!body)
@@ -130,10 +121,13 @@ result<operands> operands_of(const http::request& asked) {
   out.body = std::move(*body);
   if (!out.user.empty())
     return out;
-  if (!(fine = take_name(*out.body, "userId", out.user))
-      || !(fine = take_name(*out.body, "key", out.key))
-      || !(fine = take_name(*out.body, "pattern", out.pattern)))
-    return std::unexpected(std::move(fine.error()));
+  std::optional<error> wrong;
+  frontend::field_reader in(*out.body, body_dialect, &wrong);
+  out.user = in.text_or("userId");
+  out.key = in.text_or("key", out.key);
+  out.pattern = in.text_or("pattern");
+  if (wrong)
+    return std::unexpected(std::move(*wrong));
   return out;
 }
 
@@ -152,12 +146,12 @@ std::vector<std::string> name_resources(const common::route& row,
 result<std::string_view> value_of(const result<operands>& sent) {
   if (!sent)
     return std::unexpected(sent.error());
-  const auto* value = sent->body->find("value");
-  if (value == nullptr || value->is(json_kind::null))
+  const auto& value = (*sent->body)["value"];
+  if (value.is(json_kind::null))
     return fail(errc::invalid_argument, "Value is required");
-  if (!value->is(json_kind::text))
+  if (!value.is(json_kind::text))
     return fail(errc::invalid_argument, "Value must be a string");
-  return value->text();
+  return value.text();
 }
 
 awaitable<response> set(context& c) {
@@ -333,10 +327,11 @@ awaitable<response> transfer_leadership(context& c) {
   const auto order = order_of(c.request);
   if (!order)
     co_return refuse(order.error());
-  std::string_view to;
-  if (const auto fine = take_name(**order, "nodeId", to); !fine)
-    co_return refuse(fine.error());
-  std::string name(to);
+  std::optional<error> wrong;
+  frontend::field_reader in(**order, body_dialect, &wrong);
+  std::string name(in.text_or("nodeId"));
+  if (wrong)
+    co_return refuse(*wrong);
   const auto leader = co_await move_leadership(asker_of(c), std::move(name));
   if (!leader)
     co_return refuse(of_write(leader.error()));
@@ -357,9 +352,7 @@ result<void> check_logger(const http::request& asked) {
 awaitable<response> show_logger(context& c) {
   if (const auto fine = check_logger(c.request); !fine)
     co_return refuse(fine.error());
-  std::string level(api_context_of(c).process.log_level());
-  for (auto& each : level)
-    each = static_cast<char>(each - 'a' + 'A');
+  const auto level = ascii::upper(api_context_of(c).process.log_level());
   co_return object([&level](json_out& out) {
     out.member("configuredLevel", level).member("effectiveLevel", level);
   });
@@ -371,12 +364,13 @@ result<void> set_log_level(const context& c) {
   const auto order = order_of(c.request);
   if (!order)
     return std::unexpected(order.error());
-  std::string_view wanted = api_context_of(c).first_log_level;
-  if (auto fine = take_name(**order, "configuredLevel", wanted); !fine)
-    return fine;
-  std::string level(wanted);
-  std::ranges::transform(level, level.begin(), common::to_lower);
-  return c.node.set_log_level(level);
+  std::optional<error> wrong;
+  frontend::field_reader in(**order, body_dialect, &wrong);
+  const auto wanted =
+      in.text_or("configuredLevel", api_context_of(c).first_log_level);
+  if (wrong)
+    return std::unexpected(std::move(*wrong));
+  return c.node.set_log_level(ascii::lower(wanted));
 }
 
 awaitable<response> change_logger(context& c) {

@@ -55,14 +55,13 @@ result<name_list> v2_names(const common::params& query) {
   name_list out;
   std::map<std::string, std::size_t> places;
   for (const auto& entry : (*document)->items()) {
-    const auto* name = entry.find("namespaceName");
-    const auto* id = entry.find("notificationId");
-    const auto known = id_in(id != nullptr ? id->text() : "");
+    const auto name = entry["namespaceName"].text();
+    const auto known = id_in(entry["notificationId"].text());
     if (!known)
       return invalid();
-    if (name == nullptr || name->text().empty())
+    if (name.empty())
       continue;
-    held_poll::name one{std::string(without_suffix(name->text())), *known};
+    held_poll::name one{std::string(without_suffix(name)), *known};
     const auto [at, is_new] =
         places.emplace(model::apollo::lower(one.asked), out.size());
     if (is_new)

@@ -94,12 +94,6 @@ result<item_list> lines_of(std::string_view text) {
   return out;
 }
 
-std::string_view text_in(const common::json_value& object,
-                         std::string_view name) {
-  const auto* member = object.find(name);
-  return member == nullptr ? std::string_view() : member->text();
-}
-
 } // namespace
 
 bool has_syntax(std::string_view format, const Item& item) {
@@ -147,21 +141,20 @@ result<Item> item_of(const common::json_value& object) {
     if (const auto* one = object.find(name); one && one->is_structure())
       return refuse(name + " must be a string");
   Item out;
-  if (const auto key = text_in(object, "key"); !common::blank(key))
+  if (const auto key = object["key"].text(); !common::blank(key))
     out.set_key(std::string(key));
-  const auto* value = object.find("value");
-  if (!out.key().empty() && (value == nullptr || value->is(json_kind::null)))
+  if (!out.key().empty() && object["value"].is(json_kind::null))
     return refuse("value should not be null");
-  out.set_value(std::string(text_in(object, "value")));
-  out.set_comment(std::string(text_in(object, "comment")));
-  if (const auto written = text_in(object, "type"); !written.empty()) {
+  out.set_value(std::string(object["value"].text()));
+  out.set_comment(std::string(object["comment"].text()));
+  if (const auto written = object["type"].text(); !written.empty()) {
     const auto type = parse_number<std::uint32_t>(written);
     if (!type || *type > 3)
       return refuse("type is invalid. type should be in [0, 3]. ");
     out.set_type(*type);
   }
   out.set_line(
-      parse_number<std::uint32_t>(text_in(object, "lineNum")).value_or(0));
+      parse_number<std::uint32_t>(object["lineNum"].text()).value_or(0));
   return out;
 }
 

@@ -9,11 +9,14 @@
 #include "protocols/apollo/access/role_policies.hpp"
 #include "protocols/common/calls/offload.hpp"
 #include "protocols/common/text/words.hpp"
+#include "protocols/frontend/fields/field_reader.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::apollo {
 
 namespace {
+
+using frontend::field_reader;
 
 std::optional<bool> parse_flag(std::string_view text) {
   if (common::same_letters(text, "true") || text == "1")
@@ -22,6 +25,14 @@ std::optional<bool> parse_flag(std::string_view text) {
     return false;
   return std::nullopt;
 }
+
+constexpr frontend::field_dialect body_dialect{
+    .to_flag = [](const json_value& from) { return parse_flag(from.text()); },
+    .to_whole =
+        [](const json_value& from) {
+          return parse_number<std::int64_t>(from.text());
+        },
+    .converts_from_text = true};
 
 awaitable<step> run_read(call& in, std::uint32_t domain, std::string what,
                          sequel then) {
@@ -116,38 +127,28 @@ call::window call::paging(std::uint32_t usual_size) {
 }
 
 std::string call::text(const json_value& of, std::string_view name) {
-  const auto* member = of.find(name);
-  if (member == nullptr)
-    return {};
-  require(!member->is_structure(), std::string(name) + " must be a string");
-  return std::string(member->text());
+  return std::string(field_reader(of, body_dialect, &fault_).text_or(name));
 }
 
 bool call::flag(const json_value& of, std::string_view name, bool otherwise) {
-  const auto written = text(of, name);
-  return written.empty()
-             ? otherwise
-             : converted(name, parse_flag(written), "true or false");
+  return field_reader(of, body_dialect, &fault_).flag(name, otherwise);
 }
 
 std::int64_t call::number(const json_value& of, std::string_view name) {
-  const auto written = text(of, name);
-  return written.empty() ? 0
-                         : converted(name, parse_number<std::int64_t>(written),
-                                     "a whole number");
+  return field_reader(of, body_dialect, &fault_).number(name, 0);
 }
 
 std::vector<std::string> call::texts(const json_value& of,
                                      std::string_view name) {
   std::vector<std::string> out;
-  const auto* member = of.find(name);
-  if (member == nullptr || member->is(common::json_kind::null))
+  const auto& member = of[name];
+  if (member.is(common::json_kind::null))
     return out;
   require(
-      member->is(common::json_kind::array)
-          && std::ranges::none_of(member->items(), &json_value::is_structure),
+      member.is(common::json_kind::array)
+          && std::ranges::none_of(member.items(), &json_value::is_structure),
       std::string(name) + " must be a list of strings");
-  for (const auto& item : member->items())
+  for (const auto& item : member.items())
     out.emplace_back(item.text());
   return out;
 }

@@ -88,8 +88,7 @@ step publish(call& in) {
 step publish_without_keys(call& in) {
   auto [what, note] = release_of(in);
   *what.mutable_publish()->mutable_note() = std::move(note);
-  const auto* keys = in.body().find("grayDelKeys");
-  in.require(keys != nullptr && !keys->is(json_kind::null),
+  in.require(!in.body()["grayDelKeys"].is(json_kind::null),
              "Params(grayDelKeys) can not be null");
   for (auto& key : in.texts(in.body(), "grayDelKeys"))
     what.mutable_publish()->add_deleted_keys(std::move(key));
@@ -343,18 +342,17 @@ step set_rules(call& in) {
              "gray release rule payload can not be empty");
   auto what = change_of(in);
   auto& rules = *what.mutable_set_rules();
-  const auto* list = in.body().find("ruleItems");
+  const auto& list = in.body()["ruleItems"];
   // A misspelled field name must not remove all rules.
-  in.require(list != nullptr && list->is(json_kind::array),
+  in.require(list.is(json_kind::array),
              "ruleItems must be a list; an empty list removes all rules");
-  if (list != nullptr)
-    for (const auto& item : list->items()) {
-      auto& rule = *rules.add_rules();
-      rule.set_client_app(
-          std::string(common::trim(in.text(item, "clientAppId"))));
-      add_trimmed(*rule.mutable_ips(), in.texts(item, "clientIpList"));
-      add_trimmed(*rule.mutable_labels(), in.texts(item, "clientLabelList"));
-    }
+  for (const auto& item : list.items()) {
+    auto& rule = *rules.add_rules();
+    rule.set_client_app(
+        std::string(common::trim(in.text(item, "clientAppId"))));
+    add_trimmed(*rule.mutable_ips(), in.texts(item, "clientIpList"));
+    add_trimmed(*rule.mutable_labels(), in.texts(item, "clientLabelList"));
+  }
   return propose<domain>(what);
 }
 
@@ -396,14 +394,14 @@ step with_branch(const call& in, Then then) {
 
 rp::Change::SetRules gray_rules_in(call& in) {
   rp::Change::SetRules out;
-  const auto* list = in.body().find("rules");
-  in.require(list != nullptr && list->is(json_kind::array),
+  const auto& list = in.body()["rules"];
+  in.require(list.is(json_kind::array),
              "rules must be a list of objects with ruleType and value");
-  if (list == nullptr || list->items().empty())
+  if (list.items().empty())
     return out;
   auto& rule = *out.add_rules();
   rule.set_client_app(in.place.app());
-  for (const auto& item : list->items()) {
+  for (const auto& item : list.items()) {
     const auto type = in.text(item, "ruleType");
     const auto values = words_in(in.text(item, "value"));
     in.require(type == "ip" || type == "label",

@@ -54,14 +54,11 @@ bool is_numbers_by_name(const known_setting& of, std::string_view text) {
 }
 
 bool is_organizations(std::string_view text) {
-  const auto says = [](const common::json_value& one, std::string_view name) {
-    const auto* member = one.find(name);
-    return member != nullptr && !common::blank(member->text());
-  };
   const auto read = common::parse_json(text);
   return read && (*read)->is(common::json_kind::array)
          && std::ranges::all_of((*read)->items(), [&](const auto& one) {
-              return says(one, "orgId") && says(one, "orgName");
+              return !common::blank(one["orgId"].text())
+                     && !common::blank(one["orgName"].text());
             });
 }
 

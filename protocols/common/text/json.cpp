@@ -192,6 +192,12 @@ const json_value* json_value::find(std::string_view name) const noexcept {
   return nullptr;
 }
 
+const json_value& json_value::operator[](std::string_view name) const noexcept {
+  static constexpr json_value absent{};
+  const auto* found = find(name);
+  return found != nullptr ? *found : absent;
+}
+
 json_document::json_document() noexcept = default;
 json_document::json_document(json_document&&) noexcept = default;
 json_document& json_document::operator=(json_document&&) noexcept = default;

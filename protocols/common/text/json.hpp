@@ -53,6 +53,8 @@ public:
   std::span<const json_member> members() const noexcept;
   /// The last member of that name; null if there is none.
   const json_value* find(std::string_view name) const noexcept;
+  /// Like `find`, but an absent member is a JSON null.
+  const json_value& operator[](std::string_view name) const noexcept;
 
 private:
   json_kind kind_ = json_kind::null;

@@ -45,10 +45,10 @@ result<sealing::key_ring> read_keys(const std::string& path) {
 
 std::string first_error_of(const common::json_value& answer) {
   constexpr std::size_t bytes_max = 200;
-  const auto* errors = answer.find("errors");
-  if (errors == nullptr || errors->items().empty())
+  const auto errors = answer["errors"].items();
+  if (errors.empty())
     return {};
-  return ": " + to_utf8(errors->items()[0].text().substr(0, bytes_max));
+  return ": " + to_utf8(errors[0].text().substr(0, bytes_max));
 }
 
 /// The text at `data.<wanted>` of the answer. `invalid_argument`: the engine
@@ -63,8 +63,7 @@ result<std::string> kms_field(const result<outbound::response>& got,
     return fail(got->status == 400 ? errc::invalid_argument : errc::unavailable,
                 "the KMS returned HTTP " + std::to_string(got->status)
                     + (answer ? first_error_of(**answer) : ""));
-  const auto* data = answer ? (*answer)->find("data") : nullptr;
-  const auto* found = data ? data->find(wanted) : nullptr;
+  const auto* found = answer ? (**answer)["data"].find(wanted) : nullptr;
   if (found == nullptr || !found->is(common::json_kind::text)
       || found->text().empty() || found->text().size() > wrapped_bytes_max)
     return fail(errc::unavailable,

@@ -90,18 +90,16 @@ result<order> order_of(std::string_view text) {
       common::parse_json(text, {.memory_bytes_max = 4 * order_bytes_max});
   if (!said)
     return std::unexpected(said.error());
-  const auto* type = (*said)->find("type");
-  const auto* keys = (*said)->find("keys");
-  const auto says = [&](std::string_view word) {
-    return type != nullptr && common::same_letters(type->text(), word);
-  };
-  if (keys == nullptr || !keys->is(json_kind::array)
-      || !(says("subscribe") || says("unsubscribe")))
+  const auto type = (**said)["type"].text();
+  const auto& keys = (**said)["keys"];
+  const bool subscribes = common::same_letters(type, "subscribe");
+  if (!keys.is(json_kind::array)
+      || !(subscribes || common::same_letters(type, "unsubscribe")))
     return fail(errc::invalid_argument,
                 R"(a message has a "type", "subscribe" or "unsubscribe", )"
                 R"(and a list of "keys")");
-  order out{says("subscribe"), {}};
-  for (const auto& key : keys->items()) {
+  order out{subscribes, {}};
+  for (const auto& key : keys.items()) {
     if (const auto name = name_of_key(key.text()); !name)
       return std::unexpected(name.error());
     out.keys.emplace_back(key.text());

@@ -101,42 +101,4 @@ std::optional<naming::metadata_map> to_texts(const json_value& value,
   return map;
 }
 
-std::optional<std::string_view> json_fields::text(std::string_view name) {
-  const auto* value = object_.find(name);
-  if (!value || value->is(json_kind::null))
-    return std::nullopt;
-  if (value->is_structure()) {
-    good_ = false;
-    return std::nullopt;
-  }
-  return value->text();
-}
-
-bool json_fields::flag(std::string_view name, bool fallback) {
-  const auto* value = object_.find(name);
-  return value ? taken(to_flag(*value), fallback) : fallback;
-}
-
-std::int64_t json_fields::number(std::string_view name, std::int64_t fallback) {
-  const auto* value = object_.find(name);
-  return value ? taken(to_whole(*value), fallback) : fallback;
-}
-
-const json_value* json_fields::object(std::string_view name) {
-  return structure(name, json_kind::object);
-}
-
-const json_value* json_fields::array(std::string_view name) {
-  return structure(name, json_kind::array);
-}
-
-const json_value* json_fields::structure(std::string_view name,
-                                         json_kind kind) {
-  const auto* value = object_.find(name);
-  if (!value || value->is(json_kind::null))
-    return nullptr;
-  good_ = good_ && value->is(kind);
-  return value->is(kind) ? value : nullptr;
-}
-
 } // namespace muster::nacos

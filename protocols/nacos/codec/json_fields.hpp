@@ -6,6 +6,7 @@
 
 #include "actors/core/naming/view.hpp"
 #include "protocols/common/text/json.hpp"
+#include "protocols/frontend/fields/field_reader.hpp"
 
 /// Converts clients' JSON values as Jackson does with Nacos' settings: strings
 /// convert to numbers and booleans, and vice versa. This code is pure and can
@@ -39,41 +40,14 @@ std::optional<naming::metadata_map>
 to_texts(const common::json_value& value,
          null_members nulls = null_members::left_out);
 
-/// Reads members of a request's JSON object. An absent member yields the
-/// fallback, and a failed conversion makes `good` false permanently. The caller
-/// owns the reader and uses it on one thread. Views live as long as the
-/// document.
-class json_fields {
+inline constexpr frontend::field_dialect jackson_dialect{.to_flag = &to_flag,
+                                                         .to_whole = &to_whole};
+
+/// A field reader with these conversions.
+class json_fields : public frontend::field_reader {
 public:
-  explicit json_fields(const common::json_value& object) : object_(object) {}
-
-  /// Whether all conversions so far have succeeded.
-  bool good() const noexcept { return good_; }
-
-  /// Numbers and booleans keep their spelling. Returns nullopt for null.
-  std::optional<std::string_view> text(std::string_view name);
-  std::string_view text_or(std::string_view name,
-                           std::string_view fallback = {}) {
-    return text(name).value_or(fallback);
-  }
-  bool flag(std::string_view name, bool fallback);
-  std::int64_t number(std::string_view name, std::int64_t fallback);
-
-  /// Returns nullptr if the member is absent or null.
-  const common::json_value* object(std::string_view name);
-  const common::json_value* array(std::string_view name);
-
-private:
-  const common::json_value* structure(std::string_view name,
-                                      common::json_kind kind);
-  template <class T>
-  T taken(std::optional<T> converted, T fallback) {
-    good_ = good_ && converted;
-    return converted.value_or(fallback);
-  }
-
-  const common::json_value& object_;
-  bool good_ = true;
+  explicit json_fields(const common::json_value& object) noexcept
+      : field_reader(object, jackson_dialect) {}
 };
 
 } // namespace muster::nacos

@@ -25,20 +25,12 @@ std::unexpected<error> invalid_rule(std::string_view member,
               std::string(member) + " is " + std::string(is));
 }
 
-/// Returns nullptr if the member is absent or null.
-const json_value* find(const json_value& in, std::string_view name) {
-  const auto* value = in.find(name);
-  return value == nullptr || value->is(json_kind::null) ? nullptr : value;
-}
-
 /// Reads an integer. Returns -1 if the member is absent.
 result<std::int64_t> number(const json_value& in, std::string_view name) {
-  const auto* value = find(in, name);
-  if (value == nullptr)
+  const auto& value = in[name];
+  if (value.is(json_kind::null))
     return -1;
-  const auto read = value->is(json_kind::number) || value->is(json_kind::text)
-                        ? parse_number<std::int64_t>(value->text())
-                        : std::nullopt;
+  const auto read = parse_number<std::int64_t>(value.text());
   if (!read)
     return invalid_rule(name, "not a whole number");
   return *read;
@@ -46,8 +38,8 @@ result<std::int64_t> number(const json_value& in, std::string_view name) {
 
 result<milliseconds> period(const json_value& in) {
   using std::chrono::hours, std::chrono::minutes, std::chrono::seconds;
-  const auto* value = find(in, "period");
-  const auto text = value == nullptr ? "SECONDS" : value->text();
+  const auto& value = in["period"];
+  const auto text = value.is(json_kind::null) ? "SECONDS" : value.text();
   if (text == "SECONDS")
     return seconds{1};
   if (text == "MINUTES")
@@ -59,11 +51,11 @@ result<milliseconds> period(const json_value& in) {
 
 /// Whether the rule only monitors and rejects nothing.
 result<bool> monitors(const json_value& in) {
-  const auto* value = find(in, "monitorType");
-  const auto text = value == nullptr ? std::string_view{} : value->text();
+  const auto& value = in["monitorType"];
+  const auto text = value.text();
   if (text == "intercept")
     return false;
-  if (text == "monitor" || (text.empty() && !(value && value->is_structure())))
+  if (text == "monitor" || (text.empty() && !value.is_structure()))
     return true;
   return invalid_rule("monitorType", "neither monitor nor intercept");
 }
@@ -84,18 +76,18 @@ read_point_rule(std::string_view text) {
   const auto file = parse(text);
   if (!file)
     return std::unexpected(file.error());
-  const auto* rule = find(**file, "pointRule");
-  if (rule == nullptr)
+  const auto& rule = (**file)["pointRule"];
+  if (rule.is(json_kind::null))
     return std::nullopt;
-  if (!rule->is(json_kind::object))
+  if (!rule.is(json_kind::object))
     return invalid_rule("pointRule", "not a JSON object");
-  const auto count = number(*rule, "maxCount");
+  const auto count = number(rule, "maxCount");
   if (!count)
     return std::unexpected(count.error());
-  const auto per = period(*rule);
+  const auto per = period(rule);
   if (!per)
     return std::unexpected(per.error());
-  const auto only_counts = monitors(*rule);
+  const auto only_counts = monitors(rule);
   if (!only_counts)
     return std::unexpected(only_counts.error());
   if (*count < 0)
@@ -117,12 +109,12 @@ result<connection_rule> read_connection_rule(std::string_view text) {
     return std::unexpected(count.error());
   if (*count >= 0)
     out.clients_max = static_cast<std::size_t>(*count);
-  const auto* watched = find(**file, "monitorIpList");
-  if (watched == nullptr)
+  const auto& watched = (**file)["monitorIpList"];
+  if (watched.is(json_kind::null))
     return out;
-  if (!watched->is(json_kind::array))
+  if (!watched.is(json_kind::array))
     return invalid_rule("monitorIpList", "not a list");
-  for (const auto& one : watched->items()) {
+  for (const auto& one : watched.items()) {
     if (!one.is(json_kind::text))
       return invalid_rule("monitorIpList", "not a list of strings");
     out.watched.emplace(common::trim(one.text()));

@@ -246,8 +246,7 @@ or_error<std::vector<clone_order>> read_orders(const http::request& request) {
   std::vector<clone_order> orders;
   for (const auto& item : (*body)->items()) {
     const auto text = [&item](std::string_view name) {
-      const auto* value = item.find(name);
-      return value ? std::string{trim(value->text())} : std::string{};
+      return std::string{trim(item[name].text())};
     };
     const auto word = text(names.clone_id);
     const auto id = parse_number<std::uint64_t>(word);
