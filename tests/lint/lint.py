@@ -28,6 +28,8 @@ DIRECTIONS = {
                      CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
     "actors/core/access/": (("actors/core/access/", "actors/core/base/"),
                             CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
+    "actors/core/model/ai/": (("actors/core/", "muster/"),
+                              CAF + GRPC + NET + DISK + UI + ("openssl/", "thread")),
     "actors/api/": (("actors/core/", "actors/api/", "muster/"),
                     GRPC + DISK + UI + ("boost/",)),
     "actors/resolver/": (("actors/core/base/", "actors/resolver/"),
@@ -179,7 +181,6 @@ DIRECT_STORE_ACCESS_ALLOWED = (
     "protocols/nacos/configs/capacity.cpp",
     "protocols/nacos/configs/store.cpp",
     # These are not ported yet.
-    "protocols/nacos/ai/store.cpp",
     "protocols/nacos/http/configs/operations.cpp",
     "protocols/nacos/http/namespace.cpp",
     "protocols/nacos/http/transfer/bulk.cpp",

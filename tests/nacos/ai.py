@@ -298,6 +298,36 @@ def check_writers_at_once(a: Caller, b: Caller) -> None:
     assert [mark_of(b, "raced", f"v{n}") for n in range(6)] == list("012345")
 
 
+def check_assets_at_once(a: Caller, b: Caller) -> None:
+    def publish(n: int) -> None:
+        (a, b)[n % 2]("POST", "prompt", promptKey="raced", version=f"1.0.{n}", template=str(n))
+        assert (a, b)[n % 2].config("nacos-ai-prompt", f"raced.1.0.{n}.json")
+
+    def draft(n: int) -> int:
+        return (a, b)[n % 2].send("POST", "prompt/draft", promptKey="raced", template=str(n))[0]
+
+    with ThreadPoolExecutor(6) as pool:
+        list(pool.map(publish, range(12)))
+        statuses = list(pool.map(draft, range(6)))
+    assert sorted(statuses) == [200] + 5 * [409], statuses
+    assert b("GET", "prompt/versions", promptKey="raced")["totalCount"] == 13
+    shown = b("GET", "prompt/version", promptKey="raced", version="1.0.12")
+    assert shown["template"] == str(statuses.index(200))
+
+
+def check_exact_search(a: Caller, b: Caller) -> None:
+    for name in ("x1", "x12"):
+        a("POST", "mcp", **server(name, id=OWN_ID if name == "x1" else ""))
+        a("POST", "a2a", agentCard=card(name))
+        a("POST", "prompt/draft", promptKey=name, template="x")
+    for kind, key in (("mcp", "mcpName"), ("a2a", "agentName"), ("prompt", "promptKey")):
+        assert [b("GET", f"{kind}/list", search=how, **{key: name})["totalCount"]
+                for how, name in (("accurate", "x1"), ("accurate", "X1"), ("accurate", "x*"),
+                                  ("accurate", ""), ("blur", "x1"))] == [1, 0, 0, 2, 2], kind
+    found = b("GET", "/v0/servers", searchMode="accurate", serverName="x1")["servers"]
+    assert [each["id"] for each in found] == [OWN_ID]
+
+
 def check_one_name_with_many_ids(a: Caller, b: Caller) -> None:
     def create(n: int) -> int:
         own = f"{OWN_ID[:-2]}{n:02}"
@@ -341,7 +371,8 @@ def check_entries_of_nacos(a: Caller, b: Caller) -> None:
 def check_all(first: Server, second: Server) -> None:
     for check in (check_servers, check_official, check_agents, check_prompts, check_skills,
                   check_agent_specs, check_writers_at_once, check_entries_of_nacos,
-                  check_lists_forget_a_deleted_version, check_one_name_with_many_ids):
+                  check_lists_forget_a_deleted_version, check_one_name_with_many_ids,
+                  check_assets_at_once, check_exact_search):
         check(Caller(first, check.__name__), Caller(second, check.__name__))
 
 
@@ -382,6 +413,32 @@ def a_change_that_was_cut_off_is_finished() -> None:
         at.publish(*where, index | {"musterPending": {"parts": {tools: '{"tools":[]}'}}})
         assert at("GET", "mcp", mcpId=made)["toolSpec"] == {"tools": []}
         assert (at.config("mcp-tools", tools), at.config(*where)) == ({"tools": []}, index)
+
+
+def pending_writes_are_finished_without_a_reader() -> None:
+    """The agent is in a partition with the index, and the skill is as an older release left it."""
+    with CheckedServer() as node:
+        at = Caller(node)
+        at("POST", "a2a", agentCard=card("left"))
+        index = at.config("agent", "left")
+        at.publish("agent", "left", index | {"musterPending": {"parts": {"left-1": "[1]"}}})
+        at.publish("nacos-ai-skill", "gone.json", {"musterPending": {"parts": {"gone:1": "[2]"}}})
+        node.kill9()
+        node.start()
+        wait_until(lambda: (at.config("agent", "left"), at.config("nacos-ai-skill", "gone.json"))
+                   == (index, None), MAX_WAIT_S, "the job finishes both changes")
+        assert at.config("agent-version", "left-1") == [1]
+        assert at.config("nacos-ai-skill-version", "gone:1") == [2]
+
+
+def a_quota_limits_only_new_entries() -> None:
+    with CheckedServer(settings={"config.capacity.limit-check": "true"}) as node:
+        at = Caller(node, "small")
+        at("POST", "/v3/admin/cs/capacity", quota=1)
+        at("POST", "a2a", agentCard=card("first"))
+        at("PUT", "a2a", agentCard=card("first", "2"))
+        assert "reach quota" in str(at.send("POST", "a2a", agentCard=card("second"))[1])
+        assert at("GET", "a2a/list")["totalCount"] == 1
 
 
 def users_reach_only_their_entries() -> None:
@@ -430,4 +487,6 @@ def users_reach_only_their_entries() -> None:
 
 if __name__ == "__main__":
     sys.exit(run_checks([one_node_keeps_the_registries, a_member_shows_what_another_took,
-                         a_change_that_was_cut_off_is_finished, users_reach_only_their_entries]))
+                         a_change_that_was_cut_off_is_finished, users_reach_only_their_entries,
+                         pending_writes_are_finished_without_a_reader,
+                         a_quota_limits_only_new_entries]))

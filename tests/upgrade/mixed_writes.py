@@ -1,8 +1,10 @@
-"""Writes that use newer commands once all members are upgraded: configs under a quota, and MCP
-servers. They must work through old and new nodes at every step of a rolling upgrade."""
+"""Writes that use newer commands once all members are upgraded: configs under a quota, MCP
+servers and prompts. They must work through old and new nodes at every step of a rolling
+upgrade."""
 
 import contextlib
 import uuid
+import zlib
 from pathlib import Path
 
 from support.cluster import member_arguments
@@ -14,6 +16,7 @@ from upgrade.exchanges import TIMEOUT_S, Client, port
 # With three replicas per partition, a node reads some partitions from another member.
 NODES = 4
 CONFIG, CAPACITY, MCP = "/admin/cs/config", "/admin/cs/capacity", "/admin/ai/mcp"
+PROMPT = "/admin/ai/prompt"
 OVER_NAMESPACE_QUOTA = 5033
 
 
@@ -45,12 +48,23 @@ def create_server(node: Server, name: str) -> int:
         "versionDetail": {"version": "1"}}).status
 
 
+def add_prompt_version(node: Server, name: str) -> int:
+    """All nodes change the same prompt, by compare-and-swap or by the new command."""
+    return post(node, PROMPT, namespaceId="tools", promptKey="shared", version=version_of(name),
+                template=name).status
+
+
+def version_of(name: str) -> str:
+    return f"1.0.{zlib.crc32(name.encode())}"
+
+
 def write_through(nodes: list[Server], step: str) -> list[str]:
     names = [f"{step}-{api(node).node}" for node in nodes]
     for node, name in zip(nodes, names, strict=True):
         assert publish(node, "roomy", name) == 0
         # A repeated request finds the server that its first attempt created.
         assert create_server(node, name) in (200, 409)
+        assert add_prompt_version(node, name) in (200, 409)
         assert publish(node, "full", name) == OVER_NAMESPACE_QUOTA
         assert publish(node, "full", "only") == 0
     return names
@@ -65,6 +79,9 @@ def expect_all(nodes: list[Server], names: list[str]) -> None:
         client.wait_for('"usage":1,', CAPACITY, namespaceId="full")
         for name in names:
             client.wait_for(name, MCP, namespaceId="tools", mcpName=name)
+            client.wait_for(name, f"{PROMPT}/version", namespaceId="tools", promptKey="shared",
+                            version=version_of(name))
+        assert add_prompt_version(node, names[0]) == 409
         assert create_server(node, names[0]) == create_server(node, names[-1]) == 409
 
 

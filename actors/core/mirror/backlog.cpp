@@ -1,6 +1,7 @@
 #include "actors/core/mirror/backlog.hpp"
 
 #include "actors/core/model/accounts/tables.hpp"
+#include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/apollo/nacos/domain.hpp"
 #include "actors/core/model/apply.hpp"
 #include "actors/core/model/config/admin.hpp"
@@ -128,6 +129,9 @@ bool backlog::note(const pb::Command& command, log_index index) {
             model::quota_domain::number, command))
       return (limited->has_publish() || limited->has_part())
              && touch(limited->key(), {}, index);
+    if (const auto entry =
+            model::unpack<pb::AiCommand>(model::ai_domain::number, command))
+      return entry->has_change() && touch(entry->change().key(), {}, index);
     return note_config_change(command, index);
   case Command::kImported:
     if (record one;

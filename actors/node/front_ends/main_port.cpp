@@ -28,6 +28,7 @@
 #include "protocols/muster/routes.hpp"
 #include "protocols/muster/status.hpp"
 #include "protocols/nacos/ai/http/routes.hpp"
+#include "protocols/nacos/ai/pending_writes.hpp"
 #include "protocols/nacos/clients/routes.hpp"
 #include "protocols/nacos/clients/survey.hpp"
 #include "protocols/nacos/core/routes.hpp"
@@ -168,6 +169,7 @@ public:
     pushes_ = std::move(*pushes);
     locks_ = admin::start_lock_jobs(parts_.jobs(), *parts_.metrics);
     parts_.metrics->add(pushes_->metrics());
+    ai_writes_ = nacos::ai::start_pending_writes(parts_.jobs());
     const auto switches = std::make_shared<nacos::naming_switches>();
     auto checks = nacos::instance_checks::start(
         parts_.jobs(), parts_.node.watches(), switches,
@@ -217,6 +219,7 @@ public:
       checks_->shut_down();
     if (pushes_)
       pushes_->stop();
+    ai_writes_.reset();
   }
 
 private:
@@ -248,6 +251,7 @@ private:
   std::shared_ptr<const void> locks_;
   std::unique_ptr<nacos::udp::pusher> pushes_;
   std::shared_ptr<nacos::instance_checks> checks_;
+  std::unique_ptr<frontend::job> ai_writes_;
   strict_routes strict_routes_;
   std::vector<common::product> products_;
   common::product consul_;

@@ -13,50 +13,29 @@ namespace muster::nacos::ai {
 namespace {
 
 using access::action;
-
-bool has_version(const entry& of, std::string_view version) {
-  return find_version(array_in(of.index, "versionDetails"), version) != nullptr;
-}
+using model::ai::decide;
+using model::ai::agent::reject_agent;
 
 void require_server(const session& s, action what, const entry& server,
                     std::string_view id) {
   if (server.index.empty())
-    reject(fault::no_server,
-           "Mcp server [ID: " + std::string(id.empty() ? "null" : id)
-               + "] not found in namespace [" + s.space + "]. Response: null");
+    model::ai::mcp::reject_server(s.space, id);
   s.require(what, server.name());
 }
 
-/// Returns the entry that a release goes to, after checking it against `mode`.
+/// Returns the entry that a release goes to.
 awaitable<entry> target_of(const session& s, const object& spec,
                            put_mode mode) {
   const auto name = text_in(spec, "name");
   const auto id = text_in(spec, "id");
-  const auto known_id = mode == put_mode::update ? id : std::string();
+  const auto known_id = mode == pb::AiPut::UPDATE ? id : std::string();
   auto server = co_await find_server(s, known_id, name);
-  if (mode == put_mode::update) {
+  if (mode == pb::AiPut::UPDATE) {
     require_server(s, action::write, server, id);
-    if (server.name() != name)
-      reject(fault::invalid, "the name of an MCP server cannot be changed");
-    co_return server;
-  }
-  if (server.index.empty()) {
+  } else if (server.index.empty()) {
     const auto new_id = id.empty() ? mcp::id_of(s.space, name) : id;
     server = co_await open_entry(s, mcp::stored_as, new_id);
   }
-  if (server.index.empty())
-    co_return server;
-  if (server.name() != name)
-    reject(fault::invalid, "parameter `serverSpecification.id` is already used "
-                           "by another MCP server");
-  if (mode == put_mode::create)
-    reject(fault::conflict,
-           "mcp server " + ticked(name)
-               + " has existed, please update it rather than create.");
-  if (const auto version = mcp::version_of(spec); has_version(server, version))
-    reject(fault::conflict, "Mcp Server " + name + " and target version "
-                                + version
-                                + " already exist, do not do release");
   co_return server;
 }
 
@@ -87,11 +66,29 @@ awaitable<entry> find_agent(const session& s, action what,
   return open_named(s, what, agent::stored_as, agent::stem_of(name), name);
 }
 
-[[noreturn]] void reject_agent(std::string_view name) {
-  reject(fault::no_agent, "Agent not found: " + std::string(name));
+/// Removes a version of an MCP server or an agent. Returns false if the entry
+/// has to be read again.
+awaitable<bool> remove_version(const session& s, const entry& of,
+                               std::string_view version) {
+  auto request = request_for(s, of, of.name());
+  auto& remove = *request.mutable_remove();
+  remove.set_version(std::string(version));
+  remove.set_read_after(of.change_id);
+  if (has_version(of.index, version)) {
+    const auto latest = model::ai::latest_without(of.index, version);
+    const auto part = of.kind == &mcp::stored_as
+                          ? mcp::spec_part(of.stem, latest)
+                          : agent::card_part(of.name(), latest);
+    const auto document = co_await read_part(s, of, part);
+    remove.set_latest(serialize(document));
+  }
+  auto planned = decide(of, request, s.now_ms());
+  const auto done = co_await commit(s, of, request, std::move(planned));
+  co_return done.has_value();
 }
 
-/// Version `b-1` of `a` and version `1` of `a-b` map to the same config.
+/// Version `b-1` of `a` and version `1` of `a-b` map to the same config. Unlike
+/// the check in `apply`, this one also works during an upgrade.
 awaitable<void> check_card_is_free(const session& s, const entry& of,
                                    const std::string& name,
                                    const std::string& version) {
@@ -105,12 +102,9 @@ awaitable<void> check_card_is_free(const session& s, const entry& of,
 awaitable<entry> find_asset(const session& s, action what, const layout& kind,
                             std::string_view name, if_absent mode) {
   auto found = co_await open_named(s, what, kind, std::string(name), name);
-  const auto* bundle = asset::is_spec(kind) ? "AgentSpec " : "Skill ";
-  if (found.index.empty() && mode == if_absent::reject)
-    reject(fault::not_found, (asset::is_prompt(kind) ? "Prompt " : bundle)
-                                 + ticked(name) + " not found");
-  if (!is_visible(s, found))
-    reject(fault::denied, ticked(name) + " is private");
+  model::ai::asset::check_access(kind, found.index, name, s.user(),
+                                 access::may_everything(s.who),
+                                 mode == if_absent::reject);
   co_await complete_asset(s, found);
   co_return found;
 }
@@ -124,7 +118,7 @@ awaitable<entry> find_server(const session& s, std::string_view id,
   if (!id.empty() || found.name() == name)
     co_return found;
   // The id may have been generated by Nacos or chosen by a client.
-  const auto named = co_await servers_named(s, name);
+  const auto named = co_await entries_named(s, mcp::stored_as, name);
   if (!named.empty())
     found = co_await open_entry(s, mcp::stored_as, named.front().stem);
   if (found.name() != name)
@@ -192,9 +186,17 @@ awaitable<std::string> put_server(const session& s, mcp::release given,
     require_service(s, action::read, key, name);
   for (attempts tries;; tries.next()) {
     const auto server = co_await target_of(s, given.spec, mode);
-    auto next = mcp::put(server.index, server.stem, given, s.now_ms());
-    check_direct(s, next);
-    const bool done = co_await commit(s, server, std::move(next));
+    auto request = request_for(s, server, name);
+    auto& put = *request.mutable_put();
+    put.set_mode(mode);
+    put.set_document(serialize(given.spec));
+    put.set_tools(serialize(given.tools));
+    put.set_endpoint(serialize(given.endpoint));
+    put.set_as_latest(given.as_latest);
+    put.set_replaces_endpoints(given.replaces_endpoints);
+    auto planned = decide(server, request, s.now_ms());
+    check_direct(s, *planned.next);
+    const auto done = co_await commit(s, server, request, std::move(planned));
     if (done)
       co_return server.stem;
   }
@@ -205,15 +207,7 @@ awaitable<void> remove_server(const session& s, std::string_view id,
   for (attempts tries;; tries.next()) {
     const auto server = co_await find_server(s, id, name);
     require_server(s, action::write, server, id);
-    auto next = mcp::erase(server.index, server.stem, version);
-    if (!next.index.empty()) {
-      const auto latest = text_in(next.index, "latestPublishedVersion");
-      const auto its =
-          co_await read_part(s, server, mcp::spec_part(server.stem, latest));
-      if (!its.empty())
-        mcp::describe(next.index, its);
-    }
-    const bool done = co_await commit(s, server, std::move(next));
+    const bool done = co_await remove_version(s, server, version);
     if (done)
       co_return;
   }
@@ -238,7 +232,7 @@ awaitable<object> agent_detail(const session& s, std::string_view name,
                             ? text_in(found.index, "latestPublishedVersion")
                             : std::string(version);
     auto card = co_await read_part(s, found, agent::card_part(name, chosen));
-    if (!has_version(found, chosen) || text_in(card, "name") != name) {
+    if (!has_version(found.index, chosen) || text_in(card, "name") != name) {
       const bool is_so = co_await is_current(s, found);
       if (!is_so)
         continue;
@@ -265,15 +259,16 @@ awaitable<void> put_agent(const session& s, agent::release given,
   const auto version = text_in(given.card, "version");
   for (attempts tries;; tries.next()) {
     const auto found = co_await find_agent(s, action::write, name);
-    if (mode == put_mode::create && !found.index.empty())
-      reject(fault::conflict, "agent " + ticked(name) + " already exists");
-    if (mode == put_mode::update && found.index.empty())
-      reject_agent(name);
-    if (mode == put_mode::release && has_version(found, version))
-      co_return; // every instance of an agent releases its card at startup
-    co_await check_card_is_free(s, found, name, version);
-    auto next = agent::put(found.index, given, s.now_ms());
-    const bool done = co_await commit(s, found, std::move(next));
+    auto request = request_for(s, found, name);
+    auto& put = *request.mutable_put();
+    put.set_mode(mode);
+    put.set_document(serialize(given.card));
+    put.set_registration(given.registration);
+    put.set_as_latest(given.as_latest);
+    auto planned = decide(found, request, s.now_ms());
+    if (planned.next)
+      co_await check_card_is_free(s, found, name, version);
+    const auto done = co_await commit(s, found, request, std::move(planned));
     if (done)
       co_return;
   }
@@ -283,26 +278,15 @@ awaitable<void> remove_agent(const session& s, std::string_view name,
                              std::string_view version) {
   for (attempts tries;; tries.next()) {
     const auto found = co_await find_agent(s, action::write, name);
-    if (found.index.empty()
-        || !(version.empty() || has_version(found, version)))
-      co_return;
-    auto next = agent::erase(found.index, version);
-    if (!next.index.empty()) {
-      const auto latest = text_in(next.index, "latestPublishedVersion");
-      const auto its =
-          co_await read_part(s, found, agent::card_part(name, latest));
-      if (!its.empty())
-        agent::describe(next.index, its);
-    }
-    const bool done = co_await commit(s, found, std::move(next));
+    const bool done = co_await remove_version(s, found, version);
     if (done)
       co_return;
   }
 }
 
 bool is_visible(const session& s, const entry& one) {
-  return !flag_in(one.index, "private") || access::may_everything(s.who)
-         || (!s.user().empty() && s.user() == text_in(one.index, "owner"));
+  return model::ai::asset::is_visible(one.index, s.user(),
+                                      access::may_everything(s.who));
 }
 
 awaitable<void> complete_asset(const session& s, entry& one) {
@@ -350,20 +334,18 @@ awaitable<object> asset_detail(const session& s, const layout& kind,
   }
 }
 
-awaitable<void> edit_asset(const session& s, const layout& kind,
-                           std::string_view name, const asset_edit& edit,
-                           if_absent mode) {
+awaitable<std::string> edit_asset(const session& s, const layout& kind,
+                                  std::string_view name, const asset_edit& edit,
+                                  if_absent mode) {
   for (attempts tries;; tries.next()) {
     const auto found = co_await find_asset(s, action::write, kind, name, mode);
-    asset::editor editor(kind, std::string(name), found.index, s.user(),
-                         s.now_ms());
-    edit(editor);
-    auto next = std::move(editor).finish();
-    if (found.index.empty() && next.index.empty())
-      co_return;
-    const bool done = co_await commit(s, found, std::move(next));
-    if (done)
-      co_return;
+    auto request = request_for(s, found, name);
+    request.mutable_edit()->set_requires_entry(mode == if_absent::reject);
+    edit(*request.mutable_edit());
+    auto planned = decide(found, request, s.now_ms());
+    auto version = co_await commit(s, found, request, std::move(planned));
+    if (version)
+      co_return std::move(*version);
   }
 }
 

@@ -9,11 +9,7 @@
 /// apply. Permissions are checked again here, against the entry's actual name.
 namespace muster::nacos::ai {
 
-enum class put_mode : std::uint8_t {
-  create,  ///< the entry must not exist
-  update,  ///< the entry must exist
-  release, ///< either is fine, but no version is overwritten
-};
+using put_mode = pb::AiPut::Mode;
 
 // -- MCP servers --------------------------------------------------------------
 
@@ -75,10 +71,12 @@ awaitable<object> asset_detail(const session& s, const layout& kind,
                                const asset_choice& wanted);
 
 enum class if_absent : std::uint8_t { reject, create };
-/// An edit is called again if a concurrent change intervened.
-using asset_edit = std::function<void(asset::editor&)>;
-awaitable<void> edit_asset(const session& s, const layout& kind,
-                           std::string_view name, const asset_edit& edit,
-                           if_absent mode);
+/// Adds the steps of a change. It is called after the asset has been found, and
+/// again for each attempt.
+using asset_edit = std::function<void(pb::AiEdit&)>;
+/// Returns the version of the draft that was added or submitted.
+awaitable<std::string> edit_asset(const session& s, const layout& kind,
+                                  std::string_view name, const asset_edit& edit,
+                                  if_absent mode);
 
 } // namespace muster::nacos::ai

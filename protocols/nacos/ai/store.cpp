@@ -6,26 +6,29 @@
 #include <boost/asio/post.hpp>
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/model/ai/agent.hpp"
 #include "actors/core/model/ai/domain.hpp"
-#include "actors/core/model/ai/mcp_index.hpp"
+#include "actors/core/model/ai/mcp.hpp"
+#include "actors/core/model/ai/registry_index.hpp"
 #include "protocols/common/calls/instance_calls.hpp"
 #include "protocols/common/calls/naming_command.hpp"
 #include "protocols/common/requests/request_id.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/frontend/store/store.hpp"
-#include "protocols/nacos/ai/model/mcp.hpp"
 #include "protocols/nacos/codec/instance_json.hpp"
 #include "protocols/nacos/codec/names.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
+#include "protocols/nacos/configs/capacity.hpp"
 #include "protocols/nacos/configs/store.hpp"
 
 namespace muster::nacos::ai {
 
 namespace {
 
-constexpr std::string_view pending_member = "musterPending";
-constexpr std::string_view change_member = "musterChange";
-constexpr std::size_t data_id_length_max = 255;
+using model::ai_domain;
+using model::ai::part_place;
+using model::ai::to_entry;
+
 constexpr unsigned attempts_max = 200;
 /// Each part has its own deadline, because a change may have more parts than
 /// fit into the request's deadline.
@@ -41,12 +44,14 @@ struct stored {
   std::uint64_t revision = 0;
 };
 
-partition_id partition_of(const session& s, std::string_view group) {
-  return model::config_partition(s.space, group, s.by.node.facts().partitions);
+frontend::store store_of(const session& s, std::string_view group) {
+  return {
+      s.by.node, s.by.meta,
+      model::config_partition(s.space, group, s.by.node.facts().partitions)};
 }
 
-std::string index_id(const entry& of) {
-  return std::string(of.stem).append(of.kind->index_suffix);
+bool has_domain(const session& s) {
+  return frontend::is_upgrade_complete(s.by.node, ai_domain::command_set);
 }
 
 part_place place_of(const entry& of, const std::string& part) {
@@ -69,27 +74,25 @@ bool done_unless(errc expected, const result<T>& outcome) {
   return outcome.has_value();
 }
 
-awaitable<void> catch_up(const session& s, partition_id partition) {
+awaitable<void> catch_up(const session& s, frontend::store partition) {
   if (s.by.node.facts().standalone)
     co_return;
-  api::read_barrier barrier{s.by.meta};
-  auto got =
-      co_await common::ask(s.by.node.replica(partition), std::move(barrier));
-  answered(std::move(got));
+  const auto got = co_await partition.barrier();
+  if (!got)
+    throw rejection{fault::of_node, got.error()};
 }
 
 awaitable<stored> read_config(const session& s, std::string_view group,
                               std::string data_id, bool with_content = true) {
-  const auto partition = partition_of(s, group);
+  const auto partition = store_of(s, group);
   co_await catch_up(s, partition);
-  api::query query{s.by.meta, partition, {}};
-  auto& wanted = *query.what.mutable_config_values();
+  pb::Query query;
+  auto& wanted = *query.mutable_config_values();
   wanted.mutable_name()->set_space(s.space);
   wanted.mutable_name()->set_group(std::string(group));
   wanted.mutable_name()->set_data_id(std::move(data_id));
   wanted.set_with_content(with_content);
-  auto got =
-      co_await common::ask(s.by.node.tables(partition), std::move(query));
+  auto got = co_await partition.read_local(std::move(query));
   const auto answer = answered(std::move(got));
   stored out;
   for (const auto& row : answer.what->config_values().rows()) {
@@ -115,8 +118,10 @@ awaitable<bool> swap_config(const session& s, std::string_view group,
   write.set_user(s.user());
   write.set_source_ip(std::string(s.who.from));
   write.set_revision(next.revision);
-  const auto done =
-      co_await common::propose(s.by, partition_of(s, group), command);
+  const auto partition = store_of(s, group);
+  auto done = co_await partition.propose(command);
+  if (done && done->code != errc::ok)
+    done = fail(done->code, std::move(done->message));
   co_return done_unless(errc::aborted, done);
 }
 
@@ -124,7 +129,7 @@ awaitable<bool> swap_config(const session& s, std::string_view group,
 awaitable<bool> create_index(const session& s, const entry& of,
                              const std::string& name,
                              const std::string& content) {
-  const auto data_id = index_id(of);
+  const auto data_id = of.data_id();
   const auto tags = std::string(of.kind->tags) + name;
   const auto user = s.user();
   config_form form;
@@ -143,47 +148,28 @@ awaitable<bool> create_index(const session& s, const entry& of,
 
 /// Builds the name index on first use. Returns nullopt if it is unavailable,
 /// as it is while a member runs an older release.
-awaitable<std::optional<pb::McpIds>> indexed_ids(const session& s,
-                                                 std::string_view name) {
-  using domain = model::ai_domain;
-  if (!frontend::is_upgrade_complete(s.by.node, domain::command_set))
+awaitable<std::optional<pb::AiAnswer>> indexed_ids(const session& s,
+                                                   std::string_view name) {
+  if (!has_domain(s))
     co_return std::nullopt;
-  const auto partition = partition_of(s, model::ai::mcp_group);
-  const frontend::store index(s.by.node, s.by.meta, partition);
-  pb::McpIdsRead wanted;
-  wanted.set_space(s.space);
-  wanted.set_name(std::string(name));
-  const pb::McpIndexBuild next_batch;
-  co_await catch_up(s, partition);
+  const auto index = store_of(s, model::ai::mcp::stored_as.index_group);
+  pb::AiQuery wanted;
+  wanted.mutable_mcp_name()->set_space(s.space);
+  wanted.mutable_mcp_name()->set_name(std::string(name));
+  const pb::AiCommand next_batch;
+  co_await catch_up(s, index);
   for (unsigned batch = 0; batch < index_batches_max; ++batch) {
     auto found =
-        co_await index.read<domain>(wanted, frontend::consistency::local);
+        co_await index.read<ai_domain>(wanted, frontend::consistency::local);
     if (!found)
       break;
-    if (found->is_complete())
+    if (found->is_indexed())
       co_return std::move(*found);
-    const auto built = co_await index.write<domain>(next_batch);
+    const auto built = co_await index.write<ai_domain>(next_batch);
     if (!built)
       break;
   }
   co_return std::nullopt;
-}
-
-entry to_entry(const layout& kind, std::string stem, std::string_view content,
-               std::uint64_t revision) {
-  entry out;
-  out.kind = &kind;
-  out.stem = std::move(stem);
-  out.revision = revision;
-  if (auto parsed = parse_value(content); parsed.is_object())
-    out.index = std::move(parsed.get_object());
-  out.change_id = text_in(out.index, change_member);
-  out.pending = std::move(object_at(out.index, pending_member));
-  out.index.erase(change_member);
-  out.index.erase(pending_member);
-  if (out.name().empty())
-    out.index.clear();
-  return out;
 }
 
 awaitable<entry> read_entry(const session& s, const layout& kind,
@@ -196,13 +182,14 @@ awaitable<entry> read_entry(const session& s, const layout& kind,
 
 awaitable<bool> is_still_pending(const session& s, const entry& of) {
   const auto row =
-      co_await read_config(s, of.kind->index_group, index_id(of), false);
+      co_await read_config(s, of.kind->index_group, of.data_id(), false);
   co_return row.revision == of.revision;
 }
 
 /// The part's revision is read before the index is checked again, so that a
-/// slow request cannot overwrite what a later change wrote.
-awaitable<void> write_part(const session& s, const entry& of,
+/// slow request cannot overwrite what a later change wrote. Like the
+/// functions for services, it returns false if it gave up for that reason.
+awaitable<bool> write_part(const session& s, const entry& of,
                            std::string data_id, const value& content) {
   const auto at = place_of(of, data_id);
   stored next;
@@ -211,14 +198,14 @@ awaitable<void> write_part(const session& s, const entry& of,
   for (attempts tries;; tries.next()) {
     const auto now = co_await read_config(s, at.group, at.data_id);
     if (now.content == next.content)
-      co_return;
+      co_return true;
     const bool wanted = co_await is_still_pending(s, of);
     if (!wanted)
-      co_return;
+      co_return false;
     next.revision = now.revision;
     const bool written = co_await swap_config(s, at.group, at.data_id, next);
     if (written)
-      co_return;
+      co_return true;
   }
 }
 
@@ -250,7 +237,7 @@ awaitable<void> remove_hosts(const session& s, const naming::service_view& of,
   }
 }
 
-awaitable<void> put_address(const session& s, const entry& of,
+awaitable<bool> put_address(const session& s, const entry& of,
                             const service_key& key, const object& wanted) {
   auto host = instance_at(wanted);
   host.ephemeral = false;
@@ -259,25 +246,26 @@ awaitable<void> put_address(const session& s, const entry& of,
   const auto before = common::view_of(s.by.node, key.view());
   const bool is_due = co_await is_still_pending(s, of);
   if (!is_due)
-    co_return;
+    co_return false;
   const auto done = co_await common::register_instance(s.by, key, "", host);
   // Clients that registered since the change was validated keep the service.
   done_unless(errc::failed_precondition, done);
   if (before && flag_in(wanted, "replace"))
     co_await remove_hosts(s, *before, host);
+  co_return true;
 }
 
 /// A service that clients registered in is removed when they leave.
-awaitable<void> remove_service(const session& s, const entry& of,
+awaitable<bool> remove_service(const session& s, const entry& of,
                                const service_key& key) {
-  const partition_id of_services{0};
+  const frontend::store of_services(s.by.node, s.by.meta, partition_id{0});
   co_await catch_up(s, of_services);
   const auto before = common::view_of(s.by.node, key.view());
   if (!before || before->definition.ephemeral)
-    co_return;
+    co_return true;
   const bool is_due = co_await is_still_pending(s, of);
   if (!is_due)
-    co_return;
+    co_return false;
   const naming::instance none;
   co_await remove_hosts(s, *before, none);
   const auto command = new_command(s);
@@ -285,18 +273,23 @@ awaitable<void> remove_service(const session& s, const entry& of,
   const auto done = co_await common::change_service(s.by, key, command);
   if (!done && done.error().code != errc::failed_precondition)
     done_unless(errc::not_found, done);
+  co_return true;
 }
 
 /// The index is an ordinary config that others may have written, so its pending
-/// writes are confined to the registry's own groups.
-awaitable<void> finish_change(const session& asking, const entry& of) {
+/// writes are confined to the registry's own groups. Returns false if the index
+/// changed before all of them were done.
+awaitable<bool> finish_change(const session& asking, const entry& of) {
   auto meta = asking.by.meta;
   const session s{
       {asking.by.node, meta}, asking.rules, asking.who, asking.space};
   for (const auto& part : object_in(of.pending, "parts")) {
     const std::string data_id(part.key());
-    if (data_id.starts_with(of.stem))
-      co_await write_part(s, of, data_id, part.value());
+    if (!data_id.starts_with(of.stem))
+      continue;
+    const bool is_done = co_await write_part(s, of, data_id, part.value());
+    if (!is_done)
+      co_return false;
     meta.deadline = s.by.node.time().steady() + part_deadline;
   }
   for (const auto& service : object_in(of.pending, "services")) {
@@ -304,39 +297,50 @@ awaitable<void> finish_change(const session& asking, const entry& of) {
                           std::string(service.key())};
     if (key.group.empty())
       break;
+    bool is_done = false;
     if (service.value().is_object())
-      co_await put_address(s, of, key, service.value().get_object());
+      is_done = co_await put_address(s, of, key, service.value().get_object());
     else
-      co_await remove_service(s, of, key);
+      is_done = co_await remove_service(s, of, key);
+    if (!is_done)
+      co_return false;
   }
   stored next;
   next.revision = of.revision;
   if (!of.index.empty()) {
     auto index = of.index;
-    index[change_member] = of.change_id;
+    index[model::ai::change_member] = of.change_id;
     next.content = serialize(index);
   }
-  co_await swap_config(s, of.kind->index_group, index_id(of), next);
+  co_await swap_config(s, of.kind->index_group, of.data_id(), next);
+  co_return true;
 }
 
-/// Serializes the index with the pending change. Rejects a change that could
-/// not be completed after its commit.
-std::string journal_of(const session& s, change next) {
-  for (const auto& part : next.parts)
-    if (java_length(part.key()) > data_id_length_max)
-      reject(fault::invalid, "name and version are too long for a config");
-  next.index[change_member] = common::draw_request_id();
-  if (!next.parts.empty() || next.index.size() == 1) {
-    auto& pending = object_at(next.index, pending_member);
-    pending["parts"] = std::move(next.parts);
-    pending["services"] = std::move(next.services);
+/// A later change takes over the pending writes, so they are read again.
+awaitable<void> finish_own_change(const session& s, const entry& of) {
+  try {
+    for (attempts tries;; tries.next()) {
+      const auto now = co_await read_entry(s, *of.kind, of.stem);
+      if (now.pending.empty())
+        co_return;
+      const bool is_done = co_await finish_change(s, now);
+      if (is_done)
+        co_return;
+    }
+  } catch (const rejection&) {
+    // The change is committed, and a reader or the job will finish it.
+    co_return;
   }
-  auto text = serialize(next.index);
-  const auto bytes_max = std::min(change_bytes_max, s.rules.content_length_max);
-  if (text.size() > bytes_max)
-    reject(fault::invalid,
-           "a change stores at most " + std::to_string(bytes_max) + " bytes");
-  return text;
+}
+
+/// Returns false if the index has changed since it was read.
+awaitable<bool> swap_index(const session& s, const entry& read,
+                           const std::string& name, std::string journal) {
+  if (read.revision == 0)
+    co_return co_await create_index(s, read, name, journal);
+  const stored next{std::move(journal), read.revision};
+  co_return co_await swap_config(s, read.kind->index_group, read.data_id(),
+                                 next);
 }
 
 } // namespace
@@ -403,43 +407,75 @@ awaitable<bool> is_current(const session& s, const entry& read) {
       == read.index.empty();
 }
 
-awaitable<bool> commit(const session& s, const entry& read, change next) {
-  if (!read.pending.empty())
-    co_return false; // completing it changed the revision
-  if (read.revision != 0 && read.index.empty())
-    reject(fault::conflict,
-           "config " + ticked(index_id(read)) + " of group "
-               + ticked(read.kind->index_group)
-               + " exists but is not an entry of the AI registry");
-  const auto name = text_in(next.index, read.kind->name_member);
-  const stored journal{journal_of(s, std::move(next)), read.revision};
-  bool won = false;
-  if (read.revision == 0)
-    won = co_await create_index(s, read, name, *journal.content);
-  else
-    won = co_await swap_config(s, read.kind->index_group, index_id(read),
-                               journal);
-  if (!won)
-    co_return false;
-  try {
-    co_await open_entry(s, *read.kind, read.stem);
-  } catch (const rejection&) {
-    // The change is committed. The next request to open the entry completes it.
-  }
-  co_return true;
+pb::AiChange request_for(const session& s, const entry& of,
+                         std::string_view name) {
+  pb::AiChange out;
+  out.mutable_key()->set_namespace_id(s.space);
+  out.mutable_key()->set_group(std::string(of.kind->index_group));
+  out.mutable_key()->set_data_id(of.data_id());
+  out.set_name(std::string(name));
+  out.set_id(common::draw_request_id());
+  out.set_user(s.user());
+  out.set_source_ip(std::string(s.who.from));
+  out.set_is_admin(access::may_everything(s.who));
+  out.set_bytes_max(std::min(change_bytes_max, s.rules.content_length_max));
+  out.set_may_create(!configs::is_enforced(s.rules.capacity));
+  return out;
 }
 
-awaitable<std::vector<entry>> servers_named(const session& s,
-                                            std::string_view name) {
+awaitable<std::optional<std::string>> commit(const session& s, entry read,
+                                             const pb::AiChange& request,
+                                             decision planned) {
+  if (!planned.next)
+    co_return std::move(planned.version);
+  bool uses_domain =
+      has_domain(s) && (read.revision != 0 || request.may_create());
+  // Opening the entry has finished these writes, which changed its revision.
+  if (!read.pending.empty() && (!uses_domain || read.index.empty()))
+    co_return std::nullopt;
+  read.pending.clear();
+  // This also rejects a change that is too large before it enters the log.
+  auto journal = model::ai::journal_of(read, std::move(*planned.next), request);
+  bool is_committed = false;
+  if (uses_domain) {
+    pb::AiCommand command;
+    *command.mutable_change() = request;
+    const auto partition = store_of(s, read.kind->index_group);
+    auto done = co_await partition.write<ai_domain>(command);
+    if (!done && done.error().code == errc::already_exists)
+      reject(fault::conflict, std::move(done.error().message));
+    uses_domain = done || !frontend::is_refused_for_version(done.error());
+    is_committed = uses_domain && done_unless(errc::aborted, done);
+    if (is_committed)
+      planned.version = std::move(done->data);
+  }
+  if (!uses_domain)
+    is_committed =
+        co_await swap_index(s, read, request.name(), std::move(*journal));
+  if (!is_committed)
+    co_return std::nullopt;
+  co_await finish_own_change(s, read);
+  co_return std::move(planned.version);
+}
+
+awaitable<std::vector<entry>>
+entries_named(const session& s, const layout& kind, std::string_view name) {
   std::vector<entry> out;
-  const auto indexed = co_await indexed_ids(s, name);
-  if (indexed) {
-    for (const auto& id : indexed->ids()) {
-      auto one = co_await read_entry(s, mcp::stored_as, id);
-      out.push_back(std::move(one));
-    }
+  std::vector<std::string> stems;
+  if (&kind == &model::ai::agent::stored_as) {
+    stems.push_back(model::ai::agent::stem_of(name));
+  } else if (&kind != &model::ai::mcp::stored_as) {
+    stems.emplace_back(name);
   } else {
-    out = co_await list_entries(s, mcp::stored_as, name);
+    const auto indexed = co_await indexed_ids(s, name);
+    if (indexed)
+      stems.assign(indexed->mcp_ids().begin(), indexed->mcp_ids().end());
+    else
+      out = co_await list_entries(s, kind, name);
+  }
+  for (const auto& stem : stems) {
+    auto one = co_await read_entry(s, kind, stem);
+    out.push_back(std::move(one));
   }
   std::erase_if(out, [name](const entry& one) { return one.name() != name; });
   co_return out;
@@ -447,7 +483,8 @@ awaitable<std::vector<entry>> servers_named(const session& s,
 
 awaitable<std::vector<entry>> list_entries(const session& s, const layout& kind,
                                            std::string_view holding) {
-  co_await catch_up(s, partition_of(s, kind.index_group));
+  const auto partition = store_of(s, kind.index_group);
+  co_await catch_up(s, partition);
   configs::search_request wanted;
   wanted.space = s.space;
   wanted.group = kind.index_group;
@@ -467,10 +504,8 @@ awaitable<std::vector<entry>> list_entries(const session& s, const layout& kind,
   std::vector<entry> out;
   std::size_t bytes = 0;
   for (const auto& row : found.rows) {
-    const auto& id = row.key.data_id;
-    auto one =
-        to_entry(kind, id.substr(0, id.size() - kind.index_suffix.size()),
-                 row.record.content(), row.record.revision());
+    auto one = to_entry(kind, model::ai::stem_in(kind, row.key.data_id),
+                        row.record.content(), row.record.revision());
     if (!one.index.empty())
       out.push_back(std::move(one));
     bytes += row.record.content().size();

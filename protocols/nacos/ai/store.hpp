@@ -1,27 +1,31 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "actors/core/access/caller.hpp"
+#include "actors/core/model/ai/entry.hpp"
 #include "protocols/common/calls/node_calls.hpp"
 #include "protocols/nacos/ai/model/document.hpp"
 #include "protocols/nacos/codec/request_rules.hpp"
 
-/// Stores the entries of the AI registries in configs and services.
+/// Reads and writes the entries of the AI registries, which are stored in
+/// configs and services.
 ///
-/// An entry's configs are in several partitions, so no single command can
-/// change them all. The whole change is therefore first written to the index by
-/// compare-and-swap, which commits it. Then the parts and services are written,
-/// and finally the index is rewritten without them. Any request that finds a
-/// pending change in an index completes it.
+/// A change is committed in the entry's index (actors/core/model/ai/entry.hpp).
+/// Then its parts and services are written, and finally the index is rewritten
+/// without them. The writer does this, and so does any request that finds
+/// pending writes. If neither does, a job takes over (pending_writes.hpp).
 ///
 /// The functions run on a thread with an actor bridge and throw `rejection`.
 /// References and views passed to them must stay valid until the call ends.
 namespace muster::nacos::ai {
 
 using boost::asio::awaitable;
+using model::ai::decision;
+using model::ai::entry;
 
 inline constexpr std::string_view ai_type = "ai";
 
@@ -45,18 +49,6 @@ struct session {
 /// Validates the namespace that a client sent and applies the default.
 std::string checked_space(std::string_view sent);
 
-/// An entry as it was read.
-struct entry {
-  const layout* kind = nullptr;
-  std::string stem;
-  object index; ///< empty if the entry does not exist
-  std::uint64_t revision = 0;
-  std::string change_id; ///< the id of the last change
-  object pending;        ///< the writes of that change that may be outstanding
-
-  std::string name() const { return text_in(index, kind->name_member); }
-};
-
 /// The result reflects all changes that any node has acknowledged.
 awaitable<entry> open_entry(const session& s, const layout& kind,
                             std::string stem);
@@ -65,13 +57,24 @@ awaitable<object> read_part(const session& s, const entry& of,
                             std::string data_id);
 /// Whether the entry is unchanged since it was read.
 awaitable<bool> is_current(const session& s, const entry& read);
-/// Returns false, without changing anything, if a concurrent change intervened.
-awaitable<bool> commit(const session& s, const entry& read, change next);
 
-/// Returns the MCP servers with this name, sorted by id. It checks no
-/// permissions.
-awaitable<std::vector<entry>> servers_named(const session& s,
-                                            std::string_view name);
+/// Returns a change to the entry with everything but its operation.
+pb::AiChange request_for(const session& s, const entry& of,
+                         std::string_view name);
+/// `planned` is what `decide` returned for `read`. The entry's partition
+/// decides again on its current state. While a member runs an older release,
+/// the plan is written by compare-and-swap instead.
+///
+/// Returns the decision's version, or nullopt if nothing was changed and the
+/// caller has to read the entry again.
+awaitable<std::optional<std::string>> commit(const session& s, entry read,
+                                             const pb::AiChange& request,
+                                             decision planned);
+
+/// Returns the entries with this name, sorted by stem. Only MCP servers can
+/// have several. It checks no permissions.
+awaitable<std::vector<entry>>
+entries_named(const session& s, const layout& kind, std::string_view name);
 
 /// Returns the entries whose index contains `holding`, sorted by name. It
 /// checks no permissions.

@@ -120,7 +120,7 @@ awaitable<reply> add_server(const ai_call& in) {
   given.tools = object_in(in.body, "toolSpecification");
   given.endpoint = object_in(in.body, "endpointSpecification");
   const auto id =
-      co_await ai::put_server(in.s, std::move(given), ai::put_mode::release);
+      co_await ai::put_server(in.s, std::move(given), pb::AiPut::RELEASE);
   co_return in.answer("mcpId", id.c_str());
 }
 
@@ -190,7 +190,7 @@ awaitable<reply> add_agent(const ai_call& in) {
   given.registration =
       ai::agent::registration_of(blank(type) ? "SERVICE" : type);
   given.as_latest = ai::flag_in(in.body, "setAsLatest");
-  co_await ai::put_agent(in.s, std::move(given), ai::put_mode::release);
+  co_await ai::put_agent(in.s, std::move(given), pb::AiPut::RELEASE);
   co_return good(in.r);
 }
 

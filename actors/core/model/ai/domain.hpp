@@ -8,19 +8,23 @@
 
 namespace muster::model {
 
-/// Builds and reads the index of MCP servers by name (mcp_index.hpp).
+/// The AI registries: changes to entries (entry.hpp) and their indexes
+/// (registry_index.hpp).
+///
+/// A change that breaks a rule, or has to wait for pending writes, fails with
+/// `aborted`. The proposer then reads the entry again and runs the same rules,
+/// which gives it the error for its client. `already_exists` is final.
 struct ai_domain {
   static constexpr std::uint32_t number = 14;
   static constexpr std::uint32_t command_set = 7;
   static constexpr std::array<table_id, 0> watched_tables{};
-  using commands = packed_command<number, pb::McpIndexBuild>;
-  using queries = packed_query<number, pb::McpIdsRead, pb::McpIds>;
+  using commands = packed_command<number, pb::AiCommand>;
+  using queries = packed_query<number, pb::AiQuery, pb::AiAnswer>;
 
-  static result<void> check(const pb::McpIndexBuild& command);
-  static applied apply(const apply_step& step,
-                       const pb::McpIndexBuild& command);
-  static void query(const state_reader& state, const pb::McpIdsRead& what,
-                    pb::McpIds& answer);
+  static result<void> check(const pb::AiCommand& command);
+  static applied apply(const apply_step& step, const pb::AiCommand& command);
+  static void query(const state_reader& state, const pb::AiQuery& what,
+                    pb::AiAnswer& answer);
 };
 
 } // namespace muster::model

@@ -1,4 +1,4 @@
-#include "actors/core/model/ai/mcp_index.hpp"
+#include "actors/core/model/ai/registry_index.hpp"
 #include "actors/core/model/config/domain.hpp"
 #include "actors/core/model/config/managed.hpp"
 #include "actors/core/model/config/records.hpp"

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/core/model/ai/mcp_index.hpp"
+#include "actors/core/model/ai/registry_index.hpp"
 #include "actors/core/model/keys.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/command.pb.h"
@@ -26,7 +26,7 @@ std::string_view config_of_history(std::string_view key);
 using config_table = table<table_id::config, pb::ConfigRecord,
                            lookup_index<table_id::config_by_id, config_id>,
                            counting_index<table_id::config_count, config_space>,
-                           ai::mcp_name_index>;
+                           ai::registry_index>;
 using gray_table = table<table_id::gray, pb::GrayRecord>;
 using history_table = table<
     table_id::history, pb::HistoryRecord,

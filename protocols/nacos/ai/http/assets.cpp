@@ -10,8 +10,9 @@ namespace muster::nacos::ai {
 
 namespace {
 
-using asset::editor;
 using http::method;
+using pb::AiEdit;
+using pb::AiStep;
 using response = awaitable<http::response>;
 
 bool is_prompt(const common::route& row) {
@@ -143,14 +144,37 @@ response get_pipeline(const call& /*in*/) {
 
 // -- changes: each step returns the data of its response ----------------------
 
-using step = value (*)(const call&, editor&);
+/// A result of null stands for the version that the change has chosen.
+using step = value (*)(const call&, AiEdit&);
 
 response run_step(const call& in, step what, if_absent mode) {
   const auto name = name_of(in);
   value data;
-  const asset_edit edit = [&](editor& one) { data = what(in, one); };
-  co_await edit_asset(in.s, kind_of(in), name, edit, mode);
-  co_return data_reply(data);
+  const asset_edit edit = [&](AiEdit& one) { data = what(in, one); };
+  const auto version = co_await edit_asset(in.s, kind_of(in), name, edit, mode);
+  co_return data_reply(data.is_null() ? value(version.c_str()) : data);
+}
+
+AiStep& add_step(AiEdit& to, AiStep::Kind kind, std::string_view version = {},
+                 std::string_view text = {}) {
+  auto& out = *to.add_steps();
+  out.set_kind(kind);
+  out.set_version(std::string(version));
+  out.set_text(std::string(text));
+  return out;
+}
+
+void add_tags(AiEdit& to, std::string_view tags) {
+  add_step(to, AiStep::SET_TAGS, {}, serialize(asset::read_tags(tags)));
+}
+
+/// Tags in the content apply to all versions.
+AiStep& add_content(AiEdit& to, AiStep::Kind kind, std::string_view version,
+                    const object& content) {
+  auto& out = add_step(to, kind, version, serialize(content));
+  if (const auto tags = text_in(content, "bizTags"); !tags.empty())
+    add_tags(to, tags);
+  return out;
 }
 
 template <step What, if_absent Mode = if_absent::reject>
@@ -173,84 +197,90 @@ object content_sent(const call& in) {
   return content_of_card(in, card);
 }
 
-value set_metadata(const call& in, editor& one) {
+value set_metadata(const call& in, AiEdit& one) {
   if (const auto sent = in.c.request.params().find("description"))
-    one.describe(*sent);
+    add_step(one, AiStep::SET_DESCRIPTION, {}, *sent);
   if (const auto sent = in.c.request.params().find("bizTags"))
-    one.tag(*sent);
+    add_tags(one, *sent);
   return true;
 }
 
-value set_description(const call& in, editor& one) {
-  one.describe(in.get("description"));
+value set_description(const call& in, AiEdit& one) {
+  add_step(one, AiStep::SET_DESCRIPTION, {}, in.get("description"));
   return "ok";
 }
 
-value set_tags(const call& in, editor& one) {
-  one.tag(in.get("bizTags"));
+value set_tags(const call& in, AiEdit& one) {
+  add_tags(one, in.get("bizTags"));
   return "ok";
 }
 
-value set_scope(const call& in, editor& one) {
-  one.set_scope(in.required("scope"));
+value set_scope(const call& in, AiEdit& one) {
+  const bool is_private = same_letters(in.required("scope"), "PRIVATE");
+  if (!is_private && !same_letters(in.get("scope"), "PUBLIC"))
+    reject(fault::invalid, "`scope` must be `PUBLIC` or `PRIVATE`");
+  add_step(one, AiStep::SET_PRIVATE).set_flag(is_private);
   return "ok";
 }
 
-value set_labels(const call& in, editor& one) {
-  one.replace_labels(parse_object(in.required("labels"), "labels"));
+value set_labels(const call& in, AiEdit& one) {
+  add_step(one, AiStep::SET_LABELS, {}, in.required("labels"));
   return "ok";
 }
 
-value bind_label(const call& in, editor& one) {
-  one.bind(in.get("label"), version_of(in));
+value bind_label(const call& in, AiEdit& one) {
+  add_step(one, AiStep::BIND_LABEL, version_of(in), in.get("label"));
   return true;
 }
 
-value unbind_label(const call& in, editor& one) {
-  one.unbind(in.get("label"));
+value unbind_label(const call& in, AiEdit& one) {
+  add_step(one, AiStep::UNBIND_LABEL, {}, in.get("label"));
   return true;
 }
 
-value publish_at_once(const call& in, editor& one) {
+value publish_at_once(const call& in, AiEdit& one) {
   const auto version = version_of(in);
-  one.add_published(version, content_sent(in));
+  add_content(one, AiStep::ADD_PUBLISHED, version, content_sent(in));
   return set_metadata(in, one);
 }
 
-value replace_draft(const call& in, editor& one) {
-  one.replace_draft(content_sent(in));
+value replace_draft(const call& in, AiEdit& one) {
+  add_content(one, AiStep::REPLACE_DRAFT, {}, content_sent(in));
   return "ok";
 }
 
-value drop_draft(const call& /*in*/, editor& one) {
-  one.drop_draft();
+value drop_draft(const call& /*in*/, AiEdit& one) {
+  add_step(one, AiStep::DROP_DRAFT);
   return "ok";
 }
 
-value submit(const call& in, editor& one) {
-  return boost::json::string(one.submit(std::string(in.get("version"))));
+value submit(const call& in, AiEdit& one) {
+  add_step(one, AiStep::SUBMIT, in.get("version"));
+  return nullptr;
 }
 
-value publish(const call& in, editor& one) {
-  one.publish(version_of(in), in.flag("updateLatestLabel", true),
-              in.c.row->pattern.ends_with("/force-publish"));
+value publish(const call& in, AiEdit& one) {
+  const bool is_forced = in.c.row->pattern.ends_with("/force-publish");
+  add_step(one, is_forced ? AiStep::FORCE_PUBLISH : AiStep::PUBLISH,
+           version_of(in))
+      .set_flag(in.flag("updateLatestLabel", true));
   return "ok";
 }
 
-value set_online(const call& in, editor& one) {
+value set_online(const call& in, AiEdit& one) {
   const bool online = in.c.row->pattern.ends_with("/online");
   const bool is_of_all =
       same_letters(in.get("scope"), is_spec(*in.c.row) ? "agentspec" : "skill")
       || in.get("version").empty();
   if (is_of_all && !is_prompt(*in.c.row))
-    one.enable(online);
+    add_step(one, AiStep::SET_ENABLED).set_flag(online);
   else
-    one.set_online(version_of(in), online);
+    add_step(one, AiStep::SET_ONLINE, version_of(in)).set_flag(online);
   return "ok";
 }
 
-value erase_asset(const call& in, editor& one) {
-  one.erase();
+value erase_asset(const call& in, AiEdit& one) {
+  add_step(one, AiStep::ERASE);
   return is_prompt(*in.c.row) ? value(true) : value("ok");
 }
 
@@ -296,13 +326,13 @@ awaitable<object> draft_content(const call& in, const std::string& name) {
 response add_draft(const call& in) {
   const auto name = name_of(in);
   const auto content = co_await draft_content(in, name);
-  value version;
-  const asset_edit edit = [&](editor& one) {
-    version = one.add_draft(std::string(in.get("targetVersion")), content);
+  const asset_edit edit = [&](AiEdit& one) {
+    add_content(one, AiStep::ADD_DRAFT, in.get("targetVersion"), content);
     set_metadata(in, one);
   };
-  co_await edit_asset(in.s, kind_of(in), name, edit, if_absent::create);
-  co_return data_reply(version);
+  const auto version =
+      co_await edit_asset(in.s, kind_of(in), name, edit, if_absent::create);
+  co_return data_reply(version.c_str());
 }
 
 result<object> unpack_asset(const layout& kind, std::string_view bytes) {
@@ -330,11 +360,9 @@ response upload_asset(const call& in) {
   std::string version(in.get("targetVersion"));
   if (version.empty())
     version = text_in(content, "version");
-  const asset_edit edit = [&](editor& one) {
-    const auto before = one.draft();
-    if (!before.empty() && in.flag("overwrite", false))
-      one.drop_draft();
-    one.add_draft(version.empty() ? before : version, content);
+  const asset_edit edit = [&](AiEdit& one) {
+    add_content(one, AiStep::UPLOAD, version, content)
+        .set_flag(in.flag("overwrite", false));
   };
   co_await edit_asset(in.s, kind_of(in), name, edit, if_absent::create);
   co_return data_reply(name.c_str());

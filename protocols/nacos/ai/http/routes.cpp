@@ -115,7 +115,7 @@ response get_server(const call& in) {
 
 response write_server(const call& in) {
   const bool is_new = in.c.request.verb == method::post;
-  const auto mode = is_new ? put_mode::create : put_mode::update;
+  const auto mode = is_new ? pb::AiPut::CREATE : pb::AiPut::UPDATE;
   auto given = read_release(in);
   const auto id = co_await put_server(in.s, std::move(given), mode);
   co_return data_reply(is_new ? id.c_str() : "ok");
@@ -153,7 +153,7 @@ response get_agent(const call& in) {
 
 response write_agent(const call& in) {
   const auto mode =
-      in.c.request.verb == method::post ? put_mode::create : put_mode::update;
+      in.c.request.verb == method::post ? pb::AiPut::CREATE : pb::AiPut::UPDATE;
   agent::release given;
   given.card = parse_object(in.required("agentCard"), "agentCard");
   given.registration = agent::registration_of(in.get("registrationType"));
@@ -202,12 +202,21 @@ awaitable<std::set<std::string>> spaces_of(const call& in) {
   co_return out;
 }
 
-/// Returns the servers with that name or id, or all servers if it is empty.
+/// Returns the name that an exact search asks for, or "".
+std::string_view exact_name(const call& in) {
+  return in.get("searchMode") == "accurate" ? in.get("serverName") : "";
+}
+
+/// Returns the servers with that name or id. If it is empty, returns those with
+/// the searched name, or else all servers.
 awaitable<std::vector<entry>> servers_matching(const session& at,
-                                               std::string_view named) {
-  if (named.empty())
+                                               std::string_view named,
+                                               std::string_view searched) {
+  if (named.empty() && searched.empty())
     co_return co_await list_entries(at, mcp::stored_as);
-  auto found = co_await servers_named(at, named);
+  if (named.empty())
+    co_return co_await entries_named(at, mcp::stored_as, searched);
+  auto found = co_await entries_named(at, mcp::stored_as, named);
   auto by_id = co_await find_server(at, named, {});
   if (!by_id.index.empty())
     found.push_back(std::move(by_id));
@@ -223,7 +232,7 @@ awaitable<std::vector<offered>> offered_servers(const call& in,
   auto at = in.s;
   for (const auto& space : spaces) {
     at.space = space;
-    auto found = co_await servers_matching(at, named);
+    auto found = co_await servers_matching(at, named, exact_name(in));
     for (auto& one : found)
       if ((named.empty() || out.empty()) && flag_in(one.index, "enabled", true)
           && at.may_read(one.name()))
@@ -249,10 +258,10 @@ std::string_view updated_since(const call& in) {
 }
 
 bool is_searched(const call& in, const std::string& name) {
-  const auto older = in.get("serverName");
-  if (in.get("searchMode") == "accurate" && !older.empty())
-    return name == older;
-  return resembles(name, older) && resembles(name, in.get("search"));
+  if (!exact_name(in).empty())
+    return name == exact_name(in);
+  return resembles(name, in.get("serverName"))
+         && resembles(name, in.get("search"));
 }
 
 std::vector<listed> versions_listed(const call& in,
@@ -477,12 +486,15 @@ awaitable<std::vector<entry>> search_entries(const call& in, const layout& kind,
     reject(fault::invalid,
            "Request parameter `search` should be `accurate` or `blur`.");
   const auto wanted = in.get(parameter);
-  auto all = co_await list_entries(in.s, kind);
+  std::vector<entry> all;
+  if (is_exact && !wanted.empty())
+    all = co_await entries_named(in.s, kind, wanted);
+  else
+    all = co_await list_entries(in.s, kind);
   std::erase_if(all, [&](const entry& one) {
     const auto name = one.name();
-    const bool fits =
-        is_exact && !wanted.empty() ? name == wanted : resembles(name, wanted);
-    return !fits || !in.s.may_read(name) || !is_visible(in.s, one);
+    return !resembles(name, wanted) || !in.s.may_read(name)
+           || !is_visible(in.s, one);
   });
   co_return all;
 }

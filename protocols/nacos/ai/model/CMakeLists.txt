@@ -1,3 +1,3 @@
 muster_library(muster_protocols_nacos_ai_model
-  DEPS muster_protocols_nacos_codec PCH json)
+  DEPS muster_core_ai muster_protocols_nacos_codec PCH json)
 target_link_libraries(muster_protocols_nacos_ai_model PRIVATE ${MUSTER_YAML})

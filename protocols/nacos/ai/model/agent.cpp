@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <boost/json/serialize.hpp>
-
 #include "protocols/nacos/codec/names.hpp"
 
 namespace muster::nacos::ai::agent {
@@ -11,20 +9,10 @@ namespace muster::nacos::ai::agent {
 namespace {
 
 using boost::json::kind;
+using model::ai::agent::encoded_mark;
+using model::ai::agent::fill;
 
-constexpr std::string_view encoded_mark = "____:";
 constexpr std::size_t name_length_max = 64;
-
-std::string_view part_group(std::string_view /*data_id*/) {
-  return "agent-version";
-}
-
-/// Whether `c` needs no encoding. Non-ASCII bytes count as letters.
-bool stays(char c) {
-  const auto lower = common::to_lower(c);
-  return (lower >= 'a' && lower <= 'z') || c == '-' || c == '.' || c == ':'
-         || static_cast<unsigned char>(c) >= 0x80;
-}
 
 /// A name that starts with `encoded_mark` could alias another agent.
 void check_name(std::string_view name) {
@@ -39,11 +27,6 @@ void check_name(std::string_view name) {
 
 std::string metadata_key(std::string_view member) {
   return std::string("__nacos.agent.endpoint.").append(member).append("__");
-}
-
-void fill(object& in, std::string_view name, const std::string& text) {
-  if (text_in(in, name).empty() && !text.empty())
-    in[name] = text;
 }
 
 /// Adds the member names of both A2A 0.3 and A2A 1.0.
@@ -76,14 +59,6 @@ void mirror_interfaces(object& card) {
   card["supportedInterfaces"] = std::move(all);
 }
 
-void set_latest(object& index, const std::string& version) {
-  index["latestPublishedVersion"] = version;
-  index["version"] = version;
-  for (auto& row : array_at(index, "versionDetails"))
-    if (auto* one = row.if_object())
-      (*one)["latest"] = text_in(*one, "version") == version;
-}
-
 object interface_of(const naming::instance& host, const object& card) {
   const auto told = [&host](std::string_view member) {
     const auto found = host.metadata.find(metadata_key(member));
@@ -105,28 +80,6 @@ object interface_of(const naming::instance& host, const object& card) {
 }
 
 } // namespace
-
-constinit const layout stored_as{.index_group = "agent",
-                                 .index_suffix = "",
-                                 .name_member = "name",
-                                 .part_group = &part_group};
-
-std::string stem_of(std::string_view name) {
-  if (std::ranges::all_of(name, stays))
-    return std::string(name);
-  std::string out(encoded_mark);
-  for (const char c : name) {
-    if (stays(c))
-      out += c;
-    else
-      out.append("_").append(std::to_string(1000 + c), 1);
-  }
-  return out;
-}
-
-std::string card_part(std::string_view name, std::string_view version) {
-  return stem_of(name).append("-").append(version);
-}
 
 service_key service_of(std::string_view space, std::string_view name,
                        std::string_view version) {
@@ -169,47 +122,6 @@ void prepare(object& card) {
   for (const auto* name : {"skills", "defaultInputModes", "defaultOutputModes"})
     array_at(card, name);
   card.erase("latestVersion");
-}
-
-change put(const object& index, release given, std::uint64_t now_ms) {
-  auto& card = given.card;
-  const auto version = text_in(card, "version");
-  card["registrationType"] = given.registration;
-  fill(card, "registrationType", text_in(index, "registrationType"));
-  fill(card, "registrationType", "URL");
-  change out;
-  out.index = index;
-  auto& row = version_row(array_at(out.index, "versionDetails"), version);
-  fill(row, "createdAt", date_text(now_ms));
-  row["updatedAt"] = date_text(now_ms);
-  const auto latest = given.as_latest || index.empty()
-                          ? version
-                          : text_in(index, "latestPublishedVersion");
-  copy_members(out.index, card, {"name"});
-  if (latest == version)
-    describe(out.index, card);
-  set_latest(out.index, latest);
-  out.parts[card_part(text_in(card, "name"), version)] = serialize(card);
-  return out;
-}
-
-void describe(object& index, const object& latest) {
-  copy_members(index, latest,
-               {"protocolVersion", "description", "iconUrl", "capabilities",
-                "skills", "registrationType"});
-}
-
-change erase(const object& index, std::string_view version) {
-  change out;
-  out.index = index;
-  auto& rows = array_at(out.index, "versionDetails");
-  for (const auto& gone : erase_versions(rows, version))
-    out.parts[card_part(text_in(index, "name"), gone)] = nullptr;
-  if (rows.empty())
-    out.index.clear();
-  else if (text_in(index, "latestPublishedVersion") == version)
-    set_latest(out.index, text_in(object_of(rows.back()), "version"));
-  return out;
 }
 
 object detail(const object& index, object card,

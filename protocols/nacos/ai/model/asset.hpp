@@ -1,89 +1,26 @@
 #pragma once
 
+#include "actors/core/model/ai/asset.hpp"
 #include "protocols/common/formats/zip.hpp"
 #include "protocols/nacos/ai/model/document.hpp"
 
-/// Prompts, skills and agent specs, together called assets. A version starts as
-/// a draft. After that it is online or offline, and its content is immutable.
-/// This code is pure and can run on any thread. It throws `rejection` for
-/// invalid input.
+/// Validates, packs and renders prompts, skills and agent specs. These pure
+/// functions can run on any thread. They throw `rejection` for invalid input.
 namespace muster::nacos::ai::asset {
 
-/// An asset's stem is its name.
-extern const layout prompts;
-extern const layout skills;
-extern const layout specs;
+using model::ai::asset::adopt;
+using model::ai::asset::choose;
+using model::ai::asset::content_part;
+using model::ai::asset::descriptor_part;
+using model::ai::asset::is_foreign;
+using model::ai::asset::is_prompt;
+using model::ai::asset::is_served;
+using model::ai::asset::is_spec;
+using model::ai::asset::prompts;
+using model::ai::asset::skills;
+using model::ai::asset::specs;
 
-inline bool is_prompt(const layout& kind) {
-  return &kind == &prompts;
-}
-
-inline bool is_spec(const layout& kind) {
-  return &kind == &specs;
-}
-
-std::string content_part(const layout& kind, std::string_view name,
-                         std::string_view version);
-/// The config in which Nacos stores a prompt's description and tags.
-std::string descriptor_part(std::string_view name);
-/// Whether Nacos wrote the index, in which case it needs `adopt`.
-bool is_foreign(const object& index);
-void adopt(object& index, const object& descriptor);
-
-/// Builds one change to an asset. The caller owns it and uses it on one thread.
-class editor {
-public:
-  /// An empty index creates the asset.
-  editor(const layout& kind, std::string name, object index, std::string user,
-         std::uint64_t now_ms);
-
-  /// Returns the draft's version, or "" if there is no draft.
-  std::string draft() const;
-  /// Returns the new version. A blank `version` selects the next number.
-  std::string add_draft(std::string version, object content);
-  void replace_draft(object content);
-  void drop_draft();
-  /// Adds a version that is online and the latest at once. Any draft is kept.
-  void add_published(const std::string& version, object content);
-
-  /// A blank version selects the draft. There is no review, so the version goes
-  /// online as the latest.
-  std::string submit(std::string version);
-  /// A version that was not submitted can only be published with `forced`.
-  void publish(const std::string& version, bool as_latest, bool forced);
-  void set_online(const std::string& version, bool online);
-
-  void bind(std::string_view label, const std::string& version);
-  void unbind(std::string_view label);
-  void replace_labels(const object& labels);
-  void describe(std::string_view description);
-  /// `tags` is a JSON array or a comma-separated list.
-  void tag(std::string_view tags);
-  void enable(bool enabled);
-  void set_scope(std::string_view scope);
-  void erase();
-
-  change finish() &&;
-
-private:
-  object& row_of(const std::string& version);
-  void add_version(const std::string& version, object content);
-  void store(const std::string& version, object content);
-  std::string required_draft() const;
-
-  const layout& kind_;
-  std::string name_;
-  std::string user_;
-  std::uint64_t now_ms_;
-  change next_;
-};
-
-/// Returns a version's row, and rejects an unknown version. A blank version
-/// selects the one with the label, or else the latest.
-const object& choose(const layout& kind, const object& index,
-                     std::string_view version, std::string_view label);
-bool is_served(const object& index, const object& row);
-
+/// `tags` is a JSON array or a comma-separated list.
 array read_tags(std::string_view tags);
 /// Returns the asset's row for list responses.
 object summary(const layout& kind, const object& index, std::string_view space);

@@ -1,9 +1,8 @@
 #include "protocols/nacos/ai/model/mcp.hpp"
 
-#include <boost/json/serialize.hpp>
+#include <algorithm>
 
 #include "actors/core/base/host_port.hpp"
-#include "actors/core/model/ai/mcp_index.hpp"
 #include "protocols/common/text/digest.hpp"
 #include "protocols/nacos/codec/names.hpp"
 
@@ -13,18 +12,9 @@ namespace {
 
 using boost::json::kind;
 
-constexpr std::string_view tools_suffix = "-mcp-tools.json";
 constexpr std::string_view official_meta =
     "io.modelcontextprotocol.registry/official";
 constexpr std::size_t front_ends_max = 32;
-
-std::string_view part_group(std::string_view data_id) {
-  return data_id.ends_with(tools_suffix) ? "mcp-tools" : "mcp-server";
-}
-
-std::string tools_part(std::string_view id, std::string_view version) {
-  return std::string(id).append("-").append(version).append(tools_suffix);
-}
 
 bool is_uuid(std::string_view text) {
   constexpr std::string_view form = "00000000-0000-0000-0000-000000000000";
@@ -40,10 +30,6 @@ service_key service_of(const object& ref, std::string_view space) {
   return {blank(its_space) ? std::string(space) : its_space,
           blank(group) ? std::string(default_group) : group,
           text_in(ref, "serviceName")};
-}
-
-const object& backend_of(const object& spec) {
-  return object_in(object_in(spec, "remoteServerConfig"), "serviceRef");
 }
 
 const array& front_ends_of(const object& spec) {
@@ -111,27 +97,6 @@ object backend_for(const release& given, std::string_view space) {
              {"serviceName", key.service}};
   copy_members(ref, data, {"transportProtocol"});
   return ref;
-}
-
-void mark_latest(object& index) {
-  const auto latest = text_in(index, "latestPublishedVersion");
-  for (auto& row : array_at(index, "versionDetails"))
-    if (auto* one = row.if_object())
-      (*one)["is_latest"] = text_in(*one, "version") == latest;
-}
-
-void add_tools(change& to, std::string_view id, release& given) {
-  const auto part = tools_part(id, version_of(given.spec));
-  to.parts[part] = nullptr;
-  given.spec["capabilities"] = array();
-  if (given.tools.empty())
-    return;
-  array_at(given.tools, "tools");
-  object_at(given.tools, "toolsMeta");
-  array_at(given.tools, "securitySchemes");
-  to.parts[part] = serialize(given.tools);
-  array_at(given.spec, "capabilities").emplace_back("TOOL");
-  given.spec["toolsDescriptionRef"] = part;
 }
 
 void add_endpoint(array& to, object with, std::string_view address,
@@ -226,18 +191,6 @@ void set_dates(object& in, const object& shown, member_names names) {
 
 } // namespace
 
-constinit const layout stored_as{.index_group = model::ai::mcp_group,
-                                 .index_suffix = model::ai::mcp_suffix,
-                                 .name_member = "name",
-                                 .part_group = &part_group,
-                                 .tags =
-                                     "nacos.internal.config=mcp,mcpServerName=",
-                                 .service_group = "mcp-endpoints"};
-
-std::string spec_part(std::string_view id, std::string_view version) {
-  return std::string(id).append("-").append(version).append("-mcp-server.json");
-}
-
 std::string id_of(std::string_view space, std::string_view name) {
   auto id = common::md5_hex(std::string(space).append("/").append(name));
   id[12] = '3'; // version and variant of RFC 4122
@@ -247,22 +200,11 @@ std::string id_of(std::string_view space, std::string_view name) {
   return id;
 }
 
-service_key own_service(std::string_view space, std::string_view name,
-                        std::string_view version) {
-  return {std::string(space), std::string(stored_as.service_group),
-          std::string(name).append("::").append(version)};
-}
-
 bool is_own_service(const service_key& key, std::string_view space,
                     std::string_view name) {
   const auto own = own_service(space, name, "");
   return key.space == own.space && key.group == own.group
          && key.service.starts_with(own.service);
-}
-
-std::string version_of(const object& spec) {
-  const auto& inner = object_in(spec, "versionDetail");
-  return text_in(has(inner, "version") ? inner : spec, "version");
 }
 
 bool is_local(const object& spec) {
@@ -313,82 +255,6 @@ std::optional<service_key> joined_service(const object& spec,
   if (at >= all.size())
     return std::nullopt;
   return all[at];
-}
-
-change put(const object& index, std::string_view id, release given,
-           std::uint64_t now_ms) {
-  auto& spec = given.spec;
-  const auto version = version_of(spec);
-  const bool is_new = !find_version(array_in(index, "versionDetails"), version);
-  const bool is_latest = given.as_latest || index.empty()
-                         || text_in(index, "latestPublishedVersion") == version;
-  change out;
-  out.index = index;
-  auto& row = version_row(array_at(out.index, "versionDetails"), version);
-  if (is_latest)
-    row["release_date"] = date_text(now_ms);
-  copy_members(object_at(spec, "versionDetail"), row,
-               {"version", "release_date"});
-  spec["id"] = id;
-  add_tools(out, id, given);
-  if (is_latest) {
-    copy_members(out.index, spec, {"id", "name"});
-    describe(out.index, spec);
-    out.index["latestPublishedVersion"] = version;
-  }
-  mark_latest(out.index);
-  out.parts[spec_part(id, version)] = serialize(spec);
-  if (text_in(given.endpoint, "type") == "DIRECT") {
-    const auto at = instance_at(object_in(given.endpoint, "data"));
-    out.services[text_in(backend_of(spec), "serviceName")] =
-        object{{"address", at.ip},
-               {"port", std::int64_t{at.port}},
-               {"replace", is_new || given.replaces_endpoints}};
-  }
-  return out;
-}
-
-void describe(object& index, const object& latest) {
-  copy_members(index, latest,
-               {"description", "repository", "protocol", "frontProtocol",
-                "capabilities", "enabled", "status"});
-}
-
-change erase(const object& index, std::string_view id,
-             std::string_view version) {
-  change out;
-  out.index = index;
-  auto& rows = array_at(out.index, "versionDetails");
-  if (!version.empty() && !find_version(rows, version))
-    reject_version(index, version);
-  const auto name = text_in(index, "name");
-  for (const auto& gone : erase_versions(rows, version)) {
-    out.parts[spec_part(id, gone)] = nullptr;
-    out.parts[tools_part(id, gone)] = nullptr;
-    out.services[own_service("", name, gone).service] = nullptr;
-  }
-  if (rows.empty()) {
-    out.index.clear();
-  } else if (text_in(index, "latestPublishedVersion") == version) {
-    const auto newest = text_in(object_of(rows.back()), "version");
-    out.index["latestPublishedVersion"] = newest;
-    mark_latest(out.index);
-  }
-  return out;
-}
-
-void reject_version(const object& index, std::string_view version) {
-  reject(fault::no_server_version, "mcp server " + ticked(text_in(index, "id"))
-                                       + " for version " + ticked(version)
-                                       + " not found");
-}
-
-std::string choose_version(const object& index, std::string_view version) {
-  auto chosen = version.empty() ? text_in(index, "latestPublishedVersion")
-                                : std::string(version);
-  if (!find_version(array_in(index, "versionDetails"), chosen))
-    reject_version(index, chosen);
-  return chosen;
 }
 
 object summary(object index, std::string_view space) {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "actors/core/model/ai/domain.hpp"
-#include "actors/core/model/ai/entry_name.hpp"
-#include "actors/core/model/ai/mcp_index.hpp"
+#include "actors/core/model/ai/mcp.hpp"
+#include "actors/core/model/ai/registry_index.hpp"
 #include "actors/core/model/check.hpp"
 #include "tests/unit/core/model_fixture.hpp"
 
@@ -22,8 +22,8 @@ using id_list = std::vector<std::string>;
 pb::ConfigKey server_key(const std::string& space, const std::string& id) {
   pb::ConfigKey key;
   key.set_namespace_id(space);
-  key.set_group(std::string(ai::mcp_group));
-  key.set_data_id(id + std::string(ai::mcp_suffix));
+  key.set_group(std::string(ai::mcp::stored_as.index_group));
+  key.set_data_id(id + std::string(ai::mcp::stored_as.index_suffix));
   return key;
 }
 
@@ -38,8 +38,27 @@ pb::Command put_server(const std::string& space, const std::string& id,
 
 pb::Command build_step() {
   pb::Command command;
-  model::pack(model::ai_domain::number, pb::McpIndexBuild(), command);
+  model::pack(model::ai_domain::number, pb::AiCommand(), command);
   return command;
+}
+
+std::string entry_name(const std::string& json) {
+  const auto parsed = ai::parse_value(json);
+  return ai::text_in(ai::object_of(parsed), "name");
+}
+
+id_list pending_ids(const state_reader& state, bool may_scan) {
+  id_list ids;
+  pb::AiQuery wanted;
+  wanted.mutable_pending()->set_may_scan(may_scan);
+  do {
+    pb::AiAnswer found;
+    model::ai_domain::query(state, wanted, found);
+    for (const auto& one : found.pending())
+      ids.push_back(one.key().data_id());
+    wanted.mutable_pending()->set_from(found.next());
+  } while (!wanted.pending().from().empty());
+  return ids;
 }
 
 /// The expected names by namespace and ID, beside the tables.
@@ -65,7 +84,7 @@ struct registry_model : model_fixture {
     const auto name = pick(300);
     const auto kind = random() % 4;
     auto command = put_server(space, id, name, kind == 0);
-    if (kind == 0 && ai::is_mcp_index_complete(state)) {
+    if (kind == 0 && ai::is_indexed(state)) {
       const bool is_free =
           !names.contains({space, id}) && expected(space, name).empty();
       REQUIRE((apply(command).result.code == errc::ok) == is_free);
@@ -88,17 +107,48 @@ struct registry_model : model_fixture {
 } // namespace
 
 TEST_CASE("the name of an entry is read from valid JSON only") {
-  CHECK(ai::entry_name(R"( {"a":[{"name":"x"},-1.5e+3,null], "name" : "y"} )")
+  CHECK(entry_name(R"( {"a":[{"name":"x"},-1.5e+3,null], "name" : "y"} )")
         == "y");
-  CHECK(ai::entry_name(R"({"name":"x","n\u0061me":"a\/\ud83d\ude00"})")
+  CHECK(entry_name(R"({"name":"x","n\u0061me":"a\/\ud83d\ude00"})")
         == "a/\xF0\x9F\x98\x80");
-  CHECK(ai::entry_name(R"({"name":42})") == "42");
+  CHECK(entry_name(R"({"name":42})") == "42");
   for (const auto* json :
        {"", R"([{"name":"x"}])", R"({"name":"x")", R"({"name":"x",})",
         R"({"name":"x"}y)", R"({"name":["x"]})", R"({"name":"x","a":01})",
         R"({"name":"\ud83d"})", R"({"name":"\u12)", R"({"name":"\)"})
-    CHECK(ai::entry_name(json).empty());
-  CHECK(ai::entry_name(std::string(100'000, '[')).empty());
+    CHECK(entry_name(json).empty());
+  CHECK(entry_name(std::string(100'000, '[')).empty());
+}
+
+TEST_CASE("pending writes are found with and without the index") {
+  model_fixture f;
+  const auto put = [&f](const std::string& group, const std::string& data_id,
+                        const std::string& content) {
+    auto command = model_fixture::publish(content);
+    command.mutable_config_publish()->mutable_key()->set_group(group);
+    command.mutable_config_publish()->mutable_key()->set_data_id(data_id);
+    f.apply(command);
+  };
+  const std::string pending = R"({"musterPending":{"parts":{}}})";
+  id_list expected;
+  for (int n = 1000; n < 1600; ++n) {
+    expected.push_back(std::to_string(n));
+    put("agent", expected.back(), pending);
+  }
+  put("agent", "done", R"({"name":"musterPending"})");
+  put("agent-version", "part", pending);
+  put("nacos-ai-prompt", "p.1.0.0.json", pending);
+  expected.emplace_back("s.json");
+  put("nacos-ai-skill", expected.back(), pending);
+  CHECK(pending_ids(f.state, true) == expected);
+  CHECK(pending_ids(f.state, false).empty());
+  f.apply(build_step());
+  f.apply(build_step());
+  CHECK(pending_ids(f.state, false) == expected);
+  put("nacos-ai-skill", "s.json", "{}");
+  expected.back() = "t.json";
+  put("nacos-ai-skill", expected.back(), pending);
+  CHECK(pending_ids(f.state, false) == expected);
 }
 
 TEST_CASE("released commands ignore the MCP index until it is built") {
@@ -120,7 +170,7 @@ TEST_CASE("the MCP index follows writes before, during and after its build") {
     for (int i = 0; i < 3000; ++i)
       m.write_randomly();
     int batches = 0;
-    while (!ai::is_mcp_index_complete(m.state)) {
+    while (!ai::is_indexed(m.state)) {
       REQUIRE(++batches < 10);
       m.apply(build_step());
       for (int i = 0; i < 400; ++i)

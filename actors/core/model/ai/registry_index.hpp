@@ -7,15 +7,18 @@
 #include "actors/core/model/state_view.hpp"
 #include "muster/record.pb.h"
 
-/// Indexes MCP servers by name. A server is an ordinary config, so the index
-/// follows every write to the config table. It is inactive until the first
-/// `build_mcp_index`, a command that members of older releases never receive,
-/// so replicas of both versions keep equal tables. Pure, any thread.
-namespace muster::model::ai {
+namespace muster::pb {
+class AiAnswer;
+} // namespace muster::pb
 
-/// A server's config has this group, and the data ID `<id><suffix>`.
-inline constexpr std::string_view mcp_group = "mcp-server-versions";
-inline constexpr std::string_view mcp_suffix = "-mcp-versions.json";
+/// Indexes MCP servers by name, and the entries of all AI registries that have
+/// pending writes. An entry is an ordinary config, so the indexes follow every
+/// write to the config table. They are inactive until the first `build_index`,
+/// which only commands of set 7 call, so replicas of both versions keep equal
+/// tables during an upgrade. Pure, any thread.
+///
+/// Much of the core includes this header, so it must not include Boost.JSON.
+namespace muster::model::ai {
 
 /// With this `cas_md5`, a publish succeeds only if the config is new and no
 /// other server has its name. Older releases check only that it is new. Plain
@@ -23,16 +26,14 @@ inline constexpr std::string_view mcp_suffix = "-mcp-versions.json";
 inline constexpr std::string_view cas_unique_name = "absent-mcp-name";
 
 /// An index of `config_table`.
-struct mcp_name_index {
-  static constexpr table_id id{230};
-
+struct registry_index {
   static void change(state_writer& state, std::string_view key,
                      const pb::ConfigRecord* was, const pb::ConfigRecord* is);
 };
 
-/// Activates the index and adds a limited batch of the stored servers.
-void build_mcp_index(state_writer& state);
-bool is_mcp_index_complete(const state_reader& state);
+/// Activates the indexes and adds a limited batch of the stored entries.
+void build_index(state_writer& state);
+bool is_indexed(const state_reader& state);
 
 /// Returns the IDs of up to 100 servers with this name. There are several only
 /// if they were written as plain configs or by an older release.
@@ -44,5 +45,10 @@ std::vector<std::string> mcp_ids_named(const state_reader& state,
 /// the same name.
 bool is_mcp_name_taken(const state_reader& state, std::string_view key,
                        std::string_view content);
+
+/// Adds one page of the entries with pending writes to `into`. Without the
+/// index, it reads a limited batch of configs, and the page can be empty.
+void find_pending(const state_reader& state, std::string_view from,
+                  pb::AiAnswer& into);
 
 } // namespace muster::model::ai

@@ -1,11 +1,10 @@
-#include "actors/core/model/ai/entry_name.hpp"
+#include "actors/core/model/ai/document.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <utility>
 
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
@@ -14,18 +13,31 @@ namespace muster::model::ai {
 
 namespace {
 
-/// Validates JSON and keeps only the top-level name, because the core links no
-/// JSON library. Each `read_` method returns false at invalid input.
-class name_scanner {
-public:
-  explicit name_scanner(std::string_view json) : rest_(json) {}
+value to_number(std::string_view text) {
+  if (const auto whole = parse_number<std::int64_t>(text))
+    return *whole;
+  if (const auto large = parse_number<std::uint64_t>(text))
+    return *large;
+  if (const auto real = parse_number<double>(text))
+    return *real;
+  return nullptr; // like JavaScript, for a number outside a double's range
+}
 
-  std::string scan() && {
+/// Boost.JSON's parser rounds numbers inexactly, and what it accepts differs
+/// between its versions, whereas all replicas must get the same result. Each
+/// `read_` method returns false at invalid input.
+class json_parser {
+public:
+  explicit json_parser(std::string_view json) : rest_(json) {}
+
+  value parse() && {
     consume("\xEF\xBB\xBF");
-    std::string unused;
-    const bool is_valid = read_value(0, unused);
+    value out;
+    const bool is_valid = read_value(0, out);
     skip_space();
-    return is_valid && rest_.empty() ? std::move(name_) : std::string();
+    if (!is_valid || !rest_.empty())
+      out = nullptr;
+    return out;
   }
 
 private:
@@ -53,41 +65,51 @@ private:
     return consume(token);
   }
 
-  /// `text` receives the value of a string or an integer.
-  bool read_value(std::size_t depth, std::string& text) {
-    if (read_token("\""))
-      return read_string(text);
+  bool read_value(std::size_t depth, value& out) {
+    if (values_left_ == 0)
+      return false;
+    --values_left_;
+    if (read_token("\"")) {
+      std::string text;
+      const bool is_valid = read_string(text);
+      out.emplace_string() = std::string_view(text);
+      return is_valid;
+    }
     if (consume("{"))
-      return depth < depth_max && read_members(depth + 1);
+      return depth < depth_max && read_members(depth + 1, out.emplace_object());
     if (consume("["))
-      return depth < depth_max && read_items(depth + 1);
-    return consume("true") || consume("false") || consume("null")
-           || read_number(text);
+      return depth < depth_max && read_items(depth + 1, out.emplace_array());
+    if (consume("true"))
+      out = true;
+    else if (consume("false"))
+      out = false;
+    else if (consume("null"))
+      out = nullptr;
+    else
+      return read_number(out);
+    return true;
   }
 
-  bool read_members(std::size_t depth) {
+  bool read_members(std::size_t depth, object& out) {
     for (bool is_first = true; !read_token("}"); is_first = false) {
       std::string key;
-      std::string text;
       if (!(is_first || read_token(",")) || !read_token("\"")
-          || !read_string(key) || !read_token(":") || !read_value(depth, text))
-        return false;
-      if (depth == 1 && key == "name")
-        name_ = std::move(text);
-    }
-    return true;
-  }
-
-  bool read_items(std::size_t depth) {
-    for (bool is_first = true; !read_token("]"); is_first = false) {
-      std::string text;
-      if (!(is_first || read_token(",")) || !read_value(depth, text))
+          || !read_string(key) || !read_token(":")
+          || !read_value(depth, out[key]))
         return false;
     }
     return true;
   }
 
-  bool read_number(std::string& text) {
+  bool read_items(std::size_t depth, array& out) {
+    for (bool is_first = true; !read_token("]"); is_first = false)
+      if (!(is_first || read_token(","))
+          || !read_value(depth, out.emplace_back(nullptr)))
+        return false;
+    return true;
+  }
+
+  bool read_number(value& out) {
     const auto start = rest_;
     consume("-");
     if (!consume("0") && !read_digits())
@@ -100,9 +122,7 @@ private:
       if (!read_digits())
         return false;
     }
-    const auto literal = start.substr(0, start.size() - rest_.size());
-    if (const auto whole = parse_number<std::int64_t>(literal))
-      text = std::to_string(*whole);
+    out = to_number(start.substr(0, start.size() - rest_.size()));
     return true;
   }
 
@@ -164,13 +184,16 @@ private:
   }
 
   std::string_view rest_;
-  std::string name_;
+  /// Limits the memory, because any config can be parsed.
+  std::size_t values_left_ = 1U << 21U;
 };
 
 } // namespace
 
-std::string entry_name(std::string_view json) {
-  return to_utf8(name_scanner(json).scan());
+value parse_value(std::string_view text) {
+  if (is_utf8(text))
+    return json_parser(text).parse();
+  return json_parser(to_utf8(text)).parse();
 }
 
 } // namespace muster::model::ai

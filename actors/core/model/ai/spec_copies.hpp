@@ -1,12 +1,12 @@
 #pragma once
 
-#include "protocols/nacos/ai/model/document.hpp"
+#include "actors/core/model/ai/document.hpp"
 
 /// The Java SDK does not request agent specs; it reads and watches configs.
 /// Each file of a version is therefore copied to a config, and one more config,
 /// the pointer, names the served version. These pure functions can run on any
 /// thread.
-namespace muster::nacos::ai::spec_copies {
+namespace muster::model::ai::spec_copies {
 
 inline constexpr std::string_view manifest_name = "manifest.json";
 
@@ -21,4 +21,4 @@ void drop(change& next, const object& row);
 /// Sets the pointer to the version in `row`, or deletes it if `row` is null.
 void point(change& next, const object* row);
 
-} // namespace muster::nacos::ai::spec_copies
+} // namespace muster::model::ai::spec_copies

@@ -1,15 +1,16 @@
-#include "protocols/nacos/ai/model/spec_copies.hpp"
+#include "actors/core/model/ai/spec_copies.hpp"
 
 #include <algorithm>
-#include <cctype>
+#include <utility>
 
 #include <boost/json/serialize.hpp>
 
+#include "actors/core/base/ascii.hpp"
+#include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
-#include "protocols/common/text/digest.hpp"
 
 /// Parts are named `<name>/<version>/<dataId>`, and the pointer is `<name>/`.
-namespace muster::nacos::ai::spec_copies {
+namespace muster::model::ai::spec_copies {
 
 namespace {
 
@@ -20,10 +21,7 @@ constexpr std::size_t name_and_version_max = 53;
 constexpr std::size_t copies_max = 5000;
 
 std::string encoded(std::string_view text) {
-  std::string out(encoded_mark);
-  const std::vector<std::uint8_t> bytes(text.begin(), text.end());
-  common::append_hex(out, bytes.data(), bytes.size());
-  return out;
+  return std::string(encoded_mark).append(to_hex(text));
 }
 
 std::size_t count_of(const object& row) {
@@ -85,9 +83,8 @@ std::string resource_id(const object& resource) {
   const auto name = text_in(resource, "name");
   const auto dot = name.rfind('.');
   const auto ending = name.substr(dot + 1);
-  const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0; };
   if (dot == std::string::npos || dot == 0 || ending.empty()
-      || !std::ranges::all_of(ending, is_plain))
+      || !ascii::is_made_of(ending, ""))
     return out + name;
   return out.append(name, 0, dot).append("__").append(ending);
 }
@@ -125,4 +122,4 @@ void point(change& next, const object* row) {
   next.parts = std::move(parts);
 }
 
-} // namespace muster::nacos::ai::spec_copies
+} // namespace muster::model::ai::spec_copies
