@@ -166,7 +166,20 @@ void service_core::add_persistent(const instance_ptr& one) {
   insert({host(filled_in(one), id, health::as_registered, nullptr)});
 }
 
+void service_core::change_definition(service_definition definition) {
+  const bool was_unchecked = is_unchecked(definition_.metadata);
+  has_record_ = kind_fixed_ = true;
+  definition_ = std::move(definition);
+  if (is_unchecked(definition_.metadata) == was_unchecked)
+    return;
+  next_expiry_.reset();
+  for (const auto& [id, c] : clients_)
+    note_deadline(c);
+}
+
 void service_core::change_stored(stored_change change, steady_time now) {
+  if (change.definition)
+    change_definition(std::move(*change.definition));
   for (const auto& each : change.endpoints) {
     auto old = hosts_at(hosts_, each.ip, each.port);
     std::erase_if(old, [](const auto& h) { return h->registered->ephemeral; });

@@ -72,7 +72,7 @@ struct stored_service {
   std::vector<std::pair<instance_place, instance_override>> overrides;
 };
 
-/// What one command changed of that, if it left the definition alone.
+/// What one command changed of that.
 struct stored_change {
   struct endpoint {
     std::string ip;
@@ -83,6 +83,7 @@ struct stored_change {
   /// Without a value, the override was removed.
   std::vector<std::pair<instance_place, std::optional<instance_override>>>
     overrides;
+  std::optional<service_definition> definition = {}; ///< absent: unchanged
 };
 
 /// An instance that is registered in the catalog of hosts.
@@ -278,6 +279,7 @@ private:
                   health state, const origin_ptr& from) const;
   static host_list::iterator locate(const host_list& in, const hosted_ptr& host);
   static void insert_into(host_list& list, const hosted_ptr& host);
+  void change_definition(service_definition definition);
   void add_persistent(const instance_ptr& one);
   void change_override(const instance_place& place,
                        std::optional<instance_override> values);

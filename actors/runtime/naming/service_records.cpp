@@ -77,6 +77,8 @@ naming::stored_service to_stored(const api::service_state& state) {
 
 naming::stored_change to_stored(const model::service_delta& delta) {
   naming::stored_change out;
+  if (delta.definition)
+    out.definition = to_definition(*delta.definition);
   for (const auto& each : delta.endpoints) {
     auto& changed = out.endpoints.emplace_back();
     changed.ip = each.ip;

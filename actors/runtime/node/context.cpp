@@ -26,11 +26,12 @@ void route(node_context& node, const model::event& event,
 }
 
 /// One row of the instance table for each address that has changed, keyed
-/// without its cluster. If those are not known, the service's own row.
+/// without its cluster. If those are not known, or the definition has changed,
+/// the service's own row.
 std::vector<model::row_changed>
 changed_rows_of(const model::service_changed& change) {
   const auto service = model::key_of(change.key);
-  if (!change.delta)
+  if (!change.delta || change.delta->definition)
     return {{table_id::service, service, change.removed}};
   std::vector<model::row_changed> out;
   for (const auto& [ip, port, instances] : change.delta->endpoints) {

@@ -1,4 +1,5 @@
 // Namespaces, services, persistent instances and overrides.
+#include "actors/core/model/naming/delta.hpp"
 #include "tests/unit/core/model_fixture.hpp"
 
 using namespace muster;
@@ -129,7 +130,11 @@ TEST_CASE_FIXTURE(model_fixture, "service: create, update, upsert, remove") {
 
   auto update = service_put(put::UPDATE, true);
   update.mutable_service_put()->mutable_record()->set_protect_threshold(0.5);
-  CHECK(apply(update).result.existed);
+  const auto updated = apply(update);
+  CHECK(updated.result.existed);
+  const auto delta = only<service_changed>(updated).delta;
+  REQUIRE((delta && delta->definition));
+  CHECK(delta->definition->protect_threshold() == 0.5);
   const auto record = model::service(state, core_key).value();
   CHECK(record.protect_threshold() == 0.5);
   CHECK_FALSE(record.ephemeral()); // the kind was fixed before

@@ -300,6 +300,24 @@ TEST_CASE("service: its definition takes all out of the check, and back") {
   CHECK(shown(core).empty());
 }
 
+TEST_CASE("service: a new definition keeps the hosts and moves deadlines") {
+  auto core = fresh();
+  REQUIRE(put(core, "1.1.1.1:80#true", {at("1.1.1.1")}));
+  const auto before = core.publish_view(today);
+  stored_change change;
+  change.definition = stored(true, true).definition;
+  change.definition->metadata["enableClientBeat"] = "true";
+  core.change_stored(change, start);
+  CHECK(core.has_record());
+  CHECK(core.next_deadline() == start + seconds(180));
+  const auto after = core.publish_view(today);
+  CHECK(after->definition.metadata == change.definition->metadata);
+  CHECK(after->hosts[0] == before->hosts[0]);
+  change.definition->metadata.clear();
+  core.change_stored(change, start);
+  CHECK(core.next_deadline() == start + seconds(15));
+}
+
 TEST_CASE("service: stream clients need no beat") {
   auto core = fresh();
   REQUIRE(put(core, "conn-1", {at("1.1.1.1")}));

@@ -91,7 +91,10 @@ applied naming_domain::apply(const apply_step& step,
   auto record = merged(command, stored);
   record.set_revision(step.index.value);
   service_table::put(step.state, key, record);
-  return service_applied(step, command.key(), stored.has_value());
+  service_delta delta;
+  delta.definition = std::move(record);
+  return delta_applied(step, command.key(), stored.has_value(),
+                       std::move(delta));
 }
 
 applied naming_domain::apply(const apply_step& step,

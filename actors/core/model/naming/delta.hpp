@@ -9,9 +9,10 @@
 
 namespace muster::model {
 
-/// What one command changed in the persistent instances and overrides of a
-/// service, so that its actor need not read all of them again. It travels in
-/// `service_changed`, within one node only. Immutable, any thread.
+/// What one command changed in the definition, persistent instances and
+/// overrides of a service, so that its actor need not read all of them again.
+/// It travels in `service_changed`, within one node only. Immutable, any
+/// thread.
 struct service_delta {
   struct endpoint {
     std::string ip;
@@ -28,6 +29,7 @@ struct service_delta {
 
   std::vector<endpoint> endpoints;
   std::vector<override_row> overrides;
+  std::optional<pb::ServiceRecord> definition; ///< none: it is unchanged
 };
 
 } // namespace muster::model
