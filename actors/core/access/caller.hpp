@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "actors/core/access/role.hpp"
+#include "actors/core/base/shared_list.hpp"
 
 /// Callers and the authorization check.
 namespace muster::access {
@@ -19,7 +20,7 @@ struct principal {
   std::string name;
   /// An administrator, who has all permissions.
   bool unbounded = false;
-  std::vector<std::shared_ptr<const role>> roles;
+  shared_list<std::shared_ptr<const role>> roles;
   /// The principal that limits this one, such as a token's user: both must
   /// allow an action. May be null.
   std::shared_ptr<const principal> within;

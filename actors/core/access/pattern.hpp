@@ -35,6 +35,8 @@ public:
   /// The literal prefix of every match.
   std::string_view front() const noexcept { return parts_.front(); }
 
+  bool operator==(const pattern&) const = default;
+
 private:
   explicit pattern(std::vector<std::string> parts) : parts_(std::move(parts)) {}
 

@@ -1,8 +1,7 @@
 #include "actors/core/access/role.hpp"
 
 #include <algorithm>
-#include <span>
-#include <tuple>
+#include <functional>
 #include <utility>
 
 namespace muster::access {
@@ -22,38 +21,72 @@ verdict says(const policy& p, action what) noexcept {
   return named ? verdict::denied : verdict::silent;
 }
 
+bool is_before(const pattern& one, std::size_t exactness,
+               std::string_view front) noexcept {
+  return one.exactness() != exactness ? one.exactness() > exactness
+                                      : one.front() < front;
+}
+
+bool is_at(const pattern& one, std::size_t exactness,
+           std::string_view front) noexcept {
+  return one.exactness() == exactness && one.front() == front;
+}
+
 } // namespace
 
 role::role(std::string name, std::vector<policy> policies)
-    : name_(std::move(name)), policies_(std::move(policies)) {
-  std::ranges::sort(policies_, [](const policy& a, const policy& b) {
-    return std::tuple(b.on.exactness(), a.on.front())
-           < std::tuple(a.on.exactness(), b.on.front());
+    : name_(std::move(name)) {
+  std::ranges::sort(policies, [](const policy& a, const policy& b) {
+    return is_before(a.on, b.on.exactness(), b.on.front());
   });
-  for (std::size_t i = 1; i <= policies_.size(); ++i)
-    if (i == policies_.size()
-        || policies_[i].on.exactness() != policies_[i - 1].on.exactness())
-      ends_.push_back(i);
+  for (auto& each : policies) {
+    if (levels_.empty() || levels_.back() != each.on.exactness())
+      levels_.push_back(each.on.exactness());
+    policies_.push_back(std::move(each));
+  }
+}
+
+shared_list<policy>::iterator
+role::first_of(std::size_t exactness, std::string_view front) const noexcept {
+  return policies_.partition_point(
+      [&](const policy& one) { return is_before(one.on, exactness, front); });
 }
 
 finding role::find(action what, std::string_view resource) const noexcept {
-  std::size_t begin = 0;
-  for (const auto end : ends_) {
-    const auto run = std::span(policies_).subspan(begin, end - begin);
-    begin = end;
-    const auto& any = run.front().on;
-    const auto front = any.exactness() == pattern::exact
-                           ? resource
-                           : resource.substr(0, any.front().size());
-    finding found{any.exactness(), verdict::silent};
-    for (const auto& p : std::ranges::equal_range(
-             run, front, {}, [](const policy& one) { return one.on.front(); }))
-      if (p.on.matches(resource))
-        found.says = std::max(found.says, says(p, what));
+  for (const auto level : levels_) {
+    // The exactness of a pattern is the length of its prefix plus one.
+    const auto front = resource.substr(0, level - 1);
+    finding found{level, verdict::silent};
+    for (auto p = first_of(level, front);
+         p != policies_.end() && is_at(p->on, level, front); ++p)
+      if (p->on.matches(resource))
+        found.says = std::max(found.says, says(*p, what));
     if (found.says != verdict::silent)
       return found;
   }
   return {};
+}
+
+void role::add(policy one) {
+  const auto level = one.on.exactness();
+  const auto at = std::ranges::lower_bound(levels_, level, std::greater<>());
+  if (at == levels_.end() || *at != level)
+    levels_.insert(at, level);
+  const auto index = first_of(level, one.on.front()).index();
+  policies_.insert(index, std::move(one));
+}
+
+void role::remove(const policy& one) {
+  const auto level = one.on.exactness();
+  for (auto p = first_of(level, one.on.front());
+       p != policies_.end() && is_at(p->on, level, one.on.front()); ++p)
+    if (*p == one) {
+      policies_.erase(p.index());
+      break;
+    }
+  const auto first = first_of(level, {});
+  if (first == policies_.end() || first->on.exactness() != level)
+    std::erase(levels_, level);
 }
 
 } // namespace muster::access

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "actors/core/access/pattern.hpp"
+#include "actors/core/base/shared_list.hpp"
 
 /// Roles and their policies.
 namespace muster::access {
@@ -38,6 +39,7 @@ public:
   constexpr bool contains(action one) const noexcept {
     return (bits_ & bit(one)) != 0;
   }
+  bool operator==(const action_set&) const = default;
 
 private:
   static constexpr std::uint32_t bit(action one) noexcept {
@@ -60,6 +62,7 @@ struct policy {
   pattern on;
   action_set actions;
   effect how = effect::allow;
+  bool operator==(const policy&) const = default;
 };
 
 /// A policy's result, weakest first. Of two equally exact policies, the greater
@@ -74,8 +77,9 @@ struct finding {
   auto operator<=>(const finding&) const = default;
 };
 
-/// A named list of policies. It is immutable, can be used on any thread, and is
-/// shared by all principals that have the role.
+/// A named list of policies. All principals that have the role share it as a
+/// constant, on any thread. To change it, change a copy, which shares the
+/// unchanged policies.
 ///
 /// Nacos' permissions map to `allow` with globs, so any one of them is enough.
 /// Consul's rules map to `only` and `deny` with exact names and prefixes, so
@@ -86,15 +90,22 @@ public:
 
   const std::string& name() const noexcept { return name_; }
 
-  /// Costs two searches per distinct prefix length among the policies.
+  /// Costs one search per distinct prefix length among the policies.
   finding find(action what, std::string_view resource) const noexcept;
 
+  void add(policy one);
+  /// Removes one equal policy, if there is any.
+  void remove(const policy& one);
+
 private:
+  shared_list<policy>::iterator first_of(std::size_t exactness,
+                                         std::string_view front) const noexcept;
+
   std::string name_;
   /// Sorted with the most exact first, then by prefix.
-  std::vector<policy> policies_;
-  /// Where each run of equally exact policies ends.
-  std::vector<std::size_t> ends_;
+  shared_list<policy> policies_;
+  /// The distinct values of their exactness, in the same order.
+  std::vector<std::size_t> levels_;
 };
 
 } // namespace muster::access

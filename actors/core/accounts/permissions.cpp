@@ -34,13 +34,19 @@ access::pattern pattern_of(const std::string& resource) {
 
 /// Permissions below `console/` are dropped, so no remaining policy is as exact
 /// as the deny policy there, and that one wins.
+std::optional<access::policy> policy_of(const permission& granted) {
+  auto on = pattern_of(granted.resource);
+  if (on.front().starts_with(for_admins))
+    return std::nullopt;
+  return access::policy{std::move(on), actions_of(granted.action)};
+}
+
 std::shared_ptr<const access::role>
 rights_of(std::string role, std::span<const permission> permissions) {
   std::vector<access::policy> policies;
   for (const auto& each : permissions)
-    if (auto on = pattern_of(each.resource);
-        !on.front().starts_with(for_admins))
-      policies.push_back({std::move(on), actions_of(each.action)});
+    if (auto one = policy_of(each))
+      policies.push_back(std::move(*one));
   policies.push_back({access::pattern::below(for_admins),
                       access::action_set::all(), access::effect::deny});
   return std::make_shared<const access::role>(std::move(role),

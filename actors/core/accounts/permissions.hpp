@@ -2,6 +2,7 @@
 
 #include <compare>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -18,6 +19,9 @@ struct permission {
   std::string action; ///< r, w or rw
   auto operator<=>(const permission&) const = default;
 };
+
+/// Returns nullopt for a permission that has no effect.
+std::optional<access::policy> policy_of(const permission& granted);
 
 /// Builds a role that allows what any one of the permissions allows. Resources
 /// that start with `console/` are reserved for administrators, whatever is

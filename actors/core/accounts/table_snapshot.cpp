@@ -1,11 +1,11 @@
 #include "actors/core/accounts/table_snapshot.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include "actors/core/model/accounts/tables.hpp"
 #include "muster/query.pb.h"
@@ -21,18 +21,17 @@ constexpr std::string_view built_in_front = "conflux/";
 template <class T>
 using list_changes = std::map<std::string, std::map<T, bool>>;
 
+/// Adds to or removes from a sorted list. Returns whether that changed it.
 template <class T>
-std::vector<T> merged(const std::vector<T>* old,
-                      const std::map<T, bool>& what) {
-  std::vector<T> out;
-  if (old)
-    std::ranges::copy_if(*old, std::back_inserter(out),
-                         [&](const T& one) { return !what.contains(one); });
-  for (const auto& [one, is_there] : what)
-    if (is_there)
-      out.push_back(one);
-  std::ranges::sort(out);
-  return out;
+bool set_member(shared_list<T>& in, const T& one, bool is_there) {
+  const auto at = in.partition_point([&](const T& each) { return each < one; });
+  if ((at != in.end() && *at == one) == is_there)
+    return false;
+  if (is_there)
+    in.insert(at.index(), one);
+  else
+    in.erase(at.index());
+  return true;
 }
 
 named_set<user>::pointer to_user(std::string name, const pb::UserRecord& r) {
@@ -99,44 +98,50 @@ table_snapshot::changes table_snapshot::read(const pb::Rows& rows) {
   return out;
 }
 
-void table_snapshot::bind(const changes& what,
-                          named_set<access::principal>::changes& touched) {
+void table_snapshot::bind(const changes& what, touched_users& touched) {
   named_set<user_roles>::changes bound;
   named_set<role_member>::changes members;
   for (const auto& [name, roles] : what.roles_of_users) {
+    const auto old = bound_.find(name);
+    auto now = old ? *old : user_roles{name, {}};
     for (const auto& [role_name, is_there] : roles) {
       const auto key = key_codec::encode(role_name, name);
       members[key] =
           is_there ? std::make_shared<const role_member>(role_member{key, name})
                    : nullptr;
+      set_member(now.roles, role_name, is_there);
+      touched[name].insert(role_name);
     }
-    const auto old = bound_.find(name);
-    auto now = merged(old ? &old->roles : nullptr, roles);
     auto& one = bound[name];
-    if (!now.empty())
-      one =
-          std::make_shared<const user_roles>(user_roles{name, std::move(now)});
-    touched[name];
+    if (!now.roles.empty())
+      one = std::make_shared<const user_roles>(std::move(now));
   }
   bound_ = bound_.with(bound);
   members_ = members_.with(members);
 }
 
 /// Adds every user with one of the changed roles to `touched`.
-void table_snapshot::permit(const changes& what,
-                            named_set<access::principal>::changes& touched) {
+void table_snapshot::permit(const changes& what, touched_users& touched) {
   if (what.permissions.empty())
     return;
   named_set<role>::changes roles;
   for (const auto& [name, permissions] : what.permissions) {
     const auto old = roles_.find(name);
-    auto now = merged(old ? &old->permissions : nullptr, permissions);
-    auto& one = roles[name];
-    if (!now.empty()) {
-      auto rights = rights_of(name, now);
-      one = std::make_shared<const role>(
-          role{name, std::move(now), std::move(rights)});
+    auto now = old ? *old : role{name, {}, rights_of(name, {})};
+    auto rights = std::make_shared<access::role>(*now.rights);
+    for (const auto& [granted, is_there] : permissions) {
+      auto policy = policy_of(granted);
+      if (!set_member(now.permissions, granted, is_there) || !policy)
+        continue;
+      if (is_there)
+        rights->add(std::move(*policy));
+      else
+        rights->remove(*policy);
     }
+    now.rights = std::move(rights);
+    auto& one = roles[name];
+    if (!now.permissions.empty())
+      one = std::make_shared<const role>(std::move(now));
   }
   roles_ = roles_.with(roles);
   for (const auto& each : what.permissions) {
@@ -144,7 +149,7 @@ void table_snapshot::permit(const changes& what,
     members_.visit(prefix, [&](const role_member& member) {
       if (!member.name.starts_with(prefix))
         return false;
-      touched[member.user_name];
+      touched[member.user_name].insert(each.first);
       return true;
     });
   }
@@ -153,7 +158,7 @@ void table_snapshot::permit(const changes& what,
 table_snapshot table_snapshot::with(const pb::Rows& rows) const {
   const auto what = read(rows);
   auto out = *this;
-  named_set<access::principal>::changes touched;
+  touched_users touched;
   for (const auto& [name, is] : what.users)
     if ((users_.find(name) == nullptr) != (is == nullptr))
       touched[name];
@@ -163,30 +168,52 @@ table_snapshot table_snapshot::with(const pb::Rows& rows) const {
   out.permit(what, touched);
   if (touched.empty())
     return out;
-  for (auto& [name, principal] : touched)
-    principal = out.principal_of(name);
+  named_set<access::principal>::changes principals;
+  for (const auto& [name, roles] : touched)
+    principals[name] = out.principal_of(name, roles);
   out.directory_ = std::make_shared<const access::directory>(
-      directory_->all().with(touched));
+      directory_->all().with(principals));
   return out;
 }
 
+/// `directory_` must still be that of the previous snapshot.
 access::principal_ptr
-table_snapshot::principal_of(const std::string& name) const {
+table_snapshot::principal_of(const std::string& name,
+                             const std::set<std::string>& changed_roles) const {
   if (!users_.find(name))
     return nullptr;
   access::principal out{
       .name = name, .unbounded = false, .roles = {}, .within = {}};
-  if (const auto bound = bound_.find(name))
-    for (const auto& each : bound->roles) {
-      if (each == model::admin_role)
-        out.unbounded = true;
-      if (const auto found = roles_.find(each))
-        out.roles.push_back(found->rights);
-      else if (each.starts_with(built_in_front))
-        out.roles.push_back(std::make_shared<const access::role>(
-            each, std::vector<access::policy>{}));
-    }
+  if (const auto old = directory_->find(name)) {
+    out = *old;
+    for (const auto& each : changed_roles)
+      update_role(out, each);
+  } else if (const auto bound = bound_.find(name)) {
+    for (const auto& each : bound->roles)
+      update_role(out, each);
+  }
   return std::make_shared<const access::principal>(std::move(out));
+}
+
+/// Keeps the principal's roles sorted by name.
+void table_snapshot::update_role(access::principal& of,
+                                 const std::string& name) const {
+  const bool is_bound =
+      members_.find(key_codec::encode(name, of.name)) != nullptr;
+  if (name == model::admin_role)
+    of.unbounded = is_bound;
+  const auto at = of.roles.partition_point(
+      [&](const auto& each) { return each->name() < name; });
+  const auto index = at.index();
+  if (at != of.roles.end() && (*at)->name() == name)
+    of.roles.erase(index);
+  if (!is_bound)
+    return;
+  if (const auto found = roles_.find(name))
+    of.roles.insert(index, found->rights);
+  else if (name.starts_with(built_in_front))
+    of.roles.insert(index, std::make_shared<const access::role>(
+                               name, std::vector<access::policy>{}));
 }
 
 } // namespace muster::accounts

@@ -1,15 +1,17 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "actors/core/access/directory.hpp"
 #include "actors/core/accounts/permissions.hpp"
 #include "actors/core/base/ids.hpp"
 #include "actors/core/base/named_set.hpp"
+#include "actors/core/base/shared_list.hpp"
 
 namespace muster::pb {
 class Rows;
@@ -34,13 +36,13 @@ struct user {
 /// The roles of the user of that name.
 struct user_roles {
   std::string name;
-  std::vector<std::string> roles; ///< ordered, never empty
+  shared_list<std::string> roles; ///< ordered, never empty
 };
 
 /// A role that has permissions.
 struct role {
   std::string name;
-  std::vector<permission> permissions; ///< ordered, never empty
+  shared_list<permission> permissions; ///< ordered, never empty
   std::shared_ptr<const access::role> rights;
 };
 
@@ -50,8 +52,8 @@ struct secret {
   std::string value;
 };
 
-/// All accounts as of one moment. Immutable, any thread. The next book shares
-/// with this one what did not change, so that the change of a user among
+/// All accounts as of one moment. Immutable, any thread. The next snapshot
+/// shares with this one what did not change, so that the change of a user among
 /// 100,000 costs microseconds; that of a permission looks at the role's users.
 class table_snapshot {
 public:
@@ -80,11 +82,14 @@ private:
     std::string user_name;
   };
   static changes read(const pb::Rows& rows);
-  void bind(const changes& what,
-            named_set<access::principal>::changes& touched);
-  void permit(const changes& what,
-              named_set<access::principal>::changes& touched);
-  access::principal_ptr principal_of(const std::string& name) const;
+  /// The users whose principal changes, with the roles that have changed.
+  using touched_users = std::map<std::string, std::set<std::string>>;
+  void bind(const changes& what, touched_users& touched);
+  void permit(const changes& what, touched_users& touched);
+  access::principal_ptr
+  principal_of(const std::string& name,
+               const std::set<std::string>& changed_roles) const;
+  void update_role(access::principal& of, const std::string& name) const;
 
   named_set<user> users_;
   named_set<user_roles> bound_;

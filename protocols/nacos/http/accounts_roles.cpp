@@ -157,9 +157,8 @@ awaitable<response> permission_exists(context& c) {
                                 : !what ? what.error()
                                         : table_snapshot.error());
   const auto known = (*table_snapshot)->roles().find(*role);
-  const bool is_there = known
-                        && std::ranges::find(known->permissions, *what)
-                               != known->permissions.end();
+  const bool is_there =
+      known && std::ranges::binary_search(known->permissions, *what);
   co_return envelope(is_there ? "true" : "false");
 }
 

@@ -182,6 +182,30 @@ TEST_CASE("accounts: any permissions allow what a naive reading allows") {
   CHECK(allowed > 300);
 }
 
+TEST_CASE("accounts: a role that is changed allows what a naive reading does") {
+  account_commands chance(1);
+  std::vector<accounts::permission> granted;
+  auto rights = *accounts::rights_of("r", granted);
+  for (int step = 0; step < 1'000; ++step) {
+    CAPTURE(step);
+    if (granted.size() > chance.below(10)) {
+      std::swap(granted[chance.below(granted.size())], granted.back());
+      if (const auto policy = accounts::policy_of(granted.back()))
+        rights.remove(*policy);
+      granted.pop_back();
+    } else {
+      granted.push_back({chance.resource(), chance.below(2) == 0 ? "r" : "w"});
+      if (const auto policy = accounts::policy_of(granted.back()))
+        rights.add(*policy);
+    }
+    for (const auto what : asked_actions) {
+      const auto resource = chance.resource();
+      REQUIRE((rights.find(what, resource).says == access::verdict::allowed)
+              == naive_may(granted, what, resource));
+    }
+  }
+}
+
 TEST_CASE("accounts: a book that follows changes is one that is read anew") {
   const std::vector<std::string> resources{"public:a", "dev:b",
                                            "public:console", "console/a", "x"};
