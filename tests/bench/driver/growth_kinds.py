@@ -96,6 +96,20 @@ def permission(n: int) -> dict[str, Any]:
     return {"role": "r0", "resource": f"n{n}:*:*", "action": "r"}
 
 
+def add_mcp_server(c: Client, n: int) -> None:
+    c.nacos("POST", f"{AI}/mcp", serverSpecification={
+        "name": f"m{n}", "protocol": "stdio", "versionDetail": {"version": "1"}})
+
+
+def add_prompt(c: Client, n: int) -> None:
+    c.nacos("POST", f"{AI}/prompt/draft", promptKey=f"p{n}", template="x")
+
+
+def redefine_after_instance(c: Client, n: int, ephemeral: bool) -> None:
+    c.nacos("POST", INSTANCE, **instance(n, ephemeral), metadata=LONG_LIVED)
+    c.nacos("PUT", "/v3/admin/ns/service", serviceName="s", metadata={"n": str(n)})
+
+
 PAGE = {"pageNo": 1, "pageSize": 1}
 NACOS_KINDS = [
     resource("nacos-configs", CONFIG, config, {"content": "x"}),
@@ -117,6 +131,8 @@ NACOS_KINDS = [
     resource("nacos-persistent-checked", INSTANCE, instance, {}, settings={}),
     resource("nacos-shown-to-consul", INSTANCE, instance, {},
              settings={**NACOS, "consul.enabled": "true"}),
+    Kind("nacos-definition-ephemeral", NACOS, lambda c, n: redefine_after_instance(c, n, True)),
+    Kind("nacos-definition-persistent", NACOS, lambda c, n: redefine_after_instance(c, n, False)),
     Kind("nacos-overrides", NACOS, write_override,
          lambda c, n: c.nacos("GET", INSTANCE, **instance(n))),
     # No limit of the server: every user costs a bcrypt hash of about 70 ms.
@@ -143,9 +159,11 @@ NACOS_KINDS = [
              settings={**NACOS, "config.capacity.limit-check": "true"},
              prepare=lambda c: c.nacos("POST", "/v1/cs/capacity", group="g", quota=100_000),
              limit=99_000),
-    Kind("nacos-mcp-servers", NACOS,
-         lambda c, n: c.nacos("POST", f"{AI}/mcp", serverSpecification={
-             "name": f"m{n}", "protocol": "stdio", "versionDetail": {"version": "1"}}),
+    Kind("nacos-mcp-search", NACOS, add_mcp_server,
+         lambda c, n: c.nacos("GET", f"{AI}/mcp/list", mcpName=f"m{n}", search="accurate")),
+    Kind("nacos-prompt-search", NACOS, add_prompt,
+         lambda c, n: c.nacos("GET", f"{AI}/prompt/list", promptKey=f"p{n}", search="accurate")),
+    Kind("nacos-mcp-servers", NACOS, add_mcp_server,
          lambda c, n: c.nacos("GET", f"{AI}/mcp", mcpName=f"m{n}"),
          lambda c, n: c.nacos("DELETE", f"{AI}/mcp", mcpName=f"m{n}")),
     Kind("nacos-agents", NACOS,
@@ -154,8 +172,7 @@ NACOS_KINDS = [
              "preferredTransport": "JSONRPC", "url": "http://127.0.0.1/"}),
          lambda c, n: c.nacos("GET", f"{AI}/a2a", agentName=f"a{n}"),
          lambda c, n: c.nacos("DELETE", f"{AI}/a2a", agentName=f"a{n}")),
-    Kind("nacos-prompts", NACOS,
-         lambda c, n: c.nacos("POST", f"{AI}/prompt/draft", promptKey=f"p{n}", template="x"),
+    Kind("nacos-prompts", NACOS, add_prompt,
          lambda c, n: c.nacos("GET", f"{AI}/prompt/governance", promptKey=f"p{n}")),
     Kind("nacos-skills", NACOS,
          lambda c, n: c.nacos("POST", f"{AI}/skills/draft",
