@@ -30,6 +30,8 @@ DIRECTIONS = {
                      CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
     "actors/core/access/": (("actors/core/access/", "actors/core/base/"),
                             CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
+    "actors/core/model/ai/": (("actors/core/", "muster/"),
+                              CAF + GRPC + NET + DISK + UI + ("openssl/", "thread")),
     "actors/api/": (("actors/core/", "actors/api/", "muster/"),
                     GRPC + DISK + UI + ("boost/",)),
     "actors/resolver/": (("actors/core/base/", "actors/resolver/"),
@@ -181,8 +183,6 @@ DIRECT_STORE_ACCESS_ALLOWED = (
     "protocols/muster/import.cpp",
     "protocols/nacos/configs/capacity.cpp",
     "protocols/nacos/configs/store.cpp",
-    # These are not ported yet.
-    "protocols/nacos/ai/store.cpp",
 )
 # The only files in protocols that reach a CAF header. Others use protocols/common/calls/ask.hpp.
 CAF_ADAPTERS = ("protocols/common/calls/actor_bridge.cpp",)
