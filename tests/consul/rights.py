@@ -1,6 +1,7 @@
 """On a cluster whose ACLs deny by default: logins, and rights that end."""
 
 import base64
+import contextlib
 import json
 import subprocess
 import time
@@ -128,6 +129,16 @@ def changed_policy_ends_the_rights_of_waiters(trio: Trio) -> None:
     _waiters_learn_nothing(trio, "narrowed", by_policy=True)
 
 
+def deleted_token_ends_the_log_stream(trio: Trio) -> None:
+    token = token_with(trio, "log", 'agent_prefix "" { policy = "read" }')
+    user = trio.apis[2].but(token=token["SecretID"])
+    with contextlib.closing(user.send("GET", "/v1/agent/monitor?loglevel=error")) as connection:
+        stream = connection.getresponse()
+        same(stream.status, 200)
+        trio.apis[0].ok("DELETE", f"/v1/acl/token/{token['AccessorID']}")
+        stream.read()  # times out if the stream stays open
+
+
 def only_rules_for_configs_open_them(trio: Trio) -> None:
     def user(name: str, rules: str) -> Api:
         return trio.apis[1].but(token=token_with(trio, name, rules)["SecretID"])
@@ -158,5 +169,5 @@ def dns_shows_what_anonymous_may_read(trio: Trio) -> None:
 
 
 CHECKS = [jwt_login_and_logout, deleted_token_ends_the_rights_of_waiters,
-          changed_policy_ends_the_rights_of_waiters, only_rules_for_configs_open_them,
-          dns_shows_what_anonymous_may_read]
+          changed_policy_ends_the_rights_of_waiters, deleted_token_ends_the_log_stream,
+          only_rules_for_configs_open_them, dns_shows_what_anonymous_may_read]

@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "actors/core/model/consul/domain.hpp"
 #include "protocols/consul/v1/endpoints.hpp"
 #include "tests/support/logged_catalog.hpp"
 
@@ -21,6 +22,8 @@ struct consul_api : logged_catalog {
   /// Runs once between a handler's decision and its change, like a request
   /// through another node. A change that it aborts is not retried.
   std::function<void()> meanwhile;
+  /// Whether a member runs a release that does not have `consul_domain`.
+  bool is_mixed = false;
 
   /// `pattern` is the front of a route's; `target` what fills it, and a query.
   reply ask(std::string_view method, std::string_view pattern,
@@ -68,6 +71,14 @@ private:
   consul::v1::outcome carry_out(const reply& said) {
     if (const auto* what = std::get_if<pb::CatalogChange>(&said.effect)) {
       const auto done = change(*what);
+      return {done.code, done.message, done.existed, done.data};
+    }
+    if (const auto* what =
+            std::get_if<consul::v1::record_write>(&said.effect)) {
+      pb::Command command;
+      model::pack(model::consul_domain::number, what->command, command);
+      const auto done =
+          is_mixed ? change(what->guarded) : commit(std::move(command));
       return {done.code, done.message, done.existed, done.data};
     }
     const auto* work = std::get_if<consul::v1::slow_work>(&said.effect);

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <utility>
 
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/model/apply.hpp"
@@ -22,8 +23,12 @@ struct logged_catalog {
 
   model::outcome change(const pb::CatalogChange& what) {
     pb::Command command;
-    command.set_time_ms(to_unix_ms(now));
     command.set_catalog(what.SerializeAsString());
+    return commit(std::move(command));
+  }
+
+  model::outcome commit(pb::Command command) {
+    command.set_time_ms(to_unix_ms(now));
     const auto done =
         model::apply(command, partition_id{0}, log_index{++index}, state);
     changed.Clear();

@@ -1,10 +1,10 @@
 #pragma once
 
-#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/core/model/catalog/document_fields.hpp"
 #include "muster/catalog.pb.h"
 
 /// The keys of the secondary indexes in the catalog's snapshot
@@ -34,20 +34,7 @@ inline constexpr std::string_view session_check = "n"; // host, check ID
 inline constexpr std::string_view field = "f";         // kind, field, value
 } // namespace index_by
 
-/// The indexed fields of documents.
-namespace document_field {
-/// Of ACL policies, roles and prepared queries that are not templates.
-inline constexpr std::string_view name = "Name";
-/// The name of a prepared query that is a template.
-inline constexpr std::string_view template_name = "TemplateName";
-/// Of ACL tokens and binding rules.
-inline constexpr std::string_view auth_method = "AuthMethod";
-/// Of ACL tokens.
-inline constexpr std::string_view expiration = "ExpirationTime";
-/// Of the intentions of one destination.
-inline constexpr std::string_view source_name = "Sources.Name";
-inline constexpr std::string_view source_id = "Sources.LegacyID";
-} // namespace document_field
+namespace document_field = model::catalog::document_field;
 
 /// `host` is in lower case.
 index_entries entries_for(const std::string& host, const pb::HostRecord& one);
@@ -57,15 +44,5 @@ index_entries entries_for(const std::string& host, const pb::CheckRecord& one);
 index_entries entries_for(const std::string& id, const pb::SessionRecord& one);
 index_entries entries_for(const std::string& key,
                           const pb::DocumentRecord& one);
-
-/// Calls `visit` for each string value of a JSON text. The path has the names
-/// of the enclosing members, joined by dots; arrays add nothing to it. The text
-/// is not validated.
-void visit_json_strings(
-    std::string_view json,
-    const std::function<void(std::string_view path, std::string value)>& visit);
-
-/// The last string at that path, or an empty one.
-std::string json_string_at(std::string_view json, std::string_view path);
 
 } // namespace muster::catalog

@@ -112,6 +112,22 @@ void file_check(host& on, const pb::CheckRecord& of, const check_ptr& one) {
     on.checks_by_service.insert_or_assign(of.service_id(), std::move(all));
 }
 
+std::string port_key(std::uint64_t port) {
+  return key_codec::encode(port);
+}
+
+void count_port(host& on, const service_ptr& of, bool is_added) {
+  // Instances of other APIs have no index.
+  if (!of || of->create_index() == 0 || of->port() < tables::first_sidecar_port)
+    return;
+  const auto port = port_key(of->port());
+  const auto users = on.sidecar_ports.get(port);
+  if (is_added || users > 1)
+    on.sidecar_ports.insert_or_assign(port, is_added ? users + 1 : users - 1);
+  else
+    on.sidecar_ports.erase(port);
+}
+
 /// Every change of a stored check other than a renewal changes its index.
 bool is_renewal(const check_ptr& was, const check_ptr& is) {
   return was && is && is->modify_index() != 0
@@ -127,7 +143,10 @@ std::set<std::string> change_host(host& on, const host_changes& what,
     on.record = *what.record;
   }
   for (const auto& [id, is] : what.services) {
-    reindex(index, on.name, on.services.get(id).get(), is.get());
+    const auto was = on.services.get(id);
+    reindex(index, on.name, was.get(), is.get());
+    count_port(on, was, false);
+    count_port(on, is, true);
     put_or_erase(on.services, id, is);
     ids.insert(id);
   }
@@ -217,6 +236,25 @@ void visit_checks(const instance& one, const Visit& visit) {
 }
 
 } // namespace
+
+bool host::uses_sidecar_port(std::uint32_t port) const {
+  return sidecar_ports.contains(port_key(port));
+}
+
+/// The first n ports are all in use if n entries are below the next one.
+std::uint32_t host::free_sidecar_port() const {
+  std::size_t low = 0;
+  std::size_t high = sidecar_ports.size();
+  while (low < high) {
+    const auto n = (low + high + 1) / 2;
+    const auto next = port_key(tables::first_sidecar_port + n);
+    if (sidecar_ports.lower_bound(next).index() == n)
+      low = n;
+    else
+      high = n - 1;
+  }
+  return tables::first_sidecar_port + static_cast<std::uint32_t>(low);
+}
 
 bool is_listed_before(const instance& a, const instance& b) {
   return std::tie(a.on->name, a.what->id())

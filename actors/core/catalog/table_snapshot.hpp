@@ -88,6 +88,12 @@ struct host {
   /// The services whose former name is still in one of their checks, by ID.
   shared_map<service_ptr> renamed_services;
   std::shared_ptr<const host_summary> summary;
+  /// How many stored services use each port from `first_sidecar_port` on.
+  shared_map<std::size_t> sidecar_ports;
+
+  bool uses_sidecar_port(std::uint32_t port) const;
+  /// The lowest port from `first_sidecar_port` on that no service uses.
+  std::uint32_t free_sidecar_port() const;
 
   /// `what` must be one of `services`.
   instance instance_of(const service_ptr& what) const {

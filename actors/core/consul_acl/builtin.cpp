@@ -3,16 +3,19 @@
 #include <algorithm>
 #include <array>
 
+#include "actors/core/model/consul/builtin.hpp"
+
 namespace muster::consul::acl {
 
 namespace {
 
 constexpr std::array<builtin_policy, 2> builtin_table{
-    {{"00000000-0000-0000-0000-000000000001", "global-management",
+    {{model::consul::management_policy.id,
+      model::consul::management_policy.name,
       "A built-in policy that grants read and write access to all Consul "
       "features",
       level::write},
-     {"00000000-0000-0000-0000-000000000002", "builtin/global-read-only",
+     {model::consul::read_only_policy.id, model::consul::read_only_policy.name,
       "A built-in policy that grants read-only access to all Consul features",
       level::read}}};
 

@@ -6,13 +6,13 @@
 #include "actors/core/access/caller.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/consul_acl/resources.hpp"
+#include "actors/core/model/consul/builtin.hpp"
 
 /// Permission checks with Consul's error texts.
 namespace muster::consul::acl {
 
 /// The token that applies to requests without one.
-inline constexpr std::string_view anonymous =
-    "00000000-0000-0000-0000-000000000002";
+inline constexpr std::string_view anonymous = model::consul::anonymous_accessor;
 
 /// Fails with `permission_denied` and Consul's text, which names the token by
 /// its accessor. The accessor is the caller's name.

@@ -7,6 +7,8 @@
 #include <spdlog/spdlog.h>
 
 #include "actors/api/node.hpp"
+#include "actors/core/catalog/rule_check.hpp"
+#include "actors/core/model/consul/domain.hpp"
 #include "protocols/common/calls/ask.hpp"
 #include "protocols/common/calls/leadership.hpp"
 #include "protocols/common/calls/wait_for.hpp"
@@ -25,6 +27,7 @@ namespace {
 constexpr partition_id catalog_partition{0};
 constexpr milliseconds leader_wait{7'000};
 constexpr milliseconds tend_every{1'000};
+constexpr milliseconds index_batch_pause{50};
 constexpr milliseconds token_expiry_interval{60'000};
 
 v1::outcome too_many_slow_requests() {
@@ -61,6 +64,27 @@ bool warn_of_node_id_conflict(const v1::call& c, bool had_conflict) {
   return !other.empty();
 }
 
+bool applies_rules(const api::node& node) {
+  return frontend::is_upgrade_complete(node, model::consul_domain::command_set);
+}
+
+awaitable<result<model::outcome>> propose_rules(const effects& by,
+                                                const pb::ConsulWrite& what) {
+  auto command = std::make_shared<pb::Command>();
+  command->set_time_ms(to_unix_ms(by.node.time().wall()));
+  model::pack(model::consul_domain::number, what, *command);
+  return common::ask(
+      by.node.catalog_manager(),
+      api::change_catalog{one_ask(by.node, by.trace), std::move(command)});
+}
+
+void log_if_failed(const result<model::outcome>& done) {
+  if (!done || done->code != errc::ok)
+    spdlog::debug(
+        "cannot update this node's entries in the Consul catalog yet: {}",
+        done ? done->message : done.error().message);
+}
+
 /// The rounds of two jobs, which use separate members.
 class catalog_maintenance {
 public:
@@ -80,10 +104,19 @@ public:
     refresh(c, node_);
     are_configs_hidden_ = warn_of_hidden_configs(c, are_configs_hidden_);
     has_id_conflict_ = warn_of_node_id_conflict(c, has_id_conflict_);
+    if (!is_indexed_ && c.stored && catalog::is_worth_indexing(*c.stored)
+        && applies_rules(node_)) {
+      pb::ConsulWrite build;
+      build.mutable_build_indexes();
+      const auto done = co_await propose_rules(by, build);
+      is_indexed_ = done && done->code == errc::ok;
+      if (done && done->code == errc::aborted)
+        round.wake_after(index_batch_pause);
+    }
     if (node_.time().steady() < expire_at_)
       co_return true;
     if (const auto expired = v1::reap_tokens(c)) {
-      const auto done = co_await by.change(*expired);
+      const auto done = co_await by.write(*expired);
       if (!done)
         co_return false;
     }
@@ -120,6 +153,7 @@ private:
   const std::shared_ptr<const http_parts> parts_;
   bool are_configs_hidden_ = false;
   bool has_id_conflict_ = false;
+  bool is_indexed_ = false;
   steady_time expire_at_;
   steady_time sync_at_;
 };
@@ -180,6 +214,17 @@ effects::change(const pb::CatalogChange& what) const {
   return common::ask(
       node.catalog_manager(),
       api::change_catalog{one_ask(node, trace), command_of(node, what)});
+}
+
+awaitable<result<model::outcome>>
+effects::write(const v1::record_write& what) const {
+  if (applies_rules(node)) {
+    auto done = co_await propose_rules(*this, what.command);
+    if (done || !frontend::is_refused_for_version(done.error()))
+      co_return done;
+  }
+  auto done = co_await change(what.guarded);
+  co_return done;
 }
 
 awaitable<v1::outcome> effects::order(const v1::member_order& what) const {
@@ -243,20 +288,21 @@ awaitable<v1::outcome> effects::download(const v1::download& what) const {
 }
 
 awaitable<void> effects::announce() const {
-  static constexpr std::array lacks{&v1::announce_server, &v1::seed_tokens};
   const common::params none;
   v1::call c{*parts.api_context, none};
-  for (const auto find : lacks) {
-    refresh(c, node);
-    if (c.cluster().leader.value == 0)
-      co_return;
-    if (const auto missing = find(c)) {
-      const auto done = co_await change(*missing);
-      if (!done || done->code != errc::ok)
-        spdlog::debug(
-            "cannot update this node's entries in the Consul catalog yet: {}",
-            done ? done->message : done.error().message);
-    }
+  refresh(c, node);
+  if (c.cluster().leader.value == 0)
+    co_return;
+  if (const auto missing = v1::announce_server(c)) {
+    const auto done = co_await change(*missing);
+    log_if_failed(done);
+  }
+  refresh(c, node);
+  if (c.cluster().leader.value == 0)
+    co_return;
+  if (const auto missing = v1::seed_tokens(c)) {
+    const auto done = co_await write(*missing);
+    log_if_failed(done);
   }
   parts.is_announced = true;
 }

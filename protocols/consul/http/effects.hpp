@@ -33,6 +33,8 @@ struct effects {
   /// Waits until this node has applied every write acknowledged by any node.
   awaitable<result<api::done>> catch_up() const;
   awaitable<result<model::outcome>> change(const pb::CatalogChange& what) const;
+  /// Proposes the form of the write that all members apply.
+  awaitable<result<model::outcome>> write(const v1::record_write& what) const;
   awaitable<v1::outcome> order(const v1::member_order& what) const;
   awaitable<v1::outcome> work(v1::slow_work what) const;
   awaitable<v1::outcome> download(const v1::download& what) const;
@@ -41,9 +43,9 @@ struct effects {
   awaitable<void> announce() const;
 };
 
-/// Starts the jobs that keep this node announced, remove expired tokens and
-/// sync the agents' state. They stop when the result is destroyed, which must
-/// happen before the pool stops.
+/// Starts the jobs that keep this node announced, build the catalog's indexes,
+/// remove expired tokens and sync the agents' state. They stop when the result
+/// is destroyed, which must happen before the pool stops.
 std::shared_ptr<const void>
 start_catalog_jobs(frontend::job_context context,
                    const std::shared_ptr<const http_parts>& parts);

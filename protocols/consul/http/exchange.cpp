@@ -18,11 +18,9 @@
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "protocols/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/consul/v1/base/blocking.hpp"
-#include "protocols/consul/v1/base/write_ticket.hpp"
 #include "protocols/consul/v1/endpoints.hpp"
 #include "protocols/consul/v1/services/namespaces.hpp"
 #include "protocols/frontend/pipeline/request_access.hpp"
-#include "protocols/frontend/store/store.hpp"
 
 namespace muster::consul {
 
@@ -33,10 +31,8 @@ using v1::reply;
 
 /// The delay before a failed watch is retried.
 constexpr milliseconds watch_pause{500};
-/// How long a write waits for its turn and is retried after conflicts.
+/// How long a write that is aborted is decided and proposed again.
 constexpr milliseconds conflict_timeout{60'000};
-/// A ticket that stays first in its queue for so long is taken to be abandoned.
-constexpr milliseconds ticket_timeout{1'000};
 constexpr std::uint64_t jitter_part = 16;
 
 /// Returns null also if the token's policies cannot be read. Returns nothing if
@@ -138,21 +134,6 @@ bool is_bare_transfer(const v1::endpoint& to, const v1::call& c) {
              of_keys, [&c](std::string_view name) { return c.has(name); });
 }
 
-/// While this object exists, the listener's periodic check calls `poll`.
-class interval_hook {
-public:
-  interval_hook(pipeline::access_monitor& on, std::function<void()> poll)
-      : monitor_(on) {
-    monitor_.on_interval(std::move(poll));
-  }
-  interval_hook(const interval_hook&) = delete;
-  interval_hook& operator=(const interval_hook&) = delete;
-  ~interval_hook() { monitor_.on_interval({}); }
-
-private:
-  pipeline::access_monitor& monitor_;
-};
-
 class exchange {
 public:
   exchange(common::context& from, const v1::endpoint& to)
@@ -208,12 +189,8 @@ private:
   awaitable<reply> decide_in_worker();
   awaitable<reply> serve_in_worker(decltype(&serve_config) serve);
   reply go_on(const reply& after, const v1::outcome& done);
-  reply after_change(const reply& said, result<model::outcome> done);
-  awaitable<void> propose_in_turn(reply& said, v1::write_ticket& ticket,
-                                  steady_time deadline);
-  awaitable<result<void>> wait_for_turn(const v1::write_ticket& ticket,
-                                        const pb::CatalogChange& change,
-                                        steady_time deadline);
+  reply after_change(const reply& said, result<model::outcome> done,
+                     steady_time deadline);
   awaitable<reply> take_over(handed_over what);
   awaitable<bool> watch(inbox& with, std::vector<std::string> names);
   void add_query_headers(reply& to) const;
@@ -382,85 +359,28 @@ reply exchange::go_on(const reply& after, const v1::outcome& done) {
   return v1::run([&] { return after.then(call_, done); });
 }
 
-reply exchange::after_change(const reply& said, result<model::outcome> done) {
+/// The snapshot now shows what aborted the change, so the handler either fails
+/// with the reason or makes a change that fits.
+reply exchange::after_change(const reply& said, result<model::outcome> done,
+                             steady_time deadline) {
   if (!done)
     return unanswered(done.error());
+  if (done->code == errc::aborted && now() < deadline)
+    return decide();
   return go_on(said, {done->code, std::move(done->message), done->existed,
                       std::move(done->data)});
 }
 
-/// Returns once no older ticket blocks the change, or at the deadline.
-awaitable<result<void>> exchange::wait_for_turn(const v1::write_ticket& ticket,
-                                                const pb::CatalogChange& change,
-                                                steady_time deadline) {
-  const auto news = common::actor_bridge::here().open_inbox();
-  std::vector<std::string> names{catalog::name_of_group(
-      v1::groups::index_of_documents(v1::write_tickets))};
-  // If the watch fails, the queue is still checked after each timeout.
-  co_await watch(*news, std::move(names));
-  std::string first;
-  steady_time evict_at;
-  while (now() < deadline) {
-    auto state = from_.node.catalog();
-    auto blocker = ticket.blocker(*state, change);
-    if (blocker.empty())
-      break;
-    if (by_.parts.stops)
-      co_return fail(errc::unavailable, "this node is stopping");
-    if (blocker != first) {
-      first = std::move(blocker);
-      evict_at = now() + ticket_timeout;
-    }
-    if (now() < evict_at) {
-      state = nullptr;
-      co_await news->wait(evict_at);
-      continue;
-    }
-    const auto eviction = ticket.evict_older(*state, change);
-    const auto done = co_await by_.change(eviction);
-    if (!done)
-      co_return std::unexpected(done.error());
-    first.clear();
-  }
-  co_return result<void>{};
-}
-
-/// Proposes the reply's change, unless older requests wait for the same
-/// documents. After waiting or a conflict, the handler decides again.
-awaitable<void> exchange::propose_in_turn(reply& said, v1::write_ticket& ticket,
-                                          steady_time deadline) {
-  auto& change = std::get<pb::CatalogChange>(said.effect);
-  const bool is_last_try = now() >= deadline;
-  if (is_last_try || ticket.blocker(*from_.node.catalog(), change).empty()) {
-    ticket.release_with(change);
-    auto done = co_await by_.change(change);
-    if (!done || done->code != errc::aborted || is_last_try) {
-      said = after_change(said, std::move(done));
-      co_return;
-    }
-    // Without its ticket the request only loses its priority.
-    if (const auto entry = ticket.enqueue(*from_.node.catalog(), change))
-      done = co_await by_.change(*entry);
-  }
-  const auto turn = co_await wait_for_turn(ticket, change, deadline);
-  said = turn ? decide() : unanswered(turn.error());
-}
-
 awaitable<void> exchange::settle(reply& said) {
-  std::optional<v1::write_ticket> ticket;
-  steady_time deadline;
+  const auto deadline = now() + conflict_timeout;
   while (said.effect.index() != 0) {
     if (const auto* change = std::get_if<pb::CatalogChange>(&said.effect)) {
-      if (!v1::has_guards(*change)) {
-        auto done = co_await by_.change(*change);
-        said = after_change(said, std::move(done));
-        continue;
-      }
-      if (!ticket) {
-        ticket.emplace(call_.now);
-        deadline = now() + conflict_timeout;
-      }
-      co_await propose_in_turn(said, *ticket, deadline);
+      auto done = co_await by_.change(*change);
+      said = after_change(said, std::move(done), deadline);
+    } else if (const auto* write =
+                   std::get_if<v1::record_write>(&said.effect)) {
+      auto done = co_await by_.write(*write);
+      said = after_change(said, std::move(done), deadline);
     } else if (const auto* order =
                    std::get_if<v1::member_order>(&said.effect)) {
       const auto done = co_await by_.order(*order);
@@ -475,11 +395,6 @@ awaitable<void> exchange::settle(reply& said) {
       said = co_await take_over(std::get<handed_over>(said.effect));
     }
   }
-  if (!ticket)
-    co_return;
-  if (const auto unused = ticket->release(*from_.node.catalog()))
-    frontend::propose_and_forget(from_.node, partition_id{0},
-                                 command_of(from_.node, *unused));
 }
 
 awaitable<reply> exchange::take_over(handed_over what) {

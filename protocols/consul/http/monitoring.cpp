@@ -12,6 +12,7 @@
 #include "protocols/common/calls/actor_bridge.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/consul/v1/base/json.hpp"
+#include "protocols/frontend/pipeline/request_access.hpp"
 
 namespace muster::consul {
 
@@ -135,8 +136,13 @@ boost::asio::awaitable<void> pump(common::context& from, http::body_writer& to,
                                   std::function<std::string()> next,
                                   std::function<bool()> may) {
   const auto pause = common::actor_bridge::here().open_inbox();
-  while (!from.client_gone() && may()) {
+  bool is_allowed = true;
+  const interval_hook recheck(*from.admission->monitor(),
+                              [&] { is_allowed = is_allowed && may(); });
+  while (!from.client_gone() && is_allowed) {
     if (const auto part = next(); !part.empty()) {
+      if (!may()) // the part may be newer than a revocation
+        break;
       const bool is_there = co_await to.write(part);
       if (!is_there)
         break;

@@ -5,9 +5,8 @@
 #include "actors/core/model/apply_step.hpp"
 #include "muster/catalog.pb.h"
 
-/// Documents are records whose rules belong to a front end. The front end
-/// decides from its node's snapshot, and the change applies only if its guards
-/// still hold.
+/// Documents are named records of any kind, with optional guards for
+/// compare-and-set. The rules of some kinds are in model/consul.
 namespace muster::model::catalog {
 
 /// Fails with `aborted` if a guard does not hold, and with

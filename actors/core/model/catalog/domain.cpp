@@ -19,8 +19,6 @@ namespace {
 /// Scanning for expired rows costs more than most changes, so it is rare.
 constexpr std::uint64_t forget_every = 16;
 
-applied apply_change(const apply_step& step, const pb::CatalogChange& change);
-
 applied apply_batch(const apply_step& step, const pb::CatalogBatch& batch) {
   draft_state draft(step.state);
   auto out = step.done(0, false);
@@ -29,7 +27,8 @@ applied apply_batch(const apply_step& step, const pb::CatalogBatch& batch) {
       return step.refuse(
           errc::invalid_argument,
           "a batch cannot contain a transaction, a restore or another batch");
-    out = apply_change({step.time_ms, step.partition, step.index, draft}, each);
+    out = catalog::apply_change(
+        {step.time_ms, step.partition, step.index, draft}, each);
     if (out.result.code != errc::ok)
       return out;
   }
@@ -37,7 +36,8 @@ applied apply_batch(const apply_step& step, const pb::CatalogBatch& batch) {
   return out;
 }
 
-applied end_session(const apply_step& step, const pb::SessionEnd& what) {
+applied end_session_on_host(const apply_step& step,
+                            const pb::SessionEnd& what) {
   const auto session = catalog::session_table::get(step.state, what.id());
   auto out = catalog::end_session(step, what);
   if (session)
@@ -45,7 +45,10 @@ applied end_session(const apply_step& step, const pb::SessionEnd& what) {
   return out;
 }
 
-applied apply_change(const apply_step& step, const pb::CatalogChange& change) {
+} // namespace
+
+applied catalog::apply_change(const apply_step& step,
+                              const pb::CatalogChange& change) {
   switch (change.what_case()) {
   case pb::CatalogChange::kTxn: {
     auto out = step.done(0, false);
@@ -57,7 +60,7 @@ applied apply_change(const apply_step& step, const pb::CatalogChange& change) {
   case pb::CatalogChange::kSessionRenew:
     return catalog::renew_session(step, change.session_renew());
   case pb::CatalogChange::kSessionEnd:
-    return end_session(step, change.session_end());
+    return end_session_on_host(step, change.session_end());
   case pb::CatalogChange::kRegistration:
     return catalog::register_all(step, change.registration());
   case pb::CatalogChange::kDeregistration:
@@ -75,8 +78,6 @@ applied apply_change(const apply_step& step, const pb::CatalogChange& change) {
   }
 }
 
-} // namespace
-
 result<void> catalog_domain::check(const std::string& change) {
   pb::CatalogChange parsed;
   if (!parsed.ParseFromString(change)
@@ -92,7 +93,7 @@ applied catalog_domain::apply(const apply_step& step,
     return step.refuse(errc::invalid_argument, "malformed catalog change");
   if (step.index.value % forget_every == 0)
     catalog::forget_old_keys(step);
-  return apply_change(step, parsed);
+  return catalog::apply_change(step, parsed);
 }
 
 void catalog_domain::query(const state_reader& state, const pb::RowsRead& what,

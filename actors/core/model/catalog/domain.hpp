@@ -7,7 +7,16 @@
 #include "actors/core/model/domain_list.hpp"
 #include "muster/query.pb.h"
 
+namespace muster::pb {
+class CatalogChange;
+} // namespace muster::pb
+
 namespace muster::model {
+
+namespace catalog {
+/// For other domains, which must report the rows of `watched_tables` too.
+applied apply_change(const apply_step& step, const pb::CatalogChange& change);
+} // namespace catalog
 
 /// Hosts with their services and checks, sessions, and the keys that sessions
 /// lock. Changes have their own message type (catalog.proto), so adding one

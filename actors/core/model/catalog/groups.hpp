@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -13,6 +14,8 @@ std::string lower(std::string_view name);
 
 /// The check by which agents report whether their host is alive.
 inline constexpr std::string_view host_is_alive = "serfHealth";
+/// A sidecar without a port gets the lowest free one from this port on.
+inline constexpr std::uint32_t first_sidecar_port = 21'000;
 
 inline constexpr std::string_view all_sessions = "sessions";
 inline constexpr std::string_view all_hosts = "hosts";

@@ -78,7 +78,7 @@ refusal taken(const state_reader& state, const pb::HostRecord& record,
 
 void remove_check(const apply_step& step, const std::string& key,
                   const pb::CheckRecord& check) {
-  check_table::erase(step.state, key);
+  check_table::erase(step.state, key, check);
   touch(step, all_checks);
   const auto service =
       check.service_id().empty()
@@ -98,9 +98,17 @@ std::vector<pb::CheckRecord> checks_about(const state_reader& state,
                                           std::string_view host,
                                           std::string_view service_id) {
   std::vector<pb::CheckRecord> out;
+  if (!service_id.empty() && are_lookups_complete(state)) {
+    for (const auto& key :
+         values_below(state, checks_by_service::id, on_host(host, service_id)))
+      if (auto check = check_table::get(state, key);
+          check && check->service_id() == service_id)
+        out.push_back(std::move(*check));
+    return out;
+  }
   scan_prefix(state, check_table::id, host_key(host),
               [&](std::string_view, std::string_view value) {
-                // No stored index exists. This test avoids most parsing.
+                // This test avoids most parsing.
                 if (value.contains(service_id))
                   if (auto check = check_table::parse(value);
                       check.service_id() == service_id)
@@ -201,7 +209,7 @@ bool update_check(const apply_step& step, const pb::CheckUpdate& what) {
     return false;
   if (what.renews()) {
     record->set_renewals(record->renewals() + 1);
-    check_table::put(step.state, key, *record);
+    check_table::put(step.state, key, *record, record);
   }
   if (record->status() == what.status() && record->output() == what.output())
     return true;

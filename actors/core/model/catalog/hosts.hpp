@@ -15,8 +15,8 @@ namespace muster::model::catalog {
 
 using refusal = std::optional<std::string>;
 
-/// The checks of one service, in the order of their IDs. Scans all checks of
-/// the host.
+/// The checks of one service, in the order of their IDs. Until the indexes
+/// of lookups.hpp are complete, it scans all checks of the host.
 std::vector<pb::CheckRecord> checks_about(const state_reader& state,
                                           std::string_view host,
                                           std::string_view service_id);

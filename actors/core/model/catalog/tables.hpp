@@ -6,6 +6,7 @@
 
 #include "actors/core/model/apply_step.hpp"
 #include "actors/core/model/catalog/groups.hpp"
+#include "actors/core/model/catalog/lookups.hpp"
 #include "actors/core/model/table.hpp"
 #include "muster/catalog.pb.h"
 
@@ -48,13 +49,13 @@ using session_table = table<table_id{76}, pb::SessionRecord, sessions_by_need>;
 using hosts_by_id = lookup_index<table_id{79}, id_of_host>;
 using host_table = table<table_id{78}, pb::HostRecord, hosts_by_id>;
 using services_by_name = lookup_index<table_id{81}, name_of_service>;
-using service_table =
-    table<table_id{80}, pb::HostedServiceRecord, services_by_name>;
-using check_table = table<table_id{82}, pb::CheckRecord>;
+using service_table = table<table_id{80}, pb::HostedServiceRecord,
+                            services_by_name, services_by_port>;
+using check_table = table<table_id{82}, pb::CheckRecord, checks_by_service>;
 using index_table = table<table_id{83}, pb::IndexRecord>;
 using documents_by_session = lookup_index<table_id{85}, session_of_document>;
-using document_table =
-    table<table_id{84}, pb::DocumentRecord, documents_by_session>;
+using document_table = table<table_id{84}, pb::DocumentRecord,
+                             documents_by_session, documents_by_field>;
 
 /// Records a change to a group of rows (groups.hpp).
 void touch(const apply_step& step, std::string_view group);

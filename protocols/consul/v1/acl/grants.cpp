@@ -1,31 +1,34 @@
 #include "protocols/consul/v1/acl/grants.hpp"
 
 #include <algorithm>
+#include <set>
+
+#include "protocols/consul/v1/base/record_writes.hpp"
 
 namespace muster::consul::v1 {
 
 namespace {
 
 struct linked {
-  std::string_view list, sort, word;
+  std::string_view list, sort;
 };
-constexpr linked links[] = {{"Policies", acl_policies, "policy"},
-                            {"Roles", acl_roles, "role"}};
+constexpr linked links[] = {{"Policies", acl_policies}, {"Roles", acl_roles}};
 
 void settle_links(const call& c, json::object& of, const linked& to) {
   json::array out;
+  std::set<std::string> seen;
   for (const auto& link : objects_of(of, to.list)) {
-    const auto id = text_of(link, "ID");
-    const auto name = text_of(link, "Name");
-    const auto found = id.empty() ? find_acl_named(c, to.sort, name)
-                                  : find_acl(c, to.sort, id);
-    if (!found)
-      refuse(500, "No such ACL " + std::string(to.word)
-                      + (id.empty() ? " with name " + quote(name)
-                                    : " with ID " + quote(id)));
-    const json::value one = {{"ID", text_of(*found, "ID")}};
-    if (std::ranges::count(out, one) == 0)
-      out.push_back(one);
+    auto id = text_of(link, "ID");
+    if (id.empty()) {
+      const auto name = text_of(link, "Name");
+      const auto found = find_acl_named(c, to.sort, name);
+      if (!found)
+        refuse(500, "No such ACL " + acl_word(to.sort) + " with name "
+                        + quote(name));
+      id = text_of(*found, "ID");
+    }
+    if (seen.insert(id).second)
+      out.push_back(json::object{{"ID", id}});
   }
   of[to.list] = std::move(out);
 }
@@ -87,23 +90,20 @@ reply acl_resource::show(const call& c,
                          const std::optional<json::object>& one) const {
   if (!one)
     refuse(404,
-           "Requested " + std::string(word) + " does not exist: ACL not found");
+           "Requested " + acl_word(sort) + " does not exist: ACL not found");
   return answer(with_links(c, *one))
       .of_documents(c, sort)
       .when(news::other_body);
 }
 
-json::object acl_resource::to_delete(const call& c) const {
-  auto one = find_acl(c, sort, c.name);
-  if (!one)
-    refuse(404, "Cannot find " + std::string(word) + " to delete");
-  return std::move(*one);
+reply acl_resource::erase(const call& c) const {
+  return after(checked(c, erase_of(sort, c.name)), flag_reply(true));
 }
 
-reply acl_resource::store(const std::string& id, json::object one,
-                          edit with) const {
+reply acl_resource::store(const call& c, const std::string& id,
+                          json::object one) const {
   return after(
-      with.put(sort, id, std::move(one)).take(),
+      checked(c, put_of(c, sort, id, std::move(one), !c.name.empty())),
       [*this, id](call& next) { return show(next, find_acl(next, sort, id)); });
 }
 
@@ -111,10 +111,8 @@ std::string acl_resource::identify(const call& c, json::object& one,
                                    const std::string& title) const {
   if (const auto given = text_of(one, "ID"); !given.empty() && given != c.name)
     refuse(400, c.name.empty() ? "Cannot specify the ID when creating a new "
-                                     + std::string(word)
+                                     + acl_word(sort)
                                : title + " ID in URL and payload do not match");
-  if (!c.name.empty() && !find_acl(c, sort, c.name))
-    refuse(500, "cannot find " + std::string(word) + ' ' + std::string(c.name));
   auto id = c.name.empty() ? draw_uuid() : std::string(c.name);
   one["ID"] = id;
   return id;

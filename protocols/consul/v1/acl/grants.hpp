@@ -23,8 +23,8 @@ inline constexpr field echoed_fields{
     "Hash|CreateIndex|ModifyIndex|CreateTime|Namespace|Partition",
     as::anything};
 
-/// Resolves links to IDs, rejecting unknown ones. `holder` is `token` or
-/// `role`.
+/// Resolves links by name to IDs, and validates the other grants. `holder` is
+/// `token` or `role`.
 void settle_grants(const call& c, json::object& of, const std::string& holder);
 
 /// Updates the names in the links, and drops dangling links.
@@ -37,14 +37,13 @@ bool has_grant(const json::object& one, std::string_view list,
 /// A document type that requests address by ID.
 struct acl_resource {
   std::string_view sort;
-  std::string_view word; ///< the type's name in errors
 
   reply show(const call& c, const std::optional<json::object>& one) const;
-  /// Returns the document that the path names, and rejects an unknown one.
-  json::object to_delete(const call& c) const;
+  /// Deletes the document that the path names.
+  reply erase(const call& c) const;
   /// Stores the document and responds with it.
-  reply store(const std::string& id, json::object one, edit with) const;
-  /// Sets `ID` to the one in the path, which must exist, or else to a new one.
+  reply store(const call& c, const std::string& id, json::object one) const;
+  /// Sets `ID` to the one in the path, or else to a new one.
   std::string identify(const call& c, json::object& one,
                        const std::string& title) const;
 };

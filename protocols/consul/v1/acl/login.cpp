@@ -6,6 +6,7 @@
 #include "protocols/consul/v1/acl/jwt.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/record_writes.hpp"
 
 namespace muster::consul::v1 {
 
@@ -35,8 +36,8 @@ namespace login_api {
 
 using namespace std::chrono_literals;
 
-constexpr acl_resource methods{acl_methods, "auth method"};
-constexpr acl_resource bindings{acl_bindings, "binding rule"};
+constexpr acl_resource methods{acl_methods};
+constexpr acl_resource bindings{acl_bindings};
 
 constexpr field method_fields[] = {{"Name"},
                                    {"Type"},
@@ -166,22 +167,7 @@ reply put_method(call& c) {
     one["MaxTokenTTL"] = duration_text(ttl);
   }
   one["Config"] = read_jwt_config(one["Config"]);
-  return methods.store(name, std::move(one), edit(c));
-}
-
-/// Also deletes the method's binding rules and the tokens that it issued.
-reply erase_method(call& c) {
-  methods.to_delete(c);
-  edit change(c);
-  change.erase(acl_methods, c.name)
-      .relies_on(acl_bindings)
-      .relies_on(acl_tokens);
-  constexpr auto by = catalog::document_field::auth_method;
-  for (const auto& each : documents_with(c, acl_bindings, by, c.name))
-    change.erase(acl_bindings, text_of(each, "ID"));
-  for (const auto& each : documents_with(c, acl_tokens, by, c.name))
-    erase_token(each, change);
-  return after(change.take(), flag_reply(true));
+  return methods.store(c, name, std::move(one));
 }
 
 reply put_binding(call& c) {
@@ -191,30 +177,25 @@ reply put_binding(call& c) {
   const auto id = bindings.identify(c, one, "BindingRule");
   if (const auto was = find_document(c, acl_bindings, id))
     one.emplace("AuthMethod", was->at("AuthMethod"));
+  one.insert({{"Description", ""}, {"Selector", ""}});
+  auto said = bindings.store(c, id, one); // rejects an unknown method
   const auto method = find_document(c, acl_methods, text_of(one, "AuthMethod"));
-  if (!method)
-    refuse(500, "cannot find auth method with name "
-                    + quote(text_of(one, "AuthMethod")));
   if (!one.contains("BindName"))
     refuse(500, "Invalid Binding Rule: no BindName is set");
   // Reject a rule now if it would fail at every login.
-  auto anybody = identity_of(*method, json::object());
+  auto anybody = identity_of(method.value_or(json::object()), json::object());
   for (auto& [name, value] : anybody.values)
     value = "x";
   selects(one, anybody);
   json::object trial;
   bind(c, one, anybody, trial);
   settle_grants(c, trial, "binding rule");
-  one.insert({{"Description", ""}, {"Selector", ""}});
-  // A rule must not outlive its method.
-  return bindings.store(
-      id, std::move(one),
-      edit(c).relies_on(acl_methods, text_of(*method, "Name")));
+  return said;
 }
 
-reply erase_binding(call& c) {
-  bindings.to_delete(c);
-  return after(edit(c).erase(acl_bindings, c.name).take(), flag_reply(true));
+template <const acl_resource& Of>
+reply erase(call& c) {
+  return Of.erase(c);
 }
 
 template <const acl_resource& Of>
@@ -264,7 +245,9 @@ reply admit(const call& c, const json::object& given, std::string_view keys) {
   if (const auto ttl = read_duration(text_of(method, "MaxTokenTTL")))
     one["ExpirationTime"] =
         time_text(to_unix_ms(c.now + std::chrono::floor<milliseconds>(*ttl)));
-  return store_token(c, std::move(one), edit(c).relies_on(acl_methods, name));
+  auto write = token_write(c, std::move(one), token_put::CREATE);
+  write.mutable_token()->set_method_index(index_of(method, "ModifyIndex"));
+  return store_token(c, std::move(write));
 }
 
 reply log_in(call& c) {
@@ -284,9 +267,8 @@ reply log_out(call& c) {
     refuse(401, "Supplied token does not exist");
   if (!one->contains("AuthMethod"))
     refuse(403, "Permission denied: token wasn't created via login");
-  edit change(c);
-  erase_token(*one, change);
-  return after(change.take(), flag_reply(true));
+  return after(checked(c, erase_of(acl_tokens, text_of(*one, "AccessorID"))),
+               flag_reply(true));
 }
 
 constexpr auto read = reads(kind::acl);
@@ -298,12 +280,12 @@ constexpr endpoint table[] = {
      "only the type `jwt`"},
     {"GET", "/v1/acl/auth-method/{name}", get<methods>, read, asks},
     {"PUT", "/v1/acl/auth-method/{name}", put_method, write, of_acls},
-    {"DELETE", "/v1/acl/auth-method/{name}", erase_method, write, of_acls},
+    {"DELETE", "/v1/acl/auth-method/{name}", erase<methods>, write, of_acls},
     {"GET", "/v1/acl/binding-rules", list<bindings>, read, asks},
     {"PUT", "/v1/acl/binding-rule", put_binding, write, of_acls},
     {"GET", "/v1/acl/binding-rule/{id}", get<bindings>, read, asks},
     {"PUT", "/v1/acl/binding-rule/{id}", put_binding, write, of_acls},
-    {"DELETE", "/v1/acl/binding-rule/{id}", erase_binding, write, of_acls},
+    {"DELETE", "/v1/acl/binding-rule/{id}", erase<bindings>, write, of_acls},
     {"POST", "/v1/acl/login", log_in, {}, of_acls | tokenless},
     {"POST", "/v1/acl/logout", log_out, {}, of_acls | tokenless},
 };

@@ -1,6 +1,4 @@
 // Policies, roles and policy templates.
-#include <algorithm>
-
 #include "actors/core/consul_acl/builtin.hpp"
 #include "actors/core/consul_acl/refusal.hpp"
 #include "protocols/consul/v1/acl/grants.hpp"
@@ -11,10 +9,9 @@ namespace muster::consul::v1 {
 namespace {
 namespace policy_api {
 
-constexpr acl_resource policies{acl_policies, "policy"};
-constexpr acl_resource roles{acl_roles, "role"};
-constexpr std::size_t policy_name_max = 128, role_name_max = 256,
-                      questions_max = 64;
+constexpr acl_resource policies{acl_policies};
+constexpr acl_resource roles{acl_roles};
+constexpr std::size_t questions_max = 64;
 
 constexpr field policy_fields[] = {{"ID"},
                                    {"Name"},
@@ -32,57 +29,22 @@ constexpr field role_fields[] = {
     {"TemplatedPolicies", as::objects, templated_fields},
     echoed_fields};
 
-bool is_built_in(std::string_view id) {
-  return std::ranges::count(acl::builtin_policies(), id,
-                            &acl::builtin_policy::id)
-         != 0;
-}
-
-std::string unique_name(const call& c, const json::object& one,
-                        std::string_view sort, const std::string& title) {
-  auto name = text_of(one, "Name");
-  if (name.empty())
-    refuse(500, "Invalid " + title + ": no Name is set");
-  if (const auto other = find_acl_named(c, sort, name);
-      other && other->at("ID") != one.at("ID"))
-    refuse(500, "Invalid " + title + ": A " + title + " with Name "
-                    + quote(name) + " already exists");
-  return name;
-}
-
 reply put_policy(call& c) {
   auto one =
       without_empty(read_body(c, policy_fields, "Policy decoding failed: "));
   const auto id = policies.identify(c, one, "Policy");
-  const auto name = unique_name(c, one, acl_policies, "Policy");
-  if (is_built_in(id))
-    refuse(500, "Changing a builtin policy is not permitted");
-  if (!is_made_of(name, "-_/") || std::ranges::count(name, '/') > 1
-      || name.size() > policy_name_max)
-    refuse(500, "Invalid Policy: invalid Name. Only alphanumeric characters, a "
-                "single '/', '-' and '_' are allowed");
-  if (name.starts_with('/') || name.starts_with("builtin/"))
-    refuse(500, "Invalid Policy: invalid Name. Names cannot be prefixed with "
-                "'/' or 'builtin/'");
+  one.insert({{"Description", ""}, {"Rules", ""}});
+  auto said = policies.store(c, id, with_hash(one));
   if (const auto rules = acl::read_rules(text_of(one, "Rules")); !rules)
     refuse(500, rules.error().message);
-  one.insert({{"Description", ""}, {"Rules", ""}});
-  return policies.store(
-      id, with_hash(std::move(one)),
-      edit(c).claims(acl_policies, id, catalog::document_field::name, name));
+  return said;
 }
 
 reply put_role(call& c) {
   auto one = read_body(c, role_fields, "Role decoding failed: ");
   const auto id = roles.identify(c, one, "Role");
-  const auto name = unique_name(c, one, acl_roles, "Role");
-  if (!is_made_of(name, "-_") || name.size() > role_name_max)
-    refuse(500, "Invalid Role: invalid Name. Only alphanumeric characters, '-' "
-                "and '_' are allowed");
   settle_grants(c, one, "role");
-  return roles.store(
-      id, with_hash(std::move(one)),
-      edit(c).claims(acl_roles, id, catalog::document_field::name, name));
+  return roles.store(c, id, with_hash(std::move(one)));
 }
 
 template <const acl_resource& Of>
@@ -97,11 +59,7 @@ reply by_name(call& c) {
 
 template <const acl_resource& Of>
 reply erase(call& c) {
-  const auto one = Of.to_delete(c);
-  if (is_built_in(c.name))
-    refuse(500, "Delete operation not permitted on the builtin "
-                    + text_of(one, "Name") + " policy");
-  return after(edit(c).erase(Of.sort, c.name).take(), flag_reply(true));
+  return Of.erase(c);
 }
 
 reply list_policies(call& c) {

@@ -8,6 +8,7 @@
 #include "actors/core/base/text.hpp"
 #include "actors/core/consul_acl/builtin.hpp"
 #include "actors/core/consul_acl/refusal.hpp"
+#include "actors/core/model/consul/builtin.hpp"
 #include "protocols/common/text/words.hpp"
 #include "protocols/consul/v1/acl/slow_tokens.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
@@ -16,7 +17,8 @@ namespace muster::consul::v1 {
 
 namespace {
 
-constexpr std::string_view anonymous_secret = "anonymous";
+using model::consul::anonymous_secret;
+
 /// Parsing this many bytes of rules takes a few milliseconds.
 constexpr std::size_t quick_rules_bytes_max = std::size_t{128} << 10U;
 /// The identities in a token or role expand to rules of this multiple of their
@@ -207,7 +209,7 @@ std::shared_ptr<const token> resolve_token(const call& c,
   const auto sum = sha256(secret);
   if (const auto* link = c.stored->find_document(acl_secrets, hex(sum)))
     return remembered(
-        c, catalog::json_string_at(link->record.body(), "AccessorID"));
+        c, groups::json_string_at(link->record.body(), "AccessorID"));
   return sum == sha256(c.at.recovery_token) ? recovery_token(c) : nullptr;
 }
 

@@ -10,16 +10,6 @@
 /// Resolves a request's secret to its permissions.
 namespace muster::consul::v1 {
 
-/// The ACL document types. Tokens are keyed by accessor, and `acl_secrets` maps
-/// the digest of a secret to its accessor.
-inline constexpr std::string_view acl_tokens = "acl-token",
-                                  acl_secrets = "acl-secret",
-                                  acl_policies = "acl-policy",
-                                  acl_roles = "acl-role",
-                                  acl_methods = "acl-method",
-                                  acl_bindings = "acl-binding",
-                                  acl_bootstrap = "acl-bootstrap";
-
 /// Replaces a secret that the caller is not allowed to see.
 inline constexpr std::string_view hidden = "<hidden>";
 

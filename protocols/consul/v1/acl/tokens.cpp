@@ -6,6 +6,7 @@
 #include "actors/core/consul_acl/refusal.hpp"
 #include "protocols/consul/v1/acl/grants.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
+#include "protocols/consul/v1/base/record_writes.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
 
 namespace muster::consul::v1 {
@@ -15,12 +16,12 @@ namespace token_api {
 
 using namespace std::chrono_literals;
 
-constexpr acl_resource tokens{acl_tokens, "token"};
+constexpr acl_resource tokens{acl_tokens};
 constexpr std::string_view failed = "Token decoding failed: ";
 constexpr std::string_view reserved = "00000000-0000-0000-0000-0000000000";
 constexpr std::string_view no_such_token =
     "token does not exist: ACL not found";
-constexpr std::size_t reaped_at_once = 1'000;
+constexpr int reaped_at_once = 1'000;
 
 constexpr field token_fields[] = {
     {"AccessorID"},
@@ -37,23 +38,12 @@ constexpr field token_fields[] = {
     {"ExpirationTTL", as::duration},
     echoed_fields};
 
-std::string link_of(std::string_view secret) {
+std::string digest_of(std::string_view secret) {
   return hex(sha256(secret));
 }
 
-/// Returns the new token's accessor ID.
-std::string add_token(const call& c, json::object one, edit& with) {
-  settle_grants(c, one, "token");
-  one.insert({{"AccessorID", draw_uuid()},
-              {"SecretID", draw_uuid()},
-              {"Local", false},
-              {"CreateTime", time_text(to_unix_ms(c.now))}});
-  auto accessor = text_of(one, "AccessorID");
-  json::object link;
-  link["AccessorID"] = accessor;
-  with.put(acl_secrets, link_of(text_of(one, "SecretID")), std::move(link));
-  with.put(acl_tokens, accessor, with_hash(std::move(one)));
-  return accessor;
+std::string accessor_in(const pb::ConsulWrite& write) {
+  return groups::json_string_at(write.token().body(), "AccessorID");
 }
 
 json::object existing(const call& c, std::string_view accessor) {
@@ -69,8 +59,7 @@ json::object for_reader(const call& c, json::object one) {
   return one;
 }
 
-void check_new_id(const call& c, const json::object& one,
-                  const std::string& which, edit& with) {
+void check_new_id(const json::object& one, const std::string& which) {
   const auto id = text_of(one, which);
   const auto invalid = "Invalid Token: " + which;
   if (id.empty())
@@ -80,11 +69,6 @@ void check_new_id(const call& c, const json::object& one,
   if (id.starts_with(reserved))
     refuse(500, invalid + " - UUIDs with the prefix " + quote(reserved)
                     + " are reserved");
-  if (c.stored->find_document(acl_tokens, id)
-      || c.stored->find_document(acl_secrets, link_of(id)))
-    refuse(500, invalid + " is already in use");
-  // Accessors are public, so none may become another token's secret.
-  with.relies_on(acl_tokens, id).relies_on(acl_secrets, link_of(id));
 }
 
 void settle_expiry(const call& c, json::object& one) {
@@ -113,13 +97,12 @@ void settle_expiry(const call& c, json::object& one) {
 
 reply create(call& c) {
   auto one = without_empty(read_body(c, token_fields, failed));
-  edit change(c);
-  check_new_id(c, one, "AccessorID", change);
-  check_new_id(c, one, "SecretID", change);
+  check_new_id(one, "AccessorID");
+  check_new_id(one, "SecretID");
   if (one.contains("AuthMethod"))
     refuse(500, "AuthMethod field is disallowed outside of login");
   settle_expiry(c, one);
-  return store_token(c, std::move(one), std::move(change));
+  return store_token(c, token_write(c, std::move(one), token_put::CREATE));
 }
 
 reply update(call& c) {
@@ -130,19 +113,16 @@ reply update(call& c) {
   const auto was = find_acl(c, acl_tokens, accessor);
   if (!was)
     refuse(500, "Cannot find token " + quote(accessor));
-  if (one.contains("SecretID") && one.at("SecretID") != was->at("SecretID"))
-    refuse(500, "Changing a token's SecretID is not permitted");
-  if (flag_of(one, "Local") != flag_of(*was, "Local"))
-    refuse(500, "Cannot toggle local mode of " + accessor);
   if (one.contains("ExpirationTTL")
       || (one.contains("ExpirationTime")
           && read_time(text_of(one, "ExpirationTime"))
                  != read_time(text_of(*was, "ExpirationTime"))))
     refuse(500, "Cannot change expiration time of " + accessor);
-  for (const auto* kept :
-       {"AccessorID", "SecretID", "AuthMethod", "ExpirationTime", "CreateTime"})
+  one["AccessorID"] = accessor;
+  one.emplace("SecretID", text_of(*was, "SecretID"));
+  for (const auto* kept : {"AuthMethod", "ExpirationTime", "CreateTime"})
     one[kept] = text_of(*was, kept);
-  return store_token(c, std::move(one), edit(c));
+  return store_token(c, token_write(c, std::move(one), token_put::UPDATE));
 }
 
 reply clone(call& c) {
@@ -156,18 +136,17 @@ reply clone(call& c) {
       one["Description"] = text;
   for (const auto* own : {"AccessorID", "SecretID", "CreateTime"})
     one.erase(own);
-  return store_token(c, std::move(one), edit(c));
+  return store_token(c, token_write(c, std::move(one), token_put::CREATE));
 }
 
 reply erase(call& c) {
-  if (c.name == acl::anonymous)
-    refuse(500, "Delete operation not permitted on the anonymous token");
+  auto said = tokens.erase(c);
   if (c.name == c.who->caller.who->name)
     refuse(500,
            "Deletion of the request's authorization token is not permitted");
-  edit change(c);
-  erase_token(tokens.to_delete(c), change);
-  return after(change.take(), flag_reply(true));
+  if (!find_acl(c, acl_tokens, c.name)) // it has expired
+    refuse(404, "Cannot find token to delete");
+  return said;
 }
 
 void expand(const call& c, json::object& one) {
@@ -232,31 +211,31 @@ json::object management_token(std::string_view description,
           {"Policies", json::array(1, link)}};
 }
 
-reply bootstrap(call& c) {
+std::string bootstrap_secret(const call& c) {
   static constexpr field fields[] = {{"BootstrapSecret"}};
-  if (const auto* done = c.stored->find_document(acl_bootstrap, {}))
-    refuse(403,
-           "Permission denied: ACL bootstrap no longer allowed (reset index: "
-               + std::to_string(done->record.create_index()) + ')');
   // The first caller would bypass the accounts or preempt the settings' token.
   if (c.at.has_accounts || !c.at.management_token.empty())
     refuse(403,
            "Permission denied: ACL bootstrap is disabled on this cluster; use "
            "the token in the setting consul.acl.tokens.initial-management");
-  const auto secret =
+  auto secret =
       c.body.empty() ? "" : text_of(read_body(c, fields), "BootstrapSecret");
   if (!secret.empty() && !uuid_fault(secret).empty())
     refuse(500, std::string(uuid_fault(secret)));
-  edit change(c);
-  const auto accessor = add_token(
+  return secret;
+}
+
+reply bootstrap(call& c) {
+  // A second bootstrap gets Consul's error, whatever else is wrong with it.
+  const auto secret = is_bootstrapped(c) ? "" : bootstrap_secret(c);
+  const auto write = token_write(
       c, management_token("Bootstrap Token (Global Management)", secret),
-      change);
-  return after(change.put(acl_bootstrap, {}, {}).take(),
-               [accessor](call& next) {
-                 auto one = existing(next, accessor);
-                 one["ID"] = text_of(one, "SecretID");
-                 return answer(one);
-               });
+      token_put::BOOTSTRAP);
+  return after(checked(c, write), [accessor = accessor_in(write)](call& next) {
+    auto one = existing(next, accessor);
+    one["ID"] = text_of(one, "SecretID");
+    return answer(one);
+  });
 }
 
 constexpr auto read = reads(kind::acl);
@@ -280,43 +259,56 @@ endpoint_list token_endpoints() {
   return token_api::table;
 }
 
-reply store_token(const call& c, json::object one, edit with) {
-  const auto accessor = token_api::add_token(c, std::move(one), with);
-  return after(with.take(), [accessor](call& next) {
+pb::ConsulWrite token_write(const call& c, json::object one,
+                            token_put::Mode mode) {
+  settle_grants(c, one, "token");
+  one.insert({{"AccessorID", draw_uuid()},
+              {"SecretID", draw_uuid()},
+              {"Local", false},
+              {"CreateTime", time_text(to_unix_ms(c.now))}});
+  const auto accessor = text_of(one, "AccessorID");
+  pb::ConsulWrite out;
+  auto& put = *out.mutable_token();
+  put.set_mode(mode);
+  put.set_accessor_digest(token_api::digest_of(accessor));
+  put.set_secret_digest(token_api::digest_of(text_of(one, "SecretID")));
+  put.set_body(stored_body(c, acl_tokens, accessor, with_hash(std::move(one))));
+  return out;
+}
+
+reply store_token(const call& c, pb::ConsulWrite write) {
+  const auto accessor = token_api::accessor_in(write);
+  return after(checked(c, std::move(write)), [accessor](call& next) {
     return answer(token_api::existing(next, accessor));
   });
 }
 
-void erase_token(const json::object& one, edit& with) {
-  with.erase(acl_tokens, text_of(one, "AccessorID"))
-      .erase(acl_secrets, token_api::link_of(text_of(one, "SecretID")));
-}
-
-std::optional<pb::CatalogChange> seed_tokens(const call& c) {
+std::optional<record_write> seed_tokens(const call& c) {
   const auto& secret = c.at.management_token;
   if (!c.at.acl_enabled || secret.empty()
-      || c.stored->find_document(acl_secrets, token_api::link_of(secret)))
+      || c.stored->find_document(acl_secrets, token_api::digest_of(secret)))
     return std::nullopt;
-  edit change(c);
-  token_api::add_token(
-      c, token_api::management_token("Initial Management Token", secret),
-      change);
-  return change.put(acl_bootstrap, {}, {}).take();
+  auto one = token_api::management_token("Initial Management Token", secret);
+  return checked(c, token_write(c, std::move(one), token_put::SEED));
 }
 
-std::optional<pb::CatalogChange> reap_tokens(const call& c) {
-  edit change(c);
-  std::size_t count = 0;
+std::optional<record_write> reap_tokens(const call& c) {
+  pb::ConsulWrite write;
+  auto& expired = *write.mutable_expired();
   // The times are UTC in one format, so text order is chronological.
   c.stored->documents_by(acl_tokens, catalog::document_field::expiration,
                          [&](const catalog::document& each) {
                            const auto one = shown(each);
                            if (!has_expired(c, one))
                              return false;
-                           erase_token(one, change);
-                           return ++count < token_api::reaped_at_once;
+                           expired.add_accessors(std::string(each.own_name()));
+                           expired.set_until(text_of(one, "ExpirationTime"));
+                           return expired.accessors_size()
+                                  < token_api::reaped_at_once;
                          });
-  return count == 0 ? std::nullopt : std::optional(change.take());
+  if (expired.accessors().empty())
+    return std::nullopt;
+  return checked(c, std::move(write));
 }
 
 } // namespace muster::consul::v1

@@ -14,6 +14,7 @@
 
 #include "actors/core/catalog/table_snapshot.hpp"
 #include "actors/core/cluster/members.hpp"
+#include "actors/core/model/consul/rules.hpp"
 #include "protocols/common/requests/params.hpp"
 #include "protocols/consul/v1/base/context.hpp"
 
@@ -26,6 +27,7 @@ namespace catalog = muster::catalog;
 namespace groups = model::catalog;
 using access::action;
 using acl::kind;
+using namespace model::catalog::document_kind;
 
 /// A status and plain text. Handlers throw it, and `run` turns it into a reply.
 struct refused {
@@ -108,6 +110,12 @@ struct outcome {
   std::string data = {};
 };
 
+/// One write in two forms, of which one is proposed (record_writes.hpp).
+struct record_write {
+  pb::ConsulWrite command;
+  pb::CatalogChange guarded; ///< for a cluster with members of older releases
+};
+
 /// Transfers leadership to a member, or removes it from the cluster.
 struct member_order {
   bool leads = false;
@@ -156,8 +164,8 @@ struct reply {
 
   /// If an effect is set, `then` builds the response from a call that reflects
   /// it. If a change fails with `aborted`, the handler runs again instead.
-  std::variant<std::monostate, pb::CatalogChange, member_order, slow_work,
-               download, handed_over>
+  std::variant<std::monostate, pb::CatalogChange, record_write, member_order,
+               slow_work, download, handed_over>
       effect = {};
   std::function<reply(call&, const outcome&)> then = {};
 

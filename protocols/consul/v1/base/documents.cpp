@@ -34,28 +34,31 @@ std::vector<json::object> documents_with(const call& c, std::string_view sort,
   return out;
 }
 
+std::string stored_body(const call& c, std::string_view sort,
+                        std::string_view name, json::object body) {
+  body.stable_erase("CreateIndex");
+  body.stable_erase("ModifyIndex");
+  auto out = json::serialize(body);
+  // An entry that an older version stored can always be made smaller.
+  const auto* stored = c.stored->find_document(sort, name);
+  if (stored == nullptr)
+    limit_length("The entry's name", name);
+  if (stored == nullptr || out.size() > stored->record.body().size())
+    limit_length("The entry", out, record_bytes_max);
+  return out;
+}
+
 pb::DocumentChange::Write& edit::write(std::string_view sort,
                                        std::string_view name) {
-  relies_on(sort, name);
   auto& out = *change_.mutable_documents()->add_writes();
   out.set_kind(std::string(sort));
   out.set_name(std::string(name));
   return out;
 }
 
-edit& edit::put(std::string_view sort, std::string_view name, json::object body,
-                std::string_view session) {
-  body.stable_erase("CreateIndex");
-  body.stable_erase("ModifyIndex");
-  auto& one = write(sort, name);
-  one.set_body(json::serialize(body));
-  // An entry that an older version stored can always be made smaller.
-  const auto* stored = seen_.find_document(sort, name);
-  if (stored == nullptr)
-    limit_length("The entry's name", name);
-  if (stored == nullptr || one.body().size() > stored->record.body().size())
-    limit_length("The entry", one.body(), record_bytes_max);
-  one.set_session(std::string(session));
+edit& edit::put(std::string_view sort, std::string_view name,
+                json::object body) {
+  write(sort, name).set_body(stored_body(call_, sort, name, std::move(body)));
   return *this;
 }
 
@@ -64,28 +67,15 @@ edit& edit::erase(std::string_view sort, std::string_view name) {
   return *this;
 }
 
-edit& edit::relies_on(std::string_view sort, std::string_view name) {
-  auto& guard = *change_.mutable_documents()->add_guards();
-  guard.set_kind(std::string(sort));
-  guard.set_name(std::string(name));
-  if (const auto* one = seen_.find_document(sort, name))
-    guard.set_index(one->record.modify_index());
+edit& edit::with_cas() {
+  if (const auto index = call_.number("cas")) {
+    const auto& last = *change_.documents().writes().rbegin();
+    auto& guard = *change_.mutable_documents()->add_guards();
+    guard.set_kind(last.kind());
+    guard.set_name(last.name());
+    guard.set_index(*index);
+  }
   return *this;
-}
-
-edit& edit::relies_on(std::string_view sort) {
-  auto& guard = *change_.mutable_documents()->add_guards();
-  guard.set_kind(std::string(sort));
-  guard.set_index(seen_.index_of(groups::index_of_documents(sort)));
-  return *this;
-}
-
-edit& edit::claims(std::string_view sort, std::string_view name,
-                   std::string_view field, std::string_view value) {
-  for (const auto* owner : seen_.documents_with(sort, field, value))
-    if (owner->own_name() == name)
-      return relies_on(sort, name);
-  return relies_on(sort);
 }
 
 bool cas_holds(const call& c, std::string_view sort, std::string_view name) {

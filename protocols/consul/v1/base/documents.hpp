@@ -1,6 +1,7 @@
 #pragma once
 
 #include <optional>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -22,22 +23,21 @@ std::vector<json::object> documents_with(const call& c, std::string_view sort,
                                          std::string_view field,
                                          std::string_view value);
 
-/// A change that applies only if the documents that it names have not changed
-/// since the call's snapshot.
+/// Serializes a document without its indexes, and rejects one that is too
+/// large.
+std::string stored_body(const call& c, std::string_view sort,
+                        std::string_view name, json::object body);
+
+/// A change of documents that have no rules. The last write wins.
 class edit {
 public:
-  explicit edit(const call& c) : seen_(*c.stored) {}
+  explicit edit(const call& c) : call_(c) {}
 
-  edit& put(std::string_view sort, std::string_view name, json::object body,
-            std::string_view session = {});
+  edit& put(std::string_view sort, std::string_view name, json::object body);
   edit& erase(std::string_view sort, std::string_view name);
-  /// Makes the change depend on one document, or on all documents of a kind.
-  edit& relies_on(std::string_view sort, std::string_view name);
-  edit& relies_on(std::string_view sort);
-  /// The document takes a value that must be unique in an indexed `field`. This
-  /// conflicts with other writes of its sort only if it lacks the value now.
-  edit& claims(std::string_view sort, std::string_view name,
-               std::string_view field, std::string_view value);
+  /// With `?cas=`, the change applies only if the document that was written
+  /// last has that index.
+  edit& with_cas();
 
   pb::CatalogChange take() { return std::move(change_); }
 
@@ -45,7 +45,7 @@ private:
   pb::DocumentChange::Write& write(std::string_view sort,
                                    std::string_view name);
 
-  const catalog::table_snapshot& seen_;
+  const call& call_;
   pb::CatalogChange change_;
 };
 

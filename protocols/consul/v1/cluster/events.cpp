@@ -64,10 +64,7 @@ reply fire(call& c) {
   const auto all = oldest_first(c);
   for (std::size_t at = 0; at + kept_max <= all.size(); ++at)
     added.erase(events, all[at]->own_name());
-  auto change = added.take();
-  // Without guards, two requests that drop the same old event do not conflict.
-  change.mutable_documents()->clear_guards();
-  return after(std::move(change), answer(event));
+  return after(added.take(), answer(event));
 }
 
 bool reaches(const call& c, const json::object& event,

@@ -130,7 +130,7 @@ reply put_autopilot(call& c) {
     return flag_reply(false);
   for (const auto* span : {"LastContactThreshold", "ServerStabilizationTime"})
     given[span] = duration_text(nanoseconds{integer_of(given, span)});
-  return after(edit(c).put(settings, autopilot, given).take(),
+  return after(edit(c).put(settings, autopilot, given).with_cas().take(),
                flag_reply(true));
 }
 

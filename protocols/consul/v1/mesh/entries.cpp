@@ -86,7 +86,7 @@ reply put(call& c) {
     settle_intentions(entry);
   if (!cas_holds(c, entries_of(of.name), name))
     return flag_reply(false);
-  return after(edit(c).put(entries_of(of.name), name, entry).take(),
+  return after(edit(c).put(entries_of(of.name), name, entry).with_cas().take(),
                flag_reply(true));
 }
 
@@ -143,7 +143,7 @@ reply erase(call& c) {
   c.require(action::write, of.written_as, thing(of.written_as, name));
   if (!cas_holds(c, entries_of(word), name))
     return flag_reply(false);
-  return after(edit(c).erase(entries_of(word), name).take(),
+  return after(edit(c).erase(entries_of(word), name).with_cas().take(),
                json_reply(c.has("cas") ? "true" : "{}"));
 }
 

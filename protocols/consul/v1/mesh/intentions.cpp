@@ -9,6 +9,8 @@
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/json_filters.hpp"
+#include "protocols/consul/v1/base/lengths.hpp"
+#include "protocols/consul/v1/base/record_writes.hpp"
 #include "protocols/consul/v1/mesh/entries.hpp"
 #include "protocols/consul/v1/mesh/entry_reader.hpp"
 
@@ -25,11 +27,6 @@ constexpr field intention_fields[] = {{"SourceName"},
                                       {"Permissions", as::anything},
                                       {"Meta", as::text_map},
                                       {"*"}};
-
-const std::string& entries() {
-  static const auto sort = entries_of(intentions_kind);
-  return sort;
-}
 
 json::object intention_of(const json::object& entry,
                           const json::object& source) {
@@ -57,7 +54,7 @@ entry_map entries_to(const call& c,
                      std::initializer_list<std::string_view> destinations) {
   entry_map out;
   for (const auto name : destinations)
-    if (const auto* one = c.stored->find_document(entries(), name))
+    if (const auto* one = c.stored->find_document(intentions, name))
       out[one->name] = one;
   return out;
 }
@@ -66,7 +63,7 @@ entry_map entries_with(const call& c, std::string_view by,
                        std::initializer_list<std::string_view> values) {
   entry_map out;
   for (const auto value : values)
-    for (const auto* one : c.stored->documents_with(entries(), by, value))
+    for (const auto* one : c.stored->documents_with(intentions, by, value))
       out[one->name] = one;
   return out;
 }
@@ -108,7 +105,7 @@ bool may_read(const call& c, const json::object& one) {
 reply list(call& c) {
   const auto fits = intention_filter(c);
   entry_map all;
-  for (const auto* each : c.stored->documents_of(entries()))
+  for (const auto* each : c.stored->documents_of(intentions))
     all[each->name] = each;
   json::array out;
   for (const auto& each : intentions_in(all))
@@ -116,7 +113,7 @@ reply list(call& c) {
       c.is_filtered = true;
     else if (fits(each))
       out.push_back(each);
-  return answer(out).of_documents(c, entries());
+  return answer(out).of_documents(c, intentions);
 }
 
 reply match(call& c) {
@@ -136,7 +133,7 @@ reply match(call& c) {
         found.push_back(each);
     out[name] = found.empty() ? json::value() : found;
   }
-  return answer(out).of_documents(c, entries());
+  return answer(out).of_documents(c, intentions);
 }
 
 /// Whether each source of one destination is allowed.
@@ -163,7 +160,7 @@ std::optional<bool> verdict_for(const call& c, std::string_view source,
                                 std::string_view destination) {
   for (const auto to : {destination, any}) {
     const auto entry =
-        c.stored->documents().find(groups::document_key(entries(), to));
+        c.stored->documents().find(groups::document_key(intentions, to));
     if (!entry)
       continue;
     const auto verdicts = verdicts_of(c, entry);
@@ -223,28 +220,59 @@ json::object source_of(const json::object& given, std::string_view name,
        {"LegacyMeta", object_of(given, "Meta")}});
 }
 
+/// Sets the source's type and precedence. If it is invalid, returns the part of
+/// the error that follows the source's place in its entry.
+std::string settle_source(json::object& one, std::string_view destination) {
+  static constexpr const char* no_action =
+      ".Action must be set to 'allow' or 'deny'";
+  const auto has_action = [](const json::object& of) {
+    return text_of(of, "Action") == "allow" || text_of(of, "Action") == "deny";
+  };
+  const auto name = text_of(one, "Name");
+  if (name.empty())
+    return ".Name is required";
+  const auto permissions = objects_of(one, "Permissions");
+  if (permissions.empty() && !has_action(one))
+    return no_action;
+  if (!permissions.empty() && !text_of(one, "Action").empty())
+    return ".Action must be omitted if Permissions are specified";
+  for (std::size_t at = 0; at < permissions.size(); ++at)
+    if (!has_action(permissions[at]))
+      return ".Permissions[" + std::to_string(at) + ']' + no_action;
+  one["Type"] = "consul";
+  // As in Consul, an exact destination outranks an exact source.
+  one["Precedence"] = (destination == any ? 6 : 9) - (name == any ? 1 : 0);
+  return {};
+}
+
 /// Removes one source from a destination's entry and adds another. Both are
-/// optional.
+/// optional. If the path has an ID, that is the ID of the source `gone`.
 reply replace(const call& c, const std::string& destination,
-              const std::string& gone, const std::optional<json::object>& added,
+              const std::string& gone, std::optional<json::object> added,
               reply said) {
   if (destination.empty())
     refuse(500, "DestinationName must be set");
   c.require(action::write, kind::intention, destination);
-  auto entry = find_document(c, entries(), destination)
-                   .value_or(json::object{{"Kind", intentions_kind},
-                                          {"Name", destination}});
-  auto sources = objects_of(entry, "Sources");
-  std::erase_if(sources,
-                [&](const auto& one) { return text_of(one, "Name") == gone; });
-  if (added)
-    sources.push_back(*added);
-  if (sources.empty())
-    return after(edit(c).erase(entries(), destination).take(), std::move(said));
-  entry["Sources"] = json::array(sources.begin(), sources.end());
-  settle_intentions(entry);
-  return after(edit(c).put(entries(), destination, entry).take(),
-               std::move(said));
+  pb::ConsulWrite write;
+  auto& what = *write.mutable_intention();
+  what.set_destination(destination);
+  what.set_removed_name(gone);
+  what.set_removed_id(std::string(c.name));
+  what.set_bytes_max(record_bytes_max);
+  if (added) {
+    if (const auto fault = settle_source(*added, destination); !fault.empty()) {
+      const auto place = std::ranges::count_if(
+          intentions_in(entries_to(c, {destination})),
+          [&](const auto& one) { return text_of(one, "SourceName") != gone; });
+      refuse(500, "Sources[" + std::to_string(place) + ']' + fault);
+    }
+    what.set_added(json::serialize(*added));
+    what.set_empty_entry(stored_body(c, intentions, destination,
+                                     {{"Kind", intentions_kind},
+                                      {"Name", destination},
+                                      {"Sources", json::array()}}));
+  }
+  return after(checked(c, std::move(write)), std::move(said));
 }
 
 reply put_exact(call& c) {
@@ -284,12 +312,6 @@ reply erase(call& c) {
                  {}, flag_reply(true));
 }
 
-void require_action(const json::object& of, const std::string& place) {
-  if (const auto word = text_of(of, "Action");
-      word != "allow" && word != "deny")
-    refuse(500, place + ".Action must be set to 'allow' or 'deny'");
-}
-
 constexpr auto read = reads(kind::intention);
 constexpr auto write = writes(kind::intention);
 constexpr endpoint table[] = {
@@ -320,23 +342,12 @@ void settle_intentions(json::object& entry) {
   for (auto& one : sources) {
     const auto place = "Sources[" + std::to_string(names.size()) + ']';
     const auto name = text_of(one, "Name");
-    if (name.empty())
-      refuse(500, place + ".Name is required");
     if (!names.insert(name).second)
       refuse(500, place + " defines " + quote(name) + " more than once");
-    const auto permissions = objects_of(one, "Permissions");
-    if (permissions.empty())
-      intention_api::require_action(one, place);
-    else if (!text_of(one, "Action").empty())
-      refuse(500,
-             place + ".Action must be omitted if Permissions are specified");
-    for (std::size_t at = 0; at < permissions.size(); ++at)
-      intention_api::require_action(
-          permissions[at], place + ".Permissions[" + std::to_string(at) + ']');
-    one["Type"] = "consul";
-    // As in Consul, an exact destination outranks an exact source.
-    one["Precedence"] = (text_of(entry, "Name") == intention_api::any ? 6 : 9)
-                        - (name == intention_api::any ? 1 : 0);
+    if (const auto fault =
+            intention_api::settle_source(one, text_of(entry, "Name"));
+        !fault.empty())
+      refuse(500, place + fault);
   }
   entry["Sources"] = json::array(sources.begin(), sources.end());
 }

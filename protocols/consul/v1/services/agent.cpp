@@ -95,7 +95,7 @@ pb::HostRecord host_of(const call& c, const pb::HostedServiceRecord& one) {
 reply put_service(call& c) {
   auto what = on_agent(agent_host(c));
   const auto given_from = what.checks_size();
-  const auto reservation = read_service_definition(c, what);
+  const auto port = read_service_definition(c, what);
   const auto replaces = c.query.find("replace-existing-checks");
   what.set_replaces_checks(replaces
                            && (replaces->empty() || replaces == "true"));
@@ -108,7 +108,7 @@ reply put_service(call& c) {
     vet_check(c, what.checks(at));
   }
   return register_all(c, std::move(what), text_reply(), complete_registration,
-                      reservation);
+                      port);
 }
 
 reply erase_service(call& c) {

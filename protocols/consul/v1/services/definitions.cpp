@@ -1,9 +1,7 @@
 #include "protocols/consul/v1/services/definitions.hpp"
 
 #include <algorithm>
-#include <set>
 
-#include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/services/agent_state.hpp"
 #include "protocols/consul/v1/services/records.hpp"
@@ -21,9 +19,6 @@ constexpr std::size_t meta_value_max = 512;
 constexpr std::int64_t output_bytes_max = 65'536;
 constexpr std::size_t check_headers_max = 256;
 constexpr std::size_t header_name_length_max = 256;
-constexpr std::uint32_t first_sidecar_port = 21'000;
-/// The kind of the documents that change whenever a sidecar is given a port.
-constexpr std::string_view port_choices = "sidecar-port";
 
 constexpr field probe_fields[] = {
     {"CheckID|ID"},
@@ -282,28 +277,11 @@ pb::HostedServiceRecord& add_service(const call& c, const json::object& given,
   return out;
 }
 
-std::uint32_t sidecar_port(const catalog::host* on, const std::string& id) {
+std::uint32_t port_for_sidecar(const catalog::host* on, const std::string& id) {
   if (!on)
-    return first_sidecar_port;
-  if (on->services.contains(id))
-    return on->services.at(id)->port();
-  std::set<std::uint32_t> taken;
-  for (const auto& each : on->services)
-    taken.insert(each.second->port());
-  auto port = first_sidecar_port;
-  while (taken.contains(port))
-    ++port;
-  return port;
-}
-
-/// Makes two concurrent choices of a port on one host conflict. Hosts share 256
-/// documents, so that none has to be removed with its host.
-pb::CatalogChange reserve_sidecar_port(const call& c, std::string_view host) {
-  const auto name = hex(sha256(groups::lower(host)).substr(0, 1));
-  const auto* last = c.stored->find_document(port_choices, name);
-  // Only a different body advances the document's index.
-  const std::uint64_t previous = last ? last->record.modify_index() : 0;
-  return edit(c).put(port_choices, name, {{"Previous", previous}}).take();
+    return groups::first_sidecar_port;
+  const auto known = on->services.get(id);
+  return known ? known->port() : on->free_sidecar_port();
 }
 
 /// What it does not say follows from its service.
@@ -315,8 +293,7 @@ json::object complete_sidecar(json::object out, const json::object& service,
   out["ID"] = id;
   out.emplace("Kind", proxy_kind);
   out.emplace("Name", name + "-sidecar-proxy");
-  if (!out.contains("Port")) // finding a free port scans the node's services
-    out.emplace("Port", std::int64_t{sidecar_port(on, id)});
+  out.emplace("Port", std::int64_t{port_for_sidecar(on, id)});
   for (const auto* inherited : {"Address", "Tags", "Meta"})
     if (service.contains(inherited))
       out.emplace(inherited, service.at(inherited));
@@ -338,20 +315,29 @@ json::object complete_sidecar(json::object out, const json::object& service,
 
 } // namespace
 
-pb::CatalogChange read_service_definition(const call& c,
-                                          pb::Registration& into) {
+std::optional<sidecar_port> read_service_definition(const call& c,
+                                                    pb::Registration& into) {
   const auto given = read_body(c, agent_service_fields);
   const auto id = add_service(c, given, into).id();
   keep_on_known_host(c, into);
   const auto* sent = object_of(given, "Connect").if_contains("SidecarService");
   if (!sent)
-    return {};
+    return std::nullopt;
   const auto sidecar = without_empty(read_object(*sent, agent_service_fields));
   const auto on = c.stored->find_host(into.host().name());
-  add_service(c, complete_sidecar(sidecar, given, id, on.get()), into)
-      .set_sidecar_of(id);
-  return sidecar.contains("Port") ? pb::CatalogChange{}
-                                  : reserve_sidecar_port(c, into.host().name());
+  const auto first_check = into.checks_size();
+  auto& added =
+      add_service(c, complete_sidecar(sidecar, given, id, on.get()), into);
+  added.set_sidecar_of(id);
+  if (sidecar.contains("Port"))
+    return std::nullopt;
+  sidecar_port out;
+  for (const auto& each : added.tagged_addresses())
+    if (!object_of(sidecar, "TaggedAddresses").contains(each.first))
+      out.add_tagged_addresses(each.first);
+  if (checks_in(sidecar).empty())
+    out.set_check_id(into.checks(first_check).id());
+  return out;
 }
 
 pb::CheckRecord read_check_definition(const call& c) {

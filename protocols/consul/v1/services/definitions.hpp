@@ -1,8 +1,9 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 
-#include "protocols/consul/v1/base/call.hpp"
+#include "protocols/consul/v1/services/records.hpp"
 
 /// Service and check definitions in the format of the agent API.
 namespace muster::consul::v1 {
@@ -11,10 +12,10 @@ namespace muster::consul::v1 {
 inline constexpr std::uint32_t output_bytes_default = 4'096;
 
 /// Adds the body's service with its checks, and then its sidecar, and settles
-/// which host they are on. If it chooses the sidecar's port, it returns the
-/// change that reserves it, which must be applied with the registration.
-pb::CatalogChange read_service_definition(const call& c,
-                                          pb::Registration& into);
+/// which host they are on. If it chooses the sidecar's port, the result says
+/// where to change it if another registration takes it first.
+std::optional<sidecar_port> read_service_definition(const call& c,
+                                                    pb::Registration& into);
 
 pb::CheckRecord read_check_definition(const call& c);
 

@@ -11,6 +11,7 @@
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
+#include "protocols/consul/v1/base/record_writes.hpp"
 #include "protocols/consul/v1/services/views.hpp"
 
 namespace muster::consul::v1 {
@@ -18,7 +19,7 @@ namespace muster::consul::v1 {
 namespace {
 namespace query_api {
 
-constexpr std::string_view queries = "query";
+constexpr auto queries = prepared_queries;
 constexpr std::string_view not_applied = "raft apply failed: ";
 constexpr std::size_t regexp_length_max = 1'024;
 
@@ -135,7 +136,7 @@ void limit_regexp(const json::object& query) {
     renderer::fault("Bad Regexp: expression too large");
 }
 
-void validate(const call& c, const json::object& query) {
+void validate(const json::object& query) {
   const auto invalid = [](const std::string& why) {
     refuse(500, "Invalid prepared query: " + why);
   };
@@ -163,66 +164,55 @@ void validate(const call& c, const json::object& query) {
     rendered(query, name);
   else if (!type.empty())
     renderer::fault("Bad Template.Type '" + type + "'");
-  const auto require_unused = [&](std::string_view field) {
-    for (const auto* other : c.stored->documents_with(queries, field, name))
-      if (other->own_name() != text_of(query, "ID"))
-        refuse(500, "raft apply failed: name '" + name
-                        + "' aliases an existing query name");
-  };
-  if (!name.empty())
-    require_unused(catalog::document_field::name);
-  if (has_name(query))
-    require_unused(catalog::document_field::template_name);
-  // A query without a name needs no permission, so only its session keeps
-  // anonymous callers from filling the log.
-  if (const auto session = text_of(query, "Session");
-      !session.empty() && !c.stored->sessions().find(session))
-    refuse(500,
-           std::string(not_applied) + "invalid session \"" + session + '"');
 }
 
-reply store(call& c, std::string_view id, reply said) {
-  auto query = completed(read_body(c, query_fields), query_fields);
-  query["ID"] = id;
-  if (has_name(query))
-    c.require(action::write, kind::query, text_of(query, "Name"));
-  else
+/// Returns the name that the permission was checked for, if the query has one.
+std::optional<std::string> require_write(const call& c,
+                                         const json::object& query) {
+  if (!has_name(query)) {
     c.count_as_checked(); // its ID is the credential
-  validate(c, query);
-  edit change(c);
-  if (has_name(query))
-    change.claims(queries, id,
-                  is_template(query) ? catalog::document_field::template_name
-                                     : catalog::document_field::name,
-                  text_of(query, "Name"));
-  return after(change.put(queries, id, query, text_of(query, "Session")).take(),
-               std::move(said), not_applied);
+    return std::nullopt;
+  }
+  c.require(action::write, kind::query, text_of(query, "Name"));
+  return text_of(query, "Name");
 }
 
-void require_changeable(const call& c) {
+std::optional<std::string> require_changeable(const call& c) {
   const auto was = find_document(c, queries, c.name);
   if (!was)
     refuse(500, "Cannot modify non-existent prepared query: '"
                     + std::string(c.name) + "'");
-  if (has_name(*was))
-    c.require(action::write, kind::query, text_of(*was, "Name"));
-  else
-    c.count_as_checked(); // its ID is the credential
+  return require_write(c, *was);
+}
+
+/// A query without a name needs no permission, so only the check of its session
+/// against the snapshot keeps anonymous callers from filling the log.
+pb::ConsulWrite read_query(const call& c, std::string_view id, bool is_update) {
+  auto query = completed(read_body(c, query_fields), query_fields);
+  query["ID"] = id;
+  require_write(c, query);
+  validate(query);
+  return put_of(c, queries, id, std::move(query), is_update);
 }
 
 reply create(call& c) {
   const auto id = draw_uuid();
-  return store(c, id, answer({{"ID", id}}));
+  return after(checked(c, read_query(c, id, false)), answer({{"ID", id}}));
 }
 
 reply update(call& c) {
-  require_changeable(c);
-  return store(c, c.name, text_reply());
+  const auto name = require_changeable(c);
+  auto write = read_query(c, c.name, true);
+  if (name)
+    write.mutable_put()->set_authorized_name(*name);
+  return after(checked(c, std::move(write)), text_reply());
 }
 
 reply erase(call& c) {
-  require_changeable(c);
-  return after(edit(c).erase(queries, c.name).take(), text_reply());
+  auto write = erase_of(queries, c.name);
+  if (const auto name = require_changeable(c))
+    write.mutable_erase()->set_authorized_name(*name);
+  return after(checked(c, std::move(write)), text_reply());
 }
 
 json::object for_reader(const call& c, json::object query) {

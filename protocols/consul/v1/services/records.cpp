@@ -1,10 +1,9 @@
 #include "protocols/consul/v1/services/records.hpp"
 
 #include <algorithm>
-#include <map>
 
-#include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
+#include "protocols/consul/v1/base/record_writes.hpp"
 #include "protocols/transport/dns/address.hpp"
 
 namespace muster::consul::v1 {
@@ -78,54 +77,39 @@ void require_about(const call& c, const catalog::host& on,
     c.require(action::write, kind::service, one->second->name());
 }
 
-/// A name keeps its virtual IP, so that no address is assigned twice.
-pb::CatalogChange give_virtual_ips(const call& c, pb::Registration& what) {
-  edit given(c);
-  std::map<std::string, std::string> addresses;
-  for (auto& each : *what.mutable_services()) {
-    const auto name = groups::lower(mesh_name(each));
-    if (name.empty())
-      continue;
-    auto& tagged = (*each.mutable_tagged_addresses())[std::string(virtual_tag)];
-    tagged.set_port(each.port());
-    if (const auto known = find_document(c, virtual_ips, name)) {
-      tagged.set_address(text_of(*known, "Address"));
-      continue;
-    }
-    auto& address = addresses[name];
-    if (address.empty()) {
-      const auto n =
-          c.stored->documents().count_below(groups::document_key(virtual_ips))
-          + addresses.size();
-      address = "240." + std::to_string(n >> 16U) + '.'
-                + std::to_string((n >> 8U) % 256) + '.'
-                + std::to_string(n % 256);
-      given.relies_on(virtual_ips)
-          .put(virtual_ips, name, {{"Address", address}});
-    }
-    tagged.set_address(address);
-  }
-  return given.take();
-}
-
 reply propose(const call& c, pb::Registration what, reply said,
               registration_hook complete,
-              const pb::CatalogChange& reservation) {
+              const std::optional<sidecar_port>& port) {
   pb::CatalogBatch afterwards;
   if (complete)
     complete(c, what, afterwards);
+  const bool is_in_mesh =
+      port || std::ranges::any_of(what.services(), [](const auto& one) {
+        return !mesh_name(one).empty();
+      });
   pb::CatalogChange change;
-  if (reservation.has_documents())
-    *change.mutable_batch()->add_changes() = reservation;
-  if (auto first = give_virtual_ips(c, what); first.has_documents())
-    *change.mutable_batch()->add_changes() = std::move(first);
   auto* registers = &change;
-  if (change.has_batch() || !afterwards.changes().empty()) {
+  if (is_in_mesh || !afterwards.changes().empty()) {
     registers = change.mutable_batch()->add_changes();
     change.mutable_batch()->MergeFrom(afterwards);
   }
   *registers->mutable_registration() = std::move(what);
-  return after(std::move(change), std::move(said));
+  if (!is_in_mesh)
+    return after(std::move(change), std::move(said));
+  pb::ConsulWrite write;
+  auto& mesh = *write.mutable_registration();
+  for (const auto& each : registers->registration().services()) {
+    const auto name = groups::lower(mesh_name(each));
+    if (!c.stored->find_document(virtual_ips, name))
+      limit_length("The entry's name", name);
+    mesh.add_mesh_names(name);
+  }
+  mesh.set_first_virtual_ip(
+      c.stored->documents().count_below(groups::document_key(virtual_ips)) + 1);
+  if (port)
+    *mesh.mutable_port() = *port;
+  mesh.mutable_batch()->Swap(change.mutable_batch());
+  return after(checked(c, std::move(write)), std::move(said));
 }
 
 } // namespace
@@ -296,11 +280,11 @@ std::string mesh_name(const pb::HostedServiceRecord& one) {
 
 reply register_all(call& c, pb::Registration what, reply said,
                    registration_hook complete,
-                   const pb::CatalogChange& reservation) {
+                   const std::optional<sidecar_port>& port) {
   const auto name =
       what.services().empty() ? std::string{} : what.services(0).address();
   if (name.empty() || !c.at.resolve || dns::ip_address::parse(name))
-    return propose(c, std::move(what), std::move(said), complete, reservation);
+    return propose(c, std::move(what), std::move(said), complete, port);
   if (const auto on = c.stored->find_host(what.host().name()))
     if (const auto was = on->services.find(what.services(0).id());
         was != on->services.end() && was->second->address() == name)
@@ -308,12 +292,12 @@ reply register_all(call& c, pb::Registration what, reply said,
           was->second->resolved_address());
   return {.effect = slow_work(
               [resolve = c.at.resolve, name] { return resolve(name); }),
-          .then = [what, said, complete,
-                   reservation](call& next, const outcome& found) mutable {
+          .then = [what, said, complete, port](call& next,
+                                               const outcome& found) mutable {
             // Without an answer it is what it was, or else its host's address.
             if (found.code == errc::ok)
               what.mutable_services(0)->set_resolved_address(found.data);
-            return propose(next, what, said, complete, reservation);
+            return propose(next, what, said, complete, port);
           }};
 }
 

@@ -139,20 +139,17 @@ const catalog::host* host_with_id(const catalog::table_snapshot& in,
 /// Returns the service that `one` represents in a mesh, or "" if there is none.
 std::string mesh_name(const pb::HostedServiceRecord& one);
 
-/// The document type that assigns an `Address` to such names, and the tagged
-/// address under which instances show it.
-inline constexpr std::string_view virtual_ips = "virtual-ip";
-inline constexpr std::string_view virtual_tag = "consul-virtual";
+using sidecar_port = pb::ConsulWrite::SidecarPort;
 
 /// Completes a registration just before it is proposed, and adds changes that
 /// are applied atomically with it.
 using registration_hook = void (*)(const call& c, pb::Registration& what,
                                    pb::CatalogBatch& afterwards);
 
-/// Proposes the registration after resolving the services' host names. It
-/// succeeds only together with `reservation`, if that changes documents.
+/// Proposes the registration after resolving the services' host names. With
+/// `port`, the last service is a sidecar that gets a free port.
 reply register_all(call& c, pb::Registration what, reply said,
                    registration_hook complete = nullptr,
-                   const pb::CatalogChange& reservation = {});
+                   const std::optional<sidecar_port>& port = std::nullopt);
 
 } // namespace muster::consul::v1

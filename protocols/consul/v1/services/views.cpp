@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "actors/core/model/consul/rules.hpp"
 #include "protocols/consul/v1/services/records.hpp"
 
 namespace muster::consul::v1 {
@@ -52,8 +53,9 @@ void write_addresses(json_out& out, std::string_view name,
                      bool with_virtual = true) {
   auto all = sorted(of.tagged_addresses());
   if (!with_virtual)
-    std::erase_if(all,
-                  [](const auto& one) { return one.first == virtual_tag; });
+    std::erase_if(all, [](const auto& one) {
+      return one.first == model::consul::virtual_tag;
+    });
   if (all.empty())
     return;
   out.key(name).object();

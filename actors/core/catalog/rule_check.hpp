@@ -1,0 +1,21 @@
+#pragma once
+
+#include <expected>
+
+#include "actors/core/catalog/table_snapshot.hpp"
+#include "actors/core/model/consul/rules.hpp"
+
+/// Runs the rules of Consul's records on a snapshot. Pure, any thread.
+namespace muster::catalog {
+
+/// Returns the violated rule, or else the write as a change that every release
+/// applies. Its guards abort it if anything that the rules read has changed.
+std::expected<pb::CatalogChange, model::consul::violation>
+check_rules(const table_snapshot& in, const pb::ConsulWrite& write);
+
+/// Whether the stored indexes (model/catalog/lookups.hpp) should be built now.
+/// A small catalog is cheap to scan, and the first write that needs the indexes
+/// builds them at once.
+bool is_worth_indexing(const table_snapshot& in);
+
+} // namespace muster::catalog

@@ -1,0 +1,52 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "actors/core/model/consul/rules.hpp"
+
+/// What the files with the rules share. For this folder only.
+namespace muster::model::consul {
+
+using cause = violation::cause;
+/// Nullopt if the write is valid.
+using verdict = std::optional<violation>;
+
+violation violated(cause what, std::string_view kind,
+                   std::string_view subject = {}, std::uint64_t number = 0);
+
+/// One run of the rules: what they read, and the writes that they collect.
+struct evaluation {
+  record_reader& stored;
+  pb::DocumentChange& out;
+
+  pb::DocumentChange::Write& put(std::string_view kind, std::string_view name,
+                                 std::string body) const;
+  void erase(std::string_view kind, std::string_view name) const;
+  /// Whether a document other than `name` has this value in an indexed field.
+  bool is_taken(std::string_view kind, std::string_view field,
+                std::string_view value, std::string_view name) const;
+};
+
+// acl.cpp
+verdict put_acl_record(const evaluation& in, const pb::ConsulWrite::Put& what);
+verdict erase_acl_record(const evaluation& in,
+                         const pb::ConsulWrite::Erase& what);
+verdict put_token(const evaluation& in, const pb::ConsulWrite::TokenPut& what);
+void erase_expired_tokens(const evaluation& in,
+                          const pb::ConsulWrite::ExpiredTokens& what);
+
+// queries.cpp
+verdict put_query(const evaluation& in, const pb::ConsulWrite::Put& what);
+verdict erase_query(const evaluation& in, const pb::ConsulWrite::Erase& what);
+
+// mesh.cpp
+verdict edit_intentions(const evaluation& in,
+                        const pb::ConsulWrite::IntentionEdit& what);
+/// Sets the port and the virtual IPs in `registration`.
+verdict assign_addresses(const evaluation& in,
+                         const pb::ConsulWrite::MeshRegistration& what,
+                         pb::Registration& registration);
+
+} // namespace muster::model::consul
