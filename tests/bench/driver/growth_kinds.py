@@ -187,10 +187,12 @@ def node(n: int, **more: Any) -> dict[str, Any]:
     return {"Node": f"n{n}", "ID": uuid_of(n), "Address": address(n), **more}
 
 
-def on_agent(name: str, service: Callable[[int], str], **more: Any) -> Kind:
-    return Kind(name, CONSUL, put("/agent/service/register", lambda n: {
+def on_agent(name: str, service: Callable[[int], str], query: str = "", limit: int | None = None,
+             **more: Any) -> Kind:
+    return Kind(name, CONSUL, put(f"/agent/service/register{query}", lambda n: {
         "Name": service(n), "ID": f"i{n}", "Address": address(n), "Port": 80, **more}),
-        at("GET", "/agent/health/service/id/i{n}"), at("PUT", "/agent/service/deregister/i{n}"))
+        at("GET", "/agent/health/service/id/i{n}"), at("PUT", "/agent/service/deregister/i{n}"),
+        limit=limit)
 
 
 def wait_for_token(c: Client) -> None:
@@ -215,14 +217,13 @@ def add_auth_method(c: Client) -> None:
 def acl(name: str, path: str, body: Callable[[int], Any], lookup: str, member: str = "ID",
         prepare: Callable[[Client], object] = wait_for_token) -> Kind:
     return Kind(name, ACL, keeping(member, put(path, body)), at("GET", path + lookup),
-                at("DELETE", path + "/{id}"), prepare, serial=True)
+                at("DELETE", path + "/{id}"), prepare)
 
 
 def intention(name: str, pair: str, limit: int | None = None) -> Kind:
     exact = f"/connect/intentions/exact?{pair}"
     return Kind(name, CONSUL, put(exact, lambda n: {"Action": "allow"}),
-                at("GET", f"/connect/intentions/check?{pair}"), at("DELETE", exact), limit=limit,
-                serial=limit is not None)
+                at("GET", f"/connect/intentions/check?{pair}"), at("DELETE", exact), limit=limit)
 
 
 CONSUL_KINDS = [
@@ -235,12 +236,16 @@ CONSUL_KINDS = [
          at("GET", "/health/node/n{n}"), put("/catalog/deregister", lambda n: {"Node": f"n{n}"})),
     on_agent("consul-one-service-one-host", lambda n: "web", Check=TTL),
     on_agent("consul-many-services-one-host", lambda n: f"s{n}", Check=TTL),
+    on_agent("consul-replaced-checks", lambda n: f"s{n}", "?replace-existing-checks", Check=TTL),
+    # Each sidecar takes one of the ports from 21000 on.
+    on_agent("consul-sidecars-without-port", lambda n: f"s{n}", limit=40_000,
+             Connect={"SidecarService": {"Check": TTL}}),
     on_agent("consul-services-without-checks", lambda n: f"s{n}"),
     Kind("consul-proxies", CONSUL,
          put("/catalog/register", lambda n: node(n, Service={
              "Service": f"p{n}", "Kind": "connect-proxy", "Port": 80,
              "Proxy": {"DestinationServiceName": f"s{n}"}})),
-         at("GET", "/health/connect/s{n}"), serial=True),
+         at("GET", "/health/connect/s{n}")),
     # The lookup is a heartbeat.
     Kind("consul-checks-of-one-host", CONSUL,
          put("/agent/check/register", lambda n: {"Name": f"c{n}", **TTL}),
@@ -263,7 +268,7 @@ CONSUL_KINDS = [
     Kind("consul-queries", CONSUL,
          keeping("ID", put("/query", lambda n: {"Name": f"q{n}", "Service": {"Service": "web"}},
                            "POST")),
-         at("GET", "/query/q{n}/execute"), at("DELETE", "/query/{id}"), serial=True),
+         at("GET", "/query/q{n}/execute"), at("DELETE", "/query/{id}")),
     intention("consul-intentions", "source=a&destination=s{n}"),
     # They are one config entry, of at most 512 KiB.
     intention("consul-intentions-of-one", "source=s{n}&destination=a", limit=5_000),
