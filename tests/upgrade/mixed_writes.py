@@ -1,5 +1,6 @@
-"""Writes that use newer commands once all members are upgraded: configs under a quota, and MCP
-servers. They must work through old and new nodes at every step of a rolling upgrade."""
+"""Writes that use newer commands once all members are upgraded: configs under a quota, MCP
+servers and Consul's records. They must work through old and new nodes at every step of a rolling
+upgrade."""
 
 import contextlib
 import uuid
@@ -8,7 +9,7 @@ from pathlib import Path
 from support.cluster import member_arguments
 from support.consul_api import Answer
 from support.server import Server, wait_until
-from upgrade import fixtures
+from upgrade import fixtures, mixed_consul
 from upgrade.exchanges import TIMEOUT_S, Client, port
 
 # With three replicas per partition, a node reads some partitions from another member.
@@ -53,6 +54,7 @@ def write_through(nodes: list[Server], step: str) -> list[str]:
         assert create_server(node, name) in (200, 409)
         assert publish(node, "full", name) == OVER_NAMESPACE_QUOTA
         assert publish(node, "full", "only") == 0
+        mixed_consul.write(api(node).node, name)
     return names
 
 
@@ -66,6 +68,7 @@ def expect_all(nodes: list[Server], names: list[str]) -> None:
         for name in names:
             client.wait_for(name, MCP, namespaceId="tools", mcpName=name)
         assert create_server(node, names[0]) == create_server(node, names[-1]) == 409
+        mixed_consul.expect(client.node, names)
 
 
 def write_while_down(absent: Server, others: list[Server]) -> list[str]:
@@ -85,7 +88,8 @@ def upgrade_while_writing(old_server: Path) -> None:
         nodes = stack.enter_context(fixtures.serving([
             Server(port=port("nacos", n), data=stack.enter_context(fixtures.scratch()),
                    binary=old_server, ready_s=fixtures.READY_S, name=f"upgrade-writes-{n}",
-                   args=members, settings=settings) for n in range(NODES)]))
+                   args=members, settings=settings | mixed_consul.settings(n))
+            for n in range(NODES)]))
         api(nodes[0]).write("POST", "/admin/core/namespace", namespaceId="roomy",
                             namespaceName="roomy")
         api(nodes[0]).write("POST", CAPACITY, namespaceId="full", quota=1)
@@ -103,3 +107,4 @@ def upgrade_while_writing(old_server: Path) -> None:
             upgraded.start()
             names += write_through(nodes, f"step{number}")
             expect_all(nodes, names)
+        mixed_consul.delete_all(len(nodes), names)
