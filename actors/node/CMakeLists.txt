@@ -1,5 +1,8 @@
-# The modules of musterd, in the order in which they start (protocols/frontend/module).
+# The modules of musterd (protocols/frontend/module).
 set(MUSTER_MODULES
+  protocols/nacos
+  protocols/consul
+  protocols/dns
   protocols/apollo
   protocols/conflux
   protocols/memquorum)
@@ -18,10 +21,10 @@ add_subdirectory(security)
 # a faulty file system.
 muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_server.cpp
   application.cpp audit.cpp encryption.cpp
-  certificates.cpp front_ends/dns_port.cpp front_ends/main_port.cpp
+  certificates.cpp front_ends/main_port.cpp
   front_ends/console_parts.cpp front_ends/side_port.cpp
-  front_ends/backup_parts.cpp front_ends/consul_port.cpp front_ends/sdk_port.cpp
-  front_ends/shared_ports.cpp
+  front_ends/backup_parts.cpp front_ends/sdk_port.cpp
+  front_ends/module_ports.cpp
   descriptors.cpp host_check.cpp interfaces.cpp ldap_users.cpp limits.cpp
   join/join_setup.cpp join/leaving.cpp
   monitoring/access_files.cpp monitoring/process_metrics.cpp
@@ -31,14 +34,10 @@ muster_library(muster_application PCH net BATCH 10 SOURCES accounts.cpp address_
 target_link_libraries(muster_application
   PUBLIC muster_settings muster_storage_rocksdb muster_storage_journal
   PRIVATE muster_frontend_jobs muster_audit muster_breakers muster_ldap muster_otlp muster_runtime muster_outbound
-    muster_protocols_common muster_protocols_nacos_clients
-    muster_protocols_nacos_core
-    muster_protocols_nacos_naming
+    muster_protocols_common
     muster_protocols_http muster_protocols_grpc muster_protocols_nacos
-    muster_protocols_nacos_grpc muster_protocols_nacos_dns
-    muster_protocols_consul_dns muster_protocols_consul_http
-    muster_protocols_dns_server muster_node_database muster_node_security
-    muster_protocols_nacos_ai_http muster_protocols_console
+    muster_protocols_nacos_grpc muster_node_database muster_node_security
+    muster_protocols_console
     muster_frontend_module muster_module_entries
     muster_protocols_muster)
 # Messages are made on one thread and freed on another, which glibc's arenas

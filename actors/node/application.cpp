@@ -38,6 +38,7 @@
 #include "actors/node/security/exposure.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "actors/node/settings/logging.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "actors/node/tracing.hpp"
 #include "actors/node/version/version.hpp"
 #include "actors/runtime/node/node.hpp"
@@ -113,10 +114,15 @@ runtime::node_options node_of(const settings& s, node_id self,
   o.facts.partitions = s.storage.partitions;
   o.self = self;
   o.naming.push_merge = s.naming.push_delay;
-  o.naming.services_show_catalog = s.consul.share_services;
-  o.naming.catalog_shows_services = s.consul.enabled && s.consul.share_services;
-  o.naming.catalog_tags = s.consul.nacos_tags;
-  o.naming.catalog_spaces = catalog::read_tags(s.consul.namespaces);
+  for (const auto* spec : module_specs()) {
+    if (spec->share_catalog == nullptr)
+      continue;
+    const auto sharing = spec->share_catalog(s);
+    o.naming.services_show_catalog = sharing.services_show_catalog;
+    o.naming.catalog_shows_services = sharing.catalog_shows_services;
+    o.naming.catalog_tags = sharing.tags;
+    o.naming.catalog_spaces = catalog::read_tags(sharing.namespaces);
+  }
   o.naming.service.expire_instances = s.naming.expire_instances;
   o.naming.service.empty_kept = s.naming.empty_service_expire;
   o.naming.service.forget_empty = s.naming.empty_service_auto_clean;
@@ -301,15 +307,17 @@ struct application::parts {
   /// ports listen. Early connections wait in the backlog. `front_end::open`
   /// must therefore not wait for the loops; `stop` may, also after a failure.
   result<void> open_front_ends() {
+    for (const auto step : {&front_end::prepare_open, &front_end::open})
+      for (const auto& each : front_ends)
+        if (auto done = std::invoke(step, *each); !done) {
+          node->drain();
+          pool->start();
+          return done;
+        }
     std::string opened;
-    for (const auto& each : front_ends) {
-      if (auto done = each->open(); !done) {
-        node->drain();
-        pool->start();
-        return done;
-      }
-      opened += each->where() + ", ";
-    }
+    for (const auto& each : front_ends)
+      if (const auto where = each->where(); !where.empty())
+        opened += where + ", ";
     spdlog::info("{}: {}data in {}", version_text(), opened,
                  chosen.storage.data_dir);
     pool->start();

@@ -10,6 +10,7 @@
 
 #include "actors/node/settings/descriptor_shares.hpp"
 #include "actors/node/settings/host_resources.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "storage/descriptors/descriptor_reserve.hpp"
 
 namespace muster {
@@ -21,14 +22,16 @@ result<int> fit_descriptors(settings& s) {
                                     + std::generic_category().message(errno));
   auto& http = s.http.connections_max;
   auto& grpc = s.grpc.connections_max;
-  auto& shared = s.shared.connections_max;
-  if (!s.has_shared_http())
-    shared = 0;
-  else if (shared == 0)
-    shared = http;
-  // Additional ports get as many connections as the first of their kind.
-  const std::uint32_t grpc_ports = s.has_shared_grpc() ? 2 : 1;
-  const std::uint32_t all_http = (s.consul.enabled ? 2 : 1) * http + shared;
+  auto& shared = s.edit<frontend::shared_settings>().http.connections_max;
+  // By default, further ports get as many connections as the first of their
+  // kind.
+  std::uint32_t grpc_ports = 1;
+  std::uint32_t all_http = http;
+  for (const auto& each : ports_of(enabled_modules(s), s))
+    if (each.spec->kind == frontend::port_kind::grpc)
+      ++grpc_ports;
+    else if (each.spec->kind == frontend::port_kind::http)
+      all_http += each.connections_max != 0 ? each.connections_max : http;
   auto shares = divide_descriptors(limit.rlim_max, usable_cpus(), all_http,
                                    grpc_ports * grpc);
   if (!shares)

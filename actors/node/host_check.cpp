@@ -15,12 +15,11 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "actors/core/base/host_port.hpp"
 #include "actors/node/certificates.hpp"
 #include "actors/node/encryption.hpp"
 #include "actors/node/own_data.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "actors/runtime/base/owned_socket.hpp"
-#include "actors/settings/values.hpp"
 
 namespace muster {
 
@@ -51,8 +50,8 @@ private:
 };
 
 struct listen_port {
-  const char* key; ///< the setting of the port
-  const char* address_key;
+  std::string key; ///< the setting of the port
+  std::string address_key;
   std::string address;
   std::uint32_t port;
 };
@@ -63,17 +62,11 @@ std::vector<listen_port> listen_ports_of(const settings& s, bool clustered) {
       {"server.main.port", "server.address", s.server.address, port},
       {"server.grpc.port.offset", "remote.grpc.listen.ip", s.grpc_address(),
        port + s.grpc.port_offset}};
-  if (s.dns.enabled)
-    out.push_back({"dns.port", "dns.address", s.dns_address(), s.dns.port});
-  if (s.consul.enabled && s.consul.port != 0)
-    out.push_back(
-        {"consul.port", "consul.address", s.consul_address(), s.consul.port});
-  if (s.has_shared_http())
-    out.push_back({"shared.http-port", "shared.address", s.shared_address(),
-                   s.shared.http_port});
-  if (s.has_shared_grpc())
-    out.push_back({"shared.grpc-port", "shared.address", s.shared_address(),
-                   s.shared.grpc_port});
+  for (const auto& each : ports_of(enabled_modules(s), s))
+    if (each.port != 0)
+      out.push_back({std::string(each.spec->setting),
+                     std::string(each.spec->address_setting), each.address,
+                     each.port});
   if (clustered)
     out.push_back({"server.main.port", "server.address", s.server.address,
                    port + cluster_port_offset});
@@ -134,20 +127,6 @@ void check_listen_ports(const std::vector<listen_port>& listen_ports,
              && try_to_bind(each->address, port) == EACCES)
       out.add(each->key,
               "port " + std::to_string(port) + ": " + text_of(EACCES));
-  }
-}
-
-/// A query that is forwarded to this server itself would loop forever.
-void check_resolvers(const settings& s, findings& out) {
-  constexpr std::uint16_t usual_port = 53;
-  for (const auto each : values::split(s.dns.upstream, ',')) {
-    const auto where = parse_host_port(values::trim(each), usual_port);
-    if (where && where->port == s.dns.port
-        && (where->host.starts_with("127.") || where->host == "::1"
-            || where->host == "0.0.0.0" || where->host == "::"
-            || where->host == s.dns_address() || where->host == s.server.ip))
-      out.add("dns.upstream",
-              std::string(values::trim(each)) + " is this server itself");
   }
 }
 
@@ -244,8 +223,6 @@ result<void> check_on_host(const settings& s, std::vector<std::string>* notes) {
     found.add_line(host.error().message);
   const bool clustered = !host || *host;
   check_listen_ports(listen_ports_of(s, clustered), found);
-  if (s.dns.enabled)
-    check_resolvers(s, found);
   check_directories(s, found, notes);
   if (clustered)
     if (const auto own = peer_credentials(s, host ? **host : std::string{});

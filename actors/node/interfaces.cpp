@@ -6,9 +6,9 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/node/front_ends/shared_ports.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "protocols/console/routes.hpp"
-#include "protocols/consul/http/routes.hpp"
+#include "protocols/frontend/module/api_module.hpp"
 #include "protocols/nacos/grpc/message_table.hpp"
 #include "protocols/nacos/grpc/unary.hpp"
 
@@ -16,22 +16,33 @@ namespace muster {
 
 namespace {
 
-std::vector<frontend::api_tables> shared_port_tables() {
-  std::vector<frontend::api_tables> all;
-  for (const auto& each : module_entries())
-    all.push_back(each.make()->tables());
-  return all;
+std::string list_listeners() {
+  std::string out = "listener console console.port\n";
+  for (const auto& each : ports_of(module_specs(), settings{})) {
+    out.append("listener ").append(each.spec->name).append(" ");
+    out.append(each.spec->setting).append("\n");
+  }
+  return out;
 }
 
-std::string list_shared_ports() {
+std::string list_routes_of(const frontend::api_tables& tables) {
+  if (tables.list_routes != nullptr)
+    return tables.list_routes();
   std::string out;
-  for (const auto& tables : shared_port_tables()) {
-    for (const auto& product : tables.http)
-      for (const auto& row : product.routes) {
-        out.append(product.name).append(" ");
-        out.append(http::to_string(row.verb)).append(" ");
-        out.append(product.context_path).append(row.pattern).append("\n");
-      }
+  for (const auto& product : tables.http)
+    for (const auto& row : product.routes) {
+      out.append(product.name).append(" ");
+      out.append(http::to_string(row.verb)).append(" ");
+      out.append(product.context_path).append(row.pattern).append("\n");
+    }
+  return out;
+}
+
+std::string list_modules() {
+  std::string out;
+  for (const auto& each : module_entries()) {
+    const auto tables = each.make()->tables();
+    out += list_routes_of(tables);
     for (const auto& one : tables.grpc)
       for (const auto& method : one.methods) {
         out.append(one.product).append(" gRPC ").append(method.service);
@@ -89,21 +100,21 @@ std::string list_permissions() {
   for (const auto& product : main_port_tables())
     add_permissions(out, "main", product);
   add_permissions(out, "console", console::page_product(nullptr));
-  add_permissions(out, "consul", consul::listed_product());
   for (const auto& type : nacos::remote::message_types())
     if (type.from != nacos::remote::source::cluster)
       add_permission_line(out, "sdk\tnacos\tgRPC\t" + std::string(type.name),
                           type.needs, {});
-  for (const auto& tables : shared_port_tables()) {
+  for (const auto& [spec, make] : module_entries()) {
+    const auto tables = make()->tables();
     for (const auto& product : tables.http)
-      add_permissions(out, "shared", product);
+      add_permissions(out, std::string(spec->port->name), product);
     for (const auto& one : tables.grpc)
       for (const auto& method : one.methods)
-        add_permission_line(out,
-                            "shared-grpc\t" + std::string(one.product)
-                                + "\tgRPC\t" + one.path_of(method),
-                            method.needs,
-                            method.stream != nullptr ? " held" : "");
+        add_permission_line(
+            out,
+            std::string(spec->grpc_port->name) + "\t" + std::string(one.product)
+                + "\tgRPC\t" + one.path_of(method),
+            method.needs, method.stream != nullptr ? " held" : "");
   }
   return out;
 }
@@ -113,9 +124,8 @@ void declare_secret_paths() {
   static std::once_flag once;
   std::call_once(once, [] {
     auto into = std::back_inserter(common::secret_paths());
-    std::ranges::copy(consul::paths_with_secrets, into);
-    for (const auto& tables : shared_port_tables())
-      std::ranges::copy(tables.secret_paths, into);
+    for (const auto& each : module_entries())
+      std::ranges::copy(each.make()->tables().secret_paths, into);
   });
 }
 
@@ -146,7 +156,7 @@ std::string list_requests() {
     // This port rejects server-to-server messages.
     if (type.from != nacos::remote::source::cluster)
       add_message(type.name);
-  return out + consul::list_routes() + list_shared_ports();
+  return out + list_modules() + list_listeners();
 }
 
 } // namespace muster

@@ -10,8 +10,9 @@ namespace muster {
 
 /// `http METHOD PATH` for each route and `grpc TYPE` for each message, one a
 /// line, from the tables that dispatch them; and the two messages that open a
-/// connection. Then Consul's routes, as `consul::list_routes` has them. The
-/// console page's own routes are `console METHOD PATH`.
+/// connection. The console page's routes are `console METHOD PATH`, and those
+/// of a module start with its name. `listener NAME SETTING` names the setting
+/// of the console's port and of each port that modules declare.
 std::string list_requests();
 /// For the same routes, gRPC methods and messages, one line of tab-separated
 /// fields each: listener, product, method, path, scope, action, and traits.

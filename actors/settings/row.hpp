@@ -95,6 +95,14 @@ struct row {
   /// A mistake in its name stops the start, because ignoring the setting could
   /// leave the node unprotected.
   bool is_protection = false;
+  /// Two different values in one file stop the start, as for a protection.
+  bool is_security = false;
+  /// The value of a protection that asks for nothing, if it has one.
+  std::string_view stock_value = {};
+  /// An empty value, as left by an unset shell variable, causes a warning.
+  bool needs_value = false;
+  /// An empty value is assigned, instead of leaving the default.
+  bool may_be_empty = false;
 };
 
 } // namespace muster::keys

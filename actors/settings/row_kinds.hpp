@@ -312,8 +312,24 @@ constexpr row lenient(row key, std::string_view means_zero = {}) {
   return key;
 }
 
-constexpr row protection(row key) {
+constexpr row protection(row key, std::string_view stock_value = {}) {
   key.is_protection = true;
+  key.stock_value = stock_value;
+  return key;
+}
+
+constexpr row security(row key) {
+  key.is_security = true;
+  return key;
+}
+
+constexpr row needs_value(row key) {
+  key.needs_value = true;
+  return key;
+}
+
+constexpr row may_be_empty(row key) {
+  key.may_be_empty = true;
   return key;
 }
 

@@ -2,9 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <charconv>
 #include <limits>
 
 #include <arpa/inet.h>
+#include <sys/un.h>
 
 #include "actors/core/base/text.hpp"
 
@@ -50,6 +52,14 @@ std::vector<std::string_view> split(std::string_view text, char separator) {
       return parts;
     text.remove_prefix(end + 1);
   }
+}
+
+std::vector<std::string> items(std::string_view list) {
+  std::vector<std::string> out;
+  for (const auto each : split(list, ','))
+    if (const auto one = trim(each); !one.empty())
+      out.emplace_back(one);
+  return out;
 }
 
 std::optional<bool> flag(std::string_view text) {
@@ -111,6 +121,36 @@ std::optional<std::string> path_prefix(std::string_view text) {
   if (text.empty() || text.starts_with('/'))
     return std::string(text);
   return "/" + std::string(text);
+}
+
+std::optional<std::string> uuid(std::string_view text) {
+  auto out = lower(text);
+  auto shape = out;
+  std::ranges::replace_if(
+      shape,
+      [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); },
+      '0');
+  if (shape != "00000000-0000-0000-0000-000000000000")
+    return std::nullopt;
+  return out;
+}
+
+std::optional<std::string> socket_path(std::string_view text) {
+  if (constexpr std::string_view scheme = "unix://"; text.starts_with(scheme))
+    text.remove_prefix(scheme.size());
+  if (text.empty() || text.size() >= sizeof(sockaddr_un::sun_path)
+      || text.contains('\0'))
+    return std::nullopt;
+  return std::string(text);
+}
+
+std::optional<std::uint32_t> file_mode(std::string_view text) {
+  std::uint32_t out = 0;
+  const auto* const end = text.data() + text.size();
+  const auto read = std::from_chars(text.data(), end, out, 8);
+  if (read.ec != std::errc{} || read.ptr != end || out > 0777)
+    return std::nullopt;
+  return out;
 }
 
 } // namespace muster::values

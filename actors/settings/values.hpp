@@ -12,6 +12,8 @@ namespace muster::values {
 std::string lower(std::string_view text);
 std::string_view trim(std::string_view text);
 std::vector<std::string_view> split(std::string_view text, char separator);
+/// The trimmed items of a comma-separated list, without empty ones.
+std::vector<std::string> items(std::string_view list);
 
 /// true/false, yes/no, on/off, 1/0, in any case.
 std::optional<bool> flag(std::string_view text);
@@ -27,5 +29,14 @@ std::optional<std::string> ip_address(std::string_view text);
 
 /// "" for root, else "/a/b" without a slash at the end.
 std::optional<std::string> path_prefix(std::string_view text);
+
+/// Returns the UUID in lowercase.
+std::optional<std::string> uuid(std::string_view text);
+
+/// A path that fits into a socket address, without its optional `unix://`.
+std::optional<std::string> socket_path(std::string_view text);
+
+/// Octal permission bits, such as `660` or `0660`.
+std::optional<std::uint32_t> file_mode(std::string_view text);
 
 } // namespace muster::values

@@ -1,3 +1,4 @@
 muster_library(muster_protocols_apollo ROOMS PCH net DEPS muster_protocols_http)
-target_link_libraries(muster_protocols_apollo PRIVATE muster_frontend_watch ${MUSTER_YAML})
+target_link_libraries(muster_protocols_apollo PRIVATE muster_frontend_watch muster_protocols_probing
+  ${MUSTER_YAML})
 target_link_libraries(muster_protocols_apollo PUBLIC muster_frontend_store)

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -10,6 +12,7 @@
 #include <spdlog/spdlog.h>
 
 #include "protocols/apollo/access/routes.hpp"
+#include "protocols/apollo/access/secrets.hpp"
 #include "protocols/apollo/answers.hpp"
 #include "protocols/apollo/clients/routes.hpp"
 #include "protocols/apollo/clients/service.hpp"
@@ -23,6 +26,7 @@
 #include "protocols/apollo/structure/routes.hpp"
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/watch/watcher.hpp"
+#include "protocols/probing/networks.hpp"
 
 namespace muster::apollo {
 
@@ -45,6 +49,48 @@ std::vector<std::string> parse_envs(std::string_view list) {
         std::ranges::find(envs, name) == envs.end())
       envs.push_back(std::move(name));
   return envs;
+}
+
+/// The endings of the paths that the console's pages read and change. Tokens,
+/// keys, roles and settings are not among them.
+constexpr std::string_view console_reads[] = {
+    "/openapi/v1/apps",       "/envclusters", "/namespaces",
+    "/{namespaceName}",       "/branches",    "/rules",
+    "/releases/latest",       "/histories",   "/comparison",
+    "/instances/by-namespace"};
+constexpr std::string_view console_changes[] = {"/items", "/releases",
+                                                "/rollback"};
+
+/// A login is enough, because the Open API checks Apollo's roles and writes the
+/// audit records.
+std::optional<common::permission> console_permission(const common::route& row) {
+  using ends = std::span<const std::string_view>;
+  const bool reads = row.verb == http::method::get;
+  if (row.pattern.starts_with("/openapi/v1/"))
+    for (const auto end : reads ? ends{console_reads} : ends{console_changes})
+      if (row.pattern.ends_with(end))
+        return common::permission{.where = common::scope::console,
+                                  .what = common::action::read,
+                                  .of = common::resource::identity,
+                                  .recorded = common::audited::nothing};
+  return std::nullopt;
+}
+
+/// Without accounts the console acts as Apollo's super administrator, which
+/// must not bypass the admin token or a port that is bound to loopback.
+bool is_offered_in_console(const frontend::module_context& context) {
+  const bool has_token =
+      !context.settings.of<api_settings>().admin_token.text.empty();
+  const bool is_local_only = probing::is_loopback(context.address)
+                             && !probing::is_loopback(context.server_address);
+  if (context.auth.any() || (!has_token && !is_local_only))
+    return true;
+  spdlog::info("the console's Apollo pages are disabled, because they would "
+               "bypass {}. Set core.auth.console.enabled to use them with a "
+               "login",
+               has_token ? "apollo.admin-token"
+                         : "the loopback address of Apollo's port");
+  return false;
 }
 
 class apollo_module final : public frontend::api_module {
@@ -95,12 +141,31 @@ public:
     return all_routes(false);
   }
 
-  std::vector<common::product> console_routes() const override {
+  std::optional<frontend::console_api>
+  console_routes(const frontend::module_context& context) const override {
+    if (!is_offered_in_console(context))
+      return std::nullopt;
     auto own = std::make_shared<api_context>(*shared_);
     own->is_consoles = true;
-    std::vector<common::product> products;
-    add_open_api(products, own);
-    return products;
+    frontend::console_api out{{}, &console_permission, context.http_port};
+    add_open_api(out.routes, own);
+    return out;
+  }
+
+  frontend::backup_check
+  guard_backups(const frontend::module_context& context) override {
+    const auto& token = context.settings.of<api_settings>().admin_token.text;
+    // With accounts the caller is an administrator, and so one of Apollo.
+    if (context.auth.any() || token.empty())
+      return {};
+    return [token](const http::request& request) -> result<void> {
+      if (is_same_secret(request.header("X-Apollo-Token"), token))
+        return {};
+      return fail(errc::permission_denied,
+                  "apollo.admin-token is set: a backup contains Apollo's "
+                  "access keys and needs that token, which musterctl takes "
+                  "from APOLLO_TOKEN");
+    };
   }
 
   void stop() override {

@@ -46,7 +46,7 @@ inline constexpr keys::row settings[] = {
     later("plugin.apollo.*|apollo.*"),
 };
 
-inline void describe_exposure(const frontend::exposure_context& node,
+inline void describe_exposure(const frontend::settings_context& node,
                               frontend::exposed_api& http,
                               frontend::exposed_api& /*grpc*/) {
   const bool has_token =
@@ -65,6 +65,15 @@ inline void describe_exposure(const frontend::exposure_context& node,
   }
 }
 
+inline frontend::indirect_exposure
+describe_indirect(const frontend::settings_context& node) {
+  const auto& own = node.settings.of<api_settings>();
+  const bool has_token = !own.admin_token.text.empty();
+  return {.guards_backups = has_token,
+          .open_in_console =
+              own.enabled && !has_token ? "Apollo items and releases" : ""};
+}
+
 } // namespace declared
 
 inline constexpr frontend::module_spec module_spec{
@@ -73,6 +82,7 @@ inline constexpr frontend::module_spec module_spec{
     .settings = declared::settings,
     .is_enabled = &keys::value_of<&api_settings::enabled>,
     .describe_exposure = &declared::describe_exposure,
+    .describe_indirect = &declared::describe_indirect,
     .on_main_port = &keys::value_of<&api_settings::on_main_port>};
 
 std::unique_ptr<frontend::api_module> make_module();

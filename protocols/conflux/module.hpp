@@ -29,6 +29,9 @@ struct api_settings {
 namespace declared {
 
 using namespace keys::kinds;
+using frontend::file_marker;
+using frontend::foreign_key;
+using frontend::foreign_kind;
 
 inline constexpr keys::row settings[] = {
     flag<&api_settings::enabled>("conflux.enabled"),
@@ -52,7 +55,65 @@ inline constexpr frontend::setting_alias aliases[] = {
     {"conflux.server.port", "shared.http-port"},
 };
 
-inline void describe_exposure(const frontend::exposure_context& node,
+inline constexpr std::string_view no_node_ids =
+    "Muster identifies a node by its address";
+inline constexpr std::string_view no_metadata_database =
+    "Muster stores tenants, users and roles in its data directory, and neither "
+    "uses nor imports this database";
+
+/// Names in Conflux's files and, after `CONFLUX_`, in its variables.
+inline constexpr foreign_key foreign_keys[] = {
+    // All APIs serve the same data, so the host restricts all of them.
+    {"server.host", foreign_kind::alias, "server.address"},
+    {"server.port", foreign_kind::alias, "shared.http-port",
+     file_marker::never},
+    {"server.max_connections", foreign_kind::alias, "shared.max-connections"},
+    {"server.request_timeout_secs", foreign_kind::alias,
+     "server.http.client-request-timeout"},
+    {"api.address", foreign_kind::api_address},
+    {"node_id", foreign_kind::unused, no_node_ids},
+    {"cluster.node_id", foreign_kind::unused, no_node_ids, file_marker::always},
+    {"cluster.peers", foreign_kind::peers, "member.list", file_marker::always},
+    {"raft.node_id", foreign_kind::unused, no_node_ids, file_marker::always},
+    {"raft.address", foreign_kind::unused,
+     "nodes communicate on server.main.port plus 1001"},
+    {"raft.bootstrap_expect", foreign_kind::unused,
+     "use --bootstrap-expect together with --join"},
+    {"raft.data_dir", foreign_kind::unused,
+     "the Raft log is stored in the data directory"},
+    {"raft.snapshot_threshold", foreign_kind::alias, "raft.snapshot-threshold",
+     file_marker::never},
+    {"storage.data_dir", foreign_kind::data_dir, "data.dir"},
+    {"storage.cache_size_mb", foreign_kind::alias,
+     "storage.rocksdb.block-cache-mb"},
+    {"storage.write_buffer_size_mb", foreign_kind::alias,
+     "storage.rocksdb.write-buffer-mb"},
+    // Not db.url, which would write Nacos tables into Conflux's database.
+    {"database.url", foreign_kind::unused, no_metadata_database},
+    {"security.jwt_secret", foreign_kind::jwt_secret, "core.auth.enabled"},
+    {"security.jwt_expiration_hours", foreign_kind::jwt_hours,
+     "core.auth.plugin.nacos.token.expire.seconds"},
+    {"security.enable_mtls", foreign_kind::tls},
+    {"security.cert_file", foreign_kind::tls},
+    {"security.key_file", foreign_kind::tls},
+    {"security.ca_file", foreign_kind::tls},
+    {"observability.log_level", foreign_kind::alias, "log.level"},
+    {"observability.metrics_enabled", foreign_kind::unused,
+     "metrics are always served; core.auth.metrics.enabled protects them"},
+    {"observability.metrics_port", foreign_kind::unused,
+     "metrics are served at /metrics on the Conflux HTTP port"},
+    {"observability.tracing_enabled", foreign_kind::unused,
+     "set otel.exporter.otlp.endpoint to export traces"},
+    {"observability.tracing_endpoint", foreign_kind::unused,
+     "set otel.exporter.otlp.endpoint to export traces"},
+};
+
+inline constexpr foreign_key unused_prefixes[] = {
+    {"database", foreign_kind::unused, no_metadata_database},
+    {"storagemax", foreign_kind::unused, "Muster has no equivalent setting"},
+};
+
+inline void describe_exposure(const frontend::settings_context& node,
                               frontend::exposed_api& http,
                               frontend::exposed_api& grpc) {
   if (!node.has_accounts) {
@@ -71,12 +132,15 @@ inline void describe_exposure(const frontend::exposure_context& node,
 inline constexpr frontend::module_spec module_spec{
     .name = "conflux",
     .title = "Conflux",
-    .has_grpc = true,
+    .grpc_port = &frontend::shared_grpc_port,
     .settings = declared::settings,
     .is_enabled = &keys::value_of<&api_settings::enabled>,
     .describe_exposure = &declared::describe_exposure,
     .variable_prefixes = declared::variable_prefixes,
-    .aliases = declared::aliases};
+    .aliases = declared::aliases,
+    .foreign = {.keys = declared::foreign_keys,
+                .variable_prefix = "CONFLUX_",
+                .unused_prefixes = declared::unused_prefixes}};
 
 std::unique_ptr<frontend::api_module> make_module();
 

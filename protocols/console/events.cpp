@@ -125,8 +125,9 @@ void event_stream::watch_rows(std::size_t index) {
       one.is_event_driven = source.is_complete;
     }
   // Keys that are configs have no rows in the table of keys.
-  if (const auto& consul = parts_of(page_).consul;
-      consul && !consul->config_prefix.empty() && path.starts_with("/v1/kv/"))
+  if (const auto* consul = parts_of(page_).find_module("consul");
+      consul != nullptr && !consul->config_prefix.empty()
+      && path.starts_with("/v1/kv/"))
     one.is_event_driven = false;
 }
 

@@ -1,9 +1,10 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
-#include <optional>
 #include <string>
+#include <string_view>
 
 #include "protocols/common/limits/limits.hpp"
 #include "protocols/console/relay.hpp"
@@ -23,13 +24,18 @@ struct parts final : common::product_parts {
   bool is_tls = false;
   bool has_audit = false;
   std::string provider_url; ///< the start of an OpenID Connect login
-  struct consul_api {
+  struct module_api {
     std::uint16_t port = 0;
     bool has_acl = false;
     std::string config_prefix; ///< of keys that are configs; empty: none is
   };
-  std::optional<consul_api> consul;
-  std::uint16_t apollo_port = 0; ///< 0 if the Apollo API is disabled
+  /// The modules that the page can call, by their static names.
+  std::map<std::string_view, module_api> modules;
+
+  const module_api* find_module(std::string_view name) const {
+    const auto found = modules.find(name);
+    return found == modules.end() ? nullptr : &found->second;
+  }
 
   /// Each visible page holds one permit.
   mutable common::permits streams{128};

@@ -73,8 +73,8 @@ void write_permissions(json_out& out,
 }
 
 void write_consul(json_out& out, const context& c) {
-  const auto& consul_info = parts_of(c).consul;
-  if (!consul_info) {
+  const auto* consul_info = parts_of(c).find_module("consul");
+  if (consul_info == nullptr) {
     out.value(nullptr);
     return;
   }
@@ -93,6 +93,7 @@ void write_consul(json_out& out, const context& c) {
 
 std::string session_json(const context& c) {
   const auto& parts = parts_of(c);
+  const auto* apollo = parts.find_module("apollo");
   const auto user = parts.to_apis->user_of(c.request);
   const auto table_snapshot = c.node.account_snapshot();
   std::string json;
@@ -109,7 +110,8 @@ std::string session_json(const context& c) {
       .member("isTls", parts.is_tls)
       .member("isStandalone", c.node.facts().standalone)
       .member("hasAudit", parts.has_audit)
-      .member("apolloPort", parts.apollo_port);
+      .member("apolloPort",
+              apollo != nullptr ? apollo->port : std::uint16_t{0});
   write_consul(out.key("consul"), c);
   out.key("permissions").array();
   if (user && table_snapshot)

@@ -3,3 +3,6 @@ foreach(part checks dns filter v1 http)
     add_subdirectory(${part})
   endif()
 endforeach()
+muster_optimize_less()
+muster_library(muster_module_consul PCH net
+  DEPS muster_protocols_consul_http muster_protocols_consul_dns muster_outbound)

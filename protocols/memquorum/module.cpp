@@ -83,7 +83,7 @@ public:
     return {{http_product(shared_)}, {grpc_services(shared_)}};
   }
 
-  void on_listening(const frontend::module_context& context) override {
+  result<void> on_listening(const frontend::module_context& context) override {
     auto& node = context.jobs.node;
     auto name = context.settings.of<api_settings>().node_id;
     if (name.empty())
@@ -97,6 +97,7 @@ public:
     presence_.emplace(
         context.jobs,
         presence_settings{std::move(name), context.grpc_port, hand_over});
+    return {};
   }
 
   void stop() override {

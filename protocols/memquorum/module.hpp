@@ -24,6 +24,7 @@ struct api_settings {
 namespace declared {
 
 using namespace keys::kinds;
+using frontend::foreign_kind;
 
 inline constexpr keys::row settings[] = {
     flag<&api_settings::enabled>("memquorum.enabled"),
@@ -57,18 +58,17 @@ inline constexpr frontend::spring_application spring_applications[] = {
     {"memquorum-engine", "console.port"},
 };
 
-inline constexpr frontend::spring_key spring_keys[] = {
-    {"grpc.server.port", "shared.grpc-port"},
-    {"nacos.server.addr", {}, "Muster needs no external Nacos server"},
-    {"memquorum.engine.host",
-     {},
+inline constexpr frontend::foreign_key foreign_keys[] = {
+    {"grpc.server.port", foreign_kind::alias, "shared.grpc-port"},
+    {"nacos.server.addr", foreign_kind::unused,
+     "Muster needs no external Nacos server"},
+    {"memquorum.engine.host", foreign_kind::unused,
      "every Muster node is both gateway and engine"},
-    {"memquorum.engine.port",
-     {},
+    {"memquorum.engine.port", foreign_kind::unused,
      "every Muster node is both gateway and engine"},
 };
 
-inline void describe_exposure(const frontend::exposure_context& node,
+inline void describe_exposure(const frontend::settings_context& node,
                               frontend::exposed_api& http,
                               frontend::exposed_api& grpc) {
   if (!node.has_accounts) {
@@ -84,15 +84,14 @@ inline void describe_exposure(const frontend::exposure_context& node,
 inline constexpr frontend::module_spec module_spec{
     .name = "memquorum",
     .title = "MemQuorum",
-    .has_grpc = true,
+    .grpc_port = &frontend::shared_grpc_port,
     .settings = declared::settings,
     .is_enabled = &keys::value_of<&api_settings::enabled>,
     .describe_exposure = &declared::describe_exposure,
     .console_port_paths = declared::console_port_paths,
     .variable_prefixes = declared::variable_prefixes,
     .aliases = declared::aliases,
-    .spring_applications = declared::spring_applications,
-    .spring_keys = declared::spring_keys};
+    .foreign = {declared::foreign_keys, declared::spring_applications}};
 
 std::unique_ptr<frontend::api_module> make_module();
 

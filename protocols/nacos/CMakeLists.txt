@@ -8,3 +8,7 @@ foreach(part udp http naming grpc dns core)
     add_subdirectory(${part})
   endif()
 endforeach()
+muster_optimize_less()
+muster_library(muster_module_nacos PCH net
+  DEPS muster_protocols_nacos muster_protocols_nacos_ai_http muster_protocols_nacos_clients
+    muster_protocols_nacos_core muster_protocols_nacos_dns muster_protocols_nacos_naming)

@@ -103,6 +103,13 @@ def all_endpoints() -> list[Endpoint]:
     return found
 
 
+@functools.cache
+def interfaces_of_kind(kind: str) -> list[list[str]]:
+    """The lines of `musterd --list-interfaces` that start with that word, without it."""
+    listed = subprocess.check_output([PROGRAM, "--list-interfaces"], text=True, timeout=MAX_WAIT_S)
+    return [line.split()[1:] for line in listed.splitlines() if line.startswith(f"{kind} ")]
+
+
 def one_per_api(endpoints: list[Endpoint]) -> list[Endpoint]:
     return list({each.api: each for each in reversed(endpoints)}.values())
 
@@ -171,24 +178,26 @@ def receive(link: http.client.HTTPConnection) -> Response:
 def node_with(settings: Mapping[str, object], has_majority: bool = True) -> Iterator[Node]:
     """Every API is on. Without a majority the node stays in its start."""
     with contextlib.ExitStack() as stack:
-        main, first, second, absent = (PortFamily() for _ in range(4))
-        for family in (main, first, second, absent):
+        def free_family() -> PortFamily:
+            family = PortFamily()
             stack.callback(family.release)
-        ports = {"main": main.port, "sdk": main.port + SDK_OFFSET, "shared": first.port,
-                 "shared-grpc": first.port + SDK_OFFSET, "consul": second.port,
-                 "console": second.port + SDK_OFFSET}
-        products = {each.product for each in all_endpoints()
-                    if each.listener not in ("main", "sdk", "console")}
+            return family
+
+        main, absent = free_family(), free_family()
+        # Only these two have no setting of their own: the harness passes --port.
+        ports = {"main": main.port, "sdk": main.port + SDK_OFFSET}
+        listeners = interfaces_of_kind("listener")
+        ports |= {name: free_family().port for name, _ in listeners}
+        switches = ({f"{each.product}.enabled" for each in all_endpoints()}
+                    & {words[0] for words in interfaces_of_kind("setting")})
         members = member_arguments(f"{URL_HOST}:{each.port}" for each in (main, absent))
         server = stack.enter_context(contextlib.closing(LoopbackServer(
             name="conformance", host=HOST, port=main.port, ready_s=MAX_WAIT_S,
             args=[] if has_majority else [*members, "--cluster.plaintext=true"],
-            settings={**{f"{product}.enabled": "true" for product in products},
+            settings={**dict.fromkeys(switches, "true"),
+                      **{setting: ports[name] for name, setting in listeners},
                       "storage.partitions": 2, "prometheus.metrics.enabled": "true",
-                      "server.ip": HOST, "consul.address": HOST, "shared.address": HOST,
-                      "shared.http-port": ports["shared"], "shared.grpc-port": ports["shared-grpc"],
-                      "consul.port": ports["consul"], "console.port": ports["console"],
-                      **settings})))
+                      "server.ip": HOST, **settings})))
         server.start(wait=has_majority)
         wait_until(lambda: "data in" in server.log_text(), MAX_WAIT_S, server.log_tail)
         yield Node(server, ports)

@@ -5,7 +5,7 @@ import json
 import subprocess
 from pathlib import Path
 
-from conformance.endpoints import PROGRAM, all_endpoints, node_with, receive
+from conformance.endpoints import PROGRAM, URL_HOST, all_endpoints, node_with, receive
 
 from support.api_nodes import MAX_WAIT_S
 
@@ -30,10 +30,17 @@ def the_sample_is_listed_only_by_the_test_server() -> None:
         program, "--check-config", "--sample.tick-ms=1")
 
 
+def the_port_of_the_sample_is_checked() -> None:
+    enabled = (Path(PROGRAM), "--check-config", "--bind=127.0.0.1", "--sample.enabled=true")
+    assert "Sample gRPC on 127.0.0.1:9190; " in output_of(*enabled)
+    assert "sample.grpc-port: port 8848 would be used twice" in output_of(
+        *enabled, "--sample.grpc-port=8848")
+
+
 def the_sample_streams_what_its_job_counts() -> None:
     with node_with({"security.mode": "strict", "security.initial-admin-password": PASSWORD,
                     "sample.tick-ms": 10}) as node:
-        assert "Sample gRPC on " in node.server.log_text(), "no line in the exposure report"
+        assert f"Sample gRPC on {URL_HOST}:{node.ports['sample-grpc']};" in node.server.log_text()
         link = node.connect("main")
         link.request("POST", f"/nacos/v3/auth/user/login?username=nacos&password={PASSWORD}")
         login = {"Authorization": f"Bearer {json.loads(receive(link).text)['accessToken']}"}
@@ -51,4 +58,5 @@ def the_sample_streams_what_its_job_counts() -> None:
             assert node.server.stop(MAX_WAIT_S) == 0
 
 
-CHECKS = [the_sample_is_listed_only_by_the_test_server, the_sample_streams_what_its_job_counts]
+CHECKS = [the_sample_is_listed_only_by_the_test_server, the_port_of_the_sample_is_checked,
+          the_sample_streams_what_its_job_counts]

@@ -56,7 +56,6 @@ DIRECTIONS = {
     "actors/node/settings/": (("actors/core/base/", "actors/resolver/", "actors/node/settings/",
                                "actors/settings/", "actors/accounts/ldap/settings.hpp",
                                "actors/accounts/oidc/settings.hpp",
-                               "actors/core/config/capacity.hpp",
                                "protocols/frontend/module/module_spec.hpp",
                                "actors/node/version/"), CAF + GRPC + DISK + ("boost/",)),
     "storage/": (("actors/core/", "storage/", "muster/"), CAF + GRPC + NET + DISK),
@@ -123,7 +122,8 @@ DIRECTIONS = {
                                    "protocols/transport/grpc/call.hpp", "protocols/frontend/watch/"),
                                   CAF + GRPC + DISK + UI + ("boost/beast",)),
     "protocols/apollo/": (("actors/accounts/", "actors/core/", "actors/api/", "protocols/common/",
-                           "protocols/apollo/", "muster/"), GRPC + DISK + ("boost/beast",)),
+                           "protocols/apollo/", "protocols/probing/", "muster/"),
+                          GRPC + DISK + ("boost/beast",)),
     "protocols/conflux/": (("actors/accounts/", "actors/core/", "actors/api/", "actors/resolver/",
                             "protocols/common/", "protocols/conflux/", "protocols/transport/grpc/",
                             "protocols/outbound/", "protocols/probing/", "muster/",
@@ -143,10 +143,31 @@ DIRECTIONS["protocols/frontend/store/"] = (
 DIRECTIONS["protocols/frontend/module/"] = (
     ("actors/core/", "actors/api/", "protocols/common/"), CAF + GRPC + DISK + ("boost/beast",))
 
-# A word -> the only files of the server, its build and its scripts that may contain it, apart
-# from those with the word in their path. Otherwise a module leaks out of its folder.
-CONFINED = {"memquorum": ("actors/node/CMakeLists.txt", "conf/application.yml")}
-CONFINED_UNDER = (*PRODUCT, "conf/", "tools/cmake/", "tools/lib/", "CMakeLists.txt")
+# A module.cpp connects the folders of its product, whose own rules are narrower.
+for product, more in (("consul", ("actors/resolver/", "protocols/outbound/", "protocols/probing/")),
+                      ("dns", ("actors/accounts/random.hpp", "protocols/transport/dns/"))):
+    DIRECTIONS[f"protocols/{product}/module.cpp"] = (
+        ("actors/core/", "actors/api/", "protocols/common/", f"protocols/{product}/", *more),
+        CAF + GRPC + DISK + ("boost/beast",))
+
+SERVER_FILES = (*PRODUCT, "conf/", "tools/cmake/", "tools/lib/", "CMakeLists.txt")
+WIRING = ("actors/node/", "actors/settings/", "protocols/frontend/module/")
+# The list of modules, the settings' documentation, and two texts for operators.
+MODULE_LISTS = ("actors/node/CMakeLists.txt", "conf/application.yml")
+EXAMPLES, RECOVERY = "actors/node/settings/command_line.cpp", "actors/node/recovery/commands.cpp"
+# A module -> the pattern of its name, where to search for it, and the paths there that may
+# contain it, apart from those with the name in them. Otherwise a module leaks out of its folder.
+# The core has the rules of stored data, and the console has pages for some products. Nacos is
+# missing because the node's own ports, settings and accounts follow it.
+CONFINED = {
+    "memquorum": ("(?i)memquorum", SERVER_FILES, MODULE_LISTS),
+    "conflux": ("(?i)conflux", SERVER_FILES, (*MODULE_LISTS, "actors/core/",
+                "actors/sealing/README.md", "protocols/apollo/module.cpp")),
+    "apollo": ("(?i)apollo", SERVER_FILES, (*MODULE_LISTS, RECOVERY, "actors/core/",
+                                           "protocols/console/")),
+    "consul": ("(?i)consul", WIRING, (*MODULE_LISTS, EXAMPLES, RECOVERY)),
+    "dns": (r"\bdns(?:\.\w|::|/)", ("actors/node/", "actors/settings/"), (EXAMPLES,)),
+}
 
 BANNED = {
     r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\b": "nothing may block",
@@ -446,16 +467,18 @@ def module_settings_are_obeyed(tree):
     for header in tree.of("/module.hpp", under="protocols/"):
         declared = strip(tree.text(header))
         code = declared + strip(tree.text(header.replace(".hpp", ".cpp")))
+        # The node opens the SDK port with settings of the Nacos module.
+        code += strip(tree.text("actors/node/front_ends/sdk_port.cpp"))
         for member in re.findall(r"&api_settings::(\w+)>\(", declared):
             if not re.search(rf"\.{member}\b|value_of<&api_settings::{member}>", code):
                 yield f"{header}: the setting {member} is never read"
 
 
 def modules_stay_in_their_folders(tree):
-    for word, allowed in CONFINED.items():
-        for name in tree.of("", under=CONFINED_UNDER):
-            if word not in name and name not in allowed:
-                for line, what in lines_with(tree.text(name), f"(?i){word}"):
+    for word, (pattern, under, allowed) in CONFINED.items():
+        for name in tree.of("", under=under):
+            if word not in name and not name.startswith(allowed):
+                for line, what in lines_with(tree.text(name), pattern):
                     yield f"{name}:{line}: {what}: declare this in protocols/{word}/module.hpp"
 
 

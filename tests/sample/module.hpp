@@ -9,14 +9,20 @@ namespace muster::sample {
 struct api_settings {
   bool enabled = false;
   std::uint32_t tick_ms = 1000;
+  frontend::port_settings grpc{.port = 9190};
 };
 
 inline constexpr keys::row setting_rows[] = {
     keys::kinds::flag<&api_settings::enabled>("sample.enabled"),
     keys::kinds::number<&api_settings::tick_ms>("sample.tick-ms", 10, 60'000),
-};
+    keys::kinds::number<&api_settings::grpc, &frontend::port_settings::port>(
+        "sample.grpc-port", 1, 65535)};
 
-inline void describe_exposure(const frontend::exposure_context& node,
+inline constexpr frontend::port_spec own_port{
+    "sample-grpc", frontend::port_kind::grpc,
+    &keys::value_of<&api_settings::grpc>, "sample.grpc-port"};
+
+inline void describe_exposure(const frontend::settings_context& node,
                               frontend::exposed_api& http,
                               frontend::exposed_api& grpc) {
   if (!node.has_accounts)
@@ -26,7 +32,7 @@ inline void describe_exposure(const frontend::exposure_context& node,
 inline constexpr frontend::module_spec module_spec{
     .name = "sample",
     .title = "Sample",
-    .has_grpc = true,
+    .grpc_port = &own_port,
     .settings = setting_rows,
     .is_enabled = &keys::value_of<&api_settings::enabled>,
     .describe_exposure = &describe_exposure};

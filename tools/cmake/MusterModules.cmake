@@ -1,3 +1,13 @@
+# muster_module_library(out name): the library with a module's module.cpp. It is
+# muster_protocols_NAME, unless the product has several libraries.
+function(muster_module_library out name)
+  if(TARGET muster_module_${name})
+    set(${out} muster_module_${name} PARENT_SCOPE)
+  else()
+    set(${out} muster_protocols_${name} PARENT_SCOPE)
+  endif()
+endfunction()
+
 # muster_module_list(specs entries FOLDER…): generates the two sources that tell a program
 # its modules (protocols/frontend/module), and stores their paths in `specs` and `entries`.
 # The first is all that loading the settings needs. The second needs the modules' libraries,
@@ -11,7 +21,8 @@ function(muster_module_list specs entries)
     string(APPEND includes "#include \"${folder}/module.hpp\"\n")
     string(APPEND spec_rows "&${name}::module_spec, ")
     string(APPEND entry_rows "{&${name}::module_spec, &${name}::make_module}, ")
-    list(APPEND libraries muster_protocols_${name})
+    muster_module_library(library ${name})
+    list(APPEND libraries ${library})
   endforeach()
   set(stem "${CMAKE_CURRENT_BINARY_DIR}/module")
   file(CONFIGURE OUTPUT "${stem}_specs.cpp" @ONLY CONTENT [[

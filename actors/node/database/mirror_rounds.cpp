@@ -118,7 +118,7 @@ mirror_rounds::news mirror_rounds::read_log(std::size_t p, log_index to) const {
   return out;
 }
 
-/// Most writes to partition 0 concern services and Consul's catalog, which are
+/// Most writes to partition 0 concern services and the catalog, which are
 /// not mirrored.
 void mirror_rounds::pass_over_unmirrored() {
   const auto now = with_.time.steady();

@@ -17,6 +17,7 @@
 #include "protocols/common/formats/syntax.hpp"
 #include "protocols/nacos/codec/config_type.hpp"
 #include "protocols/nacos/codec/names.hpp"
+#include "protocols/nacos/module.hpp"
 
 namespace muster {
 
@@ -103,8 +104,7 @@ private:
     (names.size() == 1   ? checked.space
      : names.size() == 2 ? checked.group
                          : checked.data_id) = names.back();
-    nacos::request_rules rules;
-    rules.check_parameters = settings_.check.parameters;
+    const auto& rules = settings_.of<nacos::api_settings>().rules;
     if (is_utf8(names.back()) && nacos::valid_config_name(names.back())
         && !nacos::check_names(checked, rules))
       return {};
@@ -150,7 +150,7 @@ private:
       return std::unexpected(content.error());
     const std::string type(nacos::type_by_ending(names[2]));
     if (const auto syntax = common::syntax_named(type);
-        syntax && settings_.config.check_formats)
+        syntax && settings_.of<nacos::api_settings>().rules.check_formats)
       if (const auto fault = common::check_syntax(*syntax, *content))
         return bad_seed(path, "is not valid " + type + ": " + fault->text());
     auto& record = records_.emplace_back();

@@ -7,7 +7,7 @@
 
 namespace muster {
 
-/// The web page, with its ways into the main port's products and Consul's.
+/// The web page, with its ways into the main port's products and the modules'.
 common::product console_page(const front_end_parts& from,
                              std::span<const common::product> of_main_port);
 

@@ -8,9 +8,9 @@
 #include "actors/core/cluster/client_balance.hpp"
 #include "actors/node/accounts.hpp"
 #include "actors/node/front_ends/front_end.hpp"
-#include "actors/node/front_ends/nacos_rules.hpp"
 #include "actors/node/settings/host_resources.hpp"
 #include "protocols/nacos/grpc/sdk_server.hpp"
+#include "protocols/nacos/module.hpp"
 
 namespace muster {
 
@@ -36,9 +36,10 @@ nacos::remote::sdk_server_settings grpc_of(const settings& s) {
   o.streams.stalled_after = s.grpc.push_timeout;
   o.keepalive = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,
                  s.grpc.permit_keep_alive_time};
-  o.rules = rules_of(s);
-  o.fuzzy_configs = {s.config.fuzzy_patterns_max, s.config.fuzzy_matches_max};
-  o.fuzzy_services = {s.naming.fuzzy_patterns_max, s.naming.fuzzy_matches_max};
+  const auto& own = s.of<nacos::api_settings>();
+  o.rules = own.rules_with(s.config.content_bytes_max);
+  o.fuzzy_configs = {own.fuzzy_config_patterns_max, own.fuzzy_configs_max};
+  o.fuzzy_services = {own.fuzzy_service_patterns_max, own.fuzzy_services_max};
   return o;
 }
 

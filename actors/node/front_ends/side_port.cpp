@@ -18,9 +18,12 @@ namespace {
 constexpr std::size_t share_of_connections = 16;
 
 bool belongs_to_another_api(std::uint16_t port, const settings& s) {
+  // The shared ports are open already, so binding to one of them fails.
+  const auto opens_later = [port](const module_port& each) {
+    return each.port == port && !frontend::is_shared(each.spec);
+  };
   return port == s.sdk_port() || port == s.server.port + cluster_port_offset
-         || (s.consul.enabled && port == s.consul.port)
-         || (s.dns.enabled && port == s.dns.port);
+         || std::ranges::any_of(ports_of(enabled_modules(s), s), opens_later);
 }
 
 bool is_for_console(const common::route& row) {

@@ -4,15 +4,18 @@
 #include <filesystem>
 #include <limits>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include <fnmatch.h>
 
 #include <spdlog/spdlog.h>
 
 #include "actors/core/base/utc_text.hpp"
+#include "actors/node/settings/modules.hpp"
 #include "protocols/transport/http/access_log.hpp"
 #include "storage/journal/line_file.hpp"
 
@@ -26,16 +29,16 @@ constexpr std::string_view nacos_pattern =
     R"(%h %l %u %t "%r" %s %b %D %{User-Agent}i %{Request-Source}i)";
 
 /// Only parameters with names, addresses and switches are logged.
-constexpr std::string_view shown_params[] = {
-    // Nacos
-    "app", "appName", "clientIP", "clusterName", "clusters", "dataId",
-    "enabled", "ephemeral", "group", "groupName", "healthy", "healthyOnly",
-    "ip", "namespaceId", "pageNo", "pageSize", "port", "role", "search",
-    "serviceName", "show", "tag", "tenant", "type", "udpPort", "username",
-    "weight",
-    // Consul
-    "cached", "cas", "consistent", "dc", "format", "index", "keys", "near",
-    "ns", "passing", "pretty", "raw", "recurse", "separator", "stale", "wait"};
+std::span<const std::string_view> shown_params() {
+  static const auto all = [] {
+    std::vector<std::string_view> out;
+    for (const auto* spec : module_specs())
+      out.insert(out.end(), spec->logged_params.begin(),
+                 spec->logged_params.end());
+    return out;
+  }();
+  return all;
+}
 
 /// These are Tomcat's file names, which sort by date.
 std::string name_of(wall_time day) {
@@ -90,7 +93,7 @@ std::shared_ptr<prometheus::Collectable> open_access_log(const settings& s) {
     return nullptr;
   http::access_pattern pattern(
       s.access_log.pattern.empty() ? nacos_pattern : s.access_log.pattern,
-      {shown_params, s.auth.identity_key});
+      {shown_params(), s.auth.identity_key});
   if (!pattern.unknown().empty())
     spdlog::warn(
         "server.http.access-log.pattern: unknown fields are written as '-': {}",

@@ -1,11 +1,11 @@
 #include "actors/node/security/exposure.hpp"
 
+#include <algorithm>
 #include <optional>
 #include <string_view>
 #include <utility>
 
 #include "actors/node/settings/modules.hpp"
-#include "protocols/apollo/module.hpp"
 #include "protocols/common/text/json_out.hpp"
 #include "protocols/probing/networks.hpp"
 
@@ -45,11 +45,15 @@ std::string accounts_if(bool is_on) {
 }
 
 bool has_accounts(const settings& s) {
-  return s.auth.enabled || s.auth.guards_admin() || s.auth.guards_console();
+  return settings_context_of(s).has_accounts;
 }
 
-bool consul_denies(const settings& s) {
-  return s.consul.acl_enabled && s.consul.default_policy == "deny";
+std::vector<frontend::indirect_exposure> indirect_of(const settings& s) {
+  std::vector<frontend::indirect_exposure> all;
+  for (const auto* spec : module_specs())
+    if (spec->describe_indirect != nullptr)
+      all.push_back(spec->describe_indirect(settings_context_of(s)));
+  return all;
 }
 
 /// Adds the access that `core.auth.enabled` controls.
@@ -92,8 +96,9 @@ exposed_api nacos_http(const settings& s) {
   if (!s.auth.guards_admin())
     open_up(api, {"configs", "services", "namespaces", "cluster members"});
   add_console_access(api, s);
-  if (!has_accounts(s) && !s.auth.metrics_enabled && !s.consul.acl_enabled
-      && s.of<apollo::api_settings>().admin_token.text.empty())
+  if (!has_accounts(s) && !s.auth.metrics_enabled
+      && std::ranges::none_of(indirect_of(s),
+                              &frontend::indirect_exposure::guards_backups))
     add_subjects(api.anonymous_read, {"backups"});
   add_metrics(api, s);
   return api;
@@ -114,12 +119,9 @@ exposed_api console_port(const settings& s) {
     return api;
   // The page also forwards requests to other APIs.
   open_up(api, {"cluster members"});
-  if (s.consul.enabled && s.consul.port != 0
-      && s.consul_address() == s.server.address && !consul_denies(s))
-    open_up(api, {"Consul keys and sessions"});
-  if (const auto& own = s.of<apollo::api_settings>();
-      own.enabled && own.admin_token.text.empty())
-    open_up(api, {"Apollo items and releases"});
+  for (const auto& each : indirect_of(s))
+    if (!each.open_in_console.empty())
+      open_up(api, {each.open_in_console});
   return api;
 }
 
@@ -128,61 +130,6 @@ exposed_api mcp_registry(const settings& s) {
                   tls_of(s.tls), accounts_if(s.auth.enabled)};
   add_client_access(api, s, {"MCP servers"});
   api.anonymous_write.clear(); // This API is read-only.
-  return api;
-}
-
-exposed_api consul_http(const settings& s) {
-  const auto& consul = s.consul;
-  exposed_api api{"Consul", s.consul_address(), consul.port, tls_of(s.tls),
-                  consul.acl_enabled
-                      ? "ACL tokens (default " + consul.default_policy + ")"
-                      : "none"};
-  if (s.security.is_strict())
-    return api;
-  if (!consul_denies(s))
-    open_up(api, {"keys", "sessions", "services", "health checks"});
-  if (consul.acl_enabled) {
-    const std::string_view granted = consul.default_token.text.empty()
-                                         ? "what the anonymous token allows"
-                                         : "what the default token allows";
-    add_subjects(api.anonymous_read, {granted});
-    add_subjects(api.anonymous_write, {granted});
-  } else {
-    open_up(api, {"snapshots"});
-  }
-  if (has_accounts(s) || s.auth.metrics_enabled)
-    return api;
-  if (!consul.acl_enabled && !consul.config_prefix.empty())
-    open_up(api, {"configs"});
-  if (!consul_denies(s))
-    open_up(api, {"cluster members"});
-  if (consul.acl_enabled && consul.management_token.text.empty())
-    add_subjects(api.anonymous_write,
-                 {"the first management token (until it exists)"});
-  return api;
-}
-
-exposed_api consul_socket(const settings& s) {
-  auto api = consul_http(s);
-  api.address = "unix://" + s.consul.socket_path;
-  api.port = 0;
-  api.tls = "off";
-  api.authentication += ", file mode " + s.consul.socket_mode;
-  return api;
-}
-
-exposed_api dns_port(const settings& s) {
-  exposed_api api{"DNS", s.dns_address(), s.dns.port, "off", "none"};
-  add_subjects(api.anonymous_read, {"addresses and ports of services"});
-  api.is_open = !s.auth.enabled || (s.consul.enabled && !consul_denies(s));
-  if (api.is_open)
-    add_subjects(api.anonymous_read, {"metadata (TXT records)"});
-  else if (!s.security.is_strict())
-    add_subjects(
-        api.anonymous_read,
-        {"metadata that auth.anonymous.read or Consul's DNS token allows"});
-  if (!s.dns.upstream.empty())
-    add_subjects(api.anonymous_read, {"other domains (dns.upstream)"});
   return api;
 }
 
@@ -216,22 +163,48 @@ void add_on_main_port(exposure_report& report, const settings& s,
   report.apis.push_back(std::move(api));
 }
 
+/// What the node knows of a module's port. An empty line if there is none.
+exposed_api line_of(const frontend::port_spec* spec, std::string name,
+                    const settings& s) {
+  if (spec == nullptr)
+    return {};
+  const auto port = port_of(*spec, s);
+  return {std::move(name), port.address, port.port,
+          spec->kind == frontend::port_kind::http   ? tls_of(s.tls)
+          : spec->kind == frontend::port_kind::grpc ? tls_of(s.tls_of_sdk())
+                                                    : "off",
+          accounts_if(has_accounts(s))};
+}
+
+exposed_api on_socket(exposed_api api, const module_port& port) {
+  api.address = "unix://" + port.socket_path;
+  api.port = 0;
+  api.tls = "off";
+  api.authentication += ", file mode " + port.socket_mode;
+  return api;
+}
+
 void add_module(exposure_report& report, const settings& s,
                 const frontend::module_spec& spec) {
+  if (spec.port == nullptr && spec.grpc_port == nullptr)
+    return;
   const std::string title(spec.title);
-  exposed_api http{spec.has_grpc ? title + " HTTP" : title, s.shared_address(),
-                   s.shared.http_port, tls_of(s.tls),
-                   accounts_if(has_accounts(s))};
-  exposed_api grpc{title + " gRPC", s.shared_address(), s.shared.grpc_port,
-                   tls_of(s.tls_of_sdk()), http.authentication};
-  spec.describe_exposure(
-      {s, has_accounts(s), s.auth.metrics_enabled, s.security.is_strict()},
-      http, grpc);
-  report.apis.push_back(http);
-  if (spec.has_grpc)
+  const bool has_both = spec.port != nullptr && spec.grpc_port != nullptr;
+  auto first = line_of(spec.port, has_both ? title + " HTTP" : title, s);
+  auto grpc = line_of(spec.grpc_port, has_both ? title + " gRPC" : title, s);
+  auto context = settings_context_of(s);
+  context.has_open_dns_metadata = std::ranges::any_of(
+      indirect_of(s), &frontend::indirect_exposure::shows_dns_metadata);
+  spec.describe_exposure(context, first, grpc);
+  if (first.port != 0)
+    report.apis.push_back(first);
+  if (spec.port != nullptr)
+    if (const auto port = port_of(*spec.port, s); !port.socket_path.empty())
+      report.apis.push_back(on_socket(first, port));
+  if (grpc.port != 0)
     report.apis.push_back(std::move(grpc));
   if (is_on_main_port(spec, s))
-    add_on_main_port(report, s, std::move(http),
+    add_on_main_port(report, s, std::move(first),
                      std::string(spec.name) + ".on-main-port",
                      spec.on_main_port(s));
 }
@@ -305,15 +278,6 @@ exposure_report report_exposure(const settings& s, bool is_member) {
     apis.push_back(exposure::console_port(s));
   if (s.mcp_registry.enabled)
     apis.push_back(exposure::mcp_registry(s));
-  if (s.consul.enabled && s.consul.port != 0)
-    apis.push_back(exposure::consul_http(s));
-  if (s.consul.enabled && !s.consul.socket_path.empty())
-    apis.push_back(exposure::consul_socket(s));
-  if (s.consul_on_main_port())
-    exposure::add_on_main_port(out, s, exposure::consul_http(s),
-                               "consul.on-main-port", s.consul.on_main_port);
-  if (s.dns.enabled)
-    apis.push_back(exposure::dns_port(s));
   for (const auto* spec : enabled_modules(s))
     exposure::add_module(out, s, *spec);
   if (is_member)

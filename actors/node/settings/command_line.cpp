@@ -92,8 +92,6 @@ struct flags {
 
 constexpr const char* help_before_modules = R"(APIs:
   The Nacos API (ports 8848 and 9848) and the console (8081) are on by default.
-  --consul.enabled=true       Consul HTTP API, port 8500
-  --dns.enabled=true          DNS, port 8600
 )";
 
 constexpr const char* help_after_modules =
@@ -111,11 +109,23 @@ Examples:
 
 std::string help_footer() {
   std::string out = help_before_modules;
+  const settings defaults;
   for (const auto* spec : module_specs()) {
+    if (spec->is_enabled(defaults))
+      continue;
     auto flag = "  --" + std::string(spec->name) + ".enabled=true ";
     flag.resize(std::max<std::size_t>(30, flag.size()), ' ');
     out.append(flag).append(spec->title);
-    out += spec->has_grpc ? " API, ports 8080 and 9090\n" : " API, port 8080\n";
+    const auto ports = ports_of({&spec, 1}, defaults);
+    if (!ports.empty()) {
+      if (ports.front().spec->kind != frontend::port_kind::custom)
+        out += " API";
+      out += ports.size() > 1 ? ", ports " : ", port ";
+      out += std::to_string(ports.front().port);
+    }
+    if (ports.size() > 1)
+      out += " and " + std::to_string(ports.back().port);
+    out += '\n';
   }
   return out + help_after_modules;
 }

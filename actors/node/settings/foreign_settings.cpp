@@ -1,7 +1,6 @@
 #include "actors/node/settings/foreign_settings.hpp"
 
 #include <algorithm>
-#include <cstdint>
 #include <filesystem>
 #include <iterator>
 #include <optional>
@@ -22,74 +21,10 @@
 namespace muster::source {
 namespace {
 
-enum class foreign_kind : std::uint8_t {
-  alias,
-  unused,
-  data_dir,
-  peers,
-  api_address,
-  jwt_secret,
-  jwt_hours,
-  tls,
-};
-
-struct foreign_key {
-  std::string_view name;
-  foreign_kind kind;
-  /// The Muster setting, or for `unused` the reason.
-  std::string_view text{};
-};
-
-constexpr std::string_view no_node_ids =
-    "Muster identifies a node by its address";
-constexpr std::string_view no_metadata_database =
-    "Muster stores tenants, users and roles in its data directory, and neither "
-    "uses nor imports this database";
-
-/// Names in Conflux's files and, after `CONFLUX_`, in its variables.
-constexpr foreign_key conflux_keys[] = {
-    // All APIs serve the same data, so the host restricts all of them.
-    {"server.host", foreign_kind::alias, "server.address"},
-    {"server.port", foreign_kind::alias, "shared.http-port"},
-    {"server.max_connections", foreign_kind::alias, "shared.max-connections"},
-    {"server.request_timeout_secs", foreign_kind::alias,
-     "server.http.client-request-timeout"},
-    {"api.address", foreign_kind::api_address},
-    {"node_id", foreign_kind::unused, no_node_ids},
-    {"cluster.node_id", foreign_kind::unused, no_node_ids},
-    {"cluster.peers", foreign_kind::peers, "member.list"},
-    {"raft.node_id", foreign_kind::unused, no_node_ids},
-    {"raft.address", foreign_kind::unused,
-     "nodes communicate on server.main.port plus 1001"},
-    {"raft.bootstrap_expect", foreign_kind::unused,
-     "use --bootstrap-expect together with --join"},
-    {"raft.data_dir", foreign_kind::unused,
-     "the Raft log is stored in the data directory"},
-    {"raft.snapshot_threshold", foreign_kind::alias, "raft.snapshot-threshold"},
-    {"storage.data_dir", foreign_kind::data_dir, "data.dir"},
-    {"storage.cache_size_mb", foreign_kind::alias,
-     "storage.rocksdb.block-cache-mb"},
-    {"storage.write_buffer_size_mb", foreign_kind::alias,
-     "storage.rocksdb.write-buffer-mb"},
-    // Not db.url, which would write Nacos tables into Conflux's database.
-    {"database.url", foreign_kind::unused, no_metadata_database},
-    {"security.jwt_secret", foreign_kind::jwt_secret, "core.auth.enabled"},
-    {"security.jwt_expiration_hours", foreign_kind::jwt_hours,
-     "core.auth.plugin.nacos.token.expire.seconds"},
-    {"security.enable_mtls", foreign_kind::tls},
-    {"security.cert_file", foreign_kind::tls},
-    {"security.key_file", foreign_kind::tls},
-    {"security.ca_file", foreign_kind::tls},
-    {"observability.log_level", foreign_kind::alias, "log.level"},
-    {"observability.metrics_enabled", foreign_kind::unused,
-     "metrics are always served; core.auth.metrics.enabled protects them"},
-    {"observability.metrics_port", foreign_kind::unused,
-     "metrics are served at /metrics on the Conflux HTTP port"},
-    {"observability.tracing_enabled", foreign_kind::unused,
-     "set otel.exporter.otlp.endpoint to export traces"},
-    {"observability.tracing_endpoint", foreign_kind::unused,
-     "set otel.exporter.otlp.endpoint to export traces"},
-};
+using frontend::file_marker;
+using frontend::foreign_key;
+using frontend::foreign_kind;
+using frontend::module_spec;
 
 const foreign_key* find_foreign(std::span<const foreign_key> table,
                                 std::string_view name) {
@@ -107,9 +42,13 @@ bool has_product_prefix(const entry& each) {
          || name.starts_with("batata.");
 }
 
-const foreign_key* find_conflux_key(const entry& each) {
+const foreign_key* find_key_of(const module_spec& owner, const entry& each) {
   return has_product_prefix(each) ? nullptr
-                                  : find_foreign(conflux_keys, each.key);
+                                  : find_foreign(owner.foreign.keys, each.key);
+}
+
+std::string switch_of(const module_spec& owner) {
+  return std::string(owner.name) + ".enabled";
 }
 
 /// The last value that `all` gives to a Muster setting; empty if there is none.
@@ -124,33 +63,34 @@ std::string_view last_value(std::span<const entry> all,
 }
 
 /// A file that enables the API itself, or sets its port, is a Muster file.
-bool is_muster_file(std::span<const entry> file, std::string_view enabled) {
-  return !last_value(file, enabled).empty()
+bool is_muster_file(std::span<const entry> file, const module_spec& owner) {
+  return !last_value(file, switch_of(owner)).empty()
          || !last_value(file, "shared.http-port").empty();
 }
 
-bool is_conflux_file(const std::string& path, std::span<const entry> file) {
+/// Recognizes a file by its name and its keys.
+bool is_file_of(const module_spec& owner, const std::string& path,
+                std::span<const entry> file) {
   const auto stem = values::lower(std::filesystem::path(path).stem().string());
-  if (file.empty() || stem == "application"
-      || is_muster_file(file, "conflux.enabled"))
+  if (file.empty() || stem == "application" || owner.foreign.keys.empty()
+      || !owner.foreign.spring_applications.empty()
+      || is_muster_file(file, owner))
     return false;
+  const auto needed =
+      stem == owner.name ? file_marker::with_file_name : file_marker::always;
   const auto is_marker = [&](const entry& each) {
-    const auto* key = find_conflux_key(each);
-    if (key == nullptr || key->name == "server.port"
-        || key->name == "raft.snapshot_threshold")
-      return false;
-    return stem == "conflux" || key->name.ends_with(".node_id")
-           || key->kind == foreign_kind::peers;
+    const auto* key = find_key_of(owner, each);
+    return key != nullptr && key->marks >= needed;
   };
   return std::ranges::any_of(file, is_marker)
-         || (stem == "conflux"
-             && std::ranges::all_of(file, [](const entry& each) {
-                  return find_conflux_key(each) != nullptr;
+         || (stem == owner.name
+             && std::ranges::all_of(file, [&](const entry& each) {
+                  return find_key_of(owner, each) != nullptr;
                 }));
 }
 
 struct spring_file {
-  const frontend::module_spec* owner;
+  const module_spec* owner;
   std::string_view port_setting;
 };
 
@@ -162,9 +102,8 @@ std::optional<spring_file> as_spring_file(std::span<const entry> file) {
     return std::nullopt;
   const auto process = values::lower(values::trim(name->value));
   for (const auto* spec : module_specs())
-    for (const auto& application : spec->spring_applications)
-      if (application.name == process
-          && !is_muster_file(file, std::string(spec->name) + ".enabled"))
+    for (const auto& application : spec->foreign.spring_applications)
+      if (application.name == process && !is_muster_file(file, *spec))
         return spring_file{spec, application.port_setting};
   return std::nullopt;
 }
@@ -184,57 +123,62 @@ public:
   entries translated;
   std::string errors;
 
-  void take_conflux_file(std::span<const entry> file) {
-    translated.push_back({"conflux.enabled", "true", loaded_.file});
+  void take_file(const module_spec& owner, std::span<const entry> file) {
+    translated.push_back({switch_of(owner), "true", loaded_.file});
     entries own;
     for (const auto& each : file)
-      if (find_conflux_key(each) == nullptr && !take_unlisted(each))
+      if (find_key_of(owner, each) == nullptr && !take_unlisted(owner, each))
         own.push_back(each);
     if (const auto port = last_value(own, "server.main.port"); !port.empty())
       main_port_ = port;
     for (const auto& each : file)
-      if (const auto* key = find_conflux_key(each))
-        take(each, *key);
-    // Last, so that Muster's names win over Conflux's.
+      if (const auto* key = find_key_of(owner, each))
+        take(owner, each, *key);
+    // Last, so that Muster's names win over the foreign ones.
     std::ranges::move(own, std::back_inserter(translated));
   }
 
-  void take_conflux_variable(const std::string& name, const std::string& value,
-                             bool is_enabled) {
-    constexpr std::string_view prefix = "CONFLUX_";
-    if (!name.starts_with(prefix) || value.empty()
-        || keys::find(name) != nullptr)
+  void take_variables(const module_spec& owner,
+                      const process_environment& variables) {
+    const auto prefix = owner.foreign.variable_prefix;
+    if (prefix.empty())
       return;
-    const entry each{name.substr(prefix.size()), value, "environment " + name};
-    const auto* key = find_conflux_key(each);
-    if (key == nullptr && is_enabled)
-      take_unlisted(each);
-    else if (key != nullptr && is_enabled)
-      take(each, *key);
-    else if (key != nullptr)
-      warn(each, "ignored, because conflux.enabled is not set to true");
+    auto enabled = last_value(overrides_, switch_of(owner));
+    if (enabled.empty())
+      enabled = last_value(translated, switch_of(owner));
+    const bool is_enabled = values::flag(enabled).value_or(false);
+    for (const auto& [name, value] : variables) {
+      if (!name.starts_with(prefix) || value.empty()
+          || keys::find(name) != nullptr)
+        continue;
+      const entry each{name.substr(prefix.size()), value,
+                       "environment " + name};
+      const auto* key = find_key_of(owner, each);
+      if (key == nullptr && is_enabled)
+        take_unlisted(owner, each);
+      else if (key != nullptr && is_enabled)
+        take(owner, each, *key);
+      else if (key != nullptr)
+        warn(each,
+             "ignored, because " + switch_of(owner) + " is not set to true");
+    }
   }
 
   void take_spring_file(std::span<const entry> file, const spring_file& kind) {
-    translated.push_back(
-        {std::string(kind.owner->name) + ".enabled", "true", loaded_.file});
-    std::vector<foreign_key> known;
-    for (const auto& key : kind.owner->spring_keys)
-      known.push_back(
-          key.setting.empty()
-              ? foreign_key{key.name, foreign_kind::unused, key.why_unused}
-              : foreign_key{key.name, foreign_kind::alias, key.setting});
+    const auto& owner = *kind.owner;
+    translated.push_back({switch_of(owner), "true", loaded_.file});
     for (const auto& each : file)
       if (each.key == "server.port")
         add(each, kind.port_setting, each.value);
-      else if (const auto* key = find_foreign(known, each.key))
-        take(each, *key);
+      else if (const auto* key = find_foreign(owner.foreign.keys, each.key))
+        take(owner, each, *key);
       else
         translated.push_back(each);
   }
 
 private:
-  void take(const entry& each, const foreign_key& key) {
+  void take(const module_spec& owner, const entry& each,
+            const foreign_key& key) {
     const std::string value(values::trim(each.value));
     if (value.empty() && each.problem.empty())
       return;
@@ -261,26 +205,29 @@ private:
                                 "1 to 87600");
     case foreign_kind::tls:
       if (values::flag(value) != false)
-        reject(each, "Muster does not read Conflux's TLS settings; replace "
+        reject(each,
+               "Muster does not read " + std::string(owner.title)
+                   + "'s TLS settings; replace "
                      "them with tls.* for clients and cluster.tls.* for nodes");
     }
   }
 
-  /// Handles other keys in Conflux's sections that Muster does not know either.
-  bool take_unlisted(const entry& each) {
+  /// Handles other keys in the foreign sections that Muster does not know.
+  bool take_unlisted(const module_spec& owner, const entry& each) {
     if (keys::find(each.key) != nullptr || values::trim(each.value).empty())
       return false;
     const auto flat = keys::flatten(each.key);
-    if (flat.starts_with("security"))
+    if (flat.starts_with("security")) {
       reject(each, "unknown security setting (ignoring it could leave the node "
                    "unprotected: correct or remove it)");
-    else if (flat.starts_with("database"))
-      warn(each, "has no effect: " + std::string(no_metadata_database));
-    else if (flat.starts_with("storagemax"))
-      warn(each, "has no effect: Muster has no equivalent setting");
-    else
-      return false;
-    return true;
+      return true;
+    }
+    for (const auto& prefix : owner.foreign.unused_prefixes)
+      if (flat.starts_with(prefix.name)) {
+        take(owner, each, prefix);
+        return true;
+      }
+    return false;
   }
 
   /// Earlier versions ignored this key and wrote to another directory. Such a
@@ -299,7 +246,7 @@ private:
       add(each, "data.dir", directory);
   }
 
-  /// Conflux lists Raft ports, but Muster lists its members by main port.
+  /// The file has Raft ports, but Muster lists its members by main port.
   void take_peers(const entry& each) {
     if (!each.problem.empty())
       return reject(each, each.problem);
@@ -382,24 +329,24 @@ result<void> translate_foreign(entries& all, std::size_t& file_entries,
   const auto file = std::span(all).first(file_entries);
   const auto overrides = std::span(all).subspan(file_entries);
   foreign_translator to(overrides, out);
+  const auto specs = module_specs();
+  const auto owner = std::ranges::find_if(specs, [&](const module_spec* each) {
+    return is_file_of(*each, out.file, file);
+  });
   if (const auto spring = as_spring_file(file)) {
     to.take_spring_file(file, *spring);
     for (auto& each : overrides)
       if (each.key == "SERVER_PORT")
         each.key = spring->port_setting;
-  } else if (is_conflux_file(out.file, file)) {
-    to.take_conflux_file(file);
+  } else if (owner != specs.end()) {
+    to.take_file(**owner, file);
   } else {
     to.translated.assign(file.begin(), file.end());
   }
   file_entries = to.translated.size();
 
-  auto enabled = last_value(overrides, "conflux.enabled");
-  if (enabled.empty())
-    enabled = last_value(to.translated, "conflux.enabled");
-  const bool has_conflux = values::flag(enabled).value_or(false);
-  for (const auto& [name, value] : variables)
-    to.take_conflux_variable(name, value, has_conflux);
+  for (const auto* each : specs)
+    to.take_variables(*each, variables);
   if (!to.errors.empty())
     return fail(errc::invalid_argument, to.errors);
 

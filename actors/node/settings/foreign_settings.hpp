@@ -6,13 +6,13 @@
 #include "actors/node/settings/settings.hpp"
 #include "actors/node/settings/source.hpp"
 
-/// Settings of Conflux, and of the Spring applications that modules replace.
+/// Settings of the servers that modules replace (`frontend::foreign_format`).
 /// These cannot be aliases in the table, because names such as `server.port`
 /// mean something else in a Nacos file.
 namespace muster::source {
 
 /// Rewrites the entries of such a product's settings file, and adds
-/// entries for `CONFLUX_*` variables and `RUST_LOG`. Other files are unchanged.
+/// entries for its variables and `RUST_LOG`. Other files are unchanged.
 ///
 /// The first `file_entries` of `all` come from `out.file`; the count is
 /// updated. Placeholders must already be expanded. Settings without a

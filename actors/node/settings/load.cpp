@@ -54,7 +54,7 @@ void warn_unread_files(loaded_settings& out) {
                              + " exists; remove one, or choose with --config");
 }
 
-/// For a name such as `consul.dns.enabled`, which only its family makes known.
+/// For a name such as `server.ssl.bundle`, which only its family makes known.
 std::string similar_setting(const entry& each) {
   const auto match = keys::is_in_family(each.key)
                          ? keys::nearest(each.key, values::trim(each.value))
@@ -91,11 +91,8 @@ public:
     if (!is_utf8(value))
       warn_once(each, "is not valid UTF-8; its bytes are used unchanged",
                 keys::flatten(each.key) + " as text");
-    // Files written for containers set what is not set to an empty text; only
-    // two prefixes have a meaning when empty.
-    const bool may_be_empty = key->names.starts_with("server.context-path")
-                              || key->names == "consul.config-prefix";
-    if (value.empty() && !may_be_empty)
+    // Files written for containers set what is not set to an empty text.
+    if (value.empty() && !key->may_be_empty)
       return;
     if (const auto wanted = keys::assign(*key, value, out_.values)) {
       refuse(each, *key,
@@ -270,10 +267,10 @@ void check_together(loaded_settings& out, assigner& to) {
   for (const auto& conflict : apply_security_mode(out))
     to.complain({conflict.key, "", "settings"}, conflict.message);
   check_members(out, to);
-  if (values.consul.port == 0 && values.consul.socket_path.empty())
-    to.complain({"consul.port", "", "settings"},
-                "0 turns off the TCP port, so consul.unix-socket.path must be "
-                "set");
+  for (const auto* spec : module_specs())
+    if (spec->check != nullptr)
+      for (const auto& wrong : spec->check(settings_context_of(values)))
+        to.complain({wrong.key, "", "settings"}, wrong.message);
   check_database(out);
   check_tls(values, to);
   check_client_tls(values, to);
@@ -305,12 +302,21 @@ std::string port_line(bool is_on, const char* label, const std::string& address,
 }
 
 std::string module_summary(const settings& values) {
-  const auto http = reachable(values.shared_address()) + ':'
-                    + std::to_string(values.shared.http_port);
-  const auto both = http + ", gRPC " + std::to_string(values.shared.grpc_port);
   std::string out;
-  for (const auto* spec : enabled_modules(values))
-    out += summary_line(std::string(spec->title), spec->has_grpc ? both : http);
+  for (const auto* spec : enabled_modules(values)) {
+    const auto ports = ports_of({&spec, 1}, values);
+    if (ports.empty())
+      continue;
+    const std::string title(spec->title);
+    const auto& first = ports.front();
+    auto text = reachable(first.address) + ':' + std::to_string(first.port);
+    if (ports.size() > 1)
+      text += ", gRPC " + std::to_string(ports.back().port);
+    if (first.port != 0)
+      out += summary_line(title, text);
+    if (!first.socket_path.empty())
+      out += summary_line(title, "unix://" + first.socket_path);
+  }
   return out;
 }
 
@@ -370,16 +376,7 @@ std::string summary(const loaded_settings& from) {
          + "\nSDK gRPC  " + reachable(values.grpc_address()) + ":"
          + std::to_string(values.sdk_port()) + "\n"
          "data      " + values.storage.data_dir + "\n"
-         + (values.consul.enabled && values.consul.port != 0
-              ? "Consul    " + reachable(values.consul_address()) + ":"
-                  + std::to_string(values.consul.port) + "\n"
-              : "")
-         + (values.consul.enabled && !values.consul.socket_path.empty()
-              ? summary_line("Consul", "unix://" + values.consul.socket_path)
-              : "")
          + module_summary(values)
-         + port_line(values.dns.enabled, "DNS", values.dns_address(),
-                     values.dns.port)
          + port_line(values.console_port() != 0, "console",
                      values.server.address, values.console_port())
          + port_line(values.mcp_registry.enabled, "MCP", values.server.address,

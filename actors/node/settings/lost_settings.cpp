@@ -42,7 +42,7 @@ std::string moved_below(const std::string& section, std::string_view key) {
   return section + "." + std::string(key);
 }
 
-/// Whether a name from a family of unsupported settings, such as `consul.*`, is
+/// Whether a name from a family of unsupported settings, such as `mesh.*`, is
 /// more likely a mistake than a setting of Nacos or Batata.
 bool is_mistake(const keys::row& family, const keys::near_match& meant) {
   return meant.is_typo || keys::is_protection(*meant.key)
@@ -53,16 +53,14 @@ bool is_mistake(const keys::row& family, const keys::near_match& meant) {
 /// or an unset shell variable, has no meaning of its own.
 bool needs_value(const keys::row& key) {
   const auto name = keys::first_name(key);
-  return name == "security.mode" || name == "core.auth.enabled"
-         || name == "core.auth.metrics.enabled" || name == "consul.acl.enabled"
-         || name == "consul.acl.default-policy" || name == "tls.client-auth";
+  return key.needs_value || name == "security.mode"
+         || name == "core.auth.enabled" || name == "core.auth.metrics.enabled"
+         || name == "tls.client-auth";
 }
 
 /// Whether the other settings make this protection unnecessary.
 bool is_covered(const keys::row& key, const settings& loaded) {
   const auto name = keys::first_name(key);
-  if (name.starts_with("consul."))
-    return !loaded.consul.enabled;
   for (const auto* spec : module_specs())
     if (name.starts_with(std::string(spec->name) + "."))
       return !spec->is_enabled(loaded);

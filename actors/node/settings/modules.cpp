@@ -12,18 +12,43 @@ std::vector<const frontend::module_spec*> enabled_modules(const settings& s) {
   return enabled;
 }
 
+frontend::settings_context settings_context_of(const settings& s) {
+  return {.settings = s,
+          .server_address = s.server.address,
+          .advertised_ip = s.server.ip,
+          .has_accounts = s.auth.enabled || s.auth.guards_admin()
+                          || s.auth.guards_console(),
+          .clients_need_login = s.auth.enabled,
+          .metrics_need_login = s.auth.metrics_enabled,
+          .is_strict = s.security.is_strict()};
+}
+
+module_port port_of(const frontend::port_spec& spec, const settings& s) {
+  module_port out{spec.read(s), &spec};
+  if (out.address.empty())
+    out.address = s.server.address;
+  return out;
+}
+
+std::vector<module_port>
+ports_of(std::span<const frontend::module_spec* const> modules,
+         const settings& s) {
+  std::vector<module_port> all;
+  for (const auto* each : modules)
+    for (const auto* port : {each->port, each->grpc_port})
+      if (port != nullptr
+          && std::ranges::count(all, port, &module_port::spec) == 0)
+        all.push_back(port_of(*port, s));
+  return all;
+}
+
 bool is_on_main_port(const frontend::module_spec& spec, const settings& s) {
-  return spec.is_enabled(s) && spec.on_main_port != nullptr
-         && s.is_on_main_port(spec.on_main_port(s), s.shared_address());
-}
-
-bool settings::has_shared_grpc() const {
-  return std::ranges::any_of(enabled_modules(*this),
-                             &frontend::module_spec::has_grpc);
-}
-
-bool settings::has_shared_http() const {
-  return !enabled_modules(*this).empty();
+  if (!spec.is_enabled(s) || spec.on_main_port == nullptr)
+    return false;
+  const auto own = port_of(*spec.port, s);
+  const char* any = s.server.address.contains(':') ? "::" : "0.0.0.0";
+  return spec.on_main_port(s).value_or(
+      own.port != 0 && (own.address == s.server.address || own.address == any));
 }
 
 } // namespace muster

@@ -16,7 +16,22 @@ std::span<const frontend::module_entry> module_entries();
 
 std::vector<const frontend::module_spec*> enabled_modules(const settings& s);
 
-/// Whether the main port also serves this module.
+/// The result refers to `s`.
+frontend::settings_context settings_context_of(const settings& s);
+
+/// A port with its settings. The address is never empty.
+struct module_port : frontend::port_settings {
+  const frontend::port_spec* spec = nullptr;
+};
+
+module_port port_of(const frontend::port_spec& spec, const settings& s);
+/// A port that several of the modules use is listed once.
+std::vector<module_port>
+ports_of(std::span<const frontend::module_spec* const> modules,
+         const settings& s);
+
+/// Whether the main port also serves this module. Unless its setting says so,
+/// that must not open the API on further addresses.
 bool is_on_main_port(const frontend::module_spec& spec, const settings& s);
 
 } // namespace muster

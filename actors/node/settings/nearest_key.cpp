@@ -22,7 +22,6 @@ constexpr std::size_t name_levels_max = 16;
 constexpr std::pair<std::string_view, std::string_view> guessed_names[] = {
     {"auth", "core.auth.enabled"},
     {"coreauth", "core.auth.enabled"},
-    {"consulacl", "consul.acl.enabled"},
     {"security", "security.mode"},
     {"securitystrict", "security.mode"},
     {"strict", "security.mode"},
@@ -163,6 +162,10 @@ const row* guessed_row(const name_levels& levels, std::string_view value) {
   for (const auto& [guess, name] : guessed_names)
     if (flat == guess && (is_strict || values::flag(value)))
       return find(name);
+  // A module's section in place of its switch.
+  if (const auto* key = find(flat + "enabled");
+      key != nullptr && key->needs_value && (is_strict || values::flag(value)))
+    return key;
   const bool names_mode = std::ranges::any_of(levels, [](const auto& level) {
     return level == "mode" || edit_distance(level, "security", 2) <= 2;
   });

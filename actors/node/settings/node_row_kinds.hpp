@@ -44,13 +44,6 @@ constexpr row account(std::string_view names) {
           .shape = "a string"};
 }
 
-inline bool is_time_of_service(std::string_view text) {
-  const auto parts = values::split(text, '=');
-  return parts.size() == 2 && !values::trim(parts[0]).empty()
-         && values::number(values::trim(parts[1])).value_or(second_max + 1)
-                <= second_max;
-}
-
 /// As a browser sends it in `Origin`, or `*`.
 inline bool is_origin(std::string_view text) {
   const auto scheme = text.find("://");
@@ -68,11 +61,6 @@ inline std::optional<std::string_view> parse_origins(std::string_view text) {
     if (const auto one = values::trim(each); !one.empty() && !is_origin(one))
       return std::nullopt;
   return text;
-}
-
-inline bool is_resolver(std::string_view text) {
-  const auto where = parse_host_port(text, 53);
-  return where && values::ip_address(where->host);
 }
 
 constexpr row database(row key) {

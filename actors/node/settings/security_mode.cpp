@@ -2,6 +2,9 @@
 
 #include <string_view>
 
+#include "actors/node/settings/keys.hpp"
+#include "actors/node/settings/modules.hpp"
+
 namespace muster {
 
 std::vector<mode_conflict> apply_security_mode(loaded_settings& loaded) {
@@ -40,18 +43,17 @@ std::vector<mode_conflict> apply_security_mode(loaded_settings& loaded) {
   auth.console_enabled = true;
   auth.metrics_enabled = true;
 
-  // With ACLs a backup needs a Consul token, which a node without the Consul
-  // API could not have issued.
-  if (auto& consul = s.consul; consul.enabled) {
-    forbid(!consul.acl_enabled, "consul.acl.enabled", "'false'",
-           "opens the Consul API");
-    forbid(consul.default_policy != "deny", "consul.acl.default-policy",
-           "'allow'", "allows whatever no rule denies");
-    forbid(!consul.default_token.text.empty(), "consul.acl.tokens.default",
-           "a default token", "gives its permissions to anonymous callers");
-    consul.acl_enabled = true;
-    consul.default_policy = "deny";
-  }
+  // A disabled module keeps its values: it may guard backups with a credential
+  // that it could not have issued.
+  for (const auto* spec : enabled_modules(s))
+    for (const auto& each : spec->strict_settings) {
+      const auto& row = *keys::find(each.name);
+      const auto given = loaded.given.find(keys::display_name(row));
+      forbid(given != loaded.given.end()
+                 && !keys::same_value(row, given->second, each.value),
+             std::string(each.name), each.other, each.effect);
+      keys::assign(row, each.value, s);
+    }
   return conflicts;
 }
 

@@ -18,10 +18,6 @@ constexpr std::string_view protection_names[] = {
     "core.auth.ldap.ca",
     "core.auth.plugin.oidc.ca",
     "core.auth.plugin.oidc.auto-create-user",
-    "consul.acl.enabled",
-    "consul.acl.enable-key-list-policy",
-    "consul.acl.default-policy",
-    "consul.on-main-port",
     "tls.",
     "cluster.tls.",
     "cluster.join-token",
@@ -29,8 +25,8 @@ constexpr std::string_view protection_names[] = {
     "config.encryption.key-file",
 };
 
-constexpr std::string_view other_security_names[] = {
-    "core.auth.", "auth.", "consul.acl.", "cluster.plaintext"};
+constexpr std::string_view other_security_names[] = {"core.auth.", "auth.",
+                                                     "cluster.plaintext"};
 
 /// `tls.enabled: true` is left out on purpose: a later `false` turns TLS off.
 constexpr std::pair<std::string_view, std::string_view> stock_values[] = {
@@ -61,9 +57,6 @@ constexpr std::pair<std::string_view, std::string_view> stock_values[] = {
     {"core.auth.plugin.oidc.plaintext", "false"},
     {"auth.password.min-length", "8"},
     {"auth.password.classes", "3"},
-    {"consul.acl.enabled", "false"},
-    {"consul.acl.default-policy", "allow"},
-    {"consul.acl.enable-key-list-policy", "false"},
     {"cluster.plaintext", "false"},
     {"tls.enabled", "false"},
     {"tls.client-auth", "none"},
@@ -84,7 +77,8 @@ bool is_listed(const row& key, std::span<const std::string_view> names) {
 } // namespace
 
 bool is_security(const row& key) {
-  return is_protection(key) || is_listed(key, other_security_names);
+  return key.is_security || is_protection(key)
+         || is_listed(key, other_security_names);
 }
 
 bool is_protection(const row& key) {
@@ -92,6 +86,8 @@ bool is_protection(const row& key) {
 }
 
 bool is_stock_value(const row& key, std::string_view value) {
+  if (!key.stock_value.empty())
+    return same_value(key, key.stock_value, value);
   return std::ranges::any_of(stock_values, [&](const auto& stock) {
     return stock.first == first_name(key)
            && same_value(key, stock.second, value);

@@ -14,7 +14,6 @@
 #include "actors/core/base/circuit_breaker.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/base/secret.hpp"
-#include "actors/core/config/capacity.hpp"
 #include "actors/settings/row.hpp"
 
 /// What the operator can set, and where the values come from.
@@ -174,32 +173,19 @@ struct settings : keys::setting_groups {
     /// A node that was away for no longer shows the ephemeral instances it knew
     /// until their clients are back or their time is over; 0 = never.
     seconds restore_within{3600};
-    /// Whether persistent instances are probed, and in which networks, between
-    /// commas; empty = in all.
-    bool checks_enabled = true;
-    std::string check_networks;
     /// What an operator set for an instance outlives it for so long.
     milliseconds metadata_expire{60000};
-    std::uint32_t metadata_chars_max = 1024;
-    std::uint32_t fuzzy_patterns_max = 20;
-    std::uint32_t fuzzy_matches_max = 500;
   } naming;
 
   struct config_group {
     std::uint64_t content_bytes_max = 10485760;
     std::uint32_t retention_days = 30;  ///< of the history
     std::uint32_t retention_count = 0;  ///< its rows of a config; 0 = all
-    bool check_formats = false;
     std::string seed_dir; ///< imported at a cluster's first start
-    std::uint32_t gray_versions_max = 10;
     /// Pushes of a change that a client leaves unanswered before it is cut off;
     /// 0 = any number.
     std::uint32_t push_retries_max = 50;
-    std::uint32_t fuzzy_patterns_max = 20;
-    std::uint32_t fuzzy_matches_max = 500;
   } config;
-
-  capacity_rules capacity;
 
   struct console_group {
     /// 0 = none. Not set: 8081, if the main port is 8848.
@@ -251,10 +237,6 @@ struct settings : keys::setting_groups {
     std::string pattern;   ///< in Tomcat's letters; empty = Nacos' default
     std::uint32_t retention_days = 30; ///< 0 = for ever
   } access_log;
-
-  struct metrics_group {
-    bool service_discovery = false; ///< /nacos/prometheus
-  } metrics;
 
   /// Of traces, by their usual names, and not checked yet: OpenTelemetry wants
   /// a wrong value to be a warning. May hold secrets.
@@ -330,7 +312,6 @@ struct settings : keys::setting_groups {
   } compatibility;
 
   struct check_group {
-    bool parameters = true;           ///< core.param.check.enabled
     bool namespaces = false;          ///< refuse unknown ones on register
   } check;
 
@@ -358,70 +339,6 @@ struct settings : keys::setting_groups {
     std::uint64_t requests_max = UINT64_MAX;
   } memory;
 
-  /// Services as names, by DNS.
-  struct dns_group {
-    /// Batata's and Consul's defaults are true; Muster's own is false, since
-    /// many hosts have a resolver or Consul on that port.
-    bool enabled = false;
-    std::string address; ///< bind; empty = server.address
-    std::uint16_t port = 8600;
-    /// Domains that Nacos' services are in, between commas.
-    std::string suffixes = "svc.muster.local,svc.batata.local";
-    std::uint32_t ttl = 5; ///< seconds. Batata's is 30
-    /// Servers that are asked for all other names: host[:port] between commas.
-    std::string upstream;
-    milliseconds upstream_timeout{2000};
-    std::uint32_t requests_per_address = 0; ///< a second; 0 = any number
-
-    /// The domain with Consul's names, and a second one; the defaults of what
-    /// follows are Consul's.
-    std::string domain = "consul", other_domain;
-    std::string service_ttl; ///< name=seconds between commas; `*` ends a name
-    std::uint32_t node_ttl = 0, negative_ttl = 0; ///< seconds
-    bool only_passing = false;
-    std::uint32_t small_answers_max = 3; ///< for clients that take 512 bytes
-    std::uint32_t addresses_max = 0;     ///< in one answer; 0 = any number
-    bool tell_cut = false;               ///< mark answers that lack some
-  } dns;
-
-  struct consul_group {
-    /// Off for the same reason as DNS.
-    bool enabled = false;
-    std::string address; ///< bind; empty = server.address
-    std::uint16_t port = 8500; ///< 0 = only the Unix socket
-    std::optional<bool> on_main_port; ///< see `is_on_main_port`
-    std::string socket_path;   ///< empty = no Unix socket
-    std::string socket_mode = "0600"; ///< octal
-    std::string datacenter; ///< empty = cluster.datacenter, else dc1
-    std::string node_name;  ///< empty = after this node's address
-    std::string node_id;    ///< empty = derived from this node's address
-    std::string node_meta;  ///< `key=value` between commas
-    /// Networks between commas: whose X-Forwarded-For counts, and which may be
-    /// checked (empty: all but link-local ones).
-    std::string trusted_proxies, check_networks;
-    /// Each door shows the services of the other one.
-    bool share_services = true;
-    std::string namespaces; ///< which `ns` selects, between commas; `*` = all
-    std::string nacos_tags; ///< of all of Nacos' instances, between commas
-    std::string config_prefix = "nacos"; ///< empty = configs are no keys
-    milliseconds session_ttl_min{10'000};
-    milliseconds deregister_after_min{60'000};
-    milliseconds check_update_interval{300'000};
-
-    bool acl_enabled = false;
-    std::string default_policy = "allow";
-    bool key_list_policy = false;
-    secret management_token, recovery_token, default_token, dns_token;
-  } consul;
-
-  /// The ports that the modules share.
-  struct shared_group {
-    std::string address; ///< bind; empty = server.address
-    std::uint16_t http_port = 8080;
-    std::uint16_t grpc_port = 9090;
-    std::uint32_t connections_max = 0; ///< by HTTP; 0 = as the main port
-  } shared;
-
   std::uint16_t sdk_port() const noexcept {
     return static_cast<std::uint16_t>(server.port + grpc.port_offset);
   }
@@ -431,32 +348,6 @@ struct settings : keys::setting_groups {
   /// 0 = none. Nodes with other main ports may share a machine.
   std::uint16_t console_port() const noexcept {
     return console.port.value_or(server.port == 8848 ? 8081 : 0);
-  }
-  const std::string& dns_address() const noexcept {
-    return dns.address.empty() ? server.address : dns.address;
-  }
-  const std::string& consul_address() const noexcept {
-    return consul.address.empty() ? server.address : consul.address;
-  }
-  /// Whether an enabled module needs that port.
-  bool has_shared_grpc() const;
-  bool has_shared_http() const;
-  const std::string& shared_address() const noexcept {
-    return shared.address.empty() ? server.address : shared.address;
-  }
-  /// Whether the main port also serves an API whose own port listens on
-  /// `address`. Unless `chosen` says so, that must not open the API on further
-  /// addresses.
-  bool is_on_main_port(std::optional<bool> chosen,
-                       const std::string& address) const noexcept {
-    const char* any = server.address.contains(':') ? "::" : "0.0.0.0";
-    return chosen.value_or(address == server.address || address == any);
-  }
-  bool consul_on_main_port() const noexcept {
-    return consul.enabled
-           && (consul.port == 0
-                   ? consul.on_main_port.value_or(false)
-                   : is_on_main_port(consul.on_main_port, consul_address()));
   }
   const std::string& grpc_address() const noexcept {
     return grpc.address.empty() ? server.address : grpc.address;

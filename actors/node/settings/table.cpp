@@ -1,9 +1,7 @@
 #include <deque>
-#include <limits>
 #include <string>
 #include <vector>
 
-#include "actors/node/settings/consul_values.hpp"
 #include "actors/node/settings/modules.hpp"
 #include "actors/node/settings/node_row_kinds.hpp"
 
@@ -13,9 +11,10 @@ namespace muster::keys {
 namespace {
 
 using namespace kinds;
+using frontend::port_settings;
+using frontend::shared_settings;
 
 constexpr std::uint64_t bytes_max = 1ULL << 40;
-constexpr std::uint64_t int_max = std::numeric_limits<std::int32_t>::max();
 
 constexpr std::string_view no_address_choice =
     "has no effect; to choose the address that this node advertises, set "
@@ -27,8 +26,8 @@ constexpr row rows[] = {
   // 64534 + 1001 is the last port there is.
   number<&s::server, &s::server_group::port>(
     "server.main.port|server.port", 1, 64534),
-  prefix<&s::server, &s::server_group::context_path>(
-    "server.context-path|server.servlet.context-path"),
+  may_be_empty(prefix<&s::server, &s::server_group::context_path>(
+    "server.context-path|server.servlet.context-path")),
   lenient(number<&s::console, &s::console_group::port>("console.port", 0, 65535),
           "-1"),
   lenient(prefix<&s::console, &s::console_group::context_path>(
@@ -192,96 +191,12 @@ constexpr row rows[] = {
   // Its files of rules count wherever there are some.
   accepted("plugin.control.manager.type"),
 
-  // -- DNS ------------------------------------------------------------------
-  flag<&s::dns, &s::dns_group::enabled>("dns.enabled"),
-  address<&s::dns, &s::dns_group::address>("dns.address"),
-  number<&s::dns, &s::dns_group::port>("dns.port", 1, 65535),
-  list<is_domain, &s::dns, &s::dns_group::suffixes>(
-    "dns.suffix", "comma-separated domain names"),
-  number<&s::dns, &s::dns_group::ttl>("dns.ttl", 0, second_max),
-  list<is_resolver, &s::dns, &s::dns_group::upstream>(
-    "dns.upstream", "comma-separated IP addresses with optional ports"),
-  number<&s::dns, &s::dns_group::upstream_timeout>(
-    "dns.upstream-timeout", 10, 60'000),
-  number<&s::dns, &s::dns_group::requests_per_address>(
-    "dns.requests-per-address", 0, many),
-  list<is_domain, &s::dns, &s::dns_group::domain>("dns.domain", "a domain"),
-  list<is_domain, &s::dns, &s::dns_group::other_domain>(
-    "dns.alt-domain", "a domain"),
-  list<is_time_of_service, &s::dns, &s::dns_group::service_ttl>(
-    "dns.service-ttl", "comma-separated NAME=SECONDS pairs"),
-  number<&s::dns, &s::dns_group::node_ttl>("dns.node-ttl", 0, second_max),
-  number<&s::dns, &s::dns_group::negative_ttl>(
-    "dns.soa.min-ttl", 0, second_max),
-  flag<&s::dns, &s::dns_group::only_passing>("dns.only-passing"),
-  number<&s::dns, &s::dns_group::small_answers_max>(
-    "dns.udp-answer-limit", 1, 8),
-  number<&s::dns, &s::dns_group::addresses_max>("dns.a-record-limit", 0, 4096),
-  flag<&s::dns, &s::dns_group::tell_cut>("dns.enable-truncate"),
-
-  // -- Consul ---------------------------------------------------------------
-  flag<&s::consul, &s::consul_group::enabled>(
-    "consul.enabled"),
-  address<&s::consul, &s::consul_group::address>(
-    "consul.address"),
-  number<&s::consul, &s::consul_group::port>(
-    "consul.port", 0, 65535),
-  flag<&s::consul, &s::consul_group::on_main_port>("consul.on-main-port"),
-  parsed<values::socket_path, &s::consul, &s::consul_group::socket_path>(
-    "consul.unix-socket.path", "a file path of at most 107 bytes"),
-  parsed<values::file_mode, &s::consul, &s::consul_group::socket_mode>(
-    "consul.unix-socket.mode", "an octal file mode such as 0660"),
-  list<is_domain, &s::consul, &s::consul_group::datacenter>(
-    "consul.datacenter", "a valid DNS name"),
-  text<&s::consul, &s::consul_group::node_name>(
-    "consul.node-name"),
-  parsed<values::uuid, &s::consul, &s::consul_group::node_id>(
-    "consul.node-id", "a UUID such as adf4238a-882b-9ddc-4a9d-5b6758e4159e"),
-  parsed<values::node_meta, &s::consul, &s::consul_group::node_meta>(
-    "consul.node-meta",
-    "a comma-separated list of at most 64 key=value pairs, with unique keys of "
-    "at most 128 letters, digits, - and _ that do not start with consul-, and "
-    "values of at most 512 bytes"),
-  list<is_network, &s::consul, &s::consul_group::trusted_proxies>(
-    "consul.trusted-proxies", "comma-separated networks such as 10.0.0.0/8"),
-  list<is_network, &s::consul, &s::consul_group::check_networks>(
-    "consul.check-networks", "comma-separated networks such as 10.0.0.0/8"),
-  flag<&s::consul, &s::consul_group::share_services>(
-    "consul.share-services"),
-  some_or_all<&s::consul, &s::consul_group::namespaces>(
-    "consul.namespaces"),
-  text<&s::consul, &s::consul_group::nacos_tags>(
-    "consul.nacos-tags"),
-  text<&s::consul, &s::consul_group::config_prefix>(
-    "consul.config-prefix"),
-  number<&s::consul, &s::consul_group::session_ttl_min>(
-    "consul.session-ttl-min", 100, 86'400'000),
-  number<&s::consul, &s::consul_group::deregister_after_min>(
-    "consul.deregister-after-min", 100, 86'400'000),
-  number<&s::consul, &s::consul_group::check_update_interval>(
-    "consul.check-update-interval", 0, 86'400'000),
-  flag<&s::consul, &s::consul_group::acl_enabled>(
-    "consul.acl.enabled"),
-  choice<&s::consul, &s::consul_group::default_policy>(
-    "consul.acl.default-policy", "allow|deny"),
-  flag<&s::consul, &s::consul_group::key_list_policy>(
-    "consul.acl.enable-key-list-policy"),
-  hidden_text<&s::consul, &s::consul_group::management_token>(
-    "consul.acl.tokens.initial-management"),
-  hidden_text<&s::consul, &s::consul_group::recovery_token>(
-    "consul.acl.tokens.agent-recovery"),
-  hidden_text<&s::consul, &s::consul_group::default_token>(
-    "consul.acl.tokens.default"),
-  hidden_text<&s::consul, &s::consul_group::dns_token>(
-    "consul.acl.tokens.dns"),
-
   // -- the ports that modules share -----------------------------------------
-  address<&s::shared, &s::shared_group::address>("shared.address"),
-  number<&s::shared, &s::shared_group::http_port>(
+  address<&shared_settings::http, &port_settings::address>("shared.address"),
+  number<&shared_settings::http, &port_settings::port>(
     "shared.http-port", 1, 65535),
-  number<&s::shared, &s::shared_group::grpc_port>(
-    "shared.grpc-port", 1, 65535),
-  number<&s::shared, &s::shared_group::connections_max>(
+  number<&shared_settings::grpc_port>("shared.grpc-port", 1, 65535),
+  number<&shared_settings::http, &port_settings::connections_max>(
     "shared.max-connections", 0, many),
 
   // -- naming ---------------------------------------------------------------
@@ -296,19 +211,8 @@ constexpr row rows[] = {
     "naming.client.expired.time", 100, day_ms),
   lenient(number<&s::naming, &s::naming_group::metadata_expire>(
     "naming.clean.expired-metadata.expired-time", 0, 3650 * day_ms)),
-  flag<&s::naming, &s::naming_group::checks_enabled>(
-    "naming.healthcheck.enabled"),
-  list<is_network, &s::naming, &s::naming_group::check_networks>(
-    "naming.healthcheck.networks",
-    "comma-separated networks such as 10.0.0.0/8"),
   number<&s::naming, &s::naming_group::restore_within>(
     "naming.restore-within", 0, 365ULL * day_ms / 1000),
-  number<&s::naming, &s::naming_group::metadata_chars_max>(
-    "naming.service.metadata.length", 0, 1024 * 1024),
-  number<&s::naming, &s::naming_group::fuzzy_patterns_max>(
-    "naming.fuzzy.watch.max.pattern.count", 0, many),
-  number<&s::naming, &s::naming_group::fuzzy_matches_max>(
-    "naming.fuzzy.watch.max.pattern.match.service.count", 0, many),
 
   // -- config ---------------------------------------------------------------
   size<&s::config, &s::config_group::content_bytes_max>(
@@ -318,32 +222,8 @@ constexpr row rows[] = {
     "config.retention.days", 1, 36500),
   number<&s::config, &s::config_group::retention_count>(
     "config.retention.count", 0, many),
-  lenient(flag<&s::config, &s::config_group::check_formats>(
-    "core.config.plugin.fileformatcheck.enabled")),
-  lenient(flag<&s::capacity, &capacity_rules::is_managed>(
-    "isManageCapacity|config.capacity.manage-enabled")),
-  lenient(flag<&s::capacity, &capacity_rules::is_checked>(
-    "isCapacityLimitCheck|config.capacity.limit-check")),
-  lenient(number<&s::capacity, &capacity_rules::cluster_quota>(
-    "defaultClusterQuota|config.capacity.default-cluster-quota", 0, int_max)),
-  lenient(number<&s::capacity, &capacity_rules::group_quota>(
-    "defaultGroupQuota|config.capacity.default-group-quota", 0, int_max)),
-  lenient(number<&s::capacity, &capacity_rules::namespace_quota>(
-    "defaultTenantQuota|config.capacity.default-tenant-quota", 0, int_max)),
-  lenient(number<&s::capacity, &capacity_rules::bytes_max>(
-    "defaultMaxSize|config.capacity.default-max-size", 0, int_max)),
-  lenient(number<&s::capacity, &capacity_rules::parts_max>(
-    "defaultMaxAggrCount|config.capacity.default-max-aggr-count", 0, int_max)),
-  lenient(number<&s::capacity, &capacity_rules::part_bytes_max>(
-    "defaultMaxAggrSize|config.capacity.default-max-aggr-size", 0, int_max)),
-  number<&s::config, &s::config_group::gray_versions_max>(
-    "config.gray.version.max.count", 0, 1000),
   number<&s::config, &s::config_group::push_retries_max>(
     "config.push.maxRetryTime", 0, 10000),
-  number<&s::config, &s::config_group::fuzzy_patterns_max>(
-    "config.fuzzy.watch.max.pattern.count", 0, many),
-  number<&s::config, &s::config_group::fuzzy_matches_max>(
-    "config.fuzzy.watch.max.pattern.match.config.count", 0, many),
 
   // -- storage --------------------------------------------------------------
   text<&s::storage, &s::storage_group::data_dir>(
@@ -386,8 +266,6 @@ constexpr row rows[] = {
   lenient(number<&s::access_log, &s::access_log_group::retention_days>(
     "server.http.access-log.max-days|server.tomcat.accesslog.max-days",
     0, many), "-1"),
-  lenient(flag<&s::metrics, &s::metrics_group::service_discovery>(
-    "prometheus.metrics.enabled")),
 
   // -- auth -------------------------------------------------------------------
   choice<&s::security, &s::security_group::mode>(
@@ -523,7 +401,6 @@ constexpr row rows[] = {
     "core.api.compatibility.admin.enabled"),
   flag<&s::compatibility, &s::compatibility_group::console>(
     "core.api.compatibility.console.enabled"),
-  flag<&s::check, &s::check_group::parameters>("core.param.check.enabled"),
   not_yet(flag<&s::check, &s::check_group::namespaces>(
       "core.namespace.validation.enabled"),
           "false"),
@@ -571,8 +448,7 @@ constexpr row rows[] = {
   later("plugin.visibility.*|extension.ai.*|ai.*"),
   later("istio.*|mesh.*|xds.*"),
   later_secret("k8s.*"),
-  later_secret("plugin.consul.*|consul.*"),
-  later("dns.*|lock.*"),
+  later("lock.*"),
   later("locality-weight|replication-factor|cross-dc-replication"
         "|cross-dc-sync-delay-secs"),
 

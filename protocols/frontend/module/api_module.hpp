@@ -1,39 +1,74 @@
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "actors/api/clients.hpp"
 #include "actors/api/row_watches.hpp"
 #include "actors/core/audit/ports.hpp"
 #include "actors/core/base/result.hpp"
 #include "actors/core/raft/quick_reader.hpp"
 #include "actors/settings/row.hpp"
 #include "protocols/common/access/authorizer.hpp"
+#include "protocols/common/calls/questions.hpp"
 #include "protocols/common/metric_list.hpp"
 #include "protocols/common/requests/loggable_path.hpp"
 #include "protocols/common/requests/route.hpp"
 #include "protocols/frontend/jobs/job.hpp"
 #include "protocols/frontend/pipeline/grpc_api.hpp"
 
+namespace muster::common {
+class oidc_log_in;
+} // namespace muster::common
+
 /// A product as the node runs it. See README.md.
 namespace muster::frontend {
+
+class api_module;
+struct dns_zones; // dns_zones.hpp
+
+using log_listener =
+    std::function<void(std::string_view level, std::string_view text)>;
 
 /// What only the process can do. Any thread; none of them blocks.
 struct process_controls {
   /// Starts a graceful shutdown.
   void (*shut_down)();
+  void (*reload_settings)();
   std::string_view (*log_level)();
+  /// Sends the log's lines to the listener for as long as it exists.
+  void (*listen_to_log)(std::weak_ptr<const log_listener>);
   /// Asks a partition that this node leads to make `successor` its leader.
   void (*transfer_leadership)(const api::node&, partition_id,
                               node_id successor);
   /// Repeats the node's metrics under the names that dashboards expect.
   void (*add_metric_aliases)(common::metric_list&);
+};
+
+/// For the routes of the main port that describe and administer the node.
+struct main_port_context {
+  std::string context_path;
+  std::uint32_t history_days;
+  bool has_console_page;
+  bool mirrors_to_postgres;
+  std::string login_type;                    ///< `core.auth.system.type`
+  std::string member_lookup;                 ///< `core.member.lookup.type`
+  std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is no provider
+  /// Completes a login that the console started.
+  std::function<http::response(const http::request&, std::string_view token,
+                               std::chrono::seconds lasts)>
+      enter_console;
+  /// These return null while the node has none.
+  std::function<api::balancer_actor()> balancer;
+  std::function<std::shared_ptr<api::client_streams>()> clients;
 };
 
 /// What the node gives to its modules. It outlives their `stop`.
@@ -51,44 +86,93 @@ struct module_context {
   std::shared_ptr<audit::recorder> audit; ///< null: nothing is recorded
   bool is_strict;
 
+  /// `server.address`, where a port without an address of its own listens.
+  std::string server_address;
   /// Where the shared ports listen.
   std::string address;
   std::uint16_t http_port;
   std::uint16_t grpc_port;
+  main_port_context main_port;
 
+  std::string datacenter; ///< may be empty
   std::size_t config_bytes_max;
   std::string configured_log_level;
   std::vector<std::string_view> enabled_modules; ///< their names
+  std::vector<api_module*> all_modules;          ///< including disabled ones
 };
 
-/// The routes and gRPC methods of one module.
+/// What one module serves.
 struct api_tables {
-  std::vector<common::product> http = {};
-  std::vector<pipeline::grpc_api> grpc = {};
+  std::vector<common::product> http = {};    ///< on `module_spec::port`
+  std::vector<pipeline::grpc_api> grpc = {}; ///< on `module_spec::grpc_port`
+  /// Part of the main port's own API, and so of the console's and the MCP port.
+  std::vector<common::product> main = {};
+  /// For other members. The empty topic gets the queries without a known one.
+  common::topic_handlers questions = {};
   std::span<const common::secret_path> secret_paths = {};
+  /// Replaces the lines that `--list-interfaces` prints for `http`.
+  std::string (*list_routes)() = nullptr;
 };
+
+/// What the console's pages call on behalf of the user who is logged in.
+struct console_api {
+  std::vector<common::product> routes;
+  /// The permission that the user needs; nullopt if pages cannot use the route.
+  std::optional<common::permission> (*permission_of)(const common::route&);
+
+  // The pages use these to build command lines and to detect features.
+  std::uint16_t port = 0;
+  bool has_acl = false;
+  std::string config_prefix = {};
+};
+
+/// Fails if a backup request lacks a credential. Called on any thread.
+using backup_check = std::function<result<void>(const http::request&)>;
 
 /// Owned by the node and used by the main thread. The constructor must have no
-/// effects, because the node also creates modules just to list their tables.
+/// effects, because the node also creates disabled modules, and others just to
+/// list their tables.
 class api_module {
 public:
   virtual ~api_module() = default;
 
-  /// Creates what the handlers share, starts jobs and registers metrics. The
-  /// event loops do not run yet, so it must not wait for them.
+  /// Creates what the handlers share, starts jobs and registers metrics. No
+  /// port is open yet and the event loops do not run, so it must not wait for
+  /// them.
   virtual result<void> start(const module_context& context) = 0;
   /// Before `start`, the tables have every row, but cannot be served.
   virtual api_tables tables() const = 0;
-  /// The shared ports are open.
-  virtual void on_listening(const module_context& /*context*/) {}
-  /// Stops jobs and streams before the ports close. Called only after `start`,
-  /// even if that failed.
-  virtual void stop() = 0;
+  /// The node has opened the module's ports. A custom port is opened here.
+  virtual result<void> on_listening(const module_context& /*context*/) {
+    return {};
+  }
+  /// Stops jobs and streams before the module's ports close. Called only after
+  /// `start`, even if that failed.
+  virtual void stop() {}
+  /// Follows `stop` once the node has closed those ports. A custom port is
+  /// closed here, within `grace`.
+  virtual void on_closed(milliseconds /*grace*/) {}
 
   /// What the main port serves if `module_spec::on_main_port` allows it.
   virtual std::vector<common::product> main_port_routes() const { return {}; }
-  /// What the console's pages call on behalf of the user who is logged in.
-  virtual std::vector<common::product> console_routes() const { return {}; }
+  virtual std::optional<console_api>
+  console_routes(const module_context& /*context*/) const {
+    return std::nullopt;
+  }
+
+  // These two are called for a disabled module too, whose data the cluster may
+  // still have.
+
+  /// A backup contains secrets of APIs that accounts do not protect. May return
+  /// an empty function.
+  virtual backup_check guard_backups(const module_context& /*context*/) {
+    return {};
+  }
+  /// Called if DNS is enabled.
+  virtual result<void> add_dns_zone(const module_context& /*context*/,
+                                    dns_zones& /*to*/) {
+    return {};
+  }
 };
 
 } // namespace muster::frontend

@@ -13,6 +13,7 @@
 #include "tests/unit/settings/load_helper.hpp"
 
 using namespace muster;
+using frontend::shared_settings;
 
 namespace {
 
@@ -75,8 +76,8 @@ TEST_CASE("a Conflux file is translated") {
     CHECK(s.of<conflux::api_settings>().enabled);
     CHECK(s.server.address == "127.0.0.2");
     CHECK(s.server.port == 8848);
-    CHECK(s.shared.http_port == 8090);
-    CHECK(s.shared.connections_max == 77);
+    CHECK(s.of<shared_settings>().http.port == 8090);
+    CHECK(s.of<shared_settings>().http.connections_max == 77);
     CHECK(s.storage.data_dir == "/srv/conflux");
     CHECK(s.storage.block_cache_bytes == 3U << 20U);
     CHECK(s.cluster.member_list == "127.0.0.2:8848,127.0.0.3:8848,[::1]:8848");
@@ -97,7 +98,7 @@ TEST_CASE("Muster's names override those of a Conflux file") {
                            {{"CONFLUX_SERVER_PORT", "8091"}}))
           .values;
   CHECK(s.storage.data_dir == "/own");
-  CHECK(s.shared.http_port == 8091);
+  CHECK(s.of<shared_settings>().http.port == 8091);
   CHECK(s.cluster.member_list.starts_with("127.0.0.2:7000,"));
 }
 
@@ -106,7 +107,7 @@ TEST_CASE("server.port stays the main port in other files") {
   const auto keeps_meaning = [&](const char* name, const std::string& more) {
     const auto s =
         accepted(folder.load(name, "server.port: 7000\n" + more)).values;
-    return s.server.port == 7000 && s.shared.http_port == 8080;
+    return s.server.port == 7000 && s.of<shared_settings>().http.port == 8080;
   };
   CHECK(keeps_meaning("application.yml", "cluster.node_id: 1\n"));
   CHECK(keeps_meaning("muster.yml", ""));
@@ -152,10 +153,10 @@ TEST_CASE("Conflux's variables apply only if Conflux is enabled") {
   const auto on = accepted(
       test::load({"--conflux.enabled=true", "--data", "/own"}, variables));
   CHECK(on.values.server.address == "127.0.0.2");
-  CHECK(on.values.shared.http_port == 8090);
+  CHECK(on.values.of<shared_settings>().http.port == 8090);
   CHECK(on.values.storage.data_dir == "/own");
   const auto off = accepted(test::load({}, variables));
-  CHECK(off.values.shared.http_port == 8080);
+  CHECK(off.values.of<shared_settings>().http.port == 8080);
   CHECK(warns_about(off, "CONFLUX_API_ADDRESS: ignored"));
   CHECK(fails_with(test::load({"--conflux.enabled=true"},
                               {{"CONFLUX_SECURITY_ENABLE_MTLS", "true"}}),
@@ -188,11 +189,11 @@ TEST_CASE("a MemQuorum file is translated") {
   const auto gateway = load("api");
   CHECK(gateway.of<memquorum::api_settings>().enabled);
   CHECK(gateway.server.port == 8848);
-  CHECK(gateway.shared.http_port == 8090);
+  CHECK(gateway.of<shared_settings>().http.port == 8090);
   const auto engine = load("engine");
   CHECK(engine.server.port == 8848);
   CHECK(engine.console_port() == 8090);
-  CHECK(engine.shared.grpc_port == 9191);
+  CHECK(engine.of<shared_settings>().grpc_port == 9191);
 }
 
 TEST_CASE("Batata's token lifetime and RUST_LOG are read") {

@@ -2,6 +2,8 @@
 
 #include "actors/node/settings/keys.hpp"
 #include "actors/node/settings/source.hpp"
+#include "protocols/consul/module.hpp"
+#include "protocols/nacos/module.hpp"
 #include "tests/unit/settings/load_helper.hpp"
 #include "tests/unit/settings/temp_file.hpp"
 
@@ -68,7 +70,7 @@ TEST_CASE("order of precedence") {
 TEST_CASE("an empty prefix switches configs as keys off") {
   const auto loaded = load({"--consul.config-prefix="}, {});
   REQUIRE(loaded);
-  CHECK(loaded->values.consul.config_prefix.empty());
+  CHECK(loaded->values.of<consul::api_settings>().config_prefix.empty());
 }
 
 TEST_CASE("values of every type reach their member") {
@@ -217,14 +219,15 @@ TEST_CASE("limits and times that Nacos and Batata have are read") {
   const auto& s = loaded->values;
   CHECK(s.http.body_bytes_max == 1048576);
   CHECK(s.config.content_bytes_max == 2097152);
-  CHECK(s.config.gray_versions_max == 3);
+  const auto& rules = s.of<nacos::api_settings>().rules;
+  CHECK(rules.grays_max == 3);
   CHECK(s.config.push_retries_max == 4);
-  CHECK(s.naming.metadata_chars_max == 5);
+  CHECK(rules.metadata_length_max == 5);
   CHECK(s.naming.client_expire == std::chrono::seconds(6));
   CHECK(!s.naming.empty_service_auto_clean);
   CHECK(s.grpc.permit_keep_alive_time == std::chrono::seconds(7));
   CHECK(s.grpc.connection_stale == std::chrono::seconds(8));
-  CHECK(!s.check.parameters);
+  CHECK(!rules.check_parameters);
   CHECK(load({})->values.grpc.permit_keep_alive_time.count() == 0);
 }
 

@@ -194,6 +194,7 @@ TEST_CASE("a protection under a wrong name stops the start") {
       {"apollo.admin-tokn: hunter2", "apollo.admin-token?"},
       {"apollo.admin-token.file: hunter2", "apollo.admin-token?"},
       {"consul.acl.enable: true", "consul.acl.enabled?"},
+      {"consul.acl: true", "consul.acl.enabled?"},
       {"consul:\n  default-policy: deny", "consul.acl.default-policy?"},
       {"plugin.consul.acl.enabled: true", "consul.acl.enabled?"},
       {"tls:\ncert: a.pem", "tls.cert?"},

@@ -1,0 +1,273 @@
+#include "actors/node/front_ends/module_ports.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <csignal>
+#include <cstddef>
+#include <iterator>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+#include <unistd.h>
+
+#include <caf/actor_cast.hpp>
+
+#include "actors/core/base/database_url.hpp"
+#include "actors/node/front_ends/http_settings.hpp"
+#include "actors/node/interfaces.hpp"
+#include "actors/node/security/strict_routes.hpp"
+#include "actors/node/settings/logging.hpp"
+#include "actors/runtime/cluster/messages.hpp"
+#include "actors/settings/values.hpp"
+#include "muster/peer.pb.h"
+#include "protocols/common/calls/ask.hpp"
+#include "protocols/console/session.hpp"
+#include "protocols/nacos/http/metric_names.hpp"
+
+namespace muster {
+
+namespace {
+
+void order_leadership_transfer(const api::node& node, partition_id partition,
+                               node_id successor) {
+  pb::PlacementCall call;
+  call.mutable_order()->set_group(partition.value);
+  call.mutable_order()->set_transfer_to(successor.value);
+  common::tell(caf::actor_cast<runtime::placement_actor>(node.placement()),
+               runtime::placement_here{call.SerializeAsString()});
+}
+
+frontend::main_port_context main_port_context_of(const front_end_parts& from) {
+  const auto& s = from.chosen;
+  const auto url = parse_database_url(s.database.url.text);
+  return {.context_path = s.server.context_path,
+          .history_days = s.config.retention_days,
+          .has_console_page = s.console.has_page,
+          .mirrors_to_postgres =
+              url && url->kind == database_url::product::postgres,
+          .login_type = s.auth.system_type,
+          .member_lookup = s.cluster.lookup,
+          .oidc = from.oidc,
+          .enter_console =
+              [path = s.console.context_path](const http::request& request,
+                                              std::string_view token,
+                                              std::chrono::seconds lasts) {
+                return console::enter(request, path, token, lasts);
+              },
+          .balancer = [&node = from.node] { return node.balancer(); },
+          .clients = [&node = from.node] { return node.clients(); }};
+}
+
+frontend::module_context module_context_of(const front_end_parts& from) {
+  const auto& s = from.chosen;
+  const auto shared = port_of(frontend::shared_http_port, s);
+  return {.settings = s,
+          .jobs = from.jobs(),
+          .watches = from.node.watches(),
+          .tables = dynamic_cast<const raft::quick_reader*>(&from.tables),
+          .metrics = from.metrics,
+          .process = {.shut_down = [] { ::kill(::getpid(), SIGTERM); },
+                      .reload_settings = [] { ::kill(::getpid(), SIGHUP); },
+                      .log_level = &logging::level,
+                      .listen_to_log = &logging::listen,
+                      .transfer_leadership = &order_leadership_transfer,
+                      .add_metric_aliases = &nacos::add_nacos_names},
+          .auth = switches_of(s),
+          .authenticator = from.authn,
+          .audit = from.audit,
+          .is_strict = s.security.is_strict(),
+          .server_address = s.server.address,
+          .address = shared.address,
+          .http_port = shared.port,
+          .grpc_port = port_of(frontend::shared_grpc_port, s).port,
+          .main_port = main_port_context_of(from),
+          .datacenter = s.cluster.datacenter,
+          .config_bytes_max = s.config.content_bytes_max,
+          .configured_log_level = s.log.level,
+          .enabled_modules = {},
+          .all_modules = {}};
+}
+
+std::shared_ptr<const module_set> make_modules(const front_end_parts& from) {
+  auto out =
+      std::make_shared<module_set>(module_set{{}, {}, module_context_of(from)});
+  for (const auto& [spec, make] : module_entries()) {
+    auto* api = out->all.emplace_back(make()).get();
+    out->context.all_modules.push_back(api);
+    if (!spec->is_enabled(from.chosen))
+      continue;
+    out->enabled.push_back({spec, api});
+    out->context.enabled_modules.push_back(spec->name);
+  }
+  return out;
+}
+
+bool uses_shared_port(const enabled_module& one) {
+  return frontend::is_shared(one.spec->port)
+         || frontend::is_shared(one.spec->grpc_port);
+}
+
+std::string endpoints_of(const module_port& port) {
+  auto tcp = port.address + ":" + std::to_string(port.port);
+  if (port.socket_path.empty())
+    return tcp;
+  return (port.port != 0 ? tcp + " and " : "") + "unix://" + port.socket_path;
+}
+
+/// One module with its ports, or all modules that use the shared ones.
+class module_ports final : public front_end {
+public:
+  module_ports(front_end_parts parts, std::vector<enabled_module> modules)
+      : parts_(std::move(parts)), modules_(std::move(modules)) {
+    std::vector<const frontend::module_spec*> specs;
+    std::ranges::transform(modules_, std::back_inserter(specs),
+                           &enabled_module::spec);
+    ports_ = ports_of(specs, parts_.chosen);
+  }
+
+  result<void> prepare_open() override {
+    for (const auto& each : modules_) {
+      started_.push_back(each.api);
+      if (auto done = each.api->start(parts_.modules->context); !done)
+        return done;
+    }
+    return {};
+  }
+
+  result<void> open() override {
+    for (const auto& port : ports_) {
+      if (port.spec->kind == frontend::port_kind::custom)
+        continue;
+      const bool is_http = port.spec->kind == frontend::port_kind::http;
+      if (auto opened = is_http ? open_http(port) : open_grpc(port); !opened)
+        return opened;
+    }
+    for (auto* each : started_)
+      if (auto done = each->on_listening(parts_.modules->context); !done)
+        return done;
+    return {};
+  }
+
+  std::string where() const override {
+    std::string out;
+    for (const auto& port : ports_) {
+      if (!out.empty() && port.spec == &frontend::shared_grpc_port) {
+        out += ", gRPC on port " + std::to_string(port.port);
+        continue;
+      }
+      std::string names;
+      for (const auto& [spec, api] : modules_)
+        if (spec->port == port.spec || spec->grpc_port == port.spec)
+          names.append(names.empty() ? "" : " and ").append(spec->title);
+      out += (out.empty() ? "" : ", ") + names + " on " + endpoints_of(port);
+    }
+    return out;
+  }
+
+  void stop(milliseconds grace) override {
+    // The two shared ports divide their time.
+    if (uses_shared_port(modules_.front()))
+      grace /= 2;
+    for (auto* each : started_)
+      each->stop();
+    for (const auto& each : http_)
+      each->stop(grace);
+    for (const auto& each : grpc_)
+      each->stop(grace);
+    for (auto* each : started_)
+      each->on_closed(grace);
+  }
+
+private:
+  result<void> open_http(const module_port& port) {
+    auto& products = products_.emplace_back();
+    for (const auto& [spec, api] : modules_) {
+      if (spec->port != port.spec)
+        continue;
+      auto own = api->tables().http;
+      if (parts_.chosen.security.is_strict() && !spec->enforces_strict_mode)
+        strict_routes_.apply(own);
+      std::ranges::move(own, std::back_inserter(products));
+    }
+    auto wanted = http_of(parts_);
+    wanted.label = port.spec->name;
+    wanted.bind = port.address;
+    wanted.port = port.port;
+    wanted.listens_on_tcp = port.port != 0;
+    wanted.socket_path = port.socket_path;
+    wanted.socket_mode = values::file_mode(port.socket_mode).value();
+    if (port.connections_max != 0)
+      wanted.limits.connections_max = port.connections_max;
+    wanted.reads_forms = false;
+    http_.push_back(std::make_unique<http::server>(
+        std::move(wanted), parts_.node, parts_.pool, products, parts_.metrics));
+    return http_.back()->start();
+  }
+
+  result<void> open_grpc(const module_port& port) {
+    const auto& s = parts_.chosen;
+    std::vector<pipeline::grpc_api> apis;
+    for (const auto& [spec, api] : modules_)
+      if (spec->grpc_port == port.spec)
+        std::ranges::move(api->tables().grpc, std::back_inserter(apis));
+    auto methods =
+        pipeline::serve_grpc(apis, {parts_.node,
+                                    {switches_of(s), parts_.node, parts_.authn},
+                                    parts_.traffic,
+                                    parts_.audit,
+                                    parts_.metrics});
+    rpc::server_settings wanted;
+    wanted.address = port.address;
+    wanted.port = port.port;
+    wanted.tls = parts_.sdk_tls.context;
+    wanted.plain_too = parts_.sdk_tls.plain_too;
+    wanted.connections_max = s.grpc.connections_max;
+    wanted.memory_bytes_max = s.memory.grpc_receive_bytes;
+    wanted.calls_max =
+        std::min<std::size_t>(wanted.calls_max, s.memory.requests_max);
+    wanted.send_budget = parts_.send_budget;
+    wanted.streams.stalled_after = s.grpc.push_timeout;
+    wanted.pings = {s.grpc.keep_alive_time, s.grpc.keep_alive_timeout,
+                    s.grpc.permit_keep_alive_time};
+    auto started =
+        rpc::server::start(std::move(wanted), std::move(methods), parts_.pool);
+    if (!started)
+      return std::unexpected(started.error());
+    grpc_.push_back(std::move(*started));
+    return {};
+  }
+
+  const front_end_parts parts_;
+  const std::vector<enabled_module> modules_; ///< never empty
+  std::vector<module_port> ports_;
+  std::vector<frontend::api_module*> started_;
+  strict_routes strict_routes_;
+  std::vector<std::vector<common::product>> products_;
+  std::vector<std::unique_ptr<http::server>> http_;
+  std::vector<std::unique_ptr<rpc::server>> grpc_;
+};
+
+} // namespace
+
+std::vector<std::unique_ptr<front_end>> make_front_ends(front_end_parts parts) {
+  declare_secret_paths();
+  parts.send_budget = make_send_budget(parts);
+  parts.modules = make_modules(parts);
+  std::vector<enabled_module> sharing;
+  std::ranges::copy_if(parts.modules->enabled, std::back_inserter(sharing),
+                       &uses_shared_port);
+  std::vector<std::unique_ptr<front_end>> all;
+  if (!sharing.empty())
+    all.push_back(std::make_unique<module_ports>(parts, std::move(sharing)));
+  all.push_back(make_main_port(parts));
+  all.push_back(make_sdk_port(parts));
+  // These stop after the main port, which may serve their routes.
+  for (const auto& each : parts.modules->enabled)
+    if (!uses_shared_port(each))
+      all.push_back(std::make_unique<module_ports>(parts, std::vector{each}));
+  return all;
+}
+
+} // namespace muster

@@ -1,0 +1,26 @@
+#pragma once
+
+#include <memory>
+#include <vector>
+
+#include "actors/node/front_ends/front_end.hpp"
+#include "actors/node/settings/modules.hpp"
+#include "protocols/frontend/module/api_module.hpp"
+
+/// Runs the modules, and opens the HTTP and gRPC ports that they declare.
+namespace muster {
+
+struct enabled_module {
+  const frontend::module_spec* spec;
+  frontend::api_module* api;
+};
+
+/// The modules of a running node, in the order of the list. The front ends own
+/// it together, and only the main thread uses it.
+struct module_set {
+  std::vector<std::unique_ptr<frontend::api_module>> all;
+  std::vector<enabled_module> enabled;
+  frontend::module_context context;
+};
+
+} // namespace muster
