@@ -163,7 +163,7 @@ void add_on_main_port(exposure_report& report, const settings& s,
   report.apis.push_back(std::move(api));
 }
 
-/// What the node knows of a module's port. An empty line if there is none.
+/// The node's part of a port's line. Empty if `spec` is null.
 exposed_api line_of(const frontend::port_spec* spec, std::string name,
                     const settings& s) {
   if (spec == nullptr)

@@ -18,8 +18,8 @@
 namespace muster::nacos {
 
 /// The job that follows the stored switches and probes this node's share of the
-/// persistent instances. The main port owns and stops it. Everything else may
-/// be called by any thread.
+/// persistent instances. The module owns and stops it. Everything else may be
+/// called by any thread.
 class instance_checks : public prometheus::Collectable {
 public:
   struct settings {
