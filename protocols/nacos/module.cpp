@@ -11,6 +11,7 @@
 #include "protocols/frontend/module/api_module.hpp"
 #include "protocols/frontend/module/dns_zones.hpp"
 #include "protocols/nacos/ai/http/routes.hpp"
+#include "protocols/nacos/ai/pending_writes.hpp"
 #include "protocols/nacos/clients/routes.hpp"
 #include "protocols/nacos/clients/survey.hpp"
 #include "protocols/nacos/codec/resource_name.hpp"
@@ -49,6 +50,7 @@ public:
       return std::unexpected(pushes.error());
     pushes_ = std::move(*pushes);
     context.metrics->add(pushes_->metrics());
+    ai_writes_ = ai::start_pending_writes(jobs);
     fill_dependencies(context);
     auto checks =
         instance_checks::start(jobs, context.watches, api_->switches,
@@ -87,6 +89,7 @@ public:
       checks_->shut_down();
     if (pushes_)
       pushes_->stop();
+    ai_writes_.reset();
   }
 
   result<void> add_dns_zone(const module_context& context,
@@ -144,6 +147,7 @@ private:
   bool has_service_discovery_ = true;
   std::unique_ptr<udp::pusher> pushes_;
   std::shared_ptr<instance_checks> checks_;
+  std::unique_ptr<frontend::job> ai_writes_;
   const std::shared_ptr<http_parts> api_ = std::make_shared<http_parts>();
   const std::shared_ptr<topology_parts> topology_ =
       std::make_shared<topology_parts>();
