@@ -102,10 +102,10 @@ void limit_files::read() {
             + (rule.only_counts ? " (monitor only)" : "");
   if (fresh.clients_max)
     told += ", clients " + std::to_string(*fresh.clients_max);
-  spdlog::info("rate limit rules: {}",
-               told.empty() ? "none" : std::string_view(told).substr(2));
   rules_ = fresh;
   into_->apply(std::move(fresh));
+  spdlog::info("rate limit rules: {}",
+               told.empty() ? "none" : std::string_view(told).substr(2));
 }
 
 void limit_files::read_clients(common::traffic_rules& into) const {

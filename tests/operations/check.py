@@ -435,7 +435,6 @@ def limits_by_files() -> None:
                 begin = len(node.log_text())
                 node.process.send_signal(signal.SIGHUP)
                 said_after(node, begin, expected)
-                # The rules are logged before they apply.
                 said_after(node, begin, "reloaded settings")
 
             hup('{"pointRule": {"maxCount": "many"}}', "tps/ConfigQuery: maxCount is not a whole")
