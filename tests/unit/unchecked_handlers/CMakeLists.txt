@@ -1,1 +1,1 @@
-muster_test(unchecked_handlers_test PCH net DEPS muster_protocols_apollo muster_protocols_conflux LABELS fast)
+muster_test(unchecked_handlers_test PCH node DEPS muster_protocols_apollo muster_protocols_conflux LABELS fast)
