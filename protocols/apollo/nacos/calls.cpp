@@ -87,10 +87,6 @@ awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read what) {
   return read<links_domain>(node, {}, what, consistency::local);
 }
 
-awaitable<result<nx::Changed>> change_nacos(api::node& node, nx::Change what) {
-  return write_links(store_of(node, {}), std::move(what));
-}
-
 awaitable<result<nx::Changed>> change_nacos(const frontend::job_round& round,
                                             nx::Change what) {
   return write_links({round, model::apollo::home}, std::move(what));

@@ -16,8 +16,7 @@ partition_id partition_of(const api::node& node, const ap::Link& config);
 
 /// Reads from this node's copy of partition 0.
 awaitable<result<nx::Found>> read_nacos(api::node& node, nx::Read what);
-awaitable<result<nx::Changed>> change_nacos(api::node& node, nx::Change what);
-/// This overload is fenced by the round's term.
+/// The write is fenced by the round's term.
 awaitable<result<nx::Changed>> change_nacos(const frontend::job_round& round,
                                             nx::Change what);
 
