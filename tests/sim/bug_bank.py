@@ -33,6 +33,7 @@ BUILT = ("actors/core/cluster", "actors/core/raft", "tests/sim/groups", "tests/s
          "tests/sim/raft", "tests/sim/tool")
 # All the rest. Their unity batches also define what is built here; the first definition wins.
 LIBRARIES = (RELEASE / "actors/core/libmuster_core.a",
+             RELEASE / "actors/core/model/ai/libmuster_core_ai.a",
              RELEASE / "proto/libmuster_proto.a")
 # What would be undefined behaviour in a container ends the program instead.
 FLAGS = ("-std=c++23", "-O1", "-D_GLIBCXX_ASSERTIONS", "-w")
@@ -79,7 +80,8 @@ def compile_all(sources, include, out):
 def link(objects, program):
     run([os.environ.get("CXX", "c++"), "-o", str(program), "-Wl,--allow-multiple-definition",
          *(["-fuse-ld=mold"] if shutil.which("mold") else []),
-         *map(str, (*objects.values(), *LIBRARIES)), "-lprotobuf", "-pthread"])
+         *map(str, objects.values()), "-Wl,--start-group", *map(str, LIBRARIES),
+         "-Wl,--end-group", "-lboost_json", "-lprotobuf", "-pthread"])
     return program
 
 
