@@ -101,6 +101,7 @@ struct shard_access {
           why = answer.error();
       if (!why) {
         std::vector<Answer> out;
+        out.reserve(answers.size());
         for (auto& [i, answer] : answers)
           out.push_back(std::move(*answer));
         return out;
