@@ -46,7 +46,10 @@ if(NOT MUSTER_SANITIZE)
   target_link_libraries(muster_application PUBLIC ${MUSTER_TCMALLOC})
 endif()
 
-add_executable(musterd main.cpp)
+# The sample server in the tests has the same main().
+add_library(muster_main OBJECT main.cpp)
+target_link_libraries(muster_main PRIVATE muster_options)
+add_executable(musterd $<TARGET_OBJECTS:muster_main>)
 target_link_libraries(musterd PRIVATE muster_application muster_options)
 set_target_properties(musterd PROPERTIES
   RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
