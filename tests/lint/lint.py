@@ -25,13 +25,13 @@ PRODUCT = ("actors/", "storage/", "protocols/")
 # The longest folder that fits counts.
 CAF, GRPC, NET = ("caf/",), ("grpc", "grpcpp/"), ("boost/asio", "boost/beast")
 DISK, UI = ("rocksdb/",), ("spdlog/", "yaml-cpp/", "CLI/", "prometheus/")
+# The AI registries hold JSON values in Boost's containers, but parse and write them themselves.
+INCLUDE_EXCEPTIONS = {("actors/core/model/ai/document.hpp", "boost/json/value.hpp")}
 DIRECTIONS = {
     "actors/core/": (("actors/core/", "muster/"),
                      CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
     "actors/core/access/": (("actors/core/access/", "actors/core/base/"),
                             CAF + GRPC + DISK + UI + ("boost/", "openssl/", "thread")),
-    "actors/core/model/ai/": (("actors/core/", "muster/"),
-                              CAF + GRPC + NET + DISK + UI + ("openssl/", "thread")),
     "actors/api/": (("actors/core/", "actors/api/", "muster/"),
                     GRPC + DISK + UI + ("boost/",)),
     "actors/resolver/": (("actors/core/base/", "actors/resolver/"),
@@ -127,7 +127,7 @@ DIRECTIONS = {
                                    "protocols/transport/grpc/call.hpp", "protocols/frontend/watch/"),
                                   CAF + GRPC + DISK + UI + ("boost/beast",)),
     "protocols/apollo/": (("actors/accounts/", "actors/core/", "actors/api/", "protocols/common/",
-                           "protocols/apollo/", "protocols/probing/", "muster/"),
+                           "protocols/apollo/", "protocols/probing/networks.hpp", "muster/"),
                           GRPC + DISK + ("boost/beast",)),
     "protocols/conflux/": (("actors/accounts/", "actors/core/", "actors/api/", "actors/resolver/",
                             "protocols/common/", "protocols/conflux/", "protocols/transport/grpc/",
@@ -304,7 +304,8 @@ def include_directions(tree):
                 yield f"{name}:{line}: {target} is not a path from the root"
             if quote == '"' and not target.startswith(allowed):
                 yield f"{name}:{line}: {folder} may not include {target}"
-            if quote == "<" and target.startswith(forbidden):
+            if (quote == "<" and target.startswith(forbidden)
+                    and (name, target) not in INCLUDE_EXCEPTIONS):
                 yield f"{name}:{line}: {folder} may not include <{target}>"
 
 

@@ -4,7 +4,6 @@
 #include <optional>
 
 #include <boost/asio/post.hpp>
-#include <boost/json/serialize.hpp>
 
 #include "actors/core/model/ai/agent.hpp"
 #include "actors/core/model/ai/domain.hpp"
@@ -310,7 +309,7 @@ awaitable<bool> finish_change(const session& asking, const entry& of) {
   if (!of.index.empty()) {
     auto index = of.index;
     index[model::ai::change_member] = of.change_id;
-    next.content = serialize(index);
+    next.content = model::ai::stored_json(index);
   }
   co_await swap_config(s, of.kind->index_group, of.data_id(), next);
   co_return true;

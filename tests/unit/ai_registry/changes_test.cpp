@@ -2,8 +2,6 @@
 
 #include <string>
 
-#include <boost/json/serialize.hpp>
-
 #include "actors/core/mirror/backlog.hpp"
 #include "actors/core/model/ai/domain.hpp"
 #include "actors/core/model/ai/entry.hpp"
@@ -34,7 +32,7 @@ pb::AiChange put_card(const std::string& name, const std::string& version,
   auto out = request_to("agent", name, name);
   const ai::object card{
       {"name", name}, {"version", version}, {"description", description}};
-  out.mutable_put()->set_document(serialize(card));
+  out.mutable_put()->set_document(ai::stored_json(card));
   out.mutable_put()->set_mode(mode);
   out.mutable_put()->set_as_latest(true);
   return out;
@@ -83,7 +81,7 @@ struct registry_fixture : model_fixture {
   void finish(const pb::AiChange& request) {
     auto stored = entry_of(request);
     stored.index[ai::change_member] = stored.change_id;
-    auto command = publish(serialize(stored.index));
+    auto command = publish(ai::stored_json(stored.index));
     *command.mutable_config_publish()->mutable_key() = request.key();
     apply(command);
   }

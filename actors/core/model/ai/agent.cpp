@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include <boost/json/serialize.hpp>
-
 #include "actors/core/base/ascii.hpp"
 
 namespace muster::model::ai::agent {
@@ -75,7 +73,7 @@ change put(const object& index, release given, std::uint64_t now_ms) {
   if (latest == version)
     describe(out.index, card);
   set_latest(out.index, latest);
-  out.parts[card_part(text_in(card, "name"), version)] = serialize(card);
+  out.parts[card_part(text_in(card, "name"), version)] = stored_json(card);
   return out;
 }
 

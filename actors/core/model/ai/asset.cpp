@@ -6,8 +6,6 @@
 #include <ranges>
 #include <utility>
 
-#include <boost/json/serialize.hpp>
-
 #include "actors/core/base/md5.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/model/ai/spec_copies.hpp"
@@ -130,7 +128,7 @@ void editor::store(const std::string& version, object content) {
   check_remark("commitMsg", text_in(content, "commitMsg"));
   if (!is_prompt(kind_))
     describe(text_in(content, "description"));
-  const auto text = serialize(content);
+  const auto text = stored_json(content);
   auto& row = row_of(version);
   copy_members(row, content, {"commitMsg", "description"});
   row["srcUser"] = user_;
@@ -229,11 +227,11 @@ void editor::unbind(std::string_view label) {
   check_word("label", label, 64, "._-");
   if (label == latest_label)
     reject(fault::invalid, "the label `latest` can be moved but not removed");
-  object_at(next_.index, "labels").erase(label);
+  object_at(next_.index, "labels").stable_erase(label);
 }
 
 void editor::replace_labels(const object& labels) {
-  next_.index.erase("labels");
+  next_.index.stable_erase("labels");
   for (const auto& label : labels)
     bind(label.key(), text_in(labels, label.key()));
 }
@@ -270,7 +268,7 @@ change editor::finish() && {
   index["versions"] = array(online.begin(), online.end());
   index["gmtModified"] = now_ms_;
   if (online.empty())
-    index.erase("latestVersion");
+    index.stable_erase("latestVersion");
   else if (std::ranges::count(online, text_in(index, "latestVersion")) == 0)
     index["latestVersion"] = online.back();
   if (is_spec(kind_)) {
@@ -289,7 +287,7 @@ change editor::finish() && {
                  {"schemaVersion", "promptKey", "description", "bizTags"});
     auto& part = next_.parts[descriptor_part(name_)];
     if (!index.empty())
-      part = serialize(descriptor);
+      part = stored_json(descriptor);
   }
   return std::move(next_);
 }

@@ -90,7 +90,7 @@ void copy_members(object& to, const object& from, member_names names) {
     if (has(from, name))
       to[name] = from.at(name);
     else
-      to.erase(name);
+      to.stable_erase(name);
   }
 }
 

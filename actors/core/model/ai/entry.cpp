@@ -3,8 +3,6 @@
 #include <cstddef>
 #include <utility>
 
-#include <boost/json/serialize.hpp>
-
 #include "actors/core/model/ai/agent.hpp"
 #include "actors/core/model/ai/asset.hpp"
 #include "actors/core/model/ai/mcp.hpp"
@@ -216,8 +214,8 @@ entry to_entry(const layout& kind, std::string stem, std::string_view content,
     out.index = std::move(parsed.get_object());
   out.change_id = text_in(out.index, change_member);
   out.pending = std::move(object_at(out.index, pending_member));
-  out.index.erase(change_member);
-  out.index.erase(pending_member);
+  out.index.stable_erase(change_member);
+  out.index.stable_erase(pending_member);
   if (out.name().empty())
     out.index.clear();
   return out;
@@ -263,7 +261,7 @@ std::optional<std::string> journal_of(const entry& current, change next,
     pending["parts"] = std::move(next.parts);
     pending["services"] = std::move(next.services);
   }
-  auto text = serialize(next.index);
+  auto text = stored_json(next.index);
   if (text.size() <= request.bytes_max())
     return text;
   if (!has_earlier)

@@ -1,11 +1,18 @@
+// Reads and writes the JSON of the AI registries. Boost.JSON only holds the
+// values: its parser rounds numbers inexactly, and both what it accepts and
+// what it writes differ between its versions, whereas all replicas must store
+// the same bytes.
 #include "actors/core/model/ai/document.hpp"
 
-#include <algorithm>
+#include <array>
 #include <charconv>
+#include <cmath>
 #include <cstddef>
 #include <cstdint>
-#include <optional>
+#include <string>
 
+#include "actors/core/base/json_scanner.hpp"
+#include "actors/core/base/json_text.hpp"
 #include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 
@@ -23,19 +30,14 @@ value to_number(std::string_view text) {
   return nullptr; // like JavaScript, for a number outside a double's range
 }
 
-/// Boost.JSON's parser rounds numbers inexactly, and what it accepts differs
-/// between its versions, whereas all replicas must get the same result. Each
-/// `read_` method returns false at invalid input.
+/// Each `read_` method returns false at invalid input.
 class json_parser {
 public:
-  explicit json_parser(std::string_view json) : rest_(json) {}
+  explicit json_parser(std::string_view json) : in_(json) {}
 
   value parse() && {
-    consume("\xEF\xBB\xBF");
     value out;
-    const bool is_valid = read_value(0, out);
-    skip_space();
-    if (!is_valid || !rest_.empty())
+    if (!read_value(in_.next(), 0, out) || in_.next() != json_token::end)
       out = nullptr;
     return out;
   }
@@ -43,157 +45,148 @@ public:
 private:
   static constexpr std::size_t depth_max = 64;
 
-  bool consume(std::string_view token) {
-    if (!rest_.starts_with(token))
-      return false;
-    rest_.remove_prefix(token.size());
-    return true;
-  }
-
-  std::size_t skip_all_of(std::string_view characters) {
-    const auto count =
-        std::min(rest_.find_first_not_of(characters), rest_.size());
-    rest_.remove_prefix(count);
-    return count;
-  }
-
-  void skip_space() { skip_all_of(" \t\r\n"); }
-  bool read_digits() { return skip_all_of("0123456789") > 0; }
-
-  bool read_token(std::string_view token) {
-    skip_space();
-    return consume(token);
-  }
-
-  bool read_value(std::size_t depth, value& out) {
+  bool read_value(json_token first, std::size_t depth, value& out) {
     if (values_left_ == 0)
       return false;
     --values_left_;
-    if (read_token("\"")) {
-      std::string text;
-      const bool is_valid = read_string(text);
-      out.emplace_string() = std::string_view(text);
-      return is_valid;
-    }
-    if (consume("{"))
+    switch (first) {
+    case json_token::open_object:
       return depth < depth_max && read_members(depth + 1, out.emplace_object());
-    if (consume("["))
+    case json_token::open_array:
       return depth < depth_max && read_items(depth + 1, out.emplace_array());
-    if (consume("true"))
-      out = true;
-    else if (consume("false"))
-      out = false;
-    else if (consume("null"))
+    case json_token::string:
+      out.emplace_string() = std::string_view(in_.text());
+      return true;
+    case json_token::number:
+      out = to_number(in_.raw());
+      return true;
+    case json_token::true_value:
+    case json_token::false_value:
+      out = first == json_token::true_value;
+      return true;
+    case json_token::null_value:
       out = nullptr;
-    else
-      return read_number(out);
-    return true;
+      return true;
+    default:
+      return false;
+    }
   }
 
   bool read_members(std::size_t depth, object& out) {
-    for (bool is_first = true; !read_token("}"); is_first = false) {
-      std::string key;
-      if (!(is_first || read_token(",")) || !read_token("\"")
-          || !read_string(key) || !read_token(":")
-          || !read_value(depth, out[key]))
+    return read_list(json_token::close_object, [&](json_token first) {
+      if (first != json_token::string || in_.next() != json_token::colon)
         return false;
-    }
-    return true;
+      auto& member = out[in_.text()];
+      return read_value(in_.next(), depth, member);
+    });
   }
 
   bool read_items(std::size_t depth, array& out) {
-    for (bool is_first = true; !read_token("]"); is_first = false)
-      if (!(is_first || read_token(","))
-          || !read_value(depth, out.emplace_back(nullptr)))
-        return false;
-    return true;
+    return read_list(json_token::close_array, [&](json_token first) {
+      return read_value(first, depth, out.emplace_back(nullptr));
+    });
   }
 
-  bool read_number(value& out) {
-    const auto start = rest_;
-    consume("-");
-    if (!consume("0") && !read_digits())
-      return false;
-    if (consume(".") && !read_digits())
-      return false;
-    if (consume("e") || consume("E")) {
-      if (!consume("+"))
-        consume("-");
-      if (!read_digits())
-        return false;
-    }
-    out = to_number(start.substr(0, start.size() - rest_.size()));
-    return true;
-  }
-
-  /// Starts after the opening quote.
-  bool read_string(std::string& text) {
-    while (!rest_.empty()) {
-      const char c = rest_.front();
-      rest_.remove_prefix(1);
-      if (c == '"')
-        return true;
-      if (static_cast<unsigned char>(c) < ' ')
-        return false;
-      if (c != '\\')
-        text += c;
-      else if (!read_escape(text))
-        return false;
-    }
+  template <class Read>
+  bool read_list(json_token close, const Read& read_one) {
+    auto first = in_.next();
+    if (first == close)
+      return true;
+    for (; read_one(first); first = in_.next())
+      if (const auto after = in_.next(); after != json_token::comma)
+        return after == close;
     return false;
   }
 
-  bool read_escape(std::string& text) {
-    if (consume("u"))
-      return read_code_point(text);
-    constexpr std::string_view escapes = "\"\\/bfnrt";
-    constexpr std::string_view meanings = "\"\\/\b\f\n\r\t";
-    if (rest_.empty() || !escapes.contains(rest_.front()))
-      return false;
-    text += meanings[escapes.find(rest_.front())];
-    rest_.remove_prefix(1);
-    return true;
-  }
-
-  std::optional<std::uint32_t> take_code_unit() {
-    const auto digits = rest_.substr(0, 4);
-    const auto* end = digits.data() + digits.size();
-    std::uint32_t unit = 0;
-    if (digits.size() < 4
-        || std::from_chars(digits.data(), end, unit, 16).ptr != end)
-      return std::nullopt;
-    rest_.remove_prefix(digits.size());
-    return unit;
-  }
-
-  bool read_code_point(std::string& text) {
-    const auto first = take_code_unit();
-    if (!first)
-      return false;
-    auto code = *first;
-    if (code >= 0xD800 && code <= 0xDFFF) {
-      if (code > 0xDBFF || !consume("\\u"))
-        return false;
-      const auto low = take_code_unit().value_or(0);
-      if (low < 0xDC00 || low > 0xDFFF)
-        return false;
-      code = 0x10000 + ((code - 0xD800) << 10U) + (low - 0xDC00);
-    }
-    append_utf8(text, static_cast<char32_t>(code));
-    return true;
-  }
-
-  std::string_view rest_;
+  json_scanner in_;
   /// Limits the memory, because any config can be parsed.
   std::size_t values_left_ = 1U << 21U;
 };
 
+/// Writes the shortest digits that read back as `real`, like `1.5E0`. Released
+/// versions have stored that notation.
+void write_real(std::string& out, double real) {
+  if (!std::isfinite(real)) {
+    out += "null";
+    return;
+  }
+  std::array<char, 32> buffer{};
+  const auto written =
+      std::to_chars(buffer.data(), buffer.data() + buffer.size(), real,
+                    std::chars_format::scientific);
+  const std::string_view text(buffer.data(), written.ptr);
+  const auto mark = text.find('e');
+  const auto digits = text.substr(mark + 2);
+  const auto first = digits.find_first_not_of('0');
+  out.append(text.substr(0, mark))
+      .append(text[mark + 1] == '-' ? "E-" : "E")
+      .append(first == digits.npos ? "0" : digits.substr(first));
+}
+
+void write_value(std::string& out, const value& what);
+
+void write_members(std::string& out, const object& members) {
+  out += '{';
+  for (const auto& each : members) {
+    if (&each != members.begin())
+      out += ',';
+    append_json_string(out, each.key());
+    out += ':';
+    write_value(out, each.value());
+  }
+  out += '}';
+}
+
+void write_items(std::string& out, const array& items) {
+  out += '[';
+  for (const auto& each : items) {
+    if (&each != items.begin())
+      out += ',';
+    write_value(out, each);
+  }
+  out += ']';
+}
+
+void write_value(std::string& out, const value& what) {
+  if (what.is_object())
+    write_members(out, what.get_object());
+  else if (what.is_array())
+    write_items(out, what.get_array());
+  else if (what.is_string())
+    append_json_string(out, what.get_string());
+  else if (what.is_int64())
+    out += std::to_string(what.get_int64());
+  else if (what.is_uint64())
+    out += std::to_string(what.get_uint64());
+  else if (what.is_double())
+    write_real(out, what.get_double());
+  else if (what.is_bool())
+    out += what.get_bool() ? "true" : "false";
+  else
+    out += "null";
+}
+
 } // namespace
 
 value parse_value(std::string_view text) {
+  constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
+  if (text.starts_with(byte_order_mark))
+    text.remove_prefix(byte_order_mark.size());
   if (is_utf8(text))
     return json_parser(text).parse();
   return json_parser(to_utf8(text)).parse();
+}
+
+std::string stored_json(const value& what) {
+  std::string out;
+  write_value(out, what);
+  return out;
+}
+
+std::string stored_json(const object& members) {
+  std::string out;
+  write_members(out, members);
+  return out;
 }
 
 } // namespace muster::model::ai

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include <boost/json/serialize.hpp>
-
 namespace muster::model::ai::mcp {
 
 namespace {
@@ -27,7 +25,7 @@ void add_tools(change& to, std::string_view id, release& given) {
   array_at(given.tools, "tools");
   object_at(given.tools, "toolsMeta");
   array_at(given.tools, "securitySchemes");
-  to.parts[part] = serialize(given.tools);
+  to.parts[part] = stored_json(given.tools);
   array_at(given.spec, "capabilities").emplace_back("TOOL");
   given.spec["toolsDescriptionRef"] = part;
 }
@@ -90,7 +88,7 @@ change put(const object& index, std::string_view id, release given,
     out.index["latestPublishedVersion"] = version;
   }
   mark_latest(out.index);
-  out.parts[spec_part(id, version)] = serialize(spec);
+  out.parts[spec_part(id, version)] = stored_json(spec);
   if (text_in(given.endpoint, "type") == "DIRECT") {
     const auto at = instance_at(object_in(given.endpoint, "data"));
     out.services[text_in(backend_of(spec), "serviceName")] =

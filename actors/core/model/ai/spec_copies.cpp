@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include <boost/json/serialize.hpp>
-
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/hex.hpp"
 #include "actors/core/base/text.hpp"
@@ -93,10 +91,10 @@ void put(change& next, object& row, const object& content) {
   drop(next, row);
   const object manifest{{"name", manifest_name},
                         {"content", text_in(content, "content")}};
-  copy_at(next, row, 0) = serialize(manifest);
+  copy_at(next, row, 0) = stored_json(manifest);
   std::size_t count = 1;
   for (const auto& each : object_in(content, "resource"))
-    copy_at(next, row, count++) = serialize(each.value());
+    copy_at(next, row, count++) = stored_json(each.value());
   row["files"] = static_cast<std::int64_t>(count);
   check_room(next.index, row);
 }
@@ -115,7 +113,7 @@ void point(change& next, const object* row) {
     copy_members(pointer, *row, {"version"});
     for (std::size_t i = 0; i < count_of(*row); ++i)
       array_at(pointer, "files").emplace_back(data_id_of(i));
-    part = serialize(pointer);
+    part = stored_json(pointer);
   }
   for (auto& other : next.parts)
     parts[other.key()] = std::move(other.value());

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <utility>
 
+#include "actors/core/base/json_scanner.hpp"
 #include "actors/core/model/catalog/groups.hpp"
 #include "actors/core/model/table.hpp"
 
@@ -30,37 +30,6 @@ constexpr std::array indexed_fields{
                   false},
     indexed_field{document_kind::intentions, document_field::source_id, false}};
 
-/// Takes an escape sequence, without its backslash, off the front of `in`.
-/// Documents are written with `\u` for control characters only.
-char take_json_escape(std::string_view& in) {
-  constexpr std::string_view letters = "bfnrt";
-  constexpr std::string_view meanings = "\b\f\n\r\t";
-  const char letter = in.front();
-  in.remove_prefix(1);
-  if (letter == 'u' && in.size() >= 4) {
-    unsigned code = 0;
-    const auto digits = in.substr(0, 4);
-    std::from_chars(digits.data(), digits.data() + digits.size(), code, 16);
-    in.remove_prefix(4);
-    return static_cast<char>(code);
-  }
-  const auto at = letters.find(letter);
-  return at == letters.npos ? letter : meanings[at];
-}
-
-/// Takes a string, without its opening quote, off the front of `in`.
-std::string take_json_string(std::string_view& in) {
-  std::string out;
-  while (!in.empty()) {
-    const char next = in.front();
-    in.remove_prefix(1);
-    if (next == '"')
-      break;
-    out += next == '\\' && !in.empty() ? take_json_escape(in) : next;
-  }
-  return out;
-}
-
 } // namespace
 
 void visit_json_strings(std::string_view json,
@@ -68,24 +37,24 @@ void visit_json_strings(std::string_view json,
                                                  std::string value)>& visit) {
   std::string path;
   std::vector<std::size_t> objects; // the length of the path at each open one
-  while (!json.empty()) {
-    const char next = json.front();
-    json.remove_prefix(1);
-    if (next == '{') {
-      objects.push_back(path.size());
-    } else if (next == '}' && !objects.empty()) {
-      path.resize(objects.back());
-      objects.pop_back();
-    } else if (next == '"') {
-      auto text = take_json_string(json);
-      const auto after = json.find_first_not_of(" \t\r\n");
-      if (objects.empty() || after == json.npos || json[after] != ':') {
+  json_scanner in(json);
+  for (auto token = in.next(); token != json_token::end;) {
+    if (token == json_token::string) {
+      auto text = in.text();
+      token = in.next();
+      if (objects.empty() || token != json_token::colon) {
         visit(path, std::move(text));
         continue;
       }
       path.resize(objects.back());
       path.append(objects.size() > 1 ? "." : "").append(text);
+    } else if (token == json_token::open_object) {
+      objects.push_back(path.size());
+    } else if (token == json_token::close_object && !objects.empty()) {
+      path.resize(objects.back());
+      objects.pop_back();
     }
+    token = in.next();
   }
 }
 
@@ -101,24 +70,20 @@ std::string json_string_at(std::string_view json, std::string_view path) {
 std::vector<std::string_view> json_parts(std::string_view json) {
   std::vector<std::string_view> out;
   std::size_t depth = 0;
-  std::size_t from = 0;
-  bool is_in_string = false;
-  for (std::size_t at = 0; at < json.size(); ++at) {
-    const char next = json[at];
-    if (is_in_string) {
-      at += next == '\\' ? 1 : 0;
-      is_in_string = next != '"';
-      continue;
+  std::string_view part;
+  json_scanner in(json);
+  for (auto token = in.next(); token != json_token::end; token = in.next()) {
+    const bool closes =
+        token == json_token::close_object || token == json_token::close_array;
+    const bool separates =
+        token == json_token::comma || token == json_token::colon;
+    if (depth == 1 && (closes || separates)) {
+      if (!part.empty())
+        out.push_back(std::exchange(part, {}));
+    } else if (depth > 0) {
+      part = {part.empty() ? in.raw().begin() : part.begin(), in.raw().end()};
     }
-    is_in_string = next == '"';
-    const bool opens = next == '{' || next == '[';
-    const bool closes = next == '}' || next == ']';
-    const bool ends_part = depth == 1 && (closes || next == ',' || next == ':');
-    if (ends_part && at > from)
-      out.push_back(json.substr(from, at - from));
-    if (ends_part || (opens && depth == 0))
-      from = at + 1;
-    if (opens)
+    if (token == json_token::open_object || token == json_token::open_array)
       ++depth;
     else if (closes && depth > 0)
       --depth;
