@@ -80,7 +80,7 @@ struct registry_model : model_fixture {
 
   void write_randomly() {
     const auto space = pick(3);
-    const auto id = pick(600);
+    const auto id = pick(1200);
     const auto name = pick(300);
     const auto kind = random() % 4;
     auto command = put_server(space, id, name, kind == 0);
@@ -131,7 +131,7 @@ TEST_CASE("pending writes are found with and without the index") {
   };
   const std::string pending = R"({"musterPending":{"parts":{}}})";
   id_list expected;
-  for (int n = 1000; n < 1600; ++n) {
+  for (int n = 1000; n < 2100; ++n) {
     expected.push_back(std::to_string(n));
     put("agent", expected.back(), pending);
   }
@@ -167,7 +167,7 @@ TEST_CASE("the MCP index follows writes before, during and after its build") {
   for (unsigned seed = 1; seed <= 3; ++seed) {
     CAPTURE(seed);
     registry_model m(seed);
-    for (int i = 0; i < 3000; ++i)
+    for (int i = 0; i < 4000; ++i)
       m.write_randomly();
     int batches = 0;
     while (!ai::is_indexed(m.state)) {

@@ -9,6 +9,7 @@
 
 #include "actors/core/catalog/rule_check.hpp"
 #include "actors/core/model/catalog/lookups.hpp"
+#include "actors/core/model/index_build.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
 #include "protocols/consul/v1/base/json.hpp"
 #include "tests/support/consul_api.hpp"
@@ -396,7 +397,7 @@ TEST_CASE_FIXTURE(racing_requests, "a sidecar gets the lowest free port") {
 }
 
 TEST_CASE_FIXTURE(racing_requests, "indexes are built from older data") {
-  constexpr int logins = groups::lookup_build_rows_max * 3 / 4;
+  constexpr int logins = muster::model::index_batch_rows_max * 3 / 4;
   is_mixed = true;
   create(auth_method("m"));
   create(with_sidecar("a", ""));

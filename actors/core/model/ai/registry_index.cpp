@@ -9,22 +9,15 @@
 #include "actors/core/model/ai/entry.hpp"
 #include "actors/core/model/ai/mcp.hpp"
 #include "actors/core/model/config/tables.hpp"
+#include "actors/core/model/index_build.hpp"
 
 namespace muster::model::ai {
 
 namespace {
 
 constexpr table_id mcp_name_table{230};
-/// Has one row once the indexes are active: the config key at which the build
-/// continues, or `build_done`, which is not a valid config key.
-constexpr table_id build_table{231};
-constexpr std::string_view build_key = "entries";
-constexpr std::string_view build_done = "done";
-/// Has the keys of the config table.
-using pending_table = table<table_id{232}, pb::AiPendingEntry>;
+using pending_table = table<pending_table_id, pb::AiPendingEntry>;
 
-constexpr std::size_t batch_rows_max = 500;
-constexpr std::size_t batch_bytes_max = 4U << 20U;
 constexpr std::size_t mcp_ids_max = 100;
 
 /// Does not allocate, because it runs for every write of a config.
@@ -86,11 +79,29 @@ void add_index_rows(state_writer& state, const config_key& key,
     pending_table::put(state, key_of(key), pending_row(key, record));
 }
 
-/// Returns the next table key at which an entry can be, to skip other groups.
-std::string next_candidate(const config_key& key) {
+/// Calls `visit` if the stored config is the index of an entry.
+template <class Visit>
+void visit_if_entry(std::string_view row_key, std::string_view row,
+                    const Visit& visit) {
+  if (const auto key = parse_config_key(row_key);
+      layout_of(key.group, key.data_id))
+    visit(key, config_table::parse(row));
+}
+
+void index_stored_config(state_writer& state, std::string_view row_key,
+                         std::string_view row) {
+  visit_if_entry(row_key, row, [&state](const auto& key, const auto& record) {
+    add_index_rows(state, key, record);
+  });
+}
+
+/// Returns the next table key at which an entry can be, for a config of another
+/// group.
+std::optional<std::string> skip_other_groups(std::string_view row_key) {
+  const auto key = parse_config_key(row_key);
   for (const auto* kind : registries) {
     if (key.group == kind->index_group)
-      return key_of(key) + '\0';
+      return std::nullopt;
     if (key.group < kind->index_group)
       return key_codec::encode(key.space, kind->index_group);
   }
@@ -99,39 +110,16 @@ std::string next_candidate(const config_key& key) {
   return after_space;
 }
 
-/// Visits a limited batch of configs that may be entries. Returns where the
-/// next batch starts, or "" after the last one.
-template <class Visit>
-std::string visit_batch(const state_reader& state, std::string cursor,
-                        const Visit& visit) {
-  std::size_t bytes = 0;
-  for (std::size_t rows = 0; rows < batch_rows_max && bytes < batch_bytes_max;
-       ++rows) {
-    std::optional<config_key> key;
-    std::optional<pb::ConfigRecord> record;
-    state.scan(config_table::id, cursor,
-               [&](std::string_view row, std::string_view stored) {
-                 key = parse_config_key(row);
-                 if (layout_of(key->group, key->data_id))
-                   record = config_table::parse(stored);
-                 bytes += stored.size();
-                 return false;
-               });
-    if (!key)
-      return {};
-    if (record)
-      visit(*key, *record);
-    cursor = next_candidate(*key);
-  }
-  return cursor;
-}
+constexpr index_source stored_entries{config_table::id, index_stored_config,
+                                      skip_other_groups};
+constexpr index_build registry_build{table_id{231}, {&stored_entries, 1}};
 
 } // namespace
 
 void registry_index::change(state_writer& state, std::string_view key,
                             const pb::ConfigRecord* was,
                             const pb::ConfigRecord* is) {
-  if (!is_in_index_group(key) || !state.get(build_table, build_key))
+  if (!is_in_index_group(key) || !registry_build.is_active(state))
     return;
   const auto config = parse_config_key(key);
   if (was) {
@@ -146,20 +134,11 @@ void registry_index::change(state_writer& state, std::string_view key,
 }
 
 void build_index(state_writer& state) {
-  auto cursor = state.get(build_table, build_key).value_or("");
-  if (cursor == build_done)
-    return;
-  const auto next = visit_batch(
-      state, std::move(cursor),
-      [&state](const config_key& key, const pb::ConfigRecord& record) {
-        add_index_rows(state, key, record);
-      });
-  state.put(build_table, build_key,
-            next.empty() ? build_done : std::string_view(next));
+  registry_build.advance(state);
 }
 
 bool is_indexed(const state_reader& state) {
-  return state.get(build_table, build_key) == build_done;
+  return registry_build.is_complete(state);
 }
 
 std::vector<std::string> mcp_ids_named(const state_reader& state,
@@ -184,19 +163,21 @@ bool is_mcp_name_taken(const state_reader& state, std::string_view key,
 void find_pending(const state_reader& state, std::string_view from,
                   pb::AiAnswer& into) {
   if (is_indexed(state)) {
-    auto found = pending_table::read(state, {}, from, batch_rows_max);
+    auto found = pending_table::read(state, {}, from, index_batch_rows_max);
     for (auto& row : found.rows)
       *into.add_pending() = std::move(row.second);
     into.set_next(std::move(found.next));
     return;
   }
-  into.set_next(visit_batch(
-      state, std::string(from),
-      [&into](const config_key& key, const pb::ConfigRecord& record) {
-        if (record.content().contains(pending_member)
-            && index_rows_of(key, record.content()).is_pending)
-          *into.add_pending() = pending_row(key, record);
-      }));
+  row_batch batch;
+  into.set_next(
+      batch.read(state, stored_entries, std::string(from)).value_or(""));
+  for (const auto& [row_key, row] : batch.take())
+    visit_if_entry(row_key, row, [&into](const auto& key, const auto& record) {
+      if (record.content().contains(pending_member)
+          && index_rows_of(key, record.content()).is_pending)
+        *into.add_pending() = pending_row(key, record);
+    });
 }
 
 } // namespace muster::model::ai

@@ -13,9 +13,8 @@ class AiAnswer;
 
 /// Indexes MCP servers by name, and the entries of all AI registries that have
 /// pending writes. An entry is an ordinary config, so the indexes follow every
-/// write to the config table. They are inactive until the first `build_index`,
-/// which only commands of set 7 call, so replicas of both versions keep equal
-/// tables during an upgrade. Pure, any thread.
+/// write to the config table. Older releases do not have them, so they are
+/// built in steps (index_build.hpp). Pure, any thread.
 ///
 /// Much of the core includes this header, so it must not include Boost.JSON.
 namespace muster::model::ai {
@@ -24,6 +23,9 @@ namespace muster::model::ai {
 /// other server has its name. Older releases check only that it is new. Plain
 /// config writes are never refused, because imports must arrive whole.
 inline constexpr std::string_view cas_unique_name = "absent-mcp-name";
+
+/// Lists the entries with pending writes, by their keys in the config table.
+inline constexpr table_id pending_table_id{232};
 
 /// An index of `config_table`.
 struct registry_index {

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -9,14 +8,9 @@
 #include "actors/core/model/table.hpp"
 #include "muster/catalog.pb.h"
 
-/// The stored indexes of documents, checks and ports, which older releases do
-/// not have. They are inactive until the first `build_lookups`, a command that
-/// members of those releases never receive, so replicas of both versions keep
-/// equal tables. From then on they follow every write. Pure, any thread.
+/// The stored indexes of documents, checks and ports. Older releases do not
+/// have them, so they are built in steps (index_build.hpp). Pure, any thread.
 namespace muster::model::catalog {
-
-/// The most rows that one call of `build_lookups` reads.
-inline constexpr std::size_t lookup_build_rows_max = 1'000;
 
 /// Activates the indexes and adds a limited batch of the stored rows. Returns
 /// whether they are complete.
