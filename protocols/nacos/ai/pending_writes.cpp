@@ -14,10 +14,11 @@ namespace muster::nacos::ai {
 
 namespace {
 
-/// The job polls, because writes to the config table emit no row events.
-constexpr milliseconds pending_poll_interval{5'000};
-/// How often the configs of partitions without the index are read.
+/// Changes to entries wake the job. Plain config writes do not, so it also runs
+/// this often, and then reads the configs of partitions without the index.
 constexpr milliseconds pending_scan_interval{60'000};
+/// The pause after a failure, and while members are not upgraded.
+constexpr milliseconds pending_retry_interval{5'000};
 /// Younger changes are left to their writers. Writes to services carry no
 /// revision, so a second writer could repeat one after the client's next
 /// change.
@@ -28,8 +29,10 @@ class pending_writes {
 public:
   awaitable<bool> run(frontend::job_round& round) {
     auto& node = round.node();
-    if (!frontend::is_upgrade_complete(node, model::ai_domain::command_set))
+    if (!frontend::is_upgrade_complete(node, model::ai_domain::command_set)) {
+      round.wake_after(pending_retry_interval);
       co_return true;
+    }
     const bool scans = node.time().steady() >= next_scan_;
     has_skipped_ = has_failed_ = false;
     bool has_read_all = true;
@@ -42,6 +45,8 @@ public:
       round.wake_after(writer_grace);
     else if (scans && has_read_all)
       next_scan_ = node.time().steady() + pending_scan_interval;
+    else if (!scans)
+      round.wake_after(next_scan_ - node.time().steady());
     co_return has_read_all && !has_failed_;
   }
 
@@ -112,8 +117,11 @@ start_pending_writes(frontend::job_context context) {
   auto out = std::make_unique<frontend::job>(
       context, api::job_spec{.name = "ai-pending-writes",
                              .scope = jobs::scope::leader,
-                             .timing = {.interval = pending_poll_interval,
-                                        .retry_max = pending_poll_interval}});
+                             .wakes_on_any_leadership = true,
+                             .tables = {model::ai::pending_table_id},
+                             .timing = {.interval = pending_scan_interval,
+                                        .spacing = writer_grace,
+                                        .retry_max = pending_retry_interval}});
   out->start([state = std::make_shared<pending_writes>()](
                  frontend::job_round& round) { return state->run(round); });
   return out;

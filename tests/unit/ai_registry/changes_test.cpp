@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 
 #include <string>
+#include <variant>
 
 #include "actors/core/mirror/backlog.hpp"
 #include "actors/core/model/ai/domain.hpp"
@@ -99,6 +100,21 @@ TEST_CASE_FIXTURE(registry_fixture, "concurrent versions are all committed") {
   CHECK((parts.contains("a-1") && parts.contains("a-2")));
   CHECK(send(put_card("a", "3", "", pb::AiPut::CREATE)).code == errc::aborted);
   CHECK(send(put_card("b", "1", "", pb::AiPut::UPDATE)).code == errc::aborted);
+}
+
+TEST_CASE_FIXTURE(registry_fixture, "pending writes cause a row event") {
+  // The first change also activates the index.
+  for (const auto* version : {"1", "2"}) {
+    auto request = put_card("a", version);
+    request.set_id(version);
+    const model::row_changed expected{ai::pending_table_id,
+                                      model::key_of(request.key())};
+    int count = 0;
+    for (const auto& each : apply(command_of(request)).events)
+      if (const auto* row = std::get_if<model::row_changed>(&each.what))
+        count += *row == expected ? 1 : 0;
+    CHECK(count == 1);
+  }
 }
 
 TEST_CASE_FIXTURE(registry_fixture, "a change waits for writes in its way") {

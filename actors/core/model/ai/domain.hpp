@@ -3,6 +3,7 @@
 #include <array>
 #include <cstdint>
 
+#include "actors/core/model/ai/registry_index.hpp"
 #include "actors/core/model/domain_list.hpp"
 #include "muster/ai.pb.h"
 
@@ -17,7 +18,9 @@ namespace muster::model {
 struct ai_domain {
   static constexpr std::uint32_t number = 14;
   static constexpr std::uint32_t command_set = 7;
-  static constexpr std::array<table_id, 0> watched_tables{};
+  /// Only this domain's commands report these rows. A plain config write can
+  /// change them too, but does not pay for recording them.
+  static constexpr std::array watched_tables{ai::pending_table_id};
   using commands = packed_command<number, pb::AiCommand>;
   using queries = packed_query<number, pb::AiQuery, pb::AiAnswer>;
 
