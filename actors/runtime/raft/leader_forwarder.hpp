@@ -172,6 +172,14 @@ private:
     return e.code == errc::unavailable || e.code == errc::resource_exhausted;
   }
 
+  /// The leader has checked the command and not appended it. Asking again would
+  /// give the same answer.
+  static bool is_refusal(const passed_write&, const error& e) {
+    return e.code == errc::failed_precondition
+           || e.code == errc::invalid_argument || e.code == errc::unimplemented;
+  }
+  static bool is_refusal(const passed_read&, const error&) { return false; }
+
   /// Asked twice, it is done once.
   std::shared_ptr<passed_write>
   named(const std::shared_ptr<const pb::Command>& command, reply to) {
@@ -215,6 +223,10 @@ private:
       if (turn != p->turn || all.asked.erase(p->number) == 0)
         return;
       const auto why = api::from_caf(e);
+      if (api::is_ours(e) && is_refusal(*p, why) && !p->perhaps_done) {
+        give_up(*p, why);
+        return;
+      }
       if (!api::is_ours(e) || !nothing_happened(why))
         p->perhaps_done = true;
       // A read changes nothing, and the name of a command makes it safe to ask
