@@ -123,12 +123,14 @@ mirror_rounds::news mirror_rounds::read_log(std::size_t p, log_index to) const {
 void mirror_rounds::pass_over_unmirrored() {
   const auto now = with_.time.steady();
   const log_index applied{with_.figures.partitions[0].applied.get()};
-  if (auto& first = partitions_[0]; is_behind(0)
-                                    && applied.value > first.covered.get()
-                                    && read_log(0, applied).work.is_empty()) {
+  auto& first = partitions_[0];
+  if (is_behind(0) && applied.value > first.covered.get()) {
+    if (!read_log(0, applied).work.is_empty())
+      return;
     first.covered.set(applied.value);
-    first.current_at = now;
   }
+  // This leaves later entries to the next round, which looks at them first.
+  first.current_at = now;
 }
 
 result<void> mirror_rounds::write(const std::string& cluster, std::size_t p) {
