@@ -26,9 +26,8 @@ std::optional<std::string> skip_b(std::string_view key) {
   return key.starts_with('b') ? std::optional<std::string>("c") : std::nullopt;
 }
 
-constexpr std::array sources{
-    model::index_source{first_table, add_key, skip_b},
-    model::index_source{second_table, add_key}};
+constexpr std::array sources{model::index_source{first_table, add_key, skip_b},
+                             model::index_source{second_table, add_key}};
 constexpr model::index_build build{table_id{4}, sources};
 
 struct build_fixture : test::model_fixture {

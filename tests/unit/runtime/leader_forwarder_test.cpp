@@ -17,32 +17,32 @@ namespace {
 
 /// Fails with these codes in turn, and then applies the write.
 caf::behavior scripted_leader(const std::vector<errc>& failures) {
-  return {[failures, turn = std::size_t{0}](const runtime::propose_here&) mutable
-              -> caf::result<model::outcome> {
-    if (turn == failures.size())
-      return model::outcome{};
-    return api::to_caf({failures[turn++], "the leader's reason"});
-  }};
+  return {
+      [failures, turn = std::size_t{0}](
+          const runtime::propose_here&) mutable -> caf::result<model::outcome> {
+        if (turn == failures.size())
+          return model::outcome{};
+        return api::to_caf({failures[turn++], "the leader's reason"});
+      }};
 }
 
 caf::behavior forwarding_node(caf::event_based_actor* self, const clock& time,
                               const caf::actor& leader) {
   const auto forwarder =
       std::make_shared<runtime::leader_forwarder<caf::event_based_actor*>>(
-          self,
-          runtime::leader_forwarder_parts{
-              .partition = partition_id{0},
-              .time = time,
-              .times = {.leader_wait = std::chrono::minutes(1),
-                        .answer_wait = std::chrono::minutes(1)},
-              .leader = [] { return node_id{2}; },
-              .here =
-                  [leader] {
-                    return caf::actor_cast<runtime::member_actor>(leader);
-                  },
-              .peer_sender = [] { return runtime::peer_sender_actor{}; },
-              .shows = [](log_index) { return true; },
-              .parked = [self] { self->send(self, caf::tick_atom_v); }});
+          self, runtime::leader_forwarder_parts{
+                    .partition = partition_id{0},
+                    .time = time,
+                    .times = {.leader_wait = std::chrono::minutes(1),
+                              .answer_wait = std::chrono::minutes(1)},
+                    .leader = [] { return node_id{2}; },
+                    .here =
+                        [leader] {
+                          return caf::actor_cast<runtime::member_actor>(leader);
+                        },
+                    .peer_sender = [] { return runtime::peer_sender_actor{}; },
+                    .shows = [](log_index) { return true; },
+                    .parked = [self] { self->send(self, caf::tick_atom_v); }});
   return {[forwarder](caf::put_atom) {
             return forwarder->pass(std::make_shared<const pb::Command>());
           },

@@ -80,8 +80,8 @@ struct change {
 /// Returns null if the text is not JSON or is too large. Invalid UTF-8 is
 /// repaired. Stored rows depend on the result, so it must never change.
 value parse_value(std::string_view text);
-/// Returns compact JSON with the members in their order. These bytes are stored,
-/// so they must never change. For the same reason, remove a member with
+/// Returns compact JSON with the members in their order. These bytes are
+/// stored, so they must never change. For the same reason, remove a member with
 /// `stable_erase`: the order after `erase` depends on the version of Boost.
 std::string stored_json(const value& what);
 std::string stored_json(const object& members);

@@ -80,7 +80,8 @@ applied write_index(const apply_step& step, const entry& current,
     return config_value_domain::apply(step, update);
   }
   if (!request.may_create())
-    return step.refuse(errc::aborted, "entry " + ticked(request.name()) + " has been deleted");
+    return step.refuse(errc::aborted,
+                       "entry " + ticked(request.name()) + " has been deleted");
   pb::ConfigPublish create;
   fill(create);
   create.set_app_name(request.name());
@@ -107,7 +108,8 @@ applied apply_change(const apply_step& step, const layout& kind,
                                + " belongs to another agent");
   auto journal = journal_of(current, std::move(*decided.next), request);
   if (!journal)
-    return step.refuse(errc::aborted, "entry " + ticked(request.name()) + " has pending writes");
+    return step.refuse(errc::aborted, "entry " + ticked(request.name())
+                                          + " has pending writes");
   auto out = write_index(step, current, request, std::move(*journal));
   if (out.result.code != errc::ok)
     return out;

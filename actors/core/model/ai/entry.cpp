@@ -89,7 +89,8 @@ decision remove_version(const entry& current, const object& index,
       (is_server ? mcp::describe : agent::describe)(next.index,
                                                     object_of(latest));
   } else if (text_in(index, "latestPublishedVersion") == version) {
-    reject(fault::conflict, "entry " + ticked(request.name()) + " has changed since it was read");
+    reject(fault::conflict, "entry " + ticked(request.name())
+                                + " has changed since it was read");
   }
   return {std::move(next)};
 }
