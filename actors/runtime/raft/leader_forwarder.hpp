@@ -172,8 +172,8 @@ private:
     return e.code == errc::unavailable || e.code == errc::resource_exhausted;
   }
 
-  /// The leader has checked the command and not appended it. Asking again would
-  /// give the same answer.
+  /// The leader has checked the command and not appended it. A refusal for a
+  /// member's version can end soon, but callers need it at once to fall back.
   static bool is_refusal(const passed_write&, const error& e) {
     return e.code == errc::failed_precondition
            || e.code == errc::invalid_argument || e.code == errc::unimplemented;
