@@ -92,11 +92,11 @@ bool json_scanner::read_string() {
 bool json_scanner::read_escape() {
   if (consume("u"))
     return read_code_point();
-  constexpr std::string_view letters = "\"\\/bfnrt";
+  constexpr std::string_view escapes = "\"\\/bfnrt";
   constexpr std::string_view meanings = "\"\\/\b\f\n\r\t";
-  if (rest_.empty() || !letters.contains(rest_.front()))
+  if (rest_.empty() || !escapes.contains(rest_.front()))
     return false;
-  text_ += meanings[letters.find(rest_.front())];
+  text_ += meanings[escapes.find(rest_.front())];
   rest_.remove_prefix(1);
   return true;
 }

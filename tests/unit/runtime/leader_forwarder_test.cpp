@@ -26,7 +26,8 @@ caf::behavior scripted_leader(const std::vector<errc>& failures) {
       }};
 }
 
-caf::behavior forwarding_node(caf::event_based_actor* self, const clock& time,
+caf::behavior forwarding_node(caf::event_based_actor* self,
+                              const muster::clock& time,
                               const caf::actor& leader) {
   const auto forwarder =
       std::make_shared<runtime::leader_forwarder<caf::event_based_actor*>>(
