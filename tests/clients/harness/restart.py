@@ -55,6 +55,7 @@ class Restart:
         self.mine = instance("10.6.0.1", metadata={"owner": sdk})
         self.joins = instance("10.6.0.2")
         self.lasting = instance("127.0.0.1", server.port, ephemeral=False)
+        self.journal = server.data / "ephemeral"
 
     def prepare(self):
         c = self.c
@@ -70,6 +71,15 @@ class Restart:
         c.register(self.durable, self.lasting)
         wait_until(lambda: c.http.hosts(self.durable), LIST_DEADLINE_S,
                    "the persistent instance is listed")
+        # No registration waits for the journal, so an immediate kill could lose this one.
+        wait_until(self._is_in_journal, LIST_DEADLINE_S, "the ephemeral instance is saved")
+
+    def _is_in_journal(self):
+        try:
+            return any(self.service.encode() in file.read_bytes()
+                       for file in self.journal.iterdir())
+        except FileNotFoundError:  # A rewrite renames the file.
+            return False
 
     def _until_accepted(self, call, what):
         wait_until(lambda: not refused(call), RECOVERY_DEADLINE_S,
