@@ -12,7 +12,7 @@ namespace muster::audit {
 namespace {
 
 /// How often the thread checks for periodic work.
-constexpr std::chrono::seconds look_every{1};
+constexpr std::chrono::seconds journal_interval{1};
 constexpr std::chrono::minutes forget_every{10};
 
 } // namespace
@@ -75,7 +75,7 @@ void journal::wait(std::unique_lock<std::mutex>& lock) {
   if (is_synced_ && repetitions_.empty())
     changed_.wait_for(lock, forget_every, is_wanted);
   else
-    changed_.wait_for(lock, look_every, is_wanted);
+    changed_.wait_for(lock, journal_interval, is_wanted);
   if (!waiting_.empty())
     changed_.wait_for(lock, limits_.gather, [&] {
       return is_urgent() || waiting_.size() >= limits_.records_max / 2;
@@ -177,7 +177,7 @@ void journal::tell_lost(steady_time now) {
   const auto lost = figures_.lost_full.load(std::memory_order_relaxed);
   if (lost == lost_reported_ || now < tell_at_)
     return;
-  tell_at_ = now + look_every;
+  tell_at_ = now + journal_interval;
   spdlog::error("audit log: dropped {} records because they arrived faster "
                 "than they could be written",
                 lost - std::exchange(lost_reported_, lost));

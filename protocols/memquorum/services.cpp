@@ -210,8 +210,8 @@ errc outcome_of(const Answer& answer) {
     return errc::ok;
 }
 
-template <class Answer, class Request, class... Door>
-Request request_of(awaitable<result<Answer>> (*)(asker, Request&, Door...));
+template <class Answer, class Request, class... Context>
+Request request_of(awaitable<result<Answer>> (*)(asker, Request&, Context...));
 
 /// Passes `shared` to the handlers that accept it.
 template <auto Handler>

@@ -21,7 +21,7 @@ using model::memory_domain;
 constexpr std::uint32_t entries_at_once = 256;
 constexpr milliseconds keep_turn_every{memory_domain::turn_ms / 3};
 /// The poll interval while waiting for the lease, and after a failure.
-constexpr milliseconds look_every{500};
+constexpr milliseconds subscription_interval{500};
 
 std::uint64_t draw_member() {
   return std::hash<std::string>{}(common::draw_request_id()) | 1U;
@@ -153,7 +153,7 @@ private:
         && (found->group().member() == turn().member()
             || memory_domain::is_turn_free(found->group(), now_ms)))
       co_await store_turn(by);
-    co_return has_turn_ ? now() : now() + look_every;
+    co_return has_turn_ ? now() : now() + subscription_interval;
   }
 
   awaitable<steady_time> send_some(common::asker by,
@@ -167,7 +167,7 @@ private:
     auto found =
         co_await read_shard(by, shard_, std::move(what), consistency::local);
     if (!found)
-      co_return now() + look_every;
+      co_return now() + subscription_interval;
     // The entries just read may be newer than a revocation of the permission.
     const auto sent = goes_on() ? send(*found, sink) : 0;
     if (sent != 0)
@@ -184,7 +184,7 @@ private:
     if (now() >= keep_at_) {
       const bool is_stored = co_await store_turn(by);
       if (!is_stored)
-        co_return now() + look_every;
+        co_return now() + subscription_interval;
     }
     co_return keep_at_;
   }

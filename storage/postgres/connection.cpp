@@ -34,7 +34,7 @@ constexpr const char* session_rules =
     "SET lock_timeout = '5s'; SET idle_in_transaction_session_timeout = '60s';";
 /// For a server that does not even report its statement timeout.
 constexpr auto answer_timeout = 65s;
-constexpr auto look_every = 100ms;
+constexpr auto stop_poll_interval = 100ms;
 /// Each row may hold many megabytes of content.
 constexpr std::size_t whole_rows_at_once = 32;
 constexpr std::size_t zone_file_bytes_max = std::size_t{64} << 10U;
@@ -140,7 +140,7 @@ std::unique_ptr<pqxx::connection> connect(const std::string& options,
       [options] { return std::make_unique<pqxx::connection>(options); });
   auto made = attempt.get_future();
   std::jthread worker(std::move(attempt));
-  while (made.wait_for(look_every) != std::future_status::ready)
+  while (made.wait_for(stop_poll_interval) != std::future_status::ready)
     if (stop.stop_requested()) {
       worker.detach();
       failed(errc::cancelled, "the node is shutting down");
@@ -169,7 +169,7 @@ struct connection::link {
       std::mutex mutex;
       std::condition_variable_any pause;
       std::unique_lock lock(mutex);
-      while (!pause.wait_for(lock, end, look_every,
+      while (!pause.wait_for(lock, end, stop_poll_interval,
                              [&end] { return end.stop_requested(); }))
         if (stop.stop_requested() || steady_clock::now() > deadline.load())
           ::shutdown(socket, SHUT_RDWR);

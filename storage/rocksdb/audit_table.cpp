@@ -28,7 +28,7 @@ constexpr std::string_view format_version = "1";
 constexpr std::uint64_t per_ms = 1'000; ///< IDs per millisecond
 constexpr std::uint64_t per_hour = per_ms * 3'600'000;
 /// How far the clock can go back before IDs follow it.
-constexpr std::uint64_t patience = per_ms * 1'000;
+constexpr std::uint64_t max_clock_setback = per_ms * 1'000;
 
 template <class Number>
 std::string audit_key(char kind, Number number) {
@@ -178,7 +178,7 @@ result<void> audit_table::find_highest() {
 /// set back a long way, they follow it and skip the IDs that exist.
 std::uint64_t audit_table::next_id(std::uint64_t time_ms) {
   const auto now = time_ms * per_ms;
-  auto id = last_ > now + patience ? now : std::max(now, last_ + 1);
+  auto id = last_ > now + max_clock_setback ? now : std::max(now, last_ + 1);
   std::string there;
   while (id <= highest_ && db_->Get({}, record_key(id), &there).ok())
     ++id;

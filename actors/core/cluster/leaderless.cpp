@@ -38,22 +38,22 @@ std::string ranges_of(const std::vector<std::size_t>& numbers) {
 leader_watch::report
 leader_watch::look(const std::vector<std::optional<steady_time>>& since,
                    steady_time now) {
-  told_.resize(since.size());
+  reported_.resize(since.size());
   std::vector<std::size_t> lost;
   std::vector<std::size_t> back;
   milliseconds longest{0};
   for (std::size_t p = 0; p < since.size(); ++p) {
-    if (told_[p] && !since[p]) {
-      longest = std::max(longest, now - *std::exchange(told_[p], {}));
+    if (reported_[p] && !since[p]) {
+      longest = std::max(longest, now - *std::exchange(reported_[p], {}));
       back.push_back(p);
-    } else if (!told_[p] && since[p] && now - *since[p] >= patience_) {
-      told_[p] = since[p];
+    } else if (!reported_[p] && since[p] && now - *since[p] >= timeout_) {
+      reported_[p] = since[p];
       lost.push_back(p);
     }
   }
   report out;
   if (!lost.empty())
-    out.lost = subject(lost) + " had no leader for " + seconds(patience_)
+    out.lost = subject(lost) + " had no leader for " + seconds(timeout_)
                + "; writes to these partitions fail until a majority of their "
                  "replicas is connected";
   if (!back.empty())

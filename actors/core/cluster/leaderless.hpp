@@ -21,7 +21,7 @@ public:
     std::string back; ///< likewise
   };
 
-  explicit leader_watch(milliseconds patience) : patience_(patience) {}
+  explicit leader_watch(milliseconds timeout) : timeout_(timeout) {}
 
   /// `since` gives, for each partition, the time since which it has had no
   /// leader.
@@ -29,9 +29,9 @@ public:
               steady_time now);
 
 private:
-  milliseconds patience_;
+  milliseconds timeout_;
   /// For each reported partition, the time since which it has had no leader.
-  std::vector<std::optional<steady_time>> told_;
+  std::vector<std::optional<steady_time>> reported_;
 };
 
 } // namespace muster::cluster

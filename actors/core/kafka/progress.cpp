@@ -73,7 +73,7 @@ void progress::checked(steady_time now, bool is_answered) {
     sure_until_ = now + silence;
 }
 
-void progress::begin_anew() {
+void progress::start_over() {
   newest_.set_epoch(newest_.epoch() + 1);
   newest_.set_offset(-1);
   newest_.clear_mark();

@@ -55,7 +55,7 @@ public:
   bool is_check_due(steady_time now) const;
   void checked(steady_time now, bool is_answered);
   /// Starts over because the topic was recreated, so all its records are new.
-  void begin_anew();
+  void start_over();
 
   /// `records` must be in order and not empty.
   plan plan_for(std::span<const record> records) const;

@@ -19,7 +19,7 @@ constexpr const char* done_marker = "sql.taken-over";
 constexpr std::string_view takes_over = "heir-";
 constexpr std::string_view has_own_data = "own-";
 
-constexpr milliseconds look_every{100};
+constexpr milliseconds serving_poll_interval{100};
 
 result<void> decide(const take_over_parts& with, const initial_import& rows) {
   const auto empty = rows.is_empty();
@@ -56,7 +56,7 @@ result<void> take_over(const take_over_parts& with, initial_import& rows,
 } // namespace
 
 result<std::string> settle_take_over(const take_over_parts& with) {
-  if (!with.node.wait_serving(look_every))
+  if (!with.node.wait_serving(serving_poll_interval))
     return std::string();
   initial_import rows(
       {with.node, with.pool, with.stop, "database", done_marker});

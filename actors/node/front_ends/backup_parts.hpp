@@ -7,7 +7,7 @@
 
 namespace muster {
 
-/// For the routes of back-ups on the main port.
+/// For the routes of backups on the main port.
 std::shared_ptr<const admin::backup_parts>
 backup_parts_of(const front_end_parts& from);
 

@@ -39,7 +39,7 @@ struct front_end_parts {
   std::shared_ptr<common::traffic_control> traffic;
   std::shared_ptr<audit::recorder> audit;    ///< null: nothing is recorded
   std::shared_ptr<common::oidc_log_in> oidc; ///< null: there is none
-  raft::state_store& tables;                 ///< for back-ups
+  raft::state_store& tables;                 ///< for backups
   /// The current exposure report as JSON. Any thread.
   std::function<std::string()> exposure;
   /// The memory for unsent responses, which all ports share.

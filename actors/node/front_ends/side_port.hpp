@@ -23,7 +23,7 @@ public:
     std::string context_path; ///< empty: the main port's
     std::function<bool(const common::route&)> serves;
   };
-  /// With log-ins.
+  /// Includes the routes for logging in.
   static plan for_console(const settings& s);
   static plan for_mcp_registry(const settings& s);
 

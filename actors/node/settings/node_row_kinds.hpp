@@ -28,7 +28,7 @@ constexpr row otel(std::string_view names) {
           .hidden = true};
 }
 
-/// Who searches a directory. Nacos has two such settings, whose names differ in
+/// The LDAP bind user. Nacos has two such settings, whose names differ in
 /// the case of a letter; it does not use the other one, a pattern with a `{0}`.
 template <auto... Path>
 constexpr row account(std::string_view names) {

@@ -411,8 +411,8 @@ awaitable<reply> exchange::take_over(handed_over what) {
     if (what == handed_over::metrics)
       co_return show_metrics(from_, call_);
     live_ = stream(from_, call_, what, [&from = from_, &to = to_] {
-              exchange anew(from, to);
-              return !anew.read() && anew.decide().status == 200;
+              exchange repeated(from, to);
+              return !repeated.read() && repeated.decide().status == 200;
             }).live;
     co_return v1::text_reply();
   } catch (v1::refused& why) {

@@ -29,7 +29,7 @@ using muster::kafka::shard_change;
 constexpr milliseconds poll_for{100};
 constexpr milliseconds try_again_after{200};
 /// A node that cannot write for this long leaves its partitions to the others.
-constexpr milliseconds patience{15'000};
+constexpr milliseconds kafka_store_timeout{15'000};
 constexpr milliseconds commit_every{1'000};
 constexpr milliseconds level_every{5'000};
 constexpr milliseconds rejoin_after{1'000};
@@ -79,7 +79,7 @@ struct shard_access {
   call_all(const std::vector<shard_call<Answer>>& calls) const {
     const auto queue = std::make_shared<result_queue<Answer>>(calls.size());
     const std::stop_callback on_stop(stop, [&queue] { queue->interrupt(); });
-    const auto end = now() + patience;
+    const auto end = now() + kafka_store_timeout;
     std::map<std::size_t, result<Answer>> answers;
     do {
       for (std::size_t i = 0; i < calls.size(); ++i)
@@ -220,11 +220,11 @@ private:
         continue;
       auto& its = found->second;
       const auto& run = its_runs.front();
-      const auto anew =
+      const auto was_reset =
           its.doubts(run.front().offset, came) ? check(its) : false;
-      if (!anew)
-        return std::unexpected(anew.error());
-      if (*anew)
+      if (!was_reset)
+        return std::unexpected(was_reset.error());
+      if (*was_reset)
         continue;
       if (its_runs.size() > 1)
         return fail(errc::aborted, "the partition's offsets were reset");
@@ -267,7 +267,7 @@ private:
                  "read at offset {}: the topic was recreated or has lost "
                  "records. Reading the partition from the beginning.",
                  which, topic_, at.offset());
-    its.begin_anew();
+    its.start_over();
     auto done = level(its);
     if (done)
       done = member_.rewind(at.partition());

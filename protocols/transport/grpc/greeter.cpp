@@ -55,7 +55,7 @@ std::string peer_text(const tcp_socket& socket) {
 struct greeter::guest {
   guest(std::shared_ptr<greeter> g, net::byte_stream s, net::admission::place p)
       : place(std::move(p)), to(std::move(s)),
-        patience(to.socket().get_executor()), home(std::move(g)) {
+        start_timer(to.socket().get_executor()), home(std::move(g)) {
     home->guests_.insert(this);
   }
   ~guest() { home->guests_.erase(this); }
@@ -68,7 +68,7 @@ struct greeter::guest {
 
   net::admission::place place;
   net::byte_stream to;
-  net::timer patience;
+  net::timer start_timer;
   const std::shared_ptr<greeter> home;
 };
 
@@ -99,8 +99,8 @@ void greeter::begin(net::byte_stream to, net::admission::place place) {
 }
 
 asio::awaitable<void> greeter::greet(std::shared_ptr<guest> one) {
-  one->patience.expires_after(sessions_->settings.start_timeout);
-  one->patience.async_wait([one](const auto& ec) {
+  one->start_timer.expires_after(sessions_->settings.start_timeout);
+  one->start_timer.async_wait([one](const auto& ec) {
     if (!ec)
       one->close();
   });
@@ -108,7 +108,7 @@ asio::awaitable<void> greeter::greet(std::shared_ptr<guest> one) {
                                  core_->settings.plain_too};
   const std::function<void()> nobody_asks = [] {};
   const auto how = co_await net::greet(one->to, port_tls, nobody_asks);
-  one->patience.cancel();
+  one->start_timer.cancel();
   if (how == net::greeted::open && one->to.socket().is_open())
     begin(std::move(one->to), std::move(one->place));
   else

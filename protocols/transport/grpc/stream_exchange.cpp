@@ -8,7 +8,7 @@ namespace muster::rpc {
 namespace {
 
 /// How long a message in flight may delay the end of its stream.
-constexpr milliseconds write_patience{1'000};
+constexpr milliseconds stream_write_timeout{1'000};
 /// How much is passed on before the client has consumed it.
 constexpr std::size_t ahead_bytes = 64U << 10U;
 
@@ -188,7 +188,7 @@ void stream_exchange::finish() {
   finish_with(*to_, status_, metadata_.end);
   to_->expire_after(status_.code == errc::ok
                         ? core_->settings.streams.stalled_after
-                        : write_patience);
+                        : stream_write_timeout);
 }
 
 } // namespace muster::rpc

@@ -76,12 +76,12 @@ public:
   /// Never removes a value. One that cannot be decrypted stays, so that its
   /// reader reports the error.
   bool Filter(int /*level*/, const rocksdb::Slice& key,
-              const rocksdb::Slice& stored, std::string* anew,
+              const rocksdb::Slice& stored, std::string* resealed,
               bool* changed) const override {
     if (view(stored).starts_with(newest_))
       return false;
     if (const auto value = in_.open(view(key), view(stored))) {
-      *anew = out_.seal(view(key), *value);
+      *resealed = out_.seal(view(key), *value);
       *changed = true;
       ++keys_.resealed;
     } else {

@@ -105,7 +105,7 @@ TEST_CASE("a new epoch is read wholly, and shuts out who reads the old one") {
   auto former = all.take_over();
   all.carry_out(former, former.plan_for(std::span(log).first(10)));
   auto finder = all.take_over();
-  finder.begin_anew();
+  finder.start_over();
   // It dies when one shard has heard.
   all.apply(finder.plan_to_level().changes.at(2));
   auto reader = all.take_over();

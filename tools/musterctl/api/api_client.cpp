@@ -14,7 +14,7 @@ namespace muster::ctl {
 namespace {
 
 /// Long enough for an import.
-constexpr milliseconds patience{900'000};
+constexpr milliseconds api_call_timeout{900'000};
 
 bool is_visible(char c) {
   return c > ' ' && c < 127;
@@ -71,7 +71,7 @@ result<node_request> request_of(const api_request& wanted) {
   node_request out{.method = wanted.method,
                    .path = wanted.target,
                    .bytes = std::move(*body),
-                   .at_most = patience,
+                   .at_most = api_call_timeout,
                    .answer_bytes_max = file_bytes_max};
   for (const auto& text : wanted.fields) {
     auto field = field_in(text);
