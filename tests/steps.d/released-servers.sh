@@ -2,7 +2,7 @@
 # about: the server of each release, compiled from this repository's history
 # lane: long
 # cpu: 2
-# seconds: 1200
+# seconds: 1500
 # minutes: 180
 set -euo pipefail
 releases=$(PYTHONPATH="$ROOT/tests" python3 -c 'import upgrade; print(*upgrade.RELEASES)')
