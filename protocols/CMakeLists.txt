@@ -4,7 +4,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-mismatched-new-delete)
 endif()
 
-foreach(part common frontend/pipeline frontend/watch frontend/jobs transport outbound probing muster frontend/module console otlp)
+foreach(part common frontend/fields frontend/filter frontend/pipeline frontend/watch frontend/jobs transport outbound probing muster frontend/module console otlp)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${part}/CMakeLists.txt")
     add_subdirectory(${part})
   endif()

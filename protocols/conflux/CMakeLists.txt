@@ -1,5 +1,5 @@
 muster_library(muster_protocols_conflux ROOMS PCH net BATCH 12
   DEPS muster_protocols_http muster_protocols_grpc muster_outbound muster_door_proto)
 target_link_libraries(muster_protocols_conflux PRIVATE muster_protocols_probing
-  muster_frontend_watch muster_sealing re2::re2 ${MUSTER_YAML} ${MUSTER_TOML})
+  muster_frontend_fields muster_frontend_watch muster_sealing re2::re2 ${MUSTER_TOML})
 target_link_libraries(muster_protocols_conflux PUBLIC muster_frontend_store muster_core_permissions)

@@ -8,7 +8,7 @@ foreach(source ${sources})
   target_link_libraries(fuzz_${name} PRIVATE muster_protocols_nacos_codec
     muster_protocols_nacos_udp muster_protocols_nacos_grpc
     muster_protocols_common muster_protocols_http
-    muster_protocols_consul_filter
+    muster_filter
     muster_protocols_nacos_dns muster_protocols_consul_dns
     muster_options)
   muster_use_pch(fuzz_${name} json)

@@ -11,6 +11,7 @@
 #include "protocols/common/text/words.hpp"
 #include "protocols/conflux/guards/documents.hpp"
 #include "protocols/conflux/guards/schema.hpp"
+#include "protocols/frontend/fields/yaml_values.hpp"
 
 namespace muster::conflux {
 
@@ -64,7 +65,7 @@ result<std::vector<json::value>> documents_of(std::string_view format,
   if (format == "json")
     return only(json_as_value(text));
   if (format == "yaml")
-    return yaml_as_values(text);
+    return frontend::yaml_as_values(text);
   if (format == "toml")
     return only(toml_as_value(text));
   if (format == "ini")

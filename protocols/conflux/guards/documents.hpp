@@ -1,7 +1,6 @@
 #pragma once
 
 #include <string_view>
-#include <vector>
 
 #include <boost/json/value.hpp>
 
@@ -16,8 +15,6 @@ namespace json = boost::json;
 
 /// These functions require text that has passed `check_syntax`.
 json::value json_as_value(std::string_view text);
-/// One value for each document, with aliases and merge keys expanded.
-result<std::vector<json::value>> yaml_as_values(std::string_view text);
 /// Dates and times become strings.
 result<json::value> toml_as_value(std::string_view text);
 /// Returns an object of strings. Dots in keys have no special meaning.

@@ -1,1 +1,1 @@
-muster_test(consul_filter_test DEPS muster_protocols_consul_filter LABELS fast)
+muster_test(consul_filter_test DEPS muster_filter LABELS fast)

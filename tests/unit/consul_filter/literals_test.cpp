@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "protocols/consul/filter/literals.hpp"
+#include "protocols/frontend/filter/literals.hpp"
 
 using namespace muster::consul::filter;
 

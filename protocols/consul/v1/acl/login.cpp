@@ -1,12 +1,12 @@
 // Auth methods, their binding rules, and the tokens that they issue.
 #include <map>
 
-#include "protocols/consul/filter/expression.hpp"
 #include "protocols/consul/v1/acl/grants.hpp"
 #include "protocols/consul/v1/acl/jwt.hpp"
 #include "protocols/consul/v1/acl/tokens.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/record_writes.hpp"
+#include "protocols/frontend/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

@@ -2,8 +2,8 @@
 
 #include <functional>
 
-#include "protocols/consul/filter/expression.hpp"
 #include "protocols/consul/v1/base/call.hpp"
+#include "protocols/frontend/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

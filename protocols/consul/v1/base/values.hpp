@@ -10,7 +10,7 @@
 #include "actors/accounts/sha256.hpp"
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/result.hpp"
-#include "protocols/consul/filter/literals.hpp"
+#include "protocols/frontend/filter/literals.hpp"
 
 /// Durations, times and IDs in Go's formats. These can run on any thread.
 namespace muster::consul::v1 {
@@ -18,10 +18,9 @@ namespace muster::consul::v1 {
 using accounts::sha256;
 using ascii::is_made_of;
 using filter::quote;
+using filter::read_duration;
 using std::chrono::nanoseconds;
 
-/// Parses durations such as `1h30m`, `-1.5s` or `300ms`, with Go's errors.
-result<nanoseconds> read_duration(std::string_view text);
 std::string duration_text(nanoseconds span);
 
 /// Parses RFC 3339 to milliseconds since 1970. Earlier times yield 0.

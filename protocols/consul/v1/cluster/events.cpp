@@ -6,10 +6,10 @@
 #include <re2/re2.h>
 
 #include "actors/core/base/base64.hpp"
-#include "protocols/consul/filter/expression.hpp"
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/cluster/servers.hpp"
+#include "protocols/frontend/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

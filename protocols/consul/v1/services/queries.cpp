@@ -6,13 +6,13 @@
 #include <re2/re2.h>
 
 #include "actors/core/base/text.hpp"
-#include "protocols/consul/filter/expression.hpp"
 #include "protocols/consul/v1/acl/resolution.hpp"
 #include "protocols/consul/v1/base/documents.hpp"
 #include "protocols/consul/v1/base/endpoint.hpp"
 #include "protocols/consul/v1/base/lengths.hpp"
 #include "protocols/consul/v1/base/record_writes.hpp"
 #include "protocols/consul/v1/services/views.hpp"
+#include "protocols/frontend/filter/expression.hpp"
 
 namespace muster::consul::v1 {
 

@@ -1,13 +1,16 @@
-#include "protocols/consul/filter/literals.hpp"
+#include "protocols/frontend/filter/literals.hpp"
 
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <cmath>
 #include <cstddef>
 #include <cstdio>
 #include <limits>
 #include <system_error>
+#include <utility>
 
+#include "actors/core/base/text.hpp"
 #include "actors/core/base/utf8.hpp"
 
 namespace muster::consul::filter {
@@ -179,6 +182,49 @@ std::string quote(std::string_view text) {
   }
   out += '"';
   return out;
+}
+
+result<std::chrono::nanoseconds> read_duration(std::string_view text) {
+  using std::chrono::nanoseconds;
+  constexpr std::uint64_t second_ns = 1'000'000'000;
+  static constexpr std::array<std::pair<std::string_view, std::uint64_t>, 8>
+      units{{{"ns", 1},
+             {"us", 1'000},
+             {"µs", 1'000},
+             {"μs", 1'000},
+             {"ms", 1'000'000},
+             {"s", second_ns},
+             {"m", 60 * second_ns},
+             {"h", 3'600 * second_ns}}};
+  constexpr std::string_view digits = "0123456789.";
+  constexpr long double ns_max = 9e18L;
+  const auto fault = [text](const std::string& what) {
+    return fail(errc::invalid_argument,
+                "time: " + what + " duration " + quote(text));
+  };
+  auto rest =
+      text.substr(text.starts_with('-') || text.starts_with('+') ? 1 : 0);
+  if (rest == "0")
+    return nanoseconds{0};
+  long double sum = 0;
+  do {
+    const auto number = rest.substr(0, rest.find_first_not_of(digits));
+    rest.remove_prefix(number.size());
+    const auto unit = rest.substr(0, rest.find_first_of(digits));
+    rest.remove_prefix(unit.size());
+    const auto value = parse_number<double>(number);
+    if (!value)
+      return fault("invalid");
+    const auto* const known =
+        std::ranges::find(units, unit, &decltype(units)::value_type::first);
+    if (known == units.end())
+      return fault(unit.empty() ? "missing unit in"
+                                : "unknown unit " + quote(unit) + " in");
+    sum += static_cast<long double>(known->second) * *value;
+  } while (!rest.empty());
+  if (sum > ns_max)
+    return fault("invalid");
+  return nanoseconds{std::llround(text.starts_with('-') ? -sum : sum)};
 }
 
 } // namespace muster::consul::filter

@@ -1,4 +1,4 @@
-#include "protocols/consul/filter/expression.hpp"
+#include "protocols/frontend/filter/expression.hpp"
 
 #include <re2/re2.h>
 
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "actors/core/base/utf8.hpp"
-#include "protocols/consul/filter/literals.hpp"
+#include "protocols/frontend/filter/literals.hpp"
 
 namespace muster::consul::filter {
 

@@ -1,4 +1,4 @@
-#include "protocols/consul/filter/parser.hpp"
+#include "protocols/frontend/filter/parser.hpp"
 
 #include <algorithm>
 #include <initializer_list>
@@ -7,7 +7,7 @@
 
 #include "actors/core/base/ascii.hpp"
 #include "actors/core/base/utf8.hpp"
-#include "protocols/consul/filter/literals.hpp"
+#include "protocols/frontend/filter/literals.hpp"
 
 namespace muster::consul::filter {
 

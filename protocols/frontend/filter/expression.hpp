@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "actors/core/base/result.hpp"
-#include "protocols/consul/filter/fields.hpp"
-#include "protocols/consul/filter/parser.hpp"
+#include "protocols/frontend/filter/fields.hpp"
+#include "protocols/frontend/filter/parser.hpp"
 
 namespace muster::consul::filter {
 

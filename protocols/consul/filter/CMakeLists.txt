@@ -1,2 +1,0 @@
-muster_check_closely()
-muster_library(muster_protocols_consul_filter DEPS muster_core re2::re2)
