@@ -21,6 +21,7 @@ namespace {
 
 constexpr milliseconds unary_timeout{5'000};
 constexpr std::size_t grpc_codes = 17;
+constexpr std::size_t held_bytes_max = std::size_t{8} << 20U;
 
 error grpc_status_of(denial denied) {
   if (denied.by != denial::cause::anonymous)
@@ -94,7 +95,12 @@ public:
 
   boost::asio::awaitable<void> run() {
     auto& call = *call_;
-    if (auto admitted = call.admit(from_->request()); !admitted)
+    auto found = call.begin_admission(from_->request());
+    if (!found)
+      co_return respond(std::unexpected(std::move(found.error())));
+    if (found->needs_log_in)
+      *found = co_await call.log_in();
+    if (auto admitted = call.admit(std::move(*found)); !admitted)
       co_return respond(std::unexpected(std::move(admitted.error())));
     auto made = co_await call.method_.unary(call, *from_);
     if (made && call.method_.needs.checked_in_handler && !call.is_checked)
@@ -117,25 +123,39 @@ private:
 };
 
 /// Passes a stream's events to the product once the stream is admitted.
-class served_api::stream_job final : public rpc::stream_events {
+class served_api::stream_job final
+    : public rpc::stream_events,
+      public std::enable_shared_from_this<stream_job> {
 public:
   explicit stream_job(std::shared_ptr<grpc_call> call)
-      : call_(std::move(call)) {
-    if (call_->method_.decode == nullptr)
-      open({});
+      : call_(std::move(call)) {}
+
+  void begin(std::string_view first_message) {
+    auto found = call_->begin_admission(first_message);
+    if (!found)
+      return call_->close(std::move(found.error()));
+    if (!found->needs_log_in)
+      return open(std::move(*found));
+    is_logging_in_ = true;
+    common::io_pool::spawn_here(
+        [self = shared_from_this()] { return self->open_after_log_in(); });
   }
 
   void on_message(std::string_view message) override {
-    if (!product_ && !call_->is_finished_)
-      open(message);
+    if (!product_ && !is_logging_in_ && !call_->is_finished_)
+      begin(message);
     if (product_)
       product_->on_message(message);
+    else if (is_logging_in_)
+      hold(message);
   }
 
   bool on_half_close() override {
     if (product_)
       return product_->on_half_close();
-    call_->close({errc::invalid_argument, "no request was received"});
+    is_half_closed_ = true;
+    if (!is_logging_in_)
+      call_->close({errc::invalid_argument, "no request was received"});
     return true;
   }
 
@@ -147,8 +167,8 @@ public:
   }
 
 private:
-  void open(std::string_view first_message) {
-    if (auto admitted = call_->admit_stream(first_message); !admitted)
+  void open(verdict found) {
+    if (auto admitted = call_->admit_stream(std::move(found)); !admitted)
       return call_->close(std::move(admitted.error()));
     const auto& method = call_->method_;
     product_ = method.stream(call_);
@@ -156,8 +176,34 @@ private:
       call_->close(report_unchecked(method.name));
   }
 
+  void hold(std::string_view message) {
+    held_bytes_ += sizeof(std::string) + message.size();
+    if (held_bytes_ <= held_bytes_max)
+      held_.emplace_back(message);
+    else
+      call_->close({errc::resource_exhausted,
+                    "too many messages before the password was verified"});
+  }
+
+  boost::asio::awaitable<void> open_after_log_in() {
+    auto found = co_await call_->log_in();
+    is_logging_in_ = false;
+    const auto held = std::exchange(held_, {});
+    if (!call_->is_finished_)
+      open(std::move(found));
+    for (const auto& message : held)
+      if (!call_->is_finished_)
+        product_->on_message(message);
+    if (is_half_closed_ && !call_->is_finished_ && !product_->on_half_close())
+      call_->close({errc::ok, {}});
+  }
+
   const std::shared_ptr<grpc_call> call_;
   std::shared_ptr<rpc::stream_events> product_; ///< null until admitted
+  bool is_logging_in_ = false;
+  bool is_half_closed_ = false;
+  std::vector<std::string> held_; ///< what arrived during the login
+  std::size_t held_bytes_ = 0;
 };
 
 void served_api::add_to(rpc::method_table& table) {
@@ -175,7 +221,10 @@ void served_api::add_to(rpc::method_table& table) {
                                         std::shared_ptr<rpc::stream> opened) {
         auto call = self->begin(method, *opened);
         call->stream_ = std::move(opened);
-        return std::make_shared<stream_job>(std::move(call));
+        auto job = std::make_shared<stream_job>(std::move(call));
+        if (method.decode == nullptr)
+          job->begin({});
+        return job;
       });
   }
 }
@@ -244,11 +293,12 @@ grpc_call::grpc_call(std::shared_ptr<served_api> api, const grpc_method& method,
     : grpc_peer{parse_peer(peer).ip},
       request_view(method.needs, {}, access::transport_kind::grpc, peer_ip),
       api_(std::move(api)), method_(method),
-      token_(common::bearer_token(authorization)),
       began_(std::chrono::steady_clock::now()),
       meta_{trace::parse_traceparent(traceparent).value_or(trace_context{}),
             node().time().steady() + unary_timeout},
-      span_(trace::span::enter(meta_.trace)) {}
+      span_(trace::span::enter(meta_.trace)) {
+  read_credentials(authorization);
+}
 
 grpc_call::~grpc_call() {
   if (monitor_)
@@ -265,7 +315,13 @@ grpc_call::parts() const noexcept {
 }
 
 common::shown_credentials grpc_call::credentials() const {
-  return {.token = token_};
+  return {.token = token_, .user = login_.user, .password = login_.password};
+}
+
+void grpc_call::read_credentials(std::string_view authorization) {
+  token_ = common::bearer_token(authorization);
+  if (api_->api.accepts_passwords)
+    login_ = common::parse_basic(authorization);
 }
 
 std::vector<std::string> grpc_call::resources() const {
@@ -274,26 +330,34 @@ std::vector<std::string> grpc_call::resources() const {
   return {decoded_.resource};
 }
 
-result<void> grpc_call::admit(std::string_view first_message) {
+result<verdict> grpc_call::begin_admission(std::string_view first_message) {
   if (method_.decode != nullptr) {
     auto parsed = method_.decode(first_message);
     if (!parsed)
       return std::unexpected(std::move(parsed.error()));
     decoded_ = std::move(*parsed);
+    if (credentials().empty())
+      read_credentials(decoded_.authorization);
   }
-  auto found = api_->steps().admit(*this);
+  return api_->steps().admit(*this);
+}
+
+boost::asio::awaitable<verdict> grpc_call::log_in() const {
+  const auto steps = api_->steps();
+  const request_view& view = *this;
+  co_return co_await steps.log_in(view);
+}
+
+result<void> grpc_call::admit(verdict found) {
   who_ = std::move(found.who);
-  // These APIs accept only tokens, so there is never a password to verify.
-  if (found.needs_log_in)
-    found.denied = denial{denial::cause::anonymous, {}};
   if (found.denied)
     return std::unexpected(grpc_status_of(std::move(*found.denied)));
   is_admitted_ = true;
   return {};
 }
 
-result<void> grpc_call::admit_stream(std::string_view first_message) {
-  if (auto admitted = admit(first_message); !admitted)
+result<void> grpc_call::admit_stream(verdict found) {
+  if (auto admitted = admit(std::move(found)); !admitted)
     return admitted;
   if (const auto& traffic = api_->with.traffic) {
     auto place = method_.counts_as_connection ? traffic->connect(address)

@@ -13,6 +13,7 @@
 #include "actors/core/audit/ports.hpp"
 #include "actors/trace/span.hpp"
 #include "muster/audit.pb.h"
+#include "protocols/common/access/basic_credentials.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/frontend/pipeline/access_monitor.hpp"
 #include "protocols/frontend/pipeline/chain.hpp"
@@ -28,6 +29,8 @@ class served_api;
 struct decoded_request {
   std::shared_ptr<void> message;
   std::string resource; ///< empty: the permission is for no resource
+  /// Counts as the metadata `authorization` if that has no credentials.
+  std::string authorization = {};
 };
 
 /// Returns the serialized response. `from` has the bytes and the metadata.
@@ -65,6 +68,9 @@ struct grpc_api {
   bool audits_itself = false;
   /// Audit records name a method by its path instead of its name.
   bool audits_paths = false;
+  /// `authorization` may also be `Basic`, for clients that cannot renew a
+  /// token.
+  bool accepts_passwords = false;
 
   /// `/package.Service/Method`
   std::string path_of(const grpc_method& method) const;
@@ -131,15 +137,20 @@ private:
 
   common::shown_credentials credentials() const override;
   std::vector<std::string> resources() const override;
-  result<void> admit(std::string_view first_message);
-  result<void> admit_stream(std::string_view first_message);
+  void read_credentials(std::string_view authorization);
+  /// If the verdict has `needs_log_in`, `log_in` gives the final one.
+  result<verdict> begin_admission(std::string_view first_message);
+  boost::asio::awaitable<verdict> log_in() const;
+  result<void> admit(verdict found);
+  result<void> admit_stream(verdict found);
   void finish(errc code);
   void write_audit_record(errc code) const;
   void end_span(errc code);
 
   const std::shared_ptr<served_api> api_;
   const grpc_method& method_;
-  const std::string token_;
+  std::string token_;
+  common::basic_credentials login_;
   const std::chrono::steady_clock::time_point began_;
   api::request_meta meta_;
   trace::span span_;

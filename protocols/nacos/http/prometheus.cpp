@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "actors/core/base/ascii.hpp"
-#include "actors/core/base/base64.hpp"
 #include "actors/core/base/utf8.hpp"
+#include "protocols/common/access/basic_credentials.hpp"
 #include "protocols/common/calls/census.hpp"
 #include "protocols/common/metrics.hpp"
 #include "protocols/common/text/json_out.hpp"
@@ -160,20 +160,13 @@ awaitable<response> discover(context& c) {
 /// (RFC 7617). The views are valid until this thread's next call; the
 /// dispatcher copies what it needs for longer.
 common::shown_credentials read_basic(const http::request& request) {
-  constexpr std::string_view scheme = "Basic ";
   auto out = read_credentials(request);
-  const auto field = request.header("Authorization");
-  if (!out.token.empty() || !out.user.empty()
-      || !common::same_letters(field.substr(0, scheme.size()), scheme))
+  if (!out.empty())
     return out;
-  thread_local std::string decoded;
-  const auto letters = field.substr(0, field.find('=')).substr(scheme.size());
-  decoded = decode(base64::plain, letters).value_or(std::string{});
-  const std::string_view both = decoded;
-  if (const auto colon = both.find(':'); colon != both.npos) {
-    out.user = both.substr(0, colon);
-    out.password = both.substr(colon + 1);
-  }
+  thread_local common::basic_credentials decoded;
+  decoded = common::parse_basic(request.header("Authorization"));
+  out.user = decoded.user;
+  out.password = decoded.password;
   return out;
 }
 
