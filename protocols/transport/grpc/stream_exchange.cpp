@@ -84,8 +84,9 @@ stream_exchange::written stream_exchange::enqueue(message& one) {
     return written::given_up;
   }
   const auto bytes = one.size();
+  // A message above the limit could otherwise never be sent.
   if (queue_.size() >= limits.queued_messages_max
-      || queued_bytes_ + bytes > limits.queued_bytes_max)
+      || (!queue_.empty() && queued_bytes_ + bytes > limits.queued_bytes_max))
     return written::refused;
   queue_.push_back(std::move(one));
   queued_bytes_ += bytes;
