@@ -170,13 +170,15 @@ public:
     // The two shared ports divide their time.
     if (uses_shared_port(modules_.front()))
       grace /= 2;
-    for (auto* each : started_)
+    // The application stops again when it is destroyed.
+    const auto started = std::exchange(started_, {});
+    for (auto* each : started)
       each->stop();
     for (const auto& each : http_)
       each->stop(grace);
     for (const auto& each : grpc_)
       each->stop(grace);
-    for (auto* each : started_)
+    for (auto* each : started)
       each->on_closed(grace);
   }
 
