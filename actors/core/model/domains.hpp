@@ -31,7 +31,7 @@ namespace muster::model {
 /// Some tables have no name in `table_id`: 70 to 85 belong to the catalog, and
 /// 90 and 91 hold capacities. The `Packed` domain with number N owns the ten
 /// tables from 90 + 10 N. Apollo's domains, 7 to 13, share 160 to 199.
-/// The storage engine uses 255.
+/// The storage engine uses 255, and events about data in memory 20 to 22.
 using domains = domain_list<
     config_domain, memory_domain, naming_domain, catalog_domain, cluster_domain,
     account_domain, config_value_domain, import_domain, config_admin_domain,

@@ -24,6 +24,7 @@
 #include "actors/core/watch/hub.hpp"
 #include "actors/runtime/base/monitors.hpp"
 #include "actors/runtime/base/row_follower.hpp"
+#include "actors/runtime/watch/memory_events.hpp"
 
 namespace muster::runtime {
 
@@ -196,6 +197,7 @@ void catalog_manager::show(const catalog::table_snapshot& now,
   }
   merge(changed ? *changed : pb::Rows::default_instance());
   wake(changed);
+  report_catalog(node_, changed);
   cause_ = {};
   exchange();
   tell_if_ready();

@@ -18,6 +18,7 @@
 #include "actors/runtime/base/monitors.hpp"
 #include "actors/runtime/config/config_group.hpp"
 #include "actors/runtime/naming/service.hpp"
+#include "actors/runtime/watch/memory_events.hpp"
 
 namespace muster::runtime {
 
@@ -294,6 +295,7 @@ caf::result<api::done> name_space::retire(const retire_service& m) {
   if (child) {
     service_of_.erase(child->actor.address());
     node_.services.erase(m.slot->key());
+    report_view(node_, m.slot->key());
     services_.erase(m.slot->key());
   }
   return api::done{};

@@ -20,6 +20,7 @@
 #include "actors/runtime/catalog/catalog_manager.hpp"
 #include "actors/runtime/naming/distro.hpp"
 #include "actors/runtime/naming/instance_journal.hpp"
+#include "actors/runtime/watch/memory_events.hpp"
 #include "actors/trace/commands.hpp"
 
 namespace muster::runtime {
@@ -376,7 +377,7 @@ void service::flush() {
     parts_.slot->publish(core_.publish_view(parts_.node.time.wall()));
     if (parts_.node.shown)
       parts_.node.shown->changed(parts_.slot);
-    tell_catalog(parts_.node, core_.key(), view_cause_);
+    announce_view(parts_.node, core_.key(), view_cause_);
     tell_others();
     untold_ = true;
     if (!hub_.empty())

@@ -7,6 +7,7 @@
 
 #include <caf/send.hpp>
 
+#include "actors/api/memory_rows.hpp"
 #include "actors/core/model/naming/delta.hpp"
 #include "actors/core/model/naming/tables.hpp"
 #include "actors/runtime/watch/row_hub.hpp"
@@ -23,6 +24,10 @@ void route(node_context& node, const model::event& event,
   if (change.created || change.removed)
     if (const auto to = node.owners.space(change.key.space))
       caf::anon_send(to, event);
+  if (node.watches != nullptr)
+    node.watches->publish_if_watched(
+        event.partition, api::memory_rows::config_group_table,
+        [&change] { return api::memory_rows::config_row(change.key); });
 }
 
 /// One row of the instance table for each address that has changed, keyed

@@ -207,13 +207,16 @@ void row_hub::interrupt() {
   broadcast(row_event_kind::interrupted);
 }
 
+bool row_hub::is_watched(table_id table) {
+  // Not a plain load: this orders the commit before an `add` that it misses.
+  return in_table_[std::to_underlying(table)].fetch_add(0) != 0;
+}
+
 void row_hub::publish(const model::event& event,
                       const model::row_changed& row) {
-  const auto table = std::to_underlying(row.table);
-  // Not a plain load: this orders the commit before an `add` that it misses.
-  if (in_table_[table].fetch_add(0) == 0)
+  if (!is_watched(row.table))
     return;
-  if (!row.key.empty() && prefixes_[table] == 0
+  if (!row.key.empty() && prefixes_[std::to_underlying(row.table)] == 0
       && key_counter(row.table, row.key) == 0)
     return;
   if (const auto to = actor.load())

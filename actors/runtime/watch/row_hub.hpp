@@ -37,6 +37,16 @@ public:
   /// For the write path, once the change is visible. An unwatched row costs no
   /// message, lock or allocation, unless its hash collides with a watched one.
   void publish(const model::event& event, const model::row_changed& row);
+  /// The same for a row of `api::memory_rows`, which `make` is asked for only
+  /// if its table is watched.
+  template <class Make>
+  void publish_if_watched(partition_id partition, table_id table,
+                          const Make& make) {
+    if (!is_watched(table))
+      return;
+    const model::row_changed row = make();
+    publish({partition, {}, row}, row);
+  }
   /// Unknown rows of the partition changed.
   void publish_unknown(partition_id partition);
 
@@ -53,6 +63,7 @@ private:
   using counter = std::atomic<std::uint32_t>;
   static constexpr std::size_t table_count = 256, key_slots = 16'384;
 
+  bool is_watched(table_id table);
   counter& key_counter(table_id table, std::string_view key);
   counter& counter_of(const api::row_selector& rows);
   void broadcast(api::row_event::kind what) const;
